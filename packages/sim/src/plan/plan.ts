@@ -96,7 +96,7 @@ export interface NetworkPlan {
 
 export type Action = { readonly at: number } & Deed;
 
-/** One thing that happens in a plan. A new kind also needs entries in world/world.ts and transcript/actions.ts. */
+/** One thing that happens in a plan. A new kind also needs code in world/world.ts and transcript/actions.ts. */
 export type Deed = Readonly<
   | { kind: "submit"; client: number; operations: readonly string[]; readOnly: boolean }
   /** The replica carries out `effects` more effects, and then stops. It loses up to `torn` of its newest records. */
@@ -151,6 +151,15 @@ export const CLIENTS_MAX = 8;
 
 export const NO_FAULTS = { late: 0, lateMsMax: 0, drop: 0, duplicate: 0, echo: 0, reorder: false };
 
+export const PLAIN_SETTINGS = {
+  reads: "ordered",
+  compact: true,
+  digestsPerStep: 200,
+  answerBytesMax: 1 << 20,
+  batchBytesMax: 8_192,
+  operationSteps: 0,
+} as const;
+
 /** The cluster is like one that `bft up` creates, and nothing happens to it. */
 export function quietPlan({ protocol, faults, service, seed }: Pick<Plan, "protocol" | "faults" | "service" | "seed">): Plan {
   const replicas = protocolNamed(protocol).replicasFor(faults);
@@ -169,12 +178,7 @@ export function quietPlan({ protocol, faults, service, seed }: Pick<Plan, "proto
       viewChangeTimeoutMs: 1_500,
       statusIntervalMs: 250,
       clientRetryMs: 500,
-      reads: "ordered",
-      compact: true,
-      digestsPerStep: 200,
-      batchBytesMax: 8_192,
-      operationSteps: 0,
-      answerBytesMax: 1 << 20,
+      ...PLAIN_SETTINGS,
       clockRates: new Array(replicas).fill(1),
       inOrder: "never",
     },

@@ -4,11 +4,11 @@ import { behaviourOf, losableOf, simProtocolNamed } from "../protocols/registry.
 import { Random } from "../random.js";
 import { signatureFor } from "../world/clusters.js";
 import { ask, at, clog, cut, cutClient, kill, MEND, part, powerCut, restart } from "./deeds.js";
-import type { Pins, PlanOptions } from "./option-list.js";
+import type { OptionName, Pins } from "./option-list.js";
 import { drawOptions } from "./options.js";
 import type { Action, Change, Deed, Heal, Ids, Plan, Trial } from "./plan.js";
 import { HICCUP_SHARE, MISLAID, MOMENTS, PARTS } from "./plan.js";
-import { type Roles, rolesOf } from "./roles.js";
+import { type Draft, withRoles } from "./roles.js";
 import { largestWork, nextWork } from "./workload.js";
 
 /** The time limit for the recovery. It is enough for timeouts that have doubled many times, and for slow catch-ups. */
@@ -23,55 +23,47 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   const drawn = drawOptions(seed, pins);
   protocolNamed(drawn.protocol).quorums(drawn.replicas, drawn.f);
   if (drawn.liars > drawn.replicas) throw new RangeError(`there cannot be ${drawn.liars} liars among ${drawn.replicas} replicas`);
-  const roles = rolesOf(seed, drawn);
-  const { options, extra } = staged(seed, drawn, roles, pins);
-  const { checkpoint, replicas, skew } = options;
+  const { draft, extra } = staged(withRoles(seed, drawn), pins);
+  const { protocol, service, replicas, clients, checkpoint, skew, late, drop, duplicate, echo, reorder } = draft;
+  const { "delay-ms": delayMsMax, "late-ms": lateMsMax } = draft;
+  const delayMsMin = draft.steady ? 0.9 * delayMsMax : Math.min(1, delayMsMax);
   const clocks = new Random(seed, "clocks");
-  const changes = changesOf(seed, options, roles);
-  const faults = [...troubles(seed, options, roles), ...extra, ...changes, ...mishapsOf(seed, options, roles, changes)];
-  const work = [...submissions(seed, options, roles, faults), ...aroundBlackouts(seed, options, faults)];
-  const { canHappen = () => true } = simProtocolNamed(options.protocol);
-  const actions = [...work, ...hiccups(seed, options, work), ...faults, ...ordersOf(seed, options)].filter(canHappen);
+  const changes = changesOf(draft);
+  const faults = [...troubles(draft), ...extra, ...changes, ...mishapsOf(draft, changes)];
+  const work = [...submissions(draft, faults), ...aroundBlackouts(draft, faults)];
+  const { canHappen = () => true } = simProtocolNamed(protocol);
+  const actions = [...work, ...hiccups(draft, work), ...faults, ...ordersOf(draft)].filter(canHappen);
   return {
     seed,
-    protocol: options.protocol,
-    service: options.service,
-    faults: options.f,
+    protocol,
+    service,
+    faults: draft.f,
     replicas,
-    clients: options.clients,
+    clients,
     settings: {
       checkpointInterval: checkpoint,
-      pipelineDepth: Math.min(options.pipeline, 2 * checkpoint),
-      batchOperationsMax: options.batch,
-      clientWindow: options.window,
-      viewChangeTimeoutMs: options["timeout-ms"],
+      pipelineDepth: Math.min(draft.pipeline, 2 * checkpoint),
+      batchOperationsMax: draft.batch,
+      clientWindow: draft.window,
+      viewChangeTimeoutMs: draft["timeout-ms"],
       statusIntervalMs: 200,
-      clientRetryMs: options["retry-ms"],
-      reads: options.reads,
-      ...(options.auth === "macs" && { auth: options.auth }),
-      compact: options.compact,
-      digestsPerStep: options.digests,
+      clientRetryMs: draft["retry-ms"],
+      reads: draft.reads,
+      ...(draft.auth === "macs" && { auth: draft.auth }),
+      compact: draft.compact,
+      digestsPerStep: draft.digests,
       // Replicas refuse requests that don't fit into a batch.
-      batchBytesMax: options.bulk > 0 ? Math.max(options["batch-bytes"], 8_192) : options["batch-bytes"],
-      operationSteps: options.steps,
-      answerBytesMax: options["answer-bytes"],
-      clockRates: Array.from({ length: replicas }, () => 1 + skew * (2 * clocks.next() - 1) * 0.9),
+      batchBytesMax: draft.bulk > 0 ? Math.max(draft["batch-bytes"], 8_192) : draft["batch-bytes"],
+      operationSteps: draft.steps,
+      answerBytesMax: draft["answer-bytes"],
+      clockRates: range(replicas).map(() => 1 + skew * (2 * clocks.next() - 1) * 0.9),
     },
-    network: {
-      delayMsMin: options.steady ? 0.9 * options["delay-ms"] : Math.min(1, options["delay-ms"]),
-      delayMsMax: options["delay-ms"],
-      late: options.late,
-      lateMsMax: options["late-ms"],
-      drop: options.drop,
-      duplicate: options.duplicate,
-      echo: options.echo,
-      reorder: options.reorder,
-    },
-    liars: roles.liars,
+    network: { delayMsMin, delayMsMax, late, lateMsMax, drop, duplicate, echo, reorder },
+    liars: draft.lying,
     twins: [],
-    lyingClients: roles.lyingClients,
+    lyingClients: draft.lyingClients,
     actions: actions.sort((a, b) => a.at - b.at),
-    heal: healOf(seed, options, roles),
+    heal: healOf(draft),
   };
 }
 
@@ -79,74 +71,72 @@ export function randomPlan(seed: number, pins: Pins): Plan {
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
-function healOf(seed: number, options: PlanOptions, { liars, correct, wiped, core }: Roles): Heal {
-  const { protocol, f, replicas, clients } = options;
-  const isTooBusy = options.healed === "busy" && clients > BUSY_CLIENTS_MAX && options["answer-bytes"] < SMALL_ANSWER_BYTES;
-  const healed = isTooBusy ? "few" : options.healed;
+function healOf(draft: Draft): Heal {
+  const { seed, protocol, f, replicas, clients, liars, correct, wiped, core } = draft;
+  const isTooBusy = draft.healed === "busy" && clients > BUSY_CLIENTS_MAX && draft["answer-bytes"] < SMALL_ANSWER_BYTES;
+  const healed = isTooBusy ? "few" : draft.healed;
   const { canStayBehind } = simProtocolNamed(protocol);
   const delays = protocolNamed(protocol).isHosted ? HEALED_WITHIN_DELAYS_HOSTED : HEALED_WITHIN_DELAYS;
   const usual: Heal = {
-    at: options.trouble,
+    at: draft.trouble,
     core,
-    withinMs: Math.max(HEALED_WITHIN_MS, delays * options["delay-ms"]),
+    withinMs: Math.max(HEALED_WITHIN_MS, delays * draft["delay-ms"]),
     ...(healed !== "few" && { clients: healed }),
     ...(canStayBehind && { answersOnly: true }),
   };
   if (core.length === 0 || isOfUser(protocol)) return usual;
   const random = new Random(seed, "healing");
-  const outside = without(correct, ...core);
-  const deaf = random.chance(0.3) ? outside : [];
+  const deaf = random.chance(0.3) ? without(correct, ...core) : [];
   // Wiped replicas outside the core never join again, so they stay faulty. A trial may wipe another one only if f allows that.
-  const mayWipe = liars.length + without(wiped, ...core).length < f;
+  const mayWipe = liars + without(wiped, ...core).length < f;
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
   const kinds = mayWipe ? (["wipe", "wipe", "kill"] as const) : (["kill"] as const);
-  const single: Extract<Trial, { readonly replica: number }>[] = [];
+  const trials: Trial[] = [];
+  let replica: number | null = null;
   // A trial takes out one replica of the core for a while. So the rest of the core must still be a quorum.
-  for (let left = mayKill ? options.trials : 0; left > 0; left--) {
-    const last = single.at(-1)?.replica;
-    const replica = last !== undefined && random.chance(0.4) ? last : random.pick(core);
-    single.push({ kind: random.pick(kinds), replica });
+  while (mayKill && trials.length < draft.trials) {
+    if (replica === null || !random.chance(0.4)) replica = random.pick(core);
+    trials.push({ kind: random.pick(kinds), replica });
   }
   // A final blackout checks that the disks still contain enough for all replicas to continue.
-  const trials: readonly Trial[] = options.mishaps > 0 ? [...single, { kind: "blackout" }] : single;
+  if (draft.mishaps > 0) trials.push({ kind: "blackout" });
   return { ...usual, ...(deaf.length > 0 && { deaf }), ...(trials.length > 0 && { trials }) };
 }
 
 /** Some lies need a view change or a state transfer, which rarely happen by chance. So half of the plans with such a lie force one. */
-function staged(seed: number, drawn: PlanOptions, { liars, correct }: Roles, pins: Pins) {
-  const { protocol, replicas, trouble } = drawn;
-  const events = liars.map(({ behaviour }) => behaviourOf(protocol, behaviour).occasion.needs);
+function staged(draft: Draft, pins: Pins) {
+  const { seed, protocol, replicas, trouble, lying, correct } = draft;
+  const events = lying.map(({ behaviour }) => behaviourOf(protocol, behaviour).occasion.needs);
   const needs = events.find((each) => each === "view-change" || each === "state-transfer");
-  const isPossible = (needs === "view-change" ? pins.crashes : pins.cuts) !== 0;
-  const nothing = { options: drawn, extra: [] };
-  if (needs === undefined || new Random(seed, "staging").chance(0.5) || !isPossible || drawn["keep-up"]) return nothing;
+  const isPossible = (needs === "view-change" ? pins.crashes : pins.cuts) !== 0 && !draft["keep-up"];
+  if (needs === undefined || new Random(seed, "staging").chance(0.5) || !isPossible) return { draft, extra: [] };
   const random = new Random(seed, "stage");
-  const [primary] = correct;
+  const during = (time: number, fault: Deed | Deed[], end: Deed) => [
+    ...at(time, fault),
+    ...at(Math.floor(time + trouble / 2), end),
+  ];
   if (needs === "view-change") {
-    if (primary === undefined) return nothing;
-    const time = Math.floor((random.next() * trouble) / 3);
-    const extra = [...at(time, kill(primary, random.below(12))), ...at(Math.floor(time + trouble / 2), restart(primary))];
-    return { options: drawn, extra };
+    const [primary] = correct;
+    if (primary === undefined) return { draft, extra: [] };
+    return { draft, extra: during(random.below(trouble / 3), kill(primary, random.below(12)), restart(primary)) };
   }
   // A replica fetches a state only if the others have discarded the batches that it missed. Frequent checkpoints make them do so.
   const checkpoint = pins.checkpoint ?? new Random(seed, "staged checkpoint").pick([1, 2]);
-  const options = { ...drawn, checkpoint, requests: pins.requests ?? Math.max(40, drawn.requests) };
-  if (primary === undefined) return { options, extra: [] };
+  const changed = { ...draft, checkpoint, requests: pins.requests ?? Math.max(40, draft.requests) };
+  if (correct.length === 0) return { draft: changed, extra: [] };
   const away = random.pick(correct);
-  const time = Math.floor((random.next() * trouble) / 4);
-  const extra = [...at(time, part([away], without(range(replicas), away))), ...at(Math.floor(time + trouble / 2), MEND)];
-  return { options, extra };
+  return { draft: changed, extra: during(random.below(trouble / 4), part([away], without(range(replicas), away)), MEND) };
 }
 
-function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles, faults: readonly Action[]): Action[] {
-  const { requests, clients, service, batch, trouble, bursts } = options;
+function submissions(draft: Draft, faults: readonly Action[]): Action[] {
+  const { seed, requests, clients, lyingClients, service, batch, trouble, bursts } = draft;
   const random = new Random(seed, "workload");
   const times = new Random(seed, "times of requests");
   const span = times.chance(0.2) ? trouble / 10 : trouble;
-  const anyTime = () => Math.floor(times.next() * span);
+  const anyTime = () => times.below(span);
   const moments = range(bursts).map(anyTime);
   const nearFaults = faults.length > 0 && new Random(seed, "requests near faults").chance(0.2);
-  const nearMs = 4 * options["delay-ms"] + 50;
+  const nearMs = 4 * draft["delay-ms"] + 50;
   const nextTime = () => {
     if (nearFaults) return clamp(times.pick(faults).at + Math.floor((2 * times.next() - 1) * nearMs), 0, trouble);
     return bursts === 0 ? anyTime() : times.pick(moments);
@@ -154,46 +144,42 @@ function submissions(seed: number, options: PlanOptions, { lyingClients }: Roles
   const drawn = range(requests).map((index): Action => {
     const client = random.below(clients);
     const lies = lyingClients.some((each) => each.client === client);
-    const work = nextWork(options, random, index + 1, lies ? "liar" : "k");
+    const work = nextWork(draft, random, index + 1, lies ? "liar" : "k");
     return { at: nextTime(), kind: "submit", client, ...work };
   });
   const large = new Random(seed, "large request");
-  const operations = largestWork(options["batch-bytes"]);
+  const operations = largestWork(draft["batch-bytes"]);
   if (service !== "kv" || batch < operations.length || !large.chance(0.1)) return drawn;
   return [...drawn, ...at(nextTime(), ask(large.below(clients), ...operations))];
 }
 
-function losableIn({ protocol, changes, auth }: PlanOptions): readonly string[] {
+function losableIn({ protocol, changes, auth }: Draft): readonly string[] {
   return without(losableOf(protocol), ...(changes > 0 ? [] : successionCodec.kinds), ...(auth === "macs" ? [] : ["decided"]));
 }
 
-function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles): Action[] {
-  const { trouble, replicas, clients } = options;
+function troubles(draft: Draft): Action[] {
+  const { seed, trouble, replicas, clients, wiped, struck } = draft;
   const all = range(replicas);
   const isAnybody = struck.length === replicas;
-  const ifAnyStruck = (count: number) => (struck.length === 0 ? 0 : count);
-  const times = (name: string, count: number, make: (random: Random, time: number, index: number) => Action[]): Action[] => {
+  /** Calls `make` as often as the option `name` says. Without `struck` replicas, only clients can have troubles. */
+  const times = (name: OptionName, make: (random: Random, time: number, index: number) => Action[]): Action[] => {
+    if (struck.length === 0 && !name.startsWith("client-")) return [];
     const random = new Random(seed, name);
-    return range(count).flatMap((index) => make(random, random.below(trouble), index));
+    return range(draft[name] as number).flatMap((index) => make(random, random.below(trouble), index));
   };
-  const later = (random: Random, time: number, share: number) =>
-    Math.min(trouble, time + 1 + Math.floor(random.next() * trouble * share));
-  const mended = (name: string, count: number, share: number, make: (random: Random) => Deed | Deed[]) =>
-    times(name, count, (random, time) => [...at(time, make(random)), ...at(later(random, time, share), MEND)]);
-  const losable = losableIn(options);
-  const { isHosted = false, words } = protocolNamed(options.protocol);
+  const later = (random: Random, time: number, share: number) => Math.min(trouble, time + 1 + random.below(trouble * share));
+  const mended = (name: OptionName, share: number, make: (random: Random) => Deed | Deed[]) =>
+    times(name, (random, time) => [...at(time, make(random)), ...at(later(random, time, share), MEND)]);
+  const { isHosted, words } = protocolNamed(draft.protocol);
   return [
-    ...times("crashes", ifAnyStruck(options.crashes), (random, time) =>
-      crash(random, time, random.pick(struck), later(random, time, 0.3)),
-    ),
-    ...times("ambushes", isAnybody ? options.ambushes : 0, (random, time) => {
+    ...times("crashes", (random, time) => crash(random, time, random.pick(struck), later(random, time, 0.3))),
+    ...times("ambushes", (random, time) => {
+      if (!isAnybody) return [];
       const when = { moment: random.pick(MOMENTS), changes: random.below(5) };
       return at(time, { kind: "ambush", ...when, torn: random.pick([0, 0, 1, 5]), ms: later(random, time, 0.3) - time });
     }),
-    ...times("power-cuts", ifAnyStruck(options["power-cuts"]), (random, time) =>
-      powerFailure(random, time, struck, () => later(random, time, 0.3)),
-    ),
-    ...times("wipes", wiped.length, (random, time, index) => {
+    ...times("power-cuts", (random, time) => powerFailure(random, time, struck, () => later(random, time, 0.3))),
+    ...times("wipes", (random, time, index) => {
       const replica = wiped[index] as number;
       const back = later(random, time, 0.5);
       const again = later(random, back, 1);
@@ -205,22 +191,20 @@ function troubles(seed: number, options: PlanOptions, { wiped, struck }: Roles):
       const losses = (random.chance(0.3) ? [time, again] : [time]).flatMap((each) => at(each, loss(partly, 0.6, replica)));
       return [...old, ...losses, ...at(back, restart(replica)), ...at(later(random, again, 0.5), restart(replica))];
     }),
-    ...times("client-restarts", options["client-restarts"], (random, time) =>
-      at(time, { kind: "restart-client", client: random.below(clients) }),
-    ),
-    ...mended("cuts", ifAnyStruck(options.cuts), 0.4, (random) => {
+    ...times("client-restarts", (random, time) => at(time, { kind: "restart-client", client: random.below(clients) })),
+    ...mended("cuts", 0.4, (random) => {
       const anySide = () => (random.chance(0.3) ? [random.pick(all)] : all.filter(() => random.chance(0.5)));
       const side = isAnybody ? anySide() : struck;
       return (random.chance(0.5) ? cut : part)(side, without(all, ...side));
     }),
-    ...mended("clogs", ifAnyStruck(options.clogs), 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
-    ...mended("losses", ifAnyStruck(options.losses), 0.6, (random) => {
+    ...mended("clogs", 0.4, (random) => clog([random.pick(struck)], allOrOne(random, all))),
+    ...mended("losses", 0.6, (random) => {
       // Often lose the messages of one phase, because replicas then lock batches that nobody can execute yet.
-      const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losable);
+      const message = isHosted && random.chance(0.7) ? random.pick(words.phases).name : random.pick(losableIn(draft));
       return { kind: "lose", message, from: isAnybody ? allOrOne(random, all, 0.6) : struck, to: allOrOne(random, all, 0.6) };
     }),
-    ...mended("client-cuts", options["client-cuts"], 0.6, (random) => cutClient(random.below(clients), ...several(random, all))),
-    ...times("slow", ifAnyStruck(options.slow), (random, time) => {
+    ...mended("client-cuts", 0.6, (random) => cutClient(random.below(clients), ...several(random, all))),
+    ...times("slow", (random, time) => {
       const slow = { kind: "slow", replica: random.pick(struck), inputMs: random.pick([1, 5, 20]) } as const;
       return [...at(time, slow), ...at(later(random, time, 0.3), { ...slow, inputMs: 0 })];
     }),
@@ -255,15 +239,15 @@ function powerFailure(random: Random, time: number, all: Ids, later: () => numbe
  * In a blackout, all replicas lose power at once. This function adds one of two tests to each blackout. In the first, a client writes just
  * before it and reads just after it. In the second, links fail beforehand, so that the power fails during a view change.
  */
-function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Action[]): Action[] {
-  const { replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = options;
+function aroundBlackouts(draft: Draft, faults: readonly Action[]): Action[] {
+  const { seed, replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = draft;
   const random = new Random(seed, "around blackouts");
   const cuts = faults.filter(({ kind }) => kind === "power-cut").map((each) => each.at);
   const blackouts = distinct(cuts).filter((time) => cuts.filter((each) => each === time).length === replicas);
   return blackouts.flatMap((time, index): readonly Action[] => {
-    const client = random.below(Math.max(1, clients - options["lying-clients"]));
+    const client = random.below(Math.max(1, clients - draft["lying-clients"]));
     const submit = (when: number, gets: number, later = 0) => {
-      const work = nextWork({ ...options, keys: 1, gets }, random, requests + 2 * index + 1 + later, "k");
+      const work = nextWork({ ...draft, keys: 1, gets }, random, requests + 2 * index + 1 + later, "k");
       return at(Math.max(0, Math.floor(when)), { kind: "submit", client, ...work });
     };
     if (random.chance(0.5)) {
@@ -273,29 +257,28 @@ function aroundBlackouts(seed: number, options: PlanOptions, faults: readonly Ac
       return [...submit(time - delayMs * (3 + 5 * random.next()), 0), ...reads];
     }
     const begin = Math.max(0, Math.floor(time - timeoutMs * (1 + random.next())));
-    const lost = someLosses(random, options, allOrOne(random, range(replicas)), allOrOne(random, range(replicas)));
+    const lost = someLosses(random, draft, allOrOne(random, range(replicas)), allOrOne(random, range(replicas)));
     return [...submit(begin, 0), ...at(begin, lost), ...at(Math.floor(time - (random.next() * (time - begin)) / 4), MEND)];
   });
 }
 
-function someLosses(random: Random, options: PlanOptions, from: Ids, to: Ids): Deed[] {
-  return losableIn(options).flatMap((message) => (random.chance(0.5) ? { kind: "lose", message, from, to } : []));
+function someLosses(random: Random, draft: Draft, from: Ids, to: Ids): Deed[] {
+  return losableIn(draft).flatMap((message) => (random.chance(0.5) ? { kind: "lose", message, from, to } : []));
 }
 
 /** Replicas lose files soon after the start or a change of the members. Also, some replicas start late or never. */
-function mishapsOf(seed: number, options: PlanOptions, roles: Roles, changes: readonly Action[]): Action[] {
-  const { liars, correct, wiped, core } = roles;
-  const { mishaps, protocol, f, trouble } = options;
-  if (mishaps === 0 || options["keep-up"] || core.length === 0) return [];
+function mishapsOf(draft: Draft, changes: readonly Action[]): Action[] {
+  const { seed, mishaps, protocol, f, trouble, correct, wiped, faulty, core } = draft;
+  if (mishaps === 0 || draft["keep-up"] || core.length === 0) return [];
   const random = new Random(seed, "mishaps");
-  const all = range(options.replicas);
-  const soonAfter = (time: number) => Math.min(trouble, time + 1 + Math.floor((random.next() * trouble) / 5));
+  const all = range(draft.replicas);
+  const soonAfter = (time: number) => Math.min(trouble, time + 1 + random.below(trouble / 5));
   const absent = without(correct, ...core);
   const some = absent.length > 0 ? absent : random.sample(correct, f);
   // A crash-tolerant cluster on several machines waits for all replicas to start. So each late replica must start in the end.
   const mayBeLate = absent.length === 0 || protocolNamed(protocol).toleratesLies;
   // Until it has started, a replica counts as one of the f faulty ones.
-  const late = mayBeLate && random.chance(0.7) ? some.slice(0, f - liars.length - wiped.length) : [];
+  const late = mayBeLate && random.chance(0.7) ? some.slice(0, f - faulty.length) : [];
   const installed = late.flatMap((replica) => at(core.includes(replica) ? soonAfter(0) : trouble, { kind: "install", replica }));
   const mishap = (): Deed[] => {
     const [lost] = wiped;
@@ -314,22 +297,23 @@ function mishapsOf(seed: number, options: PlanOptions, roles: Roles, changes: re
 const TIMEOUTS_PER_HICCUP = 4;
 
 /** For a moment, some links lose messages. The pauses between these hiccups are long enough for retransmissions. */
-function hiccups(seed: number, options: PlanOptions, work: readonly Action[]): Action[] {
+function hiccups(draft: Draft, work: readonly Action[]): Action[] {
+  const { seed, replicas, "timeout-ms": timeoutMs } = draft;
   const random = new Random(seed, "hiccups");
-  const periodMs = TIMEOUTS_PER_HICCUP * options["timeout-ms"];
-  return range(options["keep-up"] ? 0 : options.hiccups).flatMap((index) => {
+  const periodMs = TIMEOUTS_PER_HICCUP * timeoutMs;
+  return range(draft["keep-up"] ? 0 : draft.hiccups).flatMap((index) => {
     const start = index * periodMs;
     const requests = work.filter((each) => each.at >= start && each.at < start + periodMs / 4);
-    const time = (requests.length === 0 ? start : random.pick(requests).at) + random.below(3 * options["delay-ms"]);
-    const end = time + Math.floor(random.next() * HICCUP_SHARE * options["timeout-ms"]);
-    const [from, to] = [allOrOne(random, range(options.replicas)), allOrOne(random, range(options.replicas))];
-    const faults = at(time, random.chance(0.3) ? cut(from, to) : someLosses(random, options, from, to));
-    return end > options.trouble || faults.length === 0 ? [] : [...faults, ...at(end, MEND)];
+    const time = (requests.length === 0 ? start : random.pick(requests).at) + random.below(3 * draft["delay-ms"]);
+    const end = time + random.below(HICCUP_SHARE * timeoutMs);
+    const [from, to] = [allOrOne(random, range(replicas)), allOrOne(random, range(replicas))];
+    const faults = at(time, random.chance(0.3) ? cut(from, to) : someLosses(random, draft, from, to));
+    return end > draft.trouble || faults.length === 0 ? [] : [...faults, ...at(end, MEND)];
   });
 }
 
 /** The operator orders two changes of the service's code, which can fail (world/clusters.ts). Clients also replay some of these orders. */
-function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): readonly Action[] {
+function ordersOf({ seed, changes, clients, trouble }: Draft): readonly Action[] {
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
   const submitted = changes === 0 ? [] : [...orders, ...orders.map(() => random.pick(orders))];
@@ -341,11 +325,9 @@ function ordersOf(seed: number, { changes, clients, trouble }: PlanOptions): rea
 const FAULTS_MAX = 2;
 
 /** Draws changes of the members. Each new cluster still tolerates the liars and the replicas that lose their disk. */
-function changesOf(seed: number, options: PlanOptions, { liars, wiped }: Roles): readonly Action[] {
-  const { changes, mishaps, protocol, f, replicas, trouble } = options;
+function changesOf({ seed, changes, mishaps, protocol, f, replicas, trouble, faulty }: Draft): readonly Action[] {
   const random = new Random(seed, "changes");
   const { replicasFor } = protocolNamed(protocol);
-  const faulty = [...liars.map(({ replica }) => replica), ...wiped];
   const times = ascending(range(changes).map(() => random.below(trouble)));
   const early = new Random(seed, "abandoned changes");
   let now = { f, replicas };

@@ -8,14 +8,15 @@ import type { PlanOptions } from "./option-list.js";
 import { ANY } from "./options.js";
 import type { Ids, Plan } from "./plan.js";
 
-export type Roles = ReturnType<typeof rolesOf>;
+/** The seed, the options and the roles of a random plan. */
+export type Draft = ReturnType<typeof withRoles>;
 
 /**
- * Draws the liars and these sets of replicas: `wiped` will lose their disks, only `struck` suffer crashes and broken links, and
- * the `core` must recover after the faults.
+ * Draws the liars and these sets of replicas: `wiped` will lose their disks, `faulty` lie or are wiped, only `struck` suffer crashes and
+ * broken links, and the `core` must recover after the faults.
  */
-export function rolesOf(seed: number, options: PlanOptions) {
-  const { protocol, scene, f, replicas, clients, behaviour } = options;
+export function withRoles(seed: number, options: PlanOptions) {
+  const { protocol, scene, f, replicas, clients, liars, behaviour } = options;
   const random = new Random(seed, "cast");
   const ids = range(replicas);
   const { lies } = simProtocolNamed(protocol);
@@ -32,31 +33,31 @@ export function rolesOf(seed: number, options: PlanOptions) {
   const shared = random.pick(usual).name;
   const together = random.chance(0.4);
   const anyLie = () => rare?.name ?? (together ? shared : random.pick(usual).name);
-  const seats = scene === "none" ? random.sample(ids, options.liars) : ids.slice(0, options.liars);
+  const seats = scene === "none" ? random.sample(ids, liars) : ids.slice(0, liars);
   const drawn = seats.map((replica) => ({ replica, behaviour: known(lies, behaviour === ANY ? anyLie() : behaviour) }));
-  const liars = withBestSeat(random, protocol, drawn).toSorted((a, b) => a.replica - b.replica);
-  const correct = ids.filter((id) => !liars.some(({ replica }) => replica === id));
+  const lying = withBestSeat(random, protocol, drawn).toSorted((a, b) => a.replica - b.replica);
+  const correct = without(ids, ...lying.map(({ replica }) => replica));
   // After losing its disk, a replica counts as faulty until it votes again.
-  const wiped = random.sample(correct, Math.min(options.wipes, Math.max(0, f - liars.length)));
-  const lyingClients = Array.from({ length: Math.min(options["lying-clients"], clients) }, (_, index) => {
+  const wiped = random.sample(correct, Math.min(options.wipes, f - liars));
+  const faulty = [...without(ids, ...correct), ...wiped];
+  const lyingClients = range(Math.min(options["lying-clients"], clients)).map((index) => {
     // The lie `accomplice` is never drawn, because it only helps lying replicas (see `starvation` in options.ts).
     const { name } = random.pick(CLIENT_BEHAVIOURS.filter((each) => each.name !== "accomplice"));
     const pinned = options["client-behaviour"];
     return { client: clients - 1 - index, behaviour: known(CLIENT_BEHAVIOURS, pinned === ANY ? name : pinned) };
   });
-  const cast = { liars, correct, wiped, lyingClients };
-  // If the members change, every correct member of the last cluster must finish.
-  if (options.changes > 0) return { ...cast, struck: ids, core: options.liars > f ? [] : correct };
-  if (!options["keep-up"]) return { ...cast, struck: ids, core: coreOf(random, options, correct, wiped) };
-  const others = new Random(seed, "struck").sample(without(correct, ...wiped), Math.max(0, f - liars.length - wiped.length));
-  const struck = [...liars.map(({ replica }) => replica), ...wiped, ...others];
-  return { ...cast, struck, core: liars.length > f ? [] : without(correct, ...struck) };
+  const draft = { ...options, seed, lying, lyingClients, correct, wiped, wipes: wiped.length, faulty, struck: ids };
+  if (!options["keep-up"] || options.changes > 0) return { ...draft, core: coreOf(random, options, correct, wiped) };
+  const others = new Random(seed, "struck").sample(without(correct, ...wiped), f - faulty.length);
+  const struck = [...faulty, ...others];
+  return { ...draft, struck, core: liars > f ? [] : without(correct, ...struck) };
 }
 
 function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids): Ids {
-  const { protocol, scene, f, replicas, liars } = options;
+  const { protocol, scene, f, replicas, liars, changes, hiccups, trials } = options;
   if (liars > f) return [];
-  if (scene !== "none" || options.hiccups > 0 || (options.trials > 0 && !isOfUser(protocol))) return correct;
+  // If the members change, every correct member of the last cluster must finish.
+  if (changes > 0 || scene !== "none" || hiccups > 0 || (trials > 0 && !isOfUser(protocol))) return correct;
   const { quorums } = protocolNamed(protocol);
   // A user's own protocol has no rule that lets a replica vote again after it lost its disk.
   const firm = without(correct, ...wiped);

@@ -1,7 +1,7 @@
 import { ascending, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
-import { type Action, type Ids, lyingReplicas, NO_FAULTS, type Plan, type PlanSettings, type Trial } from "../plan/plan.js";
+import { type Action, type Ids, lyingReplicas, NO_FAULTS, PLAIN_SETTINGS, type Plan, type Trial } from "../plan/plan.js";
 
 export interface ShrinkStep {
   readonly candidate: Plan;
@@ -26,18 +26,17 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number):
   const isAllowed = isWithinFaults(plan) ? isWithinFaults : () => true;
   for (;;) {
     const before = best.plan;
-    for (const pass of passesFor(best.violation)) {
-      for (const candidate of pass(best)) {
-        const key = JSON.stringify(candidate);
-        if (seen.has(key) || !isAllowed(candidate)) continue;
-        if (runs >= runsMax) return { ...best, runs, minimal: false };
-        seen.add(key);
-        const found = yield { candidate, best: best.plan, runs };
-        runs += 1;
-        if (found !== null && isSameViolation(best.violation, found)) {
-          best.plan = candidate;
-          best.violation = found;
-        }
+    for (const change of allPasses(best, best.violation)) {
+      const candidate = { ...best.plan, ...change };
+      const key = JSON.stringify(candidate);
+      if (seen.has(key) || !isAllowed(candidate)) continue;
+      if (runs >= runsMax) return { ...best, runs, minimal: false };
+      seen.add(key);
+      const found = yield { candidate, best: best.plan, runs };
+      runs += 1;
+      if (found !== null && isSameViolation(best.violation, found)) {
+        best.plan = candidate;
+        best.violation = found;
       }
     }
     if (best.plan === before) return { ...best, runs, minimal: true };
@@ -49,65 +48,64 @@ function isSameViolation(sought: Violation, found: Violation): boolean {
   return found.checker === sought.checker || (sought.checker === "certificates" && found.checker === "agreement");
 }
 
-/** Yields smaller plans. A plan that still fails becomes `best.plan` before the pass continues. */
-type Pass = (best: Best) => Iterable<Plan>;
+type Change = Partial<Plan>;
+/** Changes that make `best.plan` smaller. If a changed plan still fails, it becomes `best.plan` before the pass continues. */
+type Pass = Iterable<Change>;
 
 type Best = { readonly plan: Plan };
 
 /** The passes that make the plan easiest to read come first. */
-function passesFor({ checker, at }: Violation): readonly Pass[] {
-  return [
-    ({ plan }) => [{ ...plan, actions: plan.actions.filter((action) => action.at <= at) }],
-    (best) => fewer(best, "actions"),
-    fewerReplicas,
-    fewerLiars,
-    fewerClients,
-    calmerNetwork,
-    plainerSettings,
-    plainerHeal,
-    // Skip these settings for liveness violations: they slow the cluster down, which could cause such a violation without any bug.
-    (best) => (checker === "liveness" ? [] : eachSetting(best, ONE_AT_A_TIME)),
-    plainerActions,
-    shorterTime,
-  ];
+function* allPasses(best: Best, { checker, at }: Violation): Pass {
+  yield { actions: best.plan.actions.filter((action) => action.at <= at) };
+  yield* fewer(best, "actions");
+  yield* fewerReplicas(best);
+  yield* fewerLiars(best);
+  yield* fewerClients(best);
+  yield* calmerNetwork(best);
+  yield* plainerSettings(best);
+  yield* plainerHeal(best);
+  // Skip these settings for liveness violations: they slow the cluster down, which could cause such a violation without any bug.
+  if (checker !== "liveness") yield* eachSetting(best, ONE_AT_A_TIME);
+  yield* plainerActions(best);
+  yield* shorterTime(best);
 }
 
 /** Delta debugging: removes smaller and smaller chunks. Starts at the end, because later items can depend on earlier ones. */
-function* withoutSome<T>(list: () => readonly T[], planWith: (items: readonly T[]) => Plan, least = 0): Iterable<Plan> {
+function* withoutSome<T>(list: () => readonly T[], changeTo: (items: readonly T[]) => Change, least = 0): Pass {
   for (let size = list().length; size >= 1; size = Math.floor(size / 2)) {
     for (let end = list().length; end > 0; end -= size) {
       const kept = list().filter((_, index) => index < end - size || index >= end);
-      if (kept.length >= least) yield planWith(kept);
+      if (kept.length >= least) yield changeTo(kept);
     }
   }
 }
 
-function* firstOf(best: Best, candidates: Iterable<Plan>): Iterable<Plan> {
+function* firstOf(best: Best, changes: Pass): Pass {
   const before = best.plan;
-  for (const candidate of candidates) {
-    yield candidate;
+  for (const change of changes) {
+    yield change;
     if (best.plan !== before) return;
   }
 }
 
-function fewer(best: Best, name: "actions" | "liars" | "lyingClients"): Iterable<Plan> {
-  const planWith = (items: readonly unknown[]) => ({ ...best.plan, [name]: items });
-  return withoutSome(() => best.plan[name], planWith);
+function fewer(best: Best, name: "actions" | "liars" | "lyingClients"): Pass {
+  const changeTo = (items: readonly unknown[]) => ({ [name]: items });
+  return withoutSome(() => best.plan[name], changeTo);
 }
 
-function* plainerActions(best: Best): Iterable<Plan> {
+function* plainerActions(best: Best): Pass {
   for (const index of best.plan.actions.keys()) {
     const action = () => best.plan.actions[index] as Action;
-    const planWith = (change: object) => ({ ...best.plan, actions: best.plan.actions.with(index, { ...action(), ...change }) });
+    const changeTo = (fields: object) => ({ actions: best.plan.actions.with(index, { ...action(), ...fields }) });
     for (const name of ["operations", "from", "to", "replicas"] as const) {
       const list = () => (action() as Partial<Record<typeof name, readonly unknown[]>>)[name] ?? [];
-      yield* withoutSome(list, (items) => planWith({ [name]: items }), 1);
+      yield* withoutSome(list, (items) => changeTo({ [name]: items }), 1);
     }
-    if ("effects" in action()) for (const change of [{ effects: 0 }, { torn: 0 }, { kind: "crash" }]) yield planWith(change);
+    if ("effects" in action()) for (const fields of [{ effects: 0 }, { torn: 0 }, { kind: "crash" }]) yield changeTo(fields);
   }
 }
 
-function* calmerNetwork(best: Best): Iterable<Plan> {
+function* calmerNetwork(best: Best): Pass {
   const changes: readonly Partial<Plan["network"]>[] = [
     { ...NO_FAULTS, delayMsMin: 1, delayMsMax: 1 },
     NO_FAULTS,
@@ -119,46 +117,38 @@ function* calmerNetwork(best: Best): Iterable<Plan> {
     { delayMsMin: 1, delayMsMax: 1 },
     { delayMsMax: best.plan.network.delayMsMin },
   ];
-  for (const change of changes) yield { ...best.plan, network: { ...best.plan.network, ...change } };
+  for (const change of changes) yield { network: { ...best.plan.network, ...change } };
 }
 
-const PLAIN: Partial<PlanSettings> = {
-  reads: "ordered",
-  compact: true,
-  digestsPerStep: 200,
-  answerBytesMax: 1 << 20,
-  batchBytesMax: 8_192,
-  operationSteps: 0,
-};
 const ONE_AT_A_TIME = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1, checkpointInterval: 128 };
 
-function* plainerSettings(best: Best): Iterable<Plan> {
+function* plainerSettings(best: Best): Pass {
   const clockRates = () => best.plan.settings.clockRates;
   yield* eachSetting(best, { clockRates: clockRates().map(() => 1) });
   for (const replica of clockRates().keys()) yield* eachSetting(best, { clockRates: clockRates().with(replica, 1) });
-  yield* eachSetting(best, PLAIN);
+  yield* eachSetting(best, PLAIN_SETTINGS);
 }
 
-function* eachSetting(best: Best, some: Partial<PlanSettings>): Iterable<Plan> {
-  for (const [name, value] of Object.entries(some)) yield { ...best.plan, settings: { ...best.plan.settings, [name]: value } };
+function* eachSetting(best: Best, some: Partial<Plan["settings"]>): Pass {
+  for (const [name, value] of Object.entries(some)) yield { settings: { ...best.plan.settings, [name]: value } };
 }
 
-function* plainerHeal(best: Best): Iterable<Plan> {
-  const withTrials = (trials: readonly Trial[]): Plan => ({ ...best.plan, heal: { ...best.plan.heal, trials } });
+function* plainerHeal(best: Best): Pass {
+  const withTrials = (trials: readonly Trial[]) => ({ heal: { ...best.plan.heal, trials } });
   yield* withoutSome(() => best.plan.heal.trials ?? [], withTrials);
   for (const name of ["clients", "deaf"] as const) {
     const { [name]: dropped, trials = [], ...heal } = best.plan.heal;
-    if (dropped !== undefined) yield { ...best.plan, heal: { ...heal, ...(trials.length > 0 && { trials }) } };
+    if (dropped !== undefined) yield { heal: { ...heal, ...(trials.length > 0 && { trials }) } };
   }
 }
 
 /** Moves actions earlier. Never shortens `heal.withinMs`, because even a cluster without a bug could then miss that limit. */
-function* shorterTime(best: Best): Iterable<Plan> {
+function* shorterTime(best: Best): Pass {
   const { actions, heal } = best.plan;
   const last = actions.at(-1)?.at ?? 0;
   const earlierHeals = [0, 0.125, 0.25, 0.5].map((part) => {
     const at = Math.min(heal.at, last + Math.ceil((heal.at - last) * part));
-    return { ...best.plan, heal: { ...heal, at } };
+    return { heal: { ...heal, at } };
   });
   yield* firstOf(best, earlierHeals);
   for (let before: Plan | null = null; before !== best.plan; ) {
@@ -175,31 +165,30 @@ function* shorterTime(best: Best): Iterable<Plan> {
 }
 
 /** `time` must keep the actions in order. It is also called for `heal.at`, with an `index` after the last action. */
-function atTimes(plan: Plan, time: (at: number, index: number) => number): Plan {
+function atTimes(plan: Plan, time: (at: number, index: number) => number): Change {
   return {
-    ...plan,
     actions: plan.actions.map((action, index) => ({ ...action, at: time(action.at, index) })),
     heal: { ...plan.heal, at: time(plan.heal.at, plan.actions.length) },
   };
 }
 
-function* fewerLiars(best: Best): Iterable<Plan> {
+function* fewerLiars(best: Best): Pass {
   yield* fewer(best, "liars");
   for (const copy of [...best.plan.twins.keys()].reverse()) yield withoutProcesses(best.plan, [best.plan.replicas + copy]);
   yield* fewer(best, "lyingClients");
   for (const [index, { replica }] of best.plan.liars.entries())
-    yield { ...best.plan, liars: best.plan.liars.with(index, { replica, behaviour: "silent" }) };
+    yield { liars: best.plan.liars.with(index, { replica, behaviour: "silent" }) };
 }
 
-function* fewerClients(best: Best): Iterable<Plan> {
+function* fewerClients(best: Best): Pass {
   for (let gone = best.plan.clients - 1; gone >= 0 && best.plan.clients > 1; gone--) {
     const stay = without(range(best.plan.clients), gone);
     const lyingClients = renumberedIn(best.plan.lyingClients, ["client"], stay);
-    yield { ...best.plan, clients: stay.length, lyingClients, actions: renumberedIn(best.plan.actions, ["client"], stay) };
+    yield { clients: stay.length, lyingClients, actions: renumberedIn(best.plan.actions, ["client"], stay) };
   }
 }
 
-function* fewerReplicas(best: Best): Iterable<Plan> {
+function* fewerReplicas(best: Best): Pass {
   for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1; ) {
     before = best.plan;
     yield* firstOf(best, withoutOneFault(before));
@@ -210,7 +199,7 @@ function* fewerReplicas(best: Best): Iterable<Plan> {
 }
 
 /** Returns plans whose f is one lower. They differ in which replica is the next primary, and in how many liars remain. */
-function* withoutOneFault(plan: Plan): Iterable<Plan> {
+function* withoutOneFault(plan: Plan): Pass {
   const goes = Math.floor((plan.replicas - 1) / plan.faults);
   const liars = lyingReplicas(plan);
   const honest = without(range(plan.replicas), ...liars);
