@@ -42,7 +42,7 @@ export interface DecodeError {
 }
 
 /** `decode` is safe for untrusted bytes and never throws. */
-export interface Codec<M extends MessageBase> {
+export interface Codec<M extends MessageBase = MessageBase> {
   encode(message: M): Uint8Array;
   decode(payload: Uint8Array): Decoded<M>;
 }
@@ -56,7 +56,7 @@ export interface Ports {
 }
 
 /** The first input is always `start`, which occurs only once. */
-export type Input<M extends MessageBase> = Readonly<
+export type Input<M extends MessageBase = MessageBase> = Readonly<
   | { kind: "start" }
   /** `via` is the authenticated peer that delivered the message: the signer, or a replica that relayed it. */
   | { kind: "message"; signed: SignedOf<M>; via: Principal }
@@ -67,7 +67,7 @@ export type Input<M extends MessageBase> = Readonly<
 export const HAND_OVER_TIMER = "hand-over";
 
 /** The host carries out the effects in order. Some only inform people, traces and checkers. */
-export type Effect<M extends MessageBase> = Readonly<
+export type Effect<M extends MessageBase = MessageBase> = Readonly<
   /** The host writes the record before it sends any later message. `sync` can be false if a quorum already has the record's data. */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
@@ -102,7 +102,7 @@ export interface SavedCheckpoint {
 export type Encoded = Pick<Signed, "signer" | "payload" | "attachment">;
 
 /** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only InvariantError. */
-export interface Machine<M extends MessageBase> {
+export interface Machine<M extends MessageBase = MessageBase> {
   reasonToLeaveUnread?(via: Principal, encoded: Encoded): Readonly<{ message: M["kind"]; reason: string }> | null;
   /** Called before the signature is checked. Has no side effects. */
   reasonToDrop(from: Principal, message: M): string | null;

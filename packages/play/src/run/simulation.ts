@@ -193,7 +193,7 @@ export class Simulation {
     const { patience } = this.run.facts;
     if (patience === null) return;
     for (const [replica, clocks] of this.run.clocks.entries()) {
-      const until = this.cluster.world.replicas[replica]?.dueAt(patience) ?? null;
+      const until = this.cluster.world.replicas[replica]?.timers.dueAt(patience) ?? null;
       if (until !== (clocks.at(-1)?.until ?? null)) clocks.push({ at: this.cluster.now, until });
     }
   }

@@ -1,9 +1,9 @@
 import { SERVICES, type Service } from "@bft/core";
 import type { Plan } from "./plan.js";
 
+/** Returns a plain object that callers can spread, even if a user's service is an instance of a class. */
 export function serviceOf({ service, settings: { operationSteps } }: Pick<Plan, "service" | "settings">): Service {
   const named = serviceNamed(service);
-  if (operationSteps === 0) return named;
   return {
     name: named.name,
     usage: named.usage,

@@ -6,7 +6,6 @@ import { historyOf } from "../linearizability/history.js";
 import { ExecutedOrder } from "../linearizability/known-order.js";
 import { factsOf } from "../plan/facts.js";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
-import { serviceOf } from "../plan/service.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import { operated } from "../world/clusters.js";
 import { recover } from "../world/recovery.js";
@@ -110,7 +109,7 @@ export function reasonIn(situation: string): string {
 const STEPS_MAX = 500_000;
 
 export function historyCheck(plan: Plan) {
-  const service = operated(serviceOf(plan), Number.POSITIVE_INFINITY);
+  const service = operated(plan, Number.POSITIVE_INFINITY);
   const liars = lyingReplicas(plan);
   const clientEvents: TraceEvent[] = [];
   const order = new ExecutedOrder();
@@ -136,7 +135,7 @@ export function historyCheck(plan: Plan) {
 /** If a client submits requests in order, replicas execute them in this order (replication/client-table.ts). */
 export function clientOrder(
   executed: readonly Pick<ExecutedRequest, "client" | "timestamp">[],
-  clients: readonly Pick<SimClient, "id" | "inOrder" | "isLying">[],
+  clients: readonly SimClient[],
   at: number,
 ): Violation | null {
   const last = new Map<number, number>();

@@ -4,20 +4,19 @@ import type {
   Input,
   Machine,
   MachineStatus,
-  MessageBase,
   Protocol,
   QuorumSystem,
   ReplicaConfig,
   ReplicaId,
   Service,
   Signed,
-  SignedOf,
   Snapshot,
   Succession,
 } from "@bft/core";
 import { getOrCreate, OperationError, principalName, range, readSuccession, successionOperation, without } from "@bft/core";
 import { replicaIds } from "../byzantine/lie.js";
 import type { Change, Plan } from "../plan/plan.js";
+import { serviceOf } from "../plan/service.js";
 
 export interface Member {
   readonly id: ReplicaId;
@@ -30,7 +29,7 @@ export interface Member {
   answer(asker: Member): number;
   hasReplaced(from: number, sentAt: number): boolean;
   state(): Snapshot;
-  take(input: Input<MessageBase>, cluster: Cluster): void;
+  take(input: Input, cluster: Cluster): void;
 }
 
 /** A change of the members ends a cluster, and the next cluster continues with its state (core/src/replication/succession.ts). */
@@ -58,14 +57,15 @@ export class Clusters {
   latest: Cluster;
   /** The cluster in `cluster.json`. If all replicas run on one machine, they share that file. */
   adopted: Cluster;
-  readonly #service: Service;
+  readonly #plan: Plan;
   readonly #protocol: Protocol;
   readonly #later = new Map<string, Following>();
   /** For the key of each replica, the processes that have handled messages from it. */
   readonly #heard = new Map<string, Set<number>>();
 
-  constructor({ replicas, faults }: Plan, protocol: Protocol, service: Service, members: readonly Member[]) {
-    this.#service = service;
+  constructor(plan: Plan, protocol: Protocol, members: readonly Member[]) {
+    const { replicas, faults } = plan;
+    this.#plan = plan;
     this.#protocol = protocol;
     const keys = range(replicas).map((id) => keyName(id, 0));
     const first = { ...this.#newCluster(0, replicas, faults), id: "0", earlier: [], keys, members };
@@ -74,7 +74,7 @@ export class Clusters {
 
   #newCluster(number: number, replicas: number, faults: number) {
     const system = this.#protocol.quorums(replicas, faults);
-    return { number, replicas, faults, system, service: operated(this.#service, number), successors: new Map() };
+    return { number, replicas, faults, system, service: operated(this.#plan, number), successors: new Map() };
   }
 
   named(id: string): Cluster {
@@ -96,7 +96,7 @@ export class Clusters {
     return following.every(({ keys }) => keys[id] === cluster.keys[id]) ? following : [];
   }
 
-  noteHeard(process: number, input: Input<MessageBase>, { keys }: Cluster): void {
+  noteHeard(process: number, input: Input, { keys }: Cluster): void {
     if (input.kind !== "message" || input.via.role !== "replica") return;
     getOrCreate(this.#heard, keys[input.via.id] ?? "", () => new Set()).add(process);
   }
@@ -137,19 +137,6 @@ export function keyName(replica: number, newInCluster: number): string {
   return `${replica} from ${newInCluster}`;
 }
 
-/**
- * Returns the next cluster if nobody but the operator can tell the replica about it. That is the case if no running correct
- * replica has moved on, and the replicas in the old cluster are no longer a quorum.
- */
-export function nextFromOperator({ id, cluster }: Member): Following | null {
-  const [next] = cluster.successors.values();
-  if (next === undefined) return null;
-  const others = cluster.members.filter((each) => each.id !== id && each.up && !each.isLying);
-  const left = others.filter((each) => each.cluster === cluster && each.status()?.abstaining === null);
-  const isEnough = left.length + 1 >= cluster.system.quorum;
-  return isEnough || others.some((each) => each.earlier.left.has(cluster)) ? null : next;
-}
-
 /** The operator signs each order for one cluster. So after one change of the members, a competing order is invalid. */
 export function signatureFor(cluster: number): string {
   return `operator-of-cluster-${cluster}`;
@@ -158,12 +145,11 @@ export function signatureFor(cluster: number): string {
 /** A simulated change of the code installs the same service again. Its migration fails on purpose if the store has fewer entries. */
 const ENTRIES_MIN = 3;
 
-/** Returns a service that also executes the operator's orders for the cluster with this number. */
-export function operated(service: Service, cluster: number): Service {
-  // A user's service is an instance of a class, so `...service` would lose its methods.
-  const plain = { name: service.name, usage: service.usage, execute: service.execute.bind(service) };
+/** Returns the plan's service, which also executes the operator's orders for the cluster with this number. */
+export function operated(plan: Plan, cluster: number): Service {
+  const service = serviceOf(plan);
   const next: Service = {
-    ...plain,
+    ...service,
     migrate(store) {
       if (store.scan("", null, ENTRIES_MIN).length < ENTRIES_MIN) throw new OperationError("there is too little data");
     },
@@ -174,7 +160,7 @@ export function operated(service: Service, cluster: number): Service {
     digestOf: () => "",
     serviceOf: () => next,
   };
-  return { ...plain, builder };
+  return { ...service, builder };
 }
 
 /** The operation that orders this change, or null if nothing would change. */
@@ -200,7 +186,7 @@ const HEARD_MAX = 256;
 /** Answers the messages that a replica gets from the clusters that it has left. */
 export class EarlierClusters {
   /** The proof of how each cluster ended. A liar also keeps its old machine, and so takes part in several clusters. */
-  readonly left = new Map<Cluster, Readonly<{ proof: Signed; machine: Machine<MessageBase> | null }>>();
+  readonly left = new Map<Cluster, Readonly<{ proof: Signed; machine: Machine | null }>>();
   readonly #nextProofAt = new Map<string, number>();
   heard: Signed[] = [];
 
@@ -209,11 +195,11 @@ export class EarlierClusters {
     if (this.heard.length > 2 * HEARD_MAX) this.heard = this.heard.slice(HEARD_MAX);
   }
 
-  leave(cluster: Cluster, proof: Signed, machine: Machine<MessageBase> | null): void {
+  leave(cluster: Cluster, proof: Signed, machine: Machine | null): void {
     this.left.set(cluster, { proof, machine: machine ?? this.left.get(cluster)?.machine ?? null });
   }
 
-  answer(input: Input<MessageBase> & { kind: "message" }, cluster: Cluster, now: number): readonly Effect<MessageBase>[] {
+  answer(input: Input & { kind: "message" }, cluster: Cluster, now: number): readonly Effect[] {
     const { proof, machine } = this.left.get(cluster) ?? {};
     if (machine) return machine.step(input);
     const { signed, via } = input;
@@ -221,7 +207,6 @@ export class EarlierClusters {
     // Never answer a proof with a proof. Otherwise, two replicas could send each other proofs forever.
     if (proof === undefined || signed.kind === proof.kind || now < (this.#nextProofAt.get(name) ?? 0)) return [];
     this.#nextProofAt.set(name, now + PROOF_EVERY_MS);
-    const said = { signed: proof as SignedOf<MessageBase> };
-    return [via.role === "client" ? { kind: "reply", to: via.id, ...said } : { kind: "send", to: via.id, ...said }];
+    return [via.role === "client" ? { kind: "reply", to: via.id, signed: proof } : { kind: "send", to: via.id, signed: proof }];
   }
 }

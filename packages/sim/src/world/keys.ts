@@ -29,7 +29,7 @@ export type MacRule = ((payload: Uint8Array) => boolean) | null;
 export function asReceived(
   sent: Signed,
   from: Principal,
-  codec: Codec<MessageBase>,
+  codec: Codec,
   cluster = 0,
   carriesMac: MacRule = null,
 ): Signed | string {

@@ -3,7 +3,6 @@ import { lagMsOf } from "../checkers/liveness.js";
 import { kill, powerCut, restart } from "../plan/deeds.js";
 import { lyingReplicas, type Trial } from "../plan/plan.js";
 import { freshWork } from "../plan/workload.js";
-import { nextFromOperator } from "./clusters.js";
 import type { World } from "./world.js";
 
 /** The first pause between two looks at the cluster. Later pauses grow, because a stuck cluster can run for minutes. */
@@ -105,10 +104,7 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   /** Under load, some replica is always behind. So each only has to reach `executed`, the highest sequence number at the last look. */
   function look(executed: number): void {
     const core = coreNow();
-    for (const replica of world.replicas) {
-      const following = nextFromOperator(replica);
-      if (following !== null) replica.follow(following);
-    }
+    for (const replica of world.replicas) replica.followOperator();
     if (scheduler.now >= began + withinMs) return world.end();
     const states = core.map((id) => world.replicas[id]?.status() ?? null);
     const isInLatest = core.every((id) => world.replicas[id]?.cluster === world.clusters.latest);

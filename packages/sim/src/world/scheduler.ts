@@ -77,20 +77,21 @@ function isBefore(a: Task, b: Task): boolean {
 export type Timers = ReturnType<typeof timersOf>;
 
 /** The named timers of one process, whose clock runs at `rate` times the true speed. Starting a running timer restarts it. */
-export function timersOf(scheduler: Scheduler, rate: number, fire: (name: string) => void) {
+export function timersOf(scheduler: Scheduler, rate: number, onFired: (name: string) => void) {
   /** The latest task of each running timer. A timer's earlier tasks stay in the scheduler, but do nothing. */
   const running = new Map<string, Pick<Task, "due">>();
+  const fire = (name: string) => {
+    if (running.delete(name)) onFired(name);
+  };
   return {
     start(name: string, delayMs: number): void {
-      const run = () => {
-        if (running.get(name) !== task) return;
-        running.delete(name);
-        fire(name);
-      };
       const task = { due: scheduler.now + delayMs / rate };
       running.set(name, task);
-      scheduler.at(task.due, run);
+      scheduler.at(task.due, () => {
+        if (running.get(name) === task) fire(name);
+      });
     },
+    fire,
     dueAt: (name: string): number | null => running.get(name)?.due ?? null,
     cancel: (name: string) => void running.delete(name),
     clear: () => running.clear(),

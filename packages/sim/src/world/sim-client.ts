@@ -53,8 +53,8 @@ export class SimClient {
   #behaviourNow(): ClientBehaviour | null {
     if (this.#lie === null) return null;
     const random = new Random(this.#world.plan.seed, `lying client ${this.id}`);
-    const cluster = { replicas: this.cluster.replicas, window: this.#config.window };
-    return createClientBehaviour(this.#lie, { ...cluster, self: this.id, ports: this.#ports, random });
+    const { self, window } = this.#config;
+    return createClientBehaviour(this.#lie, { replicas: this.cluster.replicas, window, self, ports: this.#ports, random });
   }
 
   get #ports() {

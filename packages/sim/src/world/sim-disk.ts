@@ -1,18 +1,19 @@
-import type { Change, Disk, LogChange, Machine, MessageBase, NamedLog, ReplicaRecord, SavedState } from "@bft/core";
+import type { Change, Disk, LogChange, Machine, NamedLog, ReplicaRecord, SavedState } from "@bft/core";
 import { DamageError, isInUse, NEVER_VOTED } from "@bft/core";
 import type { Part } from "../plan/plan.js";
 
 /** The cause of a crash. A power cut also destroys data that is not synced. */
 export type Loss = "process" | "power";
 
-type State = NonNullable<SavedState["state"]>;
-type Replay = (log: NamedLog, saved: Omit<SavedState, "session">) => Machine<MessageBase>;
+type State = SavedState["state"];
+export type Saved = Omit<SavedState, "session">;
+type Replay = (log: NamedLog, saved: Saved) => Machine;
 
 export class SimDisk implements Disk {
   /** If this function throws an error, the change doesn't happen. */
   beforeChange: () => void = () => undefined;
   replayWith: Replay | null = null;
-  copy: SavedState["state"] = null;
+  copy: State = null;
   readonly keyFiles = new Set<string>();
   readonly #logs = new Map<string, SimLog>();
   #record: ReplicaRecord | null;
@@ -62,7 +63,7 @@ export class SimDisk implements Disk {
   }
 
   /** @throws DamageError */
-  open(log: NamedLog, beginning: () => SavedState["state"]): Omit<SavedState, "session"> {
+  open(log: NamedLog, beginning: () => State): Saved {
     const found = this.#logs.get(log.name);
     if (found === undefined) throw new DamageError("its log is missing");
     const { state, ...rest } = found.content();
@@ -74,7 +75,7 @@ export class SimDisk implements Disk {
     this.#logs.get(name)?.sync();
   }
 
-  replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase> {
+  replay(log: NamedLog, beginning: () => State): Machine {
     if (this.replayWith === null) throw new TypeError("nobody uses this disk");
     return this.replayWith(log, this.open(log, beginning));
   }
@@ -83,7 +84,7 @@ export class SimDisk implements Disk {
     return null;
   }
 
-  copiedState(): SavedState["state"] {
+  copiedState(): State {
     return this.copy;
   }
 
@@ -125,8 +126,8 @@ interface Segment {
 }
 
 export class SimLog {
-  #state: State | null = null;
-  #fetched: State | null = null;
+  #state: State = null;
+  #fetched: State = null;
   readonly #segments = new Map<number, Segment>([[0, { records: [], synced: 0 }]]);
   #powerFailed = false;
   isDamaged = false;

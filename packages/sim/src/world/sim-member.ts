@@ -1,4 +1,4 @@
-import type { Machine, MessageBase, NamedLog, Signed, Snapshot } from "@bft/core";
+import type { Machine, NamedLog, Signed, Snapshot } from "@bft/core";
 import { answerTo, DamageError, heritageOf, verdictOn } from "@bft/core";
 import type { Mislaid, Part } from "../plan/plan.js";
 import type { Cluster, Following, Member } from "./clusters.js";
@@ -119,7 +119,17 @@ export class SimMember extends SimReplica implements Member {
     if (following.length > 0 && this.cluster.keys[this.id] === this.key) this.tellMembership(false);
   }
 
-  follow(next: Following): void {
+  /**
+   * The operator tells the replica about the next cluster if nobody else can. That is the case if no running correct replica has moved
+   * on, and the replicas in the old cluster are no longer a quorum.
+   */
+  followOperator(): void {
+    const { cluster } = this;
+    const [next] = cluster.successors.values();
+    if (next === undefined) return;
+    const others = cluster.members.filter((each) => each.id !== this.id && each.up && !each.isLying);
+    const left = others.filter((each) => each.cluster === cluster && each.status()?.abstaining === null);
+    if (left.length + 1 >= cluster.system.quorum || others.some((each) => each.earlier.left.has(cluster))) return;
     if (this.machine !== null) return this.moveTo(next, this.machine, this.#signedAgain(next.proof));
     if (this.#asked === null) return;
     // The replica still asks whether it is new, but the others have moved on. So the operator restarts it in the next cluster.
@@ -132,7 +142,7 @@ export class SimMember extends SimReplica implements Member {
     return { ...proof, signer: this.principal, signature: this.world.portsOf(this.principal, this.cluster).sign(proof.payload) };
   }
 
-  protected moveTo(next: Cluster, machine: Machine<MessageBase>, proof: Signed): void {
+  protected moveTo(next: Cluster, machine: Machine, proof: Signed): void {
     this.journal.flush();
     const { log } = this.journal;
     if (log !== null) this.identity.note(log, heritageOf(machine));

@@ -4,12 +4,10 @@ import type {
   Input,
   Machine,
   MachineStatus,
-  MessageBase,
   NamedLog,
   Principal,
   ReplicaConfig,
   ReplicaId,
-  SavedState,
   SessionId,
   Signed,
 } from "@bft/core";
@@ -22,7 +20,7 @@ import { Random } from "../random.js";
 import { type Cluster, EarlierClusters, type Succeeded } from "./clusters.js";
 import { Journal } from "./journal.js";
 import { type Timers, timersOf } from "./scheduler.js";
-import { type Loss, SimDisk } from "./sim-disk.js";
+import { type Loss, type Saved, SimDisk } from "./sim-disk.js";
 import type { Sender, Surroundings } from "./surroundings.js";
 
 const RETAINED_EVERY_MS = 1_000;
@@ -53,11 +51,12 @@ export abstract class SimReplica {
   readonly joined: Cluster;
   readonly earlier = new EarlierClusters();
   readonly disk: SimDisk;
+  readonly timers: Timers;
   protected readonly world: Surroundings;
   protected readonly key: string;
   protected readonly journal: Journal;
   protected identity: Identity;
-  protected machine: Machine<MessageBase> | null = null;
+  protected machine: Machine | null = null;
   /** Increases with every start and crash. */
   protected life = 0;
   /** Each kind of choice has its own random sequence, so that one kind doesn't change the others. */
@@ -65,11 +64,10 @@ export abstract class SimReplica {
   readonly #recoveries: Random;
   readonly #busyDisk: Random;
   readonly #stops: Random;
-  readonly #timers: Timers;
   /** A liar's memory is stored under this object (protocols/hosted/lies/speaker.ts). So replace it only when the cluster changes. */
   #config: ReplicaConfig;
   #isFlushing = false;
-  #behaviour: Behaviour<MessageBase> | null = null;
+  #behaviour: Behaviour | null = null;
   #lie: { readonly name: string; readonly accomplices: Ids } | null = null;
   /** The number of log entries since the start. */
   #records = 0;
@@ -79,21 +77,20 @@ export abstract class SimReplica {
   #busyUntil = 0;
   #nextRetained = 0;
   /** The waiting inputs, or null if the replica isn't paused. */
-  #paused: (readonly [Input<MessageBase>, Cluster])[] | null = null;
+  #paused: (readonly [Input, Cluster])[] | null = null;
   #next: Succeeded | null = null;
   #isRetired = false;
 
   /** @param disk the disk of the previous replica with this id, if the new replica takes it over */
   constructor(process: number, world: Surroundings, cluster: Cluster, disk?: SimDisk) {
     const { replicas, seed, settings, liars, twins } = world.plan;
-    const self = (twins[process - replicas] ?? process) as ReplicaId;
     this.process = process;
-    this.id = self;
-    this.principal = replicaPrincipal(self);
+    this.id = (twins[process - replicas] ?? process) as ReplicaId;
+    this.principal = replicaPrincipal(this.id);
     this.world = world;
     this.cluster = this.joined = cluster;
     this.#config = this.#configIn(cluster);
-    this.key = cluster.keys[self] ?? "";
+    this.key = cluster.keys[this.id] ?? "";
     this.#saves = new Random(seed, `replica ${process}`);
     this.#recoveries = new Random(seed, `recoveries of replica ${process}`);
     this.#busyDisk = new Random(seed, `disk of replica ${process}`);
@@ -102,15 +99,15 @@ export abstract class SimReplica {
     this.disk.keyFiles.add(this.key);
     this.identity = new Identity(this.disk, world.isSpread);
     this.journal = new Journal(this.disk, (happening) => this.tell(happening));
-    const rate = settings.clockRates[self] ?? 1;
-    this.#timers = timersOf(world.scheduler, rate, (timer) => this.take({ kind: "timer-fired", timer }));
-    const own = cluster.number === 0 ? liars.find(({ replica }) => replica === self) : undefined;
+    const rate = settings.clockRates[this.id] ?? 1;
+    this.timers = timersOf(world.scheduler, rate, (timer) => this.take({ kind: "timer-fired", timer }));
+    const own = cluster.number === 0 ? liars.find(({ replica }) => replica === this.id) : undefined;
     const accomplices = liars.map(({ replica }) => replica);
     if (own !== undefined) this.behave(own.behaviour, accomplices);
   }
 
   /** Called when the `machine` has ended its cluster, and the cluster `next` continues. */
-  protected abstract moveTo(next: Cluster, machine: Machine<MessageBase>, proof: Signed): void;
+  protected abstract moveTo(next: Cluster, machine: Machine, proof: Signed): void;
 
   get up(): boolean {
     return this.machine !== null;
@@ -122,16 +119,6 @@ export abstract class SimReplica {
 
   status(): MachineStatus | null {
     return this.#paused === null ? (this.machine?.inspect() ?? null) : null;
-  }
-
-  dueAt(timer: string): number | null {
-    return this.#timers.dueAt(timer);
-  }
-
-  fire(timer: string): void {
-    if (this.dueAt(timer) === null) return;
-    this.#timers.cancel(timer);
-    this.take({ kind: "timer-fired", timer });
   }
 
   protected newProcess(): void {
@@ -166,7 +153,7 @@ export abstract class SimReplica {
     return { ...settingsOf(this.world.plan, this.id), replicas, faults, ...(start && { start }) };
   }
 
-  #machineIn(cluster: Cluster, saved: Omit<SavedState, "session">): Machine<MessageBase> {
+  #machineIn(cluster: Cluster, saved: Saved): Machine {
     const ports = this.world.portsOf(this.principal, cluster);
     return this.world.protocol.core.replica(this.#configIn(cluster), ports, cluster.service, {
       ...saved,
@@ -226,7 +213,7 @@ export abstract class SimReplica {
   }
 
   /** Handles an input after the earlier ones. For a message, `cluster` is the sender's cluster. */
-  take(input: Input<MessageBase>, cluster = this.cluster): void {
+  take(input: Input, cluster = this.cluster): void {
     if (this.#paused !== null) return void this.#paused.push([input, cluster]);
     const { scheduler } = this.world;
     if (this.#inputMs === 0 && this.#busyUntil <= scheduler.now) return this.#step(input, cluster);
@@ -235,15 +222,19 @@ export abstract class SimReplica {
     scheduler.at(this.#busyUntil, step);
   }
 
-  #step(input: Input<MessageBase>, cluster: Cluster): void {
+  #step(input: Input, cluster: Cluster): void {
     const machine = this.machine;
     if (machine === null) return;
     if (cluster === this.cluster) return this.guard(() => this.#handle(machine, input));
-    this.world.clusters.noteHeard(this.process, input, cluster);
-    this.#answerEarlier(input, cluster);
+    const { process, principal, isLying, world } = this;
+    world.clusters.noteHeard(process, input, cluster);
+    if (input.kind !== "message" || cluster.number > this.cluster.number) return;
+    if (isLying) this.earlier.hear(input.signed);
+    const answers = this.earlier.answer(input, cluster, world.scheduler.now);
+    for (const effect of answers) this.#send(effect, { process, principal, isLying, cluster });
   }
 
-  #handle(machine: Machine<MessageBase>, input: Input<MessageBase>): void {
+  #handle(machine: Machine, input: Input): void {
     const { cluster } = this;
     if (this.world.isSpread && input.kind === "message" && input.via.role === "replica")
       this.identity.update((record) => withHeard(record, cluster.keys[input.via.id] ?? "", cluster.keys));
@@ -268,7 +259,7 @@ export abstract class SimReplica {
     this.#afterInput(machine);
   }
 
-  #afterInput(machine: Machine<MessageBase>): void {
+  #afterInput(machine: Machine): void {
     this.#flushSoon();
     // A real replica saves its state in the background, some time after the checkpoint.
     if (this.world.plan.settings.compact && this.#saves.chance(0.2)) this.journal.saveState();
@@ -315,14 +306,14 @@ export abstract class SimReplica {
     } catch (error) {
       if (error instanceof Crashed) throw error;
       this.machine = null;
-      this.#timers.clear();
+      this.timers.clear();
       const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
       this.tell({ kind: "broke", replica: this.id, error: what });
       return null;
     }
   }
 
-  #carryOut(effect: Effect<MessageBase>, input: Input<MessageBase>): void {
+  #carryOut(effect: Effect, input: Input): void {
     if (effect.kind === "send" || effect.kind === "broadcast" || effect.kind === "reply") this.journal.flush();
     const happening = this.world.protocol.core.telling.ofEffect(effect, this.id, this.cluster.replicas, input);
     this.journal.tell(happening, effect.kind === "checkpoint-stable");
@@ -331,16 +322,15 @@ export abstract class SimReplica {
       case "checkpoint-stable":
         if (effect.kind === "persist") this.#tellRecord(effect.record, effect.sync);
         this.#records += 1;
-        this.journal.add(effect);
-        return;
+        return this.journal.add(effect);
       case "send":
       case "broadcast":
       case "reply":
         return this.#send(effect);
       case "start-timer":
-        return this.#timers.start(effect.timer, effect.delayMs);
+        return this.timers.start(effect.timer, effect.delayMs);
       case "cancel-timer":
-        return this.#timers.cancel(effect.timer);
+        return this.timers.cancel(effect.timer);
       case "state-installed":
         this.transfers += 1;
         return;
@@ -362,14 +352,7 @@ export abstract class SimReplica {
     this.behave(this.#lie?.name ?? null, accomplices);
   }
 
-  #answerEarlier(input: Input<MessageBase>, cluster: Cluster): void {
-    if (input.kind !== "message" || cluster.number > this.cluster.number) return;
-    if (this.isLying) this.earlier.hear(input.signed);
-    const sender = { process: this.process, principal: this.principal, isLying: this.isLying, cluster };
-    for (const effect of this.earlier.answer(input, cluster, this.world.scheduler.now)) this.#send(effect, sender);
-  }
-
-  #send(effect: Effect<MessageBase>, sender: Sender = this): void {
+  #send(effect: Effect, sender: Sender = this): void {
     if (effect.kind === "send") this.world.send(sender, replicaPrincipal(effect.to), effect.signed);
     if (effect.kind === "reply") this.world.send(sender, clientPrincipal(effect.to), effect.signed);
     if (effect.kind !== "broadcast") return;
@@ -378,10 +361,10 @@ export abstract class SimReplica {
   }
 
   /** A new replica has taken over this id. On several machines, the old replica keeps running, but its events no longer enter the trace. */
-  retire(isReplacedHere: boolean): void {
+  retire(): void {
     this.#isRetired = true;
     // On one machine, the new replica starts only after the old one has ended.
-    if (isReplacedHere) this.die();
+    if (!this.world.isSpread) this.die();
   }
 
   protected tell(happening: Happening | null): void {
@@ -395,7 +378,7 @@ export abstract class SimReplica {
     this.#paused = null;
     this.machine = null;
     this.life += 1;
-    this.#timers.clear();
+    this.timers.clear();
   }
 
   /** A replica that is down can still lose records in a power cut. */
@@ -432,7 +415,7 @@ export function settingsOf(
 }
 
 /** As in a real replica, the machine handles only the messages that pass its cheap checks (net/src/receive.ts). */
-export function whyDropped(machine: Machine<MessageBase>, input: Input<MessageBase>): Effect<MessageBase> | null {
+export function whyDropped(machine: Machine, input: Input): Effect | null {
   if (input.kind !== "message") return null;
   const { signed, via } = input;
   const { signer: from, kind: message } = signed;

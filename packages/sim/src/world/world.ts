@@ -1,22 +1,8 @@
-import type {
-  ClientId,
-  ClientMessage,
-  Happening,
-  MessageBase,
-  Ports,
-  Principal,
-  ReplicaId,
-  SavedState,
-  Signed,
-  SignedOf,
-  TraceEvent,
-} from "@bft/core";
+import type { ClientId, ClientMessage, Happening, Ports, Principal, ReplicaId, Signed, SignedOf, TraceEvent } from "@bft/core";
 import { fromHex, getOrCreate, macRule, messageIdOf, principalName, replicaPrincipal } from "@bft/core";
 import { falseCopy } from "../byzantine/false-copy.js";
-import { type ByKind, byKind } from "../collections.js";
 import { faultText } from "../faults.js";
 import type { Change, Deed, Plan } from "../plan/plan.js";
-import { serviceOf } from "../plan/service.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { Random } from "../random.js";
@@ -31,13 +17,9 @@ import type { Sender, Surroundings } from "./surroundings.js";
 /** The probability that a liar hands new replicas a false copy of the state. True copies are not simulated: they would only save time. */
 const COPIES_FROM_LIARS = 0.5;
 
-export interface Flight {
-  readonly from: Principal;
-  readonly to: Principal;
-  readonly signed: Signed;
-  readonly sentAt: number;
-  readonly fate: Fate;
-}
+type Letter = Readonly<{ from: Principal; to: Principal; signed: Signed }>;
+export type Flight = Letter & Readonly<{ sentAt: number; fate: Fate }>;
+type Fields = Readonly<Record<string, unknown>>;
 
 /** A cluster and its clients in virtual time. Processes are numbered in this order: replicas, second copies of twins, clients. */
 export class World implements Surroundings {
@@ -62,11 +44,11 @@ export class World implements Surroundings {
   readonly #onFlight: ((flight: Flight) => void) | undefined;
   readonly #carriesMac: MacRule;
   #ended = false;
-  readonly #fields = new WeakMap<MessageBase, Readonly<Record<string, unknown>>>();
+  readonly #fields = new WeakMap<object, Fields>();
   /** New replicas that `#recruit` will start in a moment. Until then, no action can start them. */
   readonly #expected = new Set<SimMember>();
-  /** Every sent message, by its id, for `deliver` actions. Only plans whose network loses everything need this. */
-  readonly #sent: Map<string, readonly [from: Sender, signed: Signed]> | null;
+  /** For the id of each sent message, a function that delivers it. Only plans whose network loses everything need this. */
+  readonly #sent: Map<string, (receiver: ReplicaId) => void> | null;
   readonly ambushes: Extract<Deed, { kind: "ambush" }>[] = [];
   #hasBegun = false;
 
@@ -89,10 +71,9 @@ export class World implements Surroundings {
     this.network = networkOf(plan.seed, firstClient + plan.clients, plan.network, this.scheduler);
     for (const { replica, behaviour } of plan.liars) this.tell({ kind: "behaves", replica, behaviour });
     const members: SimMember[] = [];
-    this.clusters = new Clusters(plan, this.protocol.core, serviceOf(plan), members);
-    const { first } = this.clusters;
+    this.clusters = new Clusters(plan, this.protocol.core, members);
     for (let process = 0; process < plan.replicas + plan.twins.length; process++)
-      members.push(new SimMember(process, this, first));
+      members.push(new SimMember(process, this, this.clusters.first));
     this.replicas.push(...members);
     this.clients = Array.from({ length: plan.clients }, (_, id) => new SimClient(id as ClientId, firstClient + id, this));
   }
@@ -109,12 +90,12 @@ export class World implements Surroundings {
     return simPorts(self, number, this.#carriesMac);
   }
 
-  reached(replica: Pick<Member, "id" | "isLying">, moment: string): void {
+  reached({ id, isLying }: Pick<Member, "id" | "isLying">, moment: string): void {
     const ambush = this.ambushes.find((each) => each.moment === moment);
-    if (ambush === undefined || replica.isLying) return;
+    if (ambush === undefined || isLying) return;
     this.ambushes.splice(this.ambushes.indexOf(ambush), 1);
-    this.replicas[replica.id]?.crashAtDisk(ambush.changes, ambush.torn);
-    this.scheduler.after(ambush.ms, () => this.start(this.replicas[replica.id]));
+    this.replicas[id]?.crashAtDisk(ambush.changes, ambush.torn);
+    this.scheduler.after(ambush.ms, () => this.start(this.replicas[id]));
   }
 
   ask(from: Member, to: Member, onAnswer: (answer: number) => void): void {
@@ -147,10 +128,107 @@ export class World implements Surroundings {
     this.#ended = true;
   }
 
-  carryOut(action: Deed): void {
-    if (this.detail && action.kind !== "submit" && action.kind !== "behave")
-      this.tell({ kind: "fault", what: byKind(FAULTS, action) });
-    byKind(DEEDS, action, this);
+  carryOut(deed: Deed): void {
+    const { network, clusters } = this;
+    const replica = "replica" in deed ? this.replicas[deed.replica] : undefined;
+    const client = "client" in deed ? this.clients[deed.client] : undefined;
+    const name = "replica" in deed ? `replica ${deed.replica}` : "";
+    const links = "from" in deed ? `from ${deed.from.join()} to ${deed.to.join()}` : "";
+    const say = (what: string) => this.#tellFault(what);
+    switch (deed.kind) {
+      case "submit":
+        return client?.submit({ operations: deed.operations, readOnly: deed.readOnly });
+      case "crash":
+        say(`${name} crashes${afterEffects(deed.effects)}`);
+        return replica?.crash(deed.effects, deed.torn, "process");
+      case "power-cut":
+        say(`the power of ${name} fails${afterEffects(deed.effects)}`);
+        return replica?.crash(deed.effects, deed.torn, "power");
+      case "restart":
+        say(`${name} is started again`);
+        return this.start(replica);
+      case "install":
+        say(`${name} starts for the first time`);
+        return this.start(replica);
+      case "pause":
+        say(`${name} is paused`);
+        return replica?.pause();
+      case "resume":
+        say(`${name} is resumed`);
+        return replica?.resume();
+      case "slow":
+        say(`${name} ${deed.inputMs === 0 ? "is fast again" : `takes ${deed.inputMs} ms for each input`}`);
+        return replica?.slow(deed.inputMs);
+      case "ambush":
+        say(
+          `the next replica with "${deed.moment}" will crash for ${deed.ms} ms, after ${deed.changes} more changes to its disk`,
+        );
+        return void this.ambushes.push(deed);
+      case "wipe":
+        say(`${name} loses its disk`);
+        return replica?.wipe();
+      case "damage":
+        say(`the ${deed.part} of ${name} is lost`);
+        return replica?.lose(deed.part);
+      case "mislay":
+        say(`the operator loses the ${deed.file} of ${name}, or restores an old copy`);
+        if (deed.file === "cluster.json") clusters.adopted = clusters.first;
+        return replica?.mislay(deed.file);
+      case "abandon":
+        say(`the operator begins to replace ${name}, and gives up`);
+        // Only on one machine does the unused key end up on the disk of the running replica.
+        if (!this.isSpread) replica?.disk.keyFiles.add(keyName(deed.replica, clusters.latest.number + 1));
+        return;
+      case "behave":
+        replica?.behave(deed.behaviour, deed.accomplices);
+        return this.tell({ kind: "behaves", replica: deed.replica, behaviour: deed.behaviour });
+      case "restart-client":
+        say(`client ${deed.client} ends, and another program takes over its key`);
+        return client?.restart();
+      case "cut-client":
+        say(`nothing passes between client ${deed.client} and ${deed.replicas.join()}`);
+        if (client === undefined) return;
+        network.cut([client.process], deed.replicas);
+        return network.cut(deed.replicas, [client.process]);
+      case "cut":
+        say(`nothing passes ${links}`);
+        return network.cut(deed.from, deed.to, deed.partition);
+      case "clog":
+        say(`what is sent ${links} waits`);
+        return network.clog(deed.from, deed.to);
+      case "lose":
+        say(`every ${deed.message}${deed.view === undefined ? "" : ` of view ${deed.view}`} ${links} is lost`);
+        checkLosable(this.protocol.core.name, deed);
+        return network.lose(deed.message, deed.from, deed.to, deed.view);
+      case "impair":
+        say(faultText({ ...deed, kind: "link", oneWay: true }));
+        return network.impair(deed.from, deed.to, deed.impairment);
+      case "isolate":
+        say(`the first correct replica that executes ${deed.seq} will be isolated for ${deed.ms} ms`);
+        return void network.isolations.set(deed.seq, deed.ms);
+      case "mend":
+        say("all links are whole again");
+        return network.mend();
+      case "deliver":
+        say(`message ${deed.message} reaches replica ${deed.receiver}`);
+        return this.#sent?.get(deed.message)?.(deed.receiver as ReplicaId);
+      case "tell":
+        say(`${name} lies to replica ${deed.receiver}`);
+        return this.#tellFrom(replica, deed);
+      case "fire":
+        say(`the timer ${deed.timer} of ${name} fires`);
+        return replica?.timers.fire(deed.timer);
+      case "replace":
+        say(`the operator replaces ${name}`);
+        return this.#change(deed);
+      default:
+        say(`the operator lets the cluster ${deed.kind} to f = ${deed.faults}`);
+        return this.#change(deed);
+    }
+  }
+
+  #tellFault(what: string): void {
+    if (this.detail) this.tell({ kind: "fault", what });
   }
 
   tell(happening: Happening | null): void {
@@ -164,88 +242,77 @@ export class World implements Surroundings {
     if (ms === undefined) return;
     this.network.isolations.delete(seq);
     this.network.isolate(replica, ms);
-    if (this.detail)
-      this.tell({ kind: "fault", what: `replica ${replica}, the first to execute ${seq}, is isolated for ${ms} ms` });
-  }
-
-  deliver(id: string, receiver: number): void {
-    const [from, signed] = this.#sent?.get(id) ?? [];
-    if (from === undefined || signed === undefined) return;
-    this.#deliver(receiver, from.principal, replicaPrincipal(receiver as ReplicaId), signed, from.cluster);
+    this.#tellFault(`replica ${replica}, the first to execute ${seq}, is isolated for ${ms} ms`);
   }
 
   /** Nothing happens if the replica is correct, or if the payload is malformed. */
-  tellFrom(replica: SimMember | undefined, receiver: number, payload: Uint8Array, attachment: Uint8Array | null): void {
+  #tellFrom(liar: SimMember | undefined, deed: Deed & { kind: "tell" }): void {
+    const payload = fromHex(deed.payload);
+    const attachment = deed.attachment === "" ? null : fromHex(deed.attachment);
     const decoded = this.protocol.core.codec.decode(payload);
-    if (replica?.isLying !== true || !decoded.ok) return;
-    const { principal: signer, cluster } = replica;
-    const signed = { ...signAs(signer, this.portsOf(signer, cluster), decoded.message, payload), attachment };
-    const to = receiver as ReplicaId;
-    this.tell(this.protocol.core.telling.ofEffect({ kind: "send", to, signed }, replica.id, cluster.replicas));
-    this.#deliver(receiver, signer, replicaPrincipal(to), signed, cluster);
+    if (liar?.isLying !== true || !decoded.ok) return;
+    const { principal: from, cluster } = liar;
+    const signed = { ...signAs(from, this.portsOf(from, cluster), decoded.message, payload), attachment };
+    const to = deed.receiver as ReplicaId;
+    this.tell(this.protocol.core.telling.ofEffect({ kind: "send", to, signed }, liar.id, cluster.replicas));
+    this.#deliver(to, { from, to: replicaPrincipal(to), signed }, cluster);
   }
 
   send(sender: Sender, to: Principal, sent: Signed): void {
     const { process, principal: from, isLying, cluster } = sender;
-    if (this.#sent?.has(messageIdOf(sent)) === false) this.#sent.set(messageIdOf(sent), [sender, sent]);
+    if (this.#sent?.has(messageIdOf(sent)) === false)
+      this.#sent.set(messageIdOf(sent), (id) =>
+        this.#deliver(id, { from, to: replicaPrincipal(id), signed: sent }, sender.cluster),
+      );
     if (from.role === "replica") this.sent += 1;
     // A liar can address a client that does not exist.
     const client = to.role === "client" ? this.clients[to.id] : null;
     if (client === undefined) return;
     const signed = isLying ? asReceived(sent, from, this.protocol.core.codec, cluster.number, this.#carriesMac) : sent;
-    if (typeof signed === "string") return this.#tellFate(from, to, sent, signed);
+    if (typeof signed === "string") return this.#tellFate({ from, to, signed: sent }, signed);
+    const letter = { from, to, signed };
     const { replicas, twins } = this.plan;
     const { name = signed.kind } = signed.message as { readonly name?: string };
     const about = { name, id: () => messageIdOf(signed), view: () => this.#fieldsOf(signed)[this.protocol.core.words.view] };
     const copies = twins.flatMap((twin, copy) => (twin === to.id ? [replicas + copy] : []));
     const program = client?.program;
+    const sentAt = this.scheduler.now;
     for (const target of client === null ? [to.id, ...copies] : [client.process]) {
-      const sentAt = this.scheduler.now;
       const arrive = () => {
         const replica = to.role === "replica" && from.role === "replica" ? cluster.members[target] : undefined;
-        if (replica?.hasReplaced(from.id, sentAt)) return this.#tellFate(from, to, signed, "its connection was replaced");
+        if (replica?.hasReplaced(from.id, sentAt)) return this.#tellFate(letter, "its connection was replaced");
         // A restarted client has new connections, so it gets no answers that were sent to its previous program.
-        if (program === client?.program) this.#deliver(target, from, to, signed, cluster);
+        if (program === client?.program) this.#deliver(target, letter, cluster);
       };
       const fate = this.network.send(process, target, signed.kind, arrive, about);
-      if (typeof fate === "string") this.#tellFate(from, to, signed, fate);
-      this.#onFlight?.({ from, to, signed, sentAt, fate });
+      if (typeof fate === "string") this.#tellFate(letter, fate);
+      this.#onFlight?.({ ...letter, sentAt, fate });
     }
   }
 
-  #fieldsOf({ message }: Signed): Readonly<Record<string, unknown>> {
+  #fieldsOf({ message }: Signed): Fields {
     return getOrCreate(this.#fields, message, () => ({ ...(this.protocol.core.plain?.read(message) ?? message) }));
   }
 
-  #deliver(process: number, from: Principal, to: Principal, signed: Signed, cluster: Cluster): void {
+  #deliver(process: number, letter: Letter, cluster: Cluster): void {
+    const { from, to, signed } = letter;
     const replica = cluster.members[process];
     if (to.role === "replica" && !replica?.up) return;
     if (this.network.isIsolated(process) || (from.role === "replica" && this.network.isIsolated(from.id)))
-      return this.#tellFate(from, to, signed, "one end is isolated");
+      return this.#tellFate(letter, "one end is isolated");
     this.delivered += 1;
     if (this.delivered >= this.messagesMax) this.end();
-    this.#tellFate(from, to, signed, null);
+    this.#tellFate(letter, null);
     if (to.role === "replica") return replica?.take({ kind: "message", signed, via: from }, cluster);
     const client = this.clients[to.id];
     if (client?.cluster === cluster) client.take({ kind: "message", signed: signed as SignedOf<ClientMessage> });
   }
 
-  #tellFate(from: Principal, to: Principal, signed: Signed, because: string | null): void {
+  #tellFate({ from, to, signed }: Letter, because: string | null): void {
     if (!this.detail) return;
     const ends = { from: principalName(from), to: principalName(to) };
-    const message = { id: messageIdOf(signed), ...ends, message: this.#describe(signed) };
+    const message = { id: messageIdOf(signed), ...ends, message: describe(this.#fieldsOf(signed)) };
     this.tell(because === null ? { kind: "delivered", ...message } : { kind: "lost", ...message, because });
-  }
-
-  /** For example `prepare view 0 seq 3 digest 1f3a9c02`. */
-  #describe(signed: Signed): string {
-    const read = this.#fieldsOf(signed);
-    const fields = SHOWN.flatMap((name) => {
-      const value = read[name];
-      if (typeof value === "number") return [`${name} ${value}`];
-      return typeof value === "string" ? [`${name} ${value.slice(0, 8)}`] : [];
-    });
-    return [read["kind"], ...fields].join(" ");
   }
 
   start(replica: SimMember | undefined): void {
@@ -260,7 +327,7 @@ export class World implements Surroundings {
       if (client.cluster.members[id] === replica) client.take({ kind: "link", replica: id as ReplicaId, up, hint: null });
   }
 
-  change(change: Change): void {
+  #change(change: Change): void {
     // The second copies of twins use the ids that new replicas would get.
     if (this.plan.twins.length > 0) return;
     const order = orderOf(change, this.clusters.latest, this.protocol.core);
@@ -277,25 +344,24 @@ export class World implements Surroundings {
     return this.clusters.after(ended, succeeded, (id, cluster) => {
       // Most new replicas start before their cluster does (`waitIn`). One that starts later seems to have lost its disk, and so is faulty.
       const waits = faulty >= cluster.faults || new Random(this.plan.seed, `new replica ${id} of ${cluster.id}`).chance(0.9);
+      const replica = this.#recruit(id, cluster);
       if (!waits) faulty += 1;
-      return this.#recruit(id, cluster, waits, liar && falseCopy(liar.state(), succeeded, random));
+      else if (this.isSpread) replica.waitIn(ended);
+      replica.disk.copy = liar && falseCopy(liar.state(), succeeded, random);
+      return replica;
     });
   }
 
-  #recruit(id: ReplicaId, cluster: Cluster, waits: boolean, copy: SavedState["state"]): SimMember {
+  #recruit(id: ReplicaId, cluster: Cluster): SimMember {
     const before = this.replicas[id];
-    const old = this.clusters.named(cluster.earlier.at(-1) ?? "");
     // On one machine, a new replica continues with the data of the one that it replaces.
-    const disk = this.isSpread ? undefined : before?.disk;
-    const replica = new SimMember(id, this, cluster, disk);
-    if (this.isSpread && waits) replica.waitIn(old);
-    replica.disk.copy = copy;
+    const replica = new SimMember(id, this, cluster, this.isSpread ? undefined : before?.disk);
     if (this.clusters.latest !== cluster) return replica;
     this.replicas[id] = replica;
     this.#expected.add(replica);
     this.scheduler.after(1, () => {
       this.#expected.delete(replica);
-      before?.retire(!this.isSpread);
+      before?.retire();
       replica.tellMembership(true);
       this.start(replica);
     });
@@ -303,88 +369,22 @@ export class World implements Surroundings {
   }
 }
 
-const SHOWN = ["client", "timestamp", "view", "newView", "seq", "stableSeq", "lastExecuted", "digest", "stateDigest"] as const;
+const SHOWN = ["client", "timestamp", "view", "newView", "seq", "stableSeq", "lastExecuted", "digest", "stateDigest"];
 
-const DEEDS: ByKind<Deed, [world: World], void> = {
-  submit: ({ client, operations, readOnly }, { clients }) => clients[client]?.submit({ operations, readOnly }),
-  crash: ({ replica, effects, torn }, { replicas }) => replicas[replica]?.crash(effects, torn, "process"),
-  "power-cut": ({ replica, effects, torn }, { replicas }) => replicas[replica]?.crash(effects, torn, "power"),
-  restart: ({ replica }, world) => world.start(world.replicas[replica]),
-  pause: ({ replica }, { replicas }) => replicas[replica]?.pause(),
-  resume: ({ replica }, { replicas }) => replicas[replica]?.resume(),
-  wipe: ({ replica }, { replicas }) => replicas[replica]?.wipe(),
-  ambush: (deed, { ambushes }) => void ambushes.push(deed),
-  damage: ({ replica, part }, { replicas }) => replicas[replica]?.lose(part),
-  install: ({ replica }, world) => world.start(world.replicas[replica]),
-  mislay({ replica, file }, { replicas, clusters }) {
-    if (file === "cluster.json") clusters.adopted = clusters.first;
-    replicas[replica]?.mislay(file);
-  },
-  // Only on one machine does the unused key end up on the disk of the running replica.
-  abandon({ replica }, { replicas, clusters, isSpread }) {
-    if (!isSpread) replicas[replica]?.disk.keyFiles.add(keyName(replica, clusters.latest.number + 1));
-  },
-  slow: ({ replica, inputMs }, { replicas }) => replicas[replica]?.slow(inputMs),
-  behave({ replica, behaviour, accomplices }, world) {
-    world.replicas[replica]?.behave(behaviour, accomplices);
-    world.tell({ kind: "behaves", replica, behaviour });
-  },
-  "restart-client": ({ client }, { clients }) => clients[client]?.restart(),
-  cut: ({ from, to, partition }, { network }) => network.cut(from, to, partition),
-  "cut-client"({ client, replicas: ids }, { network, clients }) {
-    const processes = clients.slice(client, client + 1).map(({ process }) => process);
-    network.cut(processes, ids);
-    network.cut(ids, processes);
-  },
-  clog: ({ from, to }, { network }) => network.clog(from, to),
-  lose({ message, from, to, view }, { network, protocol }) {
-    const { name } = protocol.core;
-    const known = losableOf(name);
-    if (!known.includes(message) && (view === undefined || message !== ANY_MESSAGE))
-      throw new RangeError(`${name} has no message "${message.slice(0, 40)}"; its messages are: ${known.join(", ")}`);
-    network.lose(message, from, to, view);
-  },
-  isolate: ({ seq, ms }, { network }) => void network.isolations.set(seq, ms),
-  deliver: ({ message, receiver }, world) => world.deliver(message, receiver),
-  tell: ({ replica, receiver, payload, attachment }, world) =>
-    world.tellFrom(world.replicas[replica], receiver, fromHex(payload), attachment === "" ? null : fromHex(attachment)),
-  fire: ({ replica, timer }, { replicas }) => replicas[replica]?.fire(timer),
-  impair: ({ from, to, impairment }, { network }) => network.impair(from, to, impairment),
-  mend: (_, { network }) => network.mend(),
-  replace: (change, world) => world.change(change),
-  grow: (change, world) => world.change(change),
-  shrink: (change, world) => world.change(change),
-};
+/** For example `prepare view 0 seq 3 digest 1f3a9c02`. */
+function describe(message: Fields): string {
+  const shown = SHOWN.flatMap((name) => {
+    const value = message[name];
+    if (typeof value === "number") return `${name} ${value}`;
+    return typeof value === "string" ? `${name} ${value.slice(0, 8)}` : [];
+  });
+  return [message["kind"], ...shown].join(" ");
+}
+
+function checkLosable(protocol: string, { message, view }: Deed & { kind: "lose" }): void {
+  const known = losableOf(protocol);
+  if (!known.includes(message) && (view === undefined || message !== ANY_MESSAGE))
+    throw new RangeError(`${protocol} has no message "${message.slice(0, 40)}"; its messages are: ${known.join(", ")}`);
+}
 
 const afterEffects = (effects: number) => (effects === 0 ? "" : ` after ${effects} more effect${effects === 1 ? "" : "s"}`);
-
-const FAULTS: ByKind<Exclude<Deed, { readonly kind: "submit" | "behave" }>> = {
-  crash: ({ replica, effects }) => `replica ${replica} crashes${afterEffects(effects)}`,
-  "power-cut": ({ replica, effects }) => `the power of replica ${replica} fails${afterEffects(effects)}`,
-  restart: ({ replica }) => `replica ${replica} is started again`,
-  pause: ({ replica }) => `replica ${replica} is paused`,
-  resume: ({ replica }) => `replica ${replica} is resumed`,
-  impair: (deed) => faultText({ ...deed, kind: "link", oneWay: true }),
-  "restart-client": ({ client }) => `client ${client} ends, and another program takes over its key`,
-  wipe: ({ replica }) => `replica ${replica} loses its disk`,
-  ambush: ({ moment, changes, ms }) =>
-    `the next replica with "${moment}" will crash for ${ms} ms, after ${changes} more changes to its disk`,
-  damage: ({ replica, part }) => `the ${part} of replica ${replica} is lost`,
-  install: ({ replica }) => `replica ${replica} starts for the first time`,
-  mislay: ({ replica, file }) => `the operator loses the ${file} of replica ${replica}, or restores an old copy`,
-  abandon: ({ replica }) => `the operator begins to replace replica ${replica}, and gives up`,
-  cut: ({ from, to }) => `nothing passes from ${from.join()} to ${to.join()}`,
-  "cut-client": ({ client, replicas }) => `nothing passes between client ${client} and ${replicas.join()}`,
-  clog: ({ from, to }) => `what is sent from ${from.join()} to ${to.join()} waits`,
-  lose: ({ message, from, to, view }) =>
-    `every ${message}${view === undefined ? "" : ` of view ${view}`} from ${from.join()} to ${to.join()} is lost`,
-  deliver: ({ message, receiver }) => `message ${message} reaches replica ${receiver}`,
-  tell: ({ replica, receiver }) => `replica ${replica} lies to replica ${receiver}`,
-  fire: ({ replica, timer }) => `the timer ${timer} of replica ${replica} fires`,
-  isolate: ({ seq, ms }) => `the first correct replica that executes ${seq} will be isolated for ${ms} ms`,
-  mend: () => "all links are whole again",
-  replace: ({ replica }) => `the operator replaces replica ${replica}`,
-  grow: ({ faults }) => `the operator lets the cluster grow to f = ${faults}`,
-  shrink: ({ faults }) => `the operator lets the cluster shrink to f = ${faults}`,
-  slow: ({ replica, inputMs }) => `replica ${replica} ${inputMs === 0 ? "is fast again" : `takes ${inputMs} ms for each input`}`,
-};

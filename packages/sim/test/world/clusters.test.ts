@@ -1,7 +1,8 @@
-import type { Service, TraceEvent } from "@bft/core";
+import { type Service, StepBudget, type TraceEvent } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
-import { type Action, CALM, type Deed, drawPlan, simulate } from "@bft/sim";
+import { type Action, addService, CALM, type Deed, drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
+import { quietPlan } from "../../src/plan/plan.js";
 import { operated } from "../../src/world/clusters.js";
 
 type Entered = Extract<TraceEvent, { kind: "cluster-entered" }>;
@@ -46,8 +47,13 @@ describe("simulated clusters that follow each other", () => {
         return { ok: true, value: this.name };
       }
     }
-    const next = operated(new Own(), 0).builder?.serviceOf("1", () => "");
-    expect(next?.execute(undefined as never, "any", undefined as never)).to.deep.equal({ ok: true, value: "own" });
+    addService("./own.ts", new Own());
+    const plan = quietPlan({ protocol: "pbft", faults: 1, service: "./own.ts", seed: 1 });
+    const next = operated(plan, 0).builder?.serviceOf("1", () => "");
+    expect(next?.execute(undefined as never, "any", { steps: new StepBudget() } as never)).to.deep.equal({
+      ok: true,
+      value: "own",
+    });
   });
 
   it("a restart does not start a new replica before the operator does", () => {
