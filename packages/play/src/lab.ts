@@ -7,7 +7,7 @@ import { PageState } from "./page-state.js";
 import { CLIENTS, linkText, readLink, type Setup } from "./run/orders.js";
 import { screen } from "./screen.js";
 import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
-import { bookingFor, passengerOf } from "./text/names.js";
+import { bookingFor, passengersOf } from "./text/names.js";
 
 /** `bft play --protocol` and `--behaviour` write the user's own modules into the page. The keys are the modules' paths. */
 interface OwnModules {
@@ -40,17 +40,14 @@ export class Lab extends PageState {
   );
   readonly player = this.lesson.player;
   readonly playback = this.player;
-
-  constructor() {
-    super(PEOPLE[0], "");
-  }
+  draft: string = PEOPLE[0];
 
   get lies(): readonly BehaviourInfo[] {
     return [...OWN_LIES, ...behavioursOf(this.player.setup.protocol)];
   }
 
   get isCut(): boolean {
-    return this.player.run.partitionAt(this.player.t) !== null;
+    return this.player.run.groupsAt(this.player.t).length > 1;
   }
 
   get isFree(): boolean {
@@ -93,9 +90,7 @@ export class Lab extends PageState {
     return guesses ?? [{ text: next.label, go: () => this.#take(next) }];
   }
 
-  /** Null opens a new cluster without a story. */
   openChapter(chapter: Chapter | null): void {
-    if (chapter === null) this.player.restart({});
     this.lesson.open(chapter);
     this.#refresh();
   }
@@ -103,7 +98,7 @@ export class Lab extends PageState {
   /** Repeats the reader's orders with another cluster. */
   retell(change: Partial<Setup>): void {
     this.player.restart(change, this.player.orders);
-    this.lesson.open(null);
+    this.lesson.chapter = null;
     this.#refresh();
   }
 
@@ -112,9 +107,9 @@ export class Lab extends PageState {
     const chapter = CHAPTERS[Number(/^chapter=(\d)$/.exec(text)?.[1]) - 1];
     if (chapter !== undefined) return this.openChapter(chapter);
     const link = readLink(text, ALL_PROTOCOLS);
-    if (link === null) return this.open({ notice: "This link is damaged." });
+    if (link === null) return this.set({ notice: "This link is damaged." });
     this.player.open(link);
-    this.lesson.open(null);
+    this.lesson.chapter = null;
     this.#refresh();
   }
 
@@ -145,14 +140,12 @@ export class Lab extends PageState {
   }
 
   #refresh(): void {
-    const { lesson, player } = this;
-    const { setup, orders, end, run } = player;
-    const { chapter } = lesson;
+    const { setup, orders, end, run } = this.player;
+    const { chapter } = this.lesson;
     // Update the address, so that a reload shows the same chapter, or the end of the reader's own run.
     const address = chapter === null ? linkText({ setup, orders, t: end }) : `chapter=${CHAPTERS.indexOf(chapter) + 1}`;
     history.replaceState(null, "", `#${address}`);
-    const asked = new Set(run.requests.map(({ operation }) => passengerOf(operation)));
-    const draft = PEOPLE.find((name) => !asked.has(name)) ?? PEOPLE[0];
-    this.open({ chosen: null, isCutting: false, notice: "", draft });
+    const draft = PEOPLE.find((name) => !passengersOf(run.requests).includes(name)) ?? PEOPLE[0];
+    this.set({ chosen: null, isCutting: false, notice: "", draft });
   }
 }

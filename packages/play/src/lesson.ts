@@ -1,9 +1,10 @@
 import { clamp } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
 import { Player } from "./player.js";
+import { momentOf } from "./run/moment.js";
 import { orderText, type Setup } from "./run/orders.js";
 import type { Run } from "./run/run.js";
-import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
+import { CHAPTERS, type Chapter, type Fact, type Guess, type Step } from "./text/chapters.js";
 
 /** A chapter, and how far the reader has come in it. */
 export class Lesson {
@@ -18,11 +19,11 @@ export class Lesson {
     this.chapter = chapter;
   }
 
-  /** Null closes the chapter, but keeps the run. */
+  /** Null opens a new cluster without a story. */
   open(chapter: Chapter | null): void {
     this.chapter = chapter;
     this.#guesses = new Map();
-    if (chapter !== null) this.player.restart({ protocol: chapter.protocol, beside: chapter.beside, faults: 1 });
+    this.player.restart(chapter === null ? {} : { protocol: chapter.protocol, beside: chapter.beside, faults: 1 });
   }
 
   /** Goes back one step. From the start of a chapter, goes to the end of the previous chapter. */
@@ -59,9 +60,9 @@ export class Lesson {
     else player.restart({ faults: step.faults }, player.orders);
   }
 
-  #isTrue(fact: NonNullable<Step["happened"]>): boolean {
+  #isTrue(fact: Fact): boolean {
     const { run, runs, t } = this.player;
-    return fact(run, t, runs.at(-1) ?? run);
+    return fact(momentOf(run, t), momentOf(runs.at(-1) ?? run, t));
   }
 
   get prediction() {

@@ -5,7 +5,7 @@ import { Playback } from "./playback.js";
 import type { Chart } from "./run/chart.js";
 import { orderText } from "./run/orders.js";
 import { runOf } from "./run/recording.js";
-import { type Facts, type ReplicaState, Run } from "./run/run.js";
+import { type Facts, type Groups, type ReplicaState, Run } from "./run/run.js";
 
 export interface LiveState {
   readonly facts: Facts;
@@ -13,7 +13,7 @@ export interface LiveState {
   readonly chart: Chart | null;
   readonly executed: number;
   readonly replicas: readonly (Omit<ReplicaState, "at" | "slot"> & { readonly id: number })[];
-  readonly groups: readonly (readonly number[])[] | null;
+  readonly groups: Groups | null;
   readonly lies: readonly BehaviourInfo[];
 }
 
@@ -25,10 +25,8 @@ export class Live extends PageState {
   readonly wanted = undefined;
   state: LiveState | null = null;
   readonly #token = new URLSearchParams(location.search).get("token") ?? "";
-
-  constructor() {
-    super("set x 1", "Connecting …");
-  }
+  draft = "set x 1";
+  override notice = "Connecting …";
 
   get lies(): readonly BehaviourInfo[] {
     return this.state?.lies ?? [];
@@ -49,9 +47,9 @@ export class Live extends PageState {
 
   async order(order: Order): Promise<void> {
     const text = order.kind === "submit" ? `submit ${order.operations.join("; ")}` : orderText(order);
-    this.open({ chosen: null, isCutting: false, notice: "" });
+    this.set({ chosen: null, isCutting: false, notice: "" });
     const answer = await this.#ask("orders", text);
-    if (answer !== null) this.open({ notice: answer });
+    if (answer !== null) this.set({ notice: answer });
   }
 
   async #ask(path: string, body: string | null): Promise<string | null> {
@@ -60,9 +58,9 @@ export class Live extends PageState {
       const response = await fetch(path, body === null ? { headers } : { method: "POST", headers, body });
       const text = await response.text();
       if (response.ok) return text;
-      this.open({ notice: text });
+      this.set({ notice: text });
     } catch {
-      this.open({ notice: "The cluster cannot be reached. Is bft play --live still running?" });
+      this.set({ notice: "The cluster cannot be reached. Is bft play --live still running?" });
     }
     return null;
   }
@@ -86,7 +84,6 @@ export class Live extends PageState {
     playback.t = first === undefined ? playback.end : first.sent;
     playback.speed = earlier?.speed ?? 1;
     this.playback = playback;
-    const { notice } = this.opened;
-    this.open({ notice: /^(Connecting|The cluster cannot)/.test(notice) ? "" : notice });
+    this.set({ notice: /^(Connecting|The cluster cannot)/.test(this.notice) ? "" : this.notice });
   }
 }

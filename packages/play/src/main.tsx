@@ -1,8 +1,7 @@
-import { useMemo } from "preact/hooks";
 import { Lab } from "./lab.js";
 import { Live } from "./live.js";
 import { Playback } from "./playback.js";
-import { type Recording, runOf, timesOf } from "./run/recording.js";
+import { type Recording, runOf, type Times, timesOf } from "./run/recording.js";
 import { show } from "./screen.js";
 import { capital } from "./text/names.js";
 import { LabPage } from "./view/LabPage.js";
@@ -12,10 +11,11 @@ const recorded = document.getElementById("recording")?.textContent;
 if (recorded != null) {
   const recording = JSON.parse(recorded) as Recording;
   const playback = new Playback([runOf(recording)]);
-  show({ playback }, () => <RecordPage playback={playback} recording={recording} />);
+  const timeOf = timesOf(recording.chart);
+  show({ playback }, () => recordPage(playback, recording, timeOf));
 } else if (document.getElementById("live") !== null) {
   const live = new Live();
-  show(live, () => <LivePage live={live} />);
+  show(live, () => livePage(live));
   void live.follow();
 } else {
   const lab = new Lab();
@@ -25,10 +25,8 @@ if (recorded != null) {
   show(lab, () => <LabPage lab={lab} />);
 }
 
-function RecordPage({ playback, recording }: { readonly playback: Playback; readonly recording: Recording }) {
+function recordPage(playback: Playback, { chart, violation }: Recording, timeOf: Times) {
   const { run, t } = playback;
-  const { chart, violation } = recording;
-  const timeOf = useMemo(() => timesOf(chart), [chart]);
   const marks = chart.marks.filter(({ kind }) => kind !== "timer");
   return (
     <Page
@@ -60,9 +58,9 @@ function RecordPage({ playback, recording }: { readonly playback: Playback; read
   );
 }
 
-function LivePage({ live }: { readonly live: Live }) {
-  const { playback, state, opened } = live;
-  if (playback === null || state === null) return <p class="caption">{opened.notice}</p>;
+function livePage(live: Live) {
+  const { playback, state, notice } = live;
+  if (playback === null || state === null) return <p class="caption">{notice}</p>;
   const { title, replicas } = playback.run.facts;
   return (
     <Page

@@ -3,17 +3,13 @@ import type { Order } from "@bft/sim/interactive";
 import type { Playback } from "./playback.js";
 import { draw } from "./screen.js";
 
-interface Opened {
-  /** The replica whose menu is open. */
-  readonly chosen: number | null;
-  readonly isCutting: boolean;
-  readonly draft: string;
-  readonly notice: string;
-}
-
 /** The state of a page on which people can disrupt a cluster. */
 export abstract class PageState {
-  opened: Opened;
+  /** The replica whose menu is open. */
+  chosen: number | null = null;
+  isCutting = false;
+  abstract draft: string;
+  notice = "";
   abstract readonly playback: Playback | null;
   /** The lies that the reader can choose. The first one is the default. */
   abstract readonly lies: readonly BehaviourInfo[];
@@ -23,12 +19,8 @@ export abstract class PageState {
   /** The replica that the story asks the reader to change next. */
   abstract readonly wanted: number | undefined;
 
-  constructor(draft: string, notice: string) {
-    this.opened = { chosen: null, isCutting: false, draft, notice };
-  }
-
-  open(change: Partial<Opened>): void {
-    this.opened = { ...this.opened, ...change };
+  set(change: Partial<Pick<PageState, "chosen" | "isCutting" | "draft" | "notice">>): void {
+    Object.assign(this, change);
     draw();
   }
 
@@ -44,16 +36,16 @@ export abstract class PageState {
   }
 
   submit(client = 0): void {
-    const text = this.opened.draft.trim();
+    const text = this.draft.trim();
     if (text !== "") this.order({ kind: "submit", client, operations: [this.bookingIn(text) ?? text] });
   }
 
   /** Returns false if the key does nothing. */
   press(key: string): boolean {
-    if (/^\d$/.test(key) && this.playback?.run.replicas.includes(Number(key))) this.open({ chosen: Number(key) });
-    else if (key === "Escape") this.open({ chosen: null, isCutting: false });
+    if (/^\d$/.test(key) && this.playback?.run.replicas.includes(Number(key))) this.set({ chosen: Number(key) });
+    else if (key === "Escape") this.set({ chosen: null, isCutting: false });
     else if (key === "b") this.submit();
-    else if (key === "c") this.open({ isCutting: true, chosen: null });
+    else if (key === "c") this.set({ isCutting: true, chosen: null });
     else return false;
     return true;
   }

@@ -1,5 +1,5 @@
 import { ascending, clamp } from "@bft/core";
-import type { Message, Run } from "./run/run.js";
+import type { Run } from "./run/run.js";
 import { LINGER_MS } from "./run/simulation.js";
 import { captionAt, turningPoints } from "./text/caption.js";
 
@@ -18,8 +18,11 @@ export class Playback {
   clock: StoryClock;
   readonly start: number;
   t: number;
-  /** The furthest moment that the page has shown so far. */
-  protected shown: number;
+  end: number;
+  /** The reader can't drag the time past this moment. */
+  seen: number;
+  /** "Watch again" begins at this time. */
+  protected again: number;
   isPlaying = true;
   speed = 1;
   /** The sentences that the reader has had time to read. */
@@ -28,10 +31,13 @@ export class Playback {
 
   constructor(runs: readonly Run[], start = 0) {
     this.runs = runs;
-    this.clock = new StoryClock(start, messagesIn(runs));
+    this.clock = new StoryClock(start, runs);
     this.start = start;
     this.t = start;
-    this.shown = start;
+    this.again = start;
+    const lastChanges = runs.flatMap((run) => run.states).map((states) => states.at(-1)?.at ?? 0);
+    this.end = Math.max(this.clock.end, ...lastChanges) + LINGER_MS;
+    this.seen = this.end;
   }
 
   /** The run that the buttons act on. */
@@ -39,29 +45,14 @@ export class Playback {
     return this.runs[0] as Run;
   }
 
-  get end(): number {
-    const lastChanges = this.run.states.map((states) => states.at(-1)?.at ?? 0);
-    return Math.max(this.clock.end, ...lastChanges) + LINGER_MS;
-  }
-
-  /** The reader can't drag the time past this moment. */
-  get seen(): number {
-    return this.end;
-  }
-
   get isAtRest(): boolean {
     return this.t >= this.end;
-  }
-
-  /** "Watch again" begins at this time. */
-  protected get again(): number {
-    return this.start;
   }
 
   /** Unlike `seek`, this can go beyond what the reader has seen. */
   protected moveTo(t: number): void {
     this.t = clamp(t, this.start, this.end);
-    this.shown = Math.max(this.shown, this.t);
+    this.seen = Math.max(this.seen, this.t);
   }
 
   /** `ms` is the real time since the last frame. Returns false if playback is paused or over. */
@@ -100,7 +91,8 @@ export class Playback {
 
   step(direction: 1 | -1): void {
     this.isPlaying = false;
-    const arrivals = this.#arrivals();
+    const all = ascending(this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : arrives)));
+    const arrivals = all.filter((arrives, i) => (all[i + 1] ?? Number.POSITIVE_INFINITY) - arrives > MOMENT_MS);
     if (direction === -1) this.t = arrivals.findLast((arrives) => arrives < this.t - 1) ?? this.start;
     else this.moveTo(arrivals.find((arrives) => arrives > this.t + 1) ?? this.end);
   }
@@ -116,15 +108,6 @@ export class Playback {
   cycleSpeed(): void {
     this.speed = SPEEDS[(SPEEDS.indexOf(this.speed) + 1) % SPEEDS.length] ?? 1;
   }
-
-  #arrivals(): readonly number[] {
-    const all = ascending(this.run.messages.flatMap(({ lost, arrives }) => (lost || arrives <= this.start ? [] : arrives)));
-    return all.filter((arrives, i) => (all[i + 1] ?? Number.POSITIVE_INFINITY) - arrives > MOMENT_MS);
-  }
-}
-
-export function messagesIn(runs: readonly Run[]): readonly Message[] {
-  return runs.flatMap(({ messages }) => messages).sort((a, b) => a.sent - b.sent);
 }
 
 interface Busy {
@@ -137,37 +120,32 @@ interface Busy {
 /** Converts simulated time to story time and back. Story time shortens long waits, but not the time that messages take. */
 export class StoryClock {
   /** The periods when messages are in transit. The first period begins at the start, and can be empty. */
-  readonly #busy: readonly Busy[];
+  readonly #busy: [Busy, ...Busy[]];
   readonly end: number;
 
-  /** `messages` must be sorted by `sent`. */
-  constructor(start: number, messages: readonly Pick<Message, "sent" | "arrives">[]) {
+  constructor(start: number, runs: readonly Run[]) {
+    const messages = runs.flatMap((run) => run.messages).sort((a, b) => a.sent - b.sent);
     let last: Busy = { from: start, to: start, story: 0 };
-    const busy = [last];
+    this.#busy = [last];
     for (const { sent, arrives } of messages) {
       if (sent <= last.to) last.to = Math.max(last.to, arrives);
       else {
         last = { from: sent, to: arrives, story: last.story + last.to - last.from + shortened(sent - last.to) };
-        busy.push(last);
+        this.#busy.push(last);
       }
     }
-    this.#busy = busy;
     this.end = last.to;
   }
 
   storyAt(time: number): number {
-    const { from, to, story } = this.#last((busy) => busy.from <= time);
+    const { from, to, story } = this.#busy.findLast((busy) => busy.from <= time) ?? this.#busy[0];
     return story + Math.min(time, to) - from + shortened(Math.max(0, time - to));
   }
 
   timeAt(story: number): number {
-    const { from, to, story: begun } = this.#last((busy) => busy.story <= story);
+    const { from, to, story: begun } = this.#busy.findLast((busy) => busy.story <= story) ?? this.#busy[0];
     const waited = story - begun - (to - from);
     return waited <= 0 ? from + story - begun : to + original(waited);
-  }
-
-  #last(isRight: (busy: Busy) => boolean): Busy {
-    return this.#busy.findLast(isRight) ?? (this.#busy[0] as Busy);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Order } from "@bft/sim/interactive";
-import { messagesIn, Playback, StoryClock } from "./playback.js";
-import { compare, type Ending, translated } from "./run/comparison.js";
-import type { Link, Setup, TimedOrder } from "./run/orders.js";
+import { Playback, StoryClock } from "./playback.js";
+import { compare, type Ending } from "./run/comparison.js";
+import { type Link, type Setup, type TimedOrder, translated } from "./run/orders.js";
 import { Simulation, START } from "./run/simulation.js";
 
 /**
@@ -12,32 +12,15 @@ export class Player extends Playback {
   setup: Setup;
   orders: readonly TimedOrder[] = [];
   /** One simulation, or two if `setup.beside` names a second protocol. Both get the same orders. */
-  simulations: readonly Simulation[];
-  #end = START;
-  #endings: readonly Ending[] | null = null;
+  simulations: readonly Simulation[] = [];
+  /** How the reader's orders turn out with each protocol. */
+  endings: readonly Ending[] | null = null;
   #comparison: ReturnType<typeof compare> | null = null;
 
   constructor(setup: Setup) {
-    const simulation = new Simulation(setup);
-    super([simulation.run], START);
+    super([], START);
     this.setup = setup;
-    this.simulations = [simulation];
-  }
-
-  get simulation(): Simulation {
-    return this.simulations[0] as Simulation;
-  }
-
-  override get end(): number {
-    return this.#end;
-  }
-
-  override get seen(): number {
-    return this.shown;
-  }
-
-  protected override get again(): number {
-    return this.run.requests.at(-1)?.at ?? this.start;
+    this.restart(setup);
   }
 
   restart(change: Partial<Setup>, orders: readonly TimedOrder[] = []): void {
@@ -62,18 +45,13 @@ export class Player extends Playback {
     this.#playFrom(first);
   }
 
-  /** How the reader's orders turn out with each protocol. */
-  get endings(): readonly Ending[] | null {
-    return this.isAtRest ? this.#endings : null;
-  }
-
   /** Works on `endings` for about `ms` milliseconds. Returns true if there is more to do. */
   compare(protocols: readonly string[], ms: number): boolean {
     if (!this.isAtRest || this.orders.every(({ order }) => order.kind === "submit")) return false;
     this.#comparison ??= compare(this.setup, this.orders, protocols);
     const end = performance.now() + ms;
-    while (this.#endings === null && performance.now() < end) this.#endings = this.#comparison.next().value ?? null;
-    return this.#endings === null;
+    while (this.endings === null && performance.now() < end) this.endings = this.#comparison.next().value ?? null;
+    return this.endings === null;
   }
 
   #begin(orders: readonly TimedOrder[]): void {
@@ -92,12 +70,13 @@ export class Player extends Playback {
   }
 
   #playFrom(t: number): void {
-    this.#end = this.orders.length === 0 ? START : Math.max(...this.simulations.map((each) => each.playOut()));
-    this.clock = new StoryClock(START, messagesIn(this.runs));
-    this.#endings = null;
+    this.end = this.orders.length === 0 ? START : Math.max(...this.simulations.map((each) => each.playOut()));
+    this.clock = new StoryClock(START, this.runs);
+    this.endings = null;
     this.#comparison = null;
     this.t = t;
-    this.shown = t;
+    this.seen = t;
+    this.again = this.run.requests.at(-1)?.at ?? START;
     this.isPlaying = true;
   }
 }

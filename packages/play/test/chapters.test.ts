@@ -4,6 +4,7 @@ import type { Order } from "@bft/sim/interactive";
 import { expect } from "chai";
 import { type Arbitrary, array, assert, constantFrom, integer, oneof, property, record, subarray } from "fast-check";
 import { Lesson } from "../src/lesson.js";
+import { momentOf } from "../src/run/moment.js";
 import { factsOf, type Run } from "../src/run/run.js";
 import { captionAt } from "../src/text/caption.js";
 import { CHAPTERS } from "../src/text/chapters.js";
@@ -41,7 +42,7 @@ const READERS: Readonly<Record<string, (lesson: Lesson, frame: number) => boolea
 /** Returns everything on the page that isn't true about one of its clusters. */
 function mistakesIn({ player: { t, isAtRest } }: Lesson, { run, log }: Watched): readonly string[] {
   const caption = captionAt(run, t, isAtRest);
-  const [faults, safe, live] = verdictsAt(run, t, isAtRest);
+  const [faults, safe, live] = verdictsAt(momentOf(run, t), isAtRest);
   const isOpen = log.open(t).length > 0;
   const mistakes = [...falseSentences(caption.text, log, t)];
   if ((safe?.state === "good") !== t < log.brokenAt) mistakes.push(`“${safe?.text}”, but the checkers say otherwise`);
@@ -74,13 +75,14 @@ describe("a chapter", () => {
             if (!isMoving && player.isAtRest) break;
           }
           expect(lesson.prediction === null).to.equal(guess === undefined);
-          const beside = player.runs.at(-1) ?? player.run;
-          for (const { text, isRight } of step.guesses ?? []) if (isRight(player.run, player.t, beside)) right.push(text);
+          const end = momentOf(player.run, player.t);
+          const beside = momentOf(player.runs.at(-1) ?? player.run, player.t);
+          for (const { text, isRight } of step.guesses ?? []) if (isRight(end, beside)) right.push(text);
           expect(lesson.why, "the explanation at the end of the step").to.equal(step.why ?? null);
         }
         expect(right, "the right answers").to.deep.equal(ANSWERS[CHAPTERS.indexOf(chapter)]);
         expect([...new Set(mistakes)].slice(0, 10)).to.deep.equal([]);
-        endings.add(JSON.stringify(player.simulation.cluster.events));
+        endings.add(JSON.stringify(player.simulations[0]?.cluster.events));
         expect(endings.size, "the same events at every pace").to.equal(1);
       });
   }

@@ -2,8 +2,7 @@ import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { lieOf, readLiesWith } from "@bft/sim/byzantine";
 import { expect } from "chai";
 import { assert, constantFrom, property, string } from "fast-check";
-import { translated } from "../src/run/comparison.js";
-import { type Link, linkText, readLink } from "../src/run/orders.js";
+import { type Link, linkText, readLink, translated } from "../src/run/orders.js";
 
 const link: Link = {
   setup: { protocol: "pbft", faults: 1, seed: 7 },

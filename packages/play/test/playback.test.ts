@@ -1,15 +1,20 @@
 import { expect } from "chai";
 import { array, assert, double, property } from "fast-check";
 import { StoryClock } from "../src/playback.js";
+import type { Message, Run } from "../src/run/run.js";
+
+function clockOf(start: number, messages: readonly Pick<Message, "sent" | "arrives">[]): StoryClock {
+  return new StoryClock(start, [{ messages } as Run]);
+}
 
 describe("story time", () => {
   it("runs at the speed of simulated time while a message is in transit", () => {
-    const clock = new StoryClock(0, [{ sent: 10, arrives: 110 }]);
+    const clock = clockOf(0, [{ sent: 10, arrives: 110 }]);
     expect(clock.storyAt(110) - clock.storyAt(10)).to.equal(100);
   });
 
   it("shortens long waits", () => {
-    const clock = new StoryClock(0, []);
+    const clock = clockOf(0, []);
     expect(clock.storyAt(1_500)).to.be.below(150);
     expect(clock.storyAt(20_000)).to.be.below(300);
   });
@@ -23,7 +28,7 @@ describe("story time", () => {
           sent += each;
           return { sent, arrives: sent + 100 };
         });
-        const clock = new StoryClock(100, messages);
+        const clock = clockOf(100, messages);
         const time = 100 + moment;
         expect(clock.timeAt(clock.storyAt(time))).to.be.closeTo(time, 0.01);
         expect(clock.storyAt(time + 50)).to.be.above(clock.storyAt(time));

@@ -3,6 +3,7 @@ import { differenceFrom, parseTranscript, simulate, tracedRun } from "@bft/sim";
 import type { Order } from "@bft/sim/interactive";
 import { expect } from "chai";
 import { Player } from "../src/player.js";
+import { momentOf } from "../src/run/moment.js";
 import { type Link, linkText, readLink } from "../src/run/orders.js";
 import { CHAPTERS } from "../src/text/chapters.js";
 import { verdictsAt } from "../src/text/verdict.js";
@@ -45,8 +46,8 @@ describe("the comparison of protocols", () => {
       }
       while (player.compare(PROTOCOL_NAMES, 1_000));
       const ending = player.endings?.find((each) => each.protocol === protocol);
-      const [, safe] = verdictsAt(player.run, player.t, player.isAtRest);
-      expect(ending?.disagrees === true || ending?.misleads === true).to.equal(safe?.state === "bad");
+      const [, safe] = verdictsAt(momentOf(player.run, player.t), player.isAtRest);
+      expect(ending?.isBad === true).to.equal(safe?.state === "bad");
     });
 });
 
@@ -78,7 +79,7 @@ describe("a run on the page", () => {
     const again = playerOf();
     again.open(link);
     expect(picture(again)).to.deep.equal(picture(player));
-    const parsed = parseTranscript(player.simulation.transcript("A test"));
+    const parsed = parseTranscript(player.simulations[0]?.transcript() ?? "");
     if (!parsed.ok) return expect.fail(parsed.error);
     expect(parsed.transcript.trace?.length).to.be.above(50);
     expect(differenceFrom(parsed.transcript, tracedRun(parsed.transcript.plan, simulate))).to.equal(null);

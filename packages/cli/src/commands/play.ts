@@ -1,8 +1,17 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { writeFileSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
 import { folderCommand } from "../command-line/command.js";
 import { fileFlag, numberFlag, portFlag, switchFlag, textFlag } from "../command-line/flags.js";
-import { allowOwnModules } from "../command-line/own-code.js";
-import { pageFileIn } from "../play/page.js";
-import { play, playLive } from "../play/play.js";
+import { type Output, writingTo } from "../command-line/output.js";
+import { allowOwnModules, allowProgram } from "../command-line/own-code.js";
+import { programPage } from "../grade/chart.js";
+import { startLiveServer } from "../play/live-server.js";
+import { labPage, pageFileIn } from "../play/page.js";
+import { span } from "../terminal/line.js";
+import { catchSignals } from "../terminal/signals.js";
 
 const CHAPTERS = 8;
 
@@ -34,9 +43,48 @@ export default folderCommand({
     open: switchFlag("open the page in the browser", { default: true, allowNo: true }),
   },
   async run({ flags, open, output, root }) {
-    const options = { pageFile: pageFileIn(root), isOpened: flags.open, output };
-    if (flags.live) return playLive(await open(), flags.port ?? 0, options);
+    const pageFile = pageFileIn(root);
+    if (flags.live) return playLive(await open(), pageFile, flags.port ?? 0, flags.open, output);
+    const { output: file, protocol, behaviour, chapter } = flags;
     allowOwnModules();
-    await play(flags.output, flags.chapter ?? null, flags, options);
+    const program = allowProgram(protocol);
+    const page = program === null ? labPage(pageFile, protocol, behaviour) : programPage(pageFile, program);
+    writingTo(file, "--output", () => writeFileSync(file, page));
+    output.object({ output: file });
+    const about =
+      program === null ? "it works offline, and you can give it to others" : "it plays a recorded run of your program";
+    output.lines([[span(`written to ${file}`), span(`  ${about}`, "dim")]]);
+    const address = `${pathToFileURL(file).href}${chapter === undefined ? "" : `#chapter=${chapter}`}`;
+    const isShown = flags.open && (await openInBrowser(address));
+    if (!isShown && (flags.open || chapter !== undefined)) output.note(span(`open it in a browser to play: ${address}`, "dim"));
   },
 });
+
+async function playLive(cluster: Cluster, pageFile: string, port: number, isOpened: boolean, output: Output): Promise<void> {
+  refuseIfStopped(cluster);
+  const signals = catchSignals();
+  const { url, close } = await startLiveServer(cluster, pageFile, port);
+  try {
+    output.object({ url });
+    output.lines([[span(url)]]);
+    const how =
+      isOpened && (await openInBrowser(url)) ? "opened in your browser" : "open this address in a browser on this machine";
+    output.note(span(`${how}; Ctrl-C ends the page, and the cluster goes on`, "dim"));
+    await signals.first;
+  } finally {
+    await close();
+    signals.dispose();
+  }
+}
+
+const OPENERS: Readonly<Record<string, readonly string[]>> = { darwin: ["open"], win32: ["cmd", "/c", "start", ""] };
+
+async function openInBrowser(target: string): Promise<boolean> {
+  const { platform, env } = process;
+  const hasScreen = platform !== "linux" || env["DISPLAY"] !== undefined || env["WAYLAND_DISPLAY"] !== undefined;
+  if (!hasScreen) return false;
+  const [command = "xdg-open", ...args] = OPENERS[platform] ?? [];
+  const child = spawn(command, [...args, target], { detached: true, stdio: "ignore" });
+  child.unref();
+  return (await once(child, "spawn").catch(() => null)) !== null;
+}

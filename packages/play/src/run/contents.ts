@@ -1,5 +1,5 @@
-import { EMPTY_DIGEST, groupBy, type OperationResult } from "@bft/core";
-import type { Chart, ChartMessage } from "./chart.js";
+import { EMPTY_DIGEST, groupBy } from "@bft/core";
+import type { Chart, ChartMessage, Execution } from "./chart.js";
 
 /** `ink` is the colour of text on top of `fill`. */
 export type Colour = Readonly<Record<"fill" | "ink", string>>;
@@ -54,7 +54,8 @@ export class Contents {
   }
 }
 
-export function tookEffect(operations: readonly string[], results: readonly OperationResult[]): boolean {
+/** False if the batch had no effect, for example because the seat was taken. */
+export function tookEffect({ operations, results }: Omit<Execution, "row">): boolean {
   return operations.some((operation, i) => isWrite(operation) && results[i]?.ok === true && results[i].value !== "no");
 }
 

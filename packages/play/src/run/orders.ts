@@ -41,7 +41,40 @@ function readOrder(text: string, { protocol, faults }: Setup): Order | null {
   return fault.kind === "byzantine" && fault.behaviour !== null && !knows(protocol, fault.behaviour) ? null : fault;
 }
 
-export function knows(protocol: string, lie: string): boolean {
+/** Each group lists lies that do the same harm in different protocols. */
+const ALIKE: readonly (readonly string[])[] = [
+  ["hide-certificates", "forget-accepted"],
+  ["collude", "equivocate"],
+];
+
+/** Adapts the orders to `protocol`, which can have fewer replicas and different lies. */
+export function translated(orders: readonly TimedOrder[], { protocol, faults }: Setup): readonly TimedOrder[] {
+  const replicas = protocolNamed(protocol).replicasFor(faults);
+  return orders.flatMap(({ at, order }) => {
+    const same = equivalent(order, protocol, replicas);
+    return same === null ? [] : { at, order: same };
+  });
+}
+
+function equivalent(order: Order, protocol: string, replicas: number): Order | null {
+  const exist = (ids: readonly number[]) => ids.filter((id) => id < replicas);
+  if (order.kind === "partition") {
+    const groups = order.groups.map(exist).filter((group) => group.length > 0);
+    return groups.length === 0 || groups.some((group) => group.length === replicas) ? null : { ...order, groups };
+  }
+  if (!("replicas" in order)) return order;
+  const ids = exist(order.replicas);
+  if (ids.length === 0) return null;
+  if (order.kind !== "byzantine" || order.behaviour === null) return { ...order, replicas: ids };
+  const alike = ALIKE.find((lies) => lies.includes(order.behaviour ?? "")) ?? [];
+  const behaviour = [order.behaviour, ...alike].find((lie) => knows(protocol, lie));
+  if (behaviour === undefined) return null;
+  // A protocol that lacks the lie `collude` trusts its leader. There, one liar does as much harm as several, so only the first lies.
+  const isLone = order.behaviour === "collude" && behaviour !== "collude";
+  return { ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour };
+}
+
+function knows(protocol: string, lie: string): boolean {
   try {
     return behaviourOf(protocol, lie).name === lie;
   } catch {

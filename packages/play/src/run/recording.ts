@@ -28,7 +28,7 @@ export function timesOf({ rows, messages, bands }: Chart): Times {
   return timeOf;
 }
 
-type Times = (row: number) => number;
+export type Times = (row: number) => number;
 
 export function runOf({ facts, chart }: Pick<Recording, "facts" | "chart">): Run {
   const run = new Run(facts, true, chart.bands.length > 0, contentsOf(chart));
@@ -55,7 +55,6 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
     const says = phase === "word" ? `word ${label}` : keyOf(message);
     if (phase === "word") contents.call(`word ${label}`, label, false);
     if (seq !== null && says === EMPTY_DIGEST) unnumbered.add(seq);
-    const fields = { view, seq, digest, about: detail, signature: `${id}…` };
     return {
       from: ends[from] ?? 0,
       to: ends[to] ?? 0,
@@ -67,7 +66,9 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
       arrives: Math.max(timeOf(arrivedRow ?? sentRow), timeOf(sentRow) + HOP_MS),
       lost: fate === "lost",
       lying,
-      read: () => ({ signer: chart.lanes[from]?.name ?? "", kind: label, fields }),
+      signer: chart.lanes[from]?.name ?? "",
+      kind: label,
+      fields: { view, seq, digest, about: detail, signature: `${id}…` },
     };
   });
 }

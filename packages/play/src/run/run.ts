@@ -1,7 +1,7 @@
 import { ascending, groupBy, range, runsOf, type SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Chart } from "./chart.js";
-import { Contents, tookEffect } from "./contents.js";
+import { Contents } from "./contents.js";
 
 /** A client waits for `answers` matching answers. If the timer named `patience` fires, a replica suspects its leader. */
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)) {
@@ -52,27 +52,18 @@ export interface Message {
   readonly seq: number | null;
   /** What the message says, as a key of `Contents`. */
   readonly says: string | null;
-  /** The result, if the message is a reply. */
+  /** The result in a reply, or the `detail` of a recorded message. */
   readonly value?: string | null;
   readonly sent: number;
   readonly arrives: number;
   readonly lost: boolean;
   readonly lying: boolean;
-  readonly read: () => { readonly signer: string; readonly kind: string; readonly fields: Readonly<Record<string, unknown>> };
+  readonly signer: string;
+  readonly kind: string;
+  readonly fields: Readonly<Record<string, unknown>>;
 }
 
-export interface Execution {
-  readonly at: number;
-  readonly replica: number;
-  readonly seq: number;
-  readonly says: string;
-  /** False if the operation had no effect, for example because the seat was taken. */
-  readonly took: boolean;
-  /** The results, as JSON. */
-  readonly results: string;
-}
-
-type Executed = Omit<Chart["executions"][number], "row"> & { readonly at: number };
+export type Execution = Omit<Chart["executions"][number], "row"> & { readonly at: number };
 
 export interface ReplicaState {
   readonly at: number;
@@ -83,10 +74,8 @@ export interface ReplicaState {
   readonly lastExecuted: number;
   readonly lie: string | null;
   /** The replica's latest sequence number, and the votes that it has for that number. */
-  readonly slot: Slot | null;
+  readonly slot: Pick<SlotStatus, "seq" | "digest" | "prepares" | "commits" | "contrary"> | null;
 }
-
-type Slot = Pick<SlotStatus, "seq" | "digest" | "prepares" | "commits" | "contrary">;
 
 const UNKNOWN: ReplicaState = { at: 0, up: false, leader: null, election: null, lastExecuted: 0, lie: null, slot: null };
 
@@ -98,15 +87,14 @@ export interface Request {
   answer: { readonly at: number; readonly ok: boolean; readonly value: string | null } | null;
 }
 
-export function answerAt({ answer }: Request, t: number): Request["answer"] {
-  return answer !== null && answer.at <= t ? answer : null;
-}
-
 export function latest<Item extends { readonly at: number }>(items: readonly Item[] | undefined, t: number): Item | undefined {
   return items?.findLast(({ at }) => at <= t);
 }
 
 export type Disagreement = Readonly<{ at: number; seq: number; replicas: readonly [number, number] }>;
+
+/** The replicas that can reach each other. A whole network has one group. */
+export type Groups = readonly (readonly number[])[];
 
 export interface Mark {
   readonly at: number;
@@ -123,11 +111,16 @@ export interface Burst {
   readonly at: number;
 }
 
+/** Keeps the first message of each sender, or to each receiver. */
+export function firstsBy(messages: readonly Message[], end: "from" | "to"): readonly Message[] {
+  return [...groupBy(messages, (message) => message[end]).values()].map(([first]) => first);
+}
+
 export function clientAt(client: number): number {
   return -1 - client;
 }
 
-const TOGETHER_MS = 50;
+export const TOGETHER_MS = 50;
 
 /** Everything known about a run, in chronological order. */
 export class Run {
@@ -153,8 +146,7 @@ export class Run {
   isContradictory = false;
   /** By replica: when it will suspect its leader. `until` is null while no timer runs. */
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
-  /** `groups` is null when the network is whole. */
-  readonly partitions: { readonly at: number; readonly groups: readonly (readonly number[])[] | null }[] = [];
+  readonly partitions: { readonly at: number; readonly groups: Groups }[] = [];
   readonly states: readonly ReplicaState[][];
   /** The page numbers the batches from 1, and skips these sequence numbers. Their batches are empty, or only set up the cluster. */
   readonly unnumbered = new Set<number>();
@@ -170,12 +162,11 @@ export class Run {
     this.clocks = this.replicas.map(() => []);
   }
 
-  execute({ at, replica, seq, digest, operations, results }: Executed): void {
-    const took = tookEffect(operations, results);
-    const execution = { at, replica, seq, says: digest, took, results: JSON.stringify(results) };
+  execute(execution: Execution): void {
+    const { at, replica, seq, digest, results } = execution;
     this.executions.push(execution);
     const first = this.executions.find((each) => each.seq === seq && this.#isCorrect(each)) ?? execution;
-    const differs = first.says !== digest || first.results !== execution.results;
+    const differs = first.digest !== digest || JSON.stringify(first.results) !== JSON.stringify(results);
     if (differs && this.#isCorrect(execution)) this.disagreement ??= { at, seq, replicas: [first.replica, replica] };
     // If replicas disagree, one can execute an empty batch, and another a request. The page must then show this number after all.
     if (this.isEmpty(seq)) this.unnumbered.add(seq);
@@ -196,7 +187,7 @@ export class Run {
   }
 
   isEmpty(seq: number | null): boolean {
-    return this.executions.every((each) => each.seq !== seq || this.contents.nameOf(each.says) === "");
+    return this.executions.every((each) => each.seq !== seq || this.contents.nameOf(each.digest) === "");
   }
 
   stateAt(replica: number, t: number): ReplicaState {
@@ -207,21 +198,10 @@ export class Run {
     return this.stateAt(replica, t).lie === null;
   }
 
-  slotAt(replica: number, t: number): Slot | null {
-    const seq = this.focusAt(t);
+  slotAt(replica: number, seq: number | null, t: number): ReplicaState["slot"] {
     if (seq === null) return null;
     const state = this.states[replica]?.findLast(({ at, slot }) => at <= t && (slot === null || slot.seq <= seq));
     return state?.slot?.seq === seq ? state.slot : null;
-  }
-
-  /** Returns the replica's latest execution that had an effect. It gives the replica its colour. */
-  lastChange(replica: number, t: number): Execution | null {
-    const last = this.executions.findLast((each) => each.replica === replica && each.at <= t && each.took);
-    return last === undefined || this.unnumbered.has(last.seq) ? null : last;
-  }
-
-  inTheAir(t: number): readonly Message[] {
-    return this.messages.filter(({ sent, arrives }) => sent <= t && arrives > t);
   }
 
   reaches({ lost, to, arrives }: Message): boolean {
@@ -230,7 +210,7 @@ export class Run {
 
   get bursts(): readonly Burst[] {
     if (this.#bursts.known === this.messages.length) return this.#bursts.all;
-    const alike = groupBy(this.messages, ({ phase, seq, read }) => `${phase} ${phase === "word" ? read().kind : seq}`);
+    const alike = groupBy(this.messages, ({ phase, seq, kind }) => `${phase} ${phase === "word" ? kind : seq}`);
     const follows = (burst: readonly Message[], { sent }: Message) => sent - (burst.at(-1)?.sent ?? 0) < TOGETHER_MS;
     const groups = [...alike.values()].flatMap((messages) => runsOf(messages, follows));
     const all = groups.map((messages): Burst => {
@@ -241,12 +221,9 @@ export class Run {
     return all;
   }
 
-  isWaiting(t: number): boolean {
-    return this.requests.some((request) => request.at <= t && answerAt(request, t) === null);
-  }
-
-  askedAt(t: number): number {
-    return latest(this.requests, t)?.at ?? 0;
+  /** The latest request of the client that gets this reply. */
+  requestOf({ to }: Message, t: number): Request | undefined {
+    return this.requests.findLast(({ client, at }) => clientAt(client) === to && at <= t);
   }
 
   /** The time left until the replica suspects its leader, from 1 to 0. Null if no timer runs. */
@@ -256,71 +233,18 @@ export class Run {
     return Math.max(0, (clock.until - t) / (clock.until - clock.at));
   }
 
-  about(seq: number | null, t: number): readonly Message[] {
-    return seq === null ? [] : this.messages.filter((message) => message.seq === seq && message.sent <= t);
-  }
-
-  /**
-   * Returns the sequence number that the replicas' cards show. That is usually the latest one.
-   * If the leader has lied and no message is in transit, it is the first number with contradictory proposals.
-   */
-  focusAt(t: number): number | null {
-    const isProposal = ({ phase, seq, sent }: Message) =>
-      phase === "propose" && sent <= t && seq !== null && !this.unnumbered.has(seq);
-    let focus = this.messages.findLast(isProposal)?.seq ?? null;
-    if (focus === null || this.inTheAir(t).length > 0) return focus;
-    const asked = this.askedAt(t);
-    for (let seq = focus; seq > 0; seq--) {
-      const lies = this.about(seq, t).filter((each) => each.phase === "propose" && each.lying && each.sent > asked - TOGETHER_MS);
-      if (lies.length === 0) break;
-      if (lies.some(({ says }) => says !== lies[0]?.says)) focus = seq;
-    }
-    return focus;
-  }
-
   /** Here, a story is one version of what a sender claims. Groups the honest receivers by the story in their first message. */
   storiesIn(messages: readonly Message[], t: number): readonly { readonly says: string; readonly to: readonly number[] }[] {
-    const firsts = [...groupBy(messages, ({ to }) => to).values()].map(([first]) => first);
-    const honest = firsts.filter(({ to }) => this.isHonest(to, t));
+    const honest = firstsBy(messages, "to").filter(({ to }) => this.isHonest(to, t));
     const stories = groupBy(honest, ({ says }) => says ?? "");
     return [...stories].map(([says, heard]) => ({ says, to: ascending(heard.map(({ to }) => to)) }));
-  }
-
-  /** What the liar told other replicas about the sequence number in focus. */
-  storiesOf(liar: number, t: number) {
-    const isLie = ({ from, to, says, lying, phase }: Message) =>
-      from === liar && lying && to >= 0 && says !== null && phase !== "proof";
-    return this.storiesIn(this.about(this.focusAt(t), t).filter(isLie), t);
-  }
-
-  falseAnswersOf(liar: number, t: number): readonly Message[] {
-    const asked = this.askedAt(t);
-    const answers = this.messages.filter((each) => each.phase === "reply" && each.sent <= t && each.sent > asked);
-    const others = answers.filter(({ from }) => from !== liar);
-    return answers.filter(
-      ({ from, to, says }) => from === liar && others.some((other) => other.to === to && other.says !== says),
-    );
-  }
-
-  /** What `replica` has received about the sequence number in focus. In a run without phases, returns all messages to it. */
-  heardBy(replica: number, t: number): readonly Message[] {
-    const messages = this.hasPhases ? this.about(this.focusAt(t), t) : this.messages;
-    return messages.filter(({ to, arrives, lost }) => to === replica && arrives <= t && !lost);
   }
 
   numberOf(seq: number): number {
     return seq - [...this.unnumbered].filter((other) => other < seq).length;
   }
 
-  isCaught(liar: number, t: number): boolean {
-    return (this.caught.get(liar) ?? Number.POSITIVE_INFINITY) <= t;
-  }
-
-  partitionAt(t: number): readonly (readonly number[])[] | null {
-    return latest(this.partitions, t)?.groups ?? null;
-  }
-
-  disagreementAt(t: number) {
-    return this.disagreement !== null && this.disagreement.at <= t ? this.disagreement : null;
+  groupsAt(t: number): Groups {
+    return latest(this.partitions, t)?.groups ?? [this.replicas];
   }
 }

@@ -54,6 +54,7 @@ export class Simulation {
   /** By receiver: the highest sequence number that a drawn message has announced as decided. */
   readonly #decided = new Map<number, number>();
   readonly #lies = new Map<number, string | null>();
+  #lastArrival = 0;
 
   constructor(setup: Setup) {
     this.setup = setup;
@@ -67,21 +68,26 @@ export class Simulation {
     this.cluster.at(1_200, { kind: "submit", client: 0, operations: ["set seat free"] });
     // The other clients also send a request, to learn which replica leads.
     for (let client = 1; client < CLIENTS; client++) this.cluster.at(2_000, { kind: "submit", client, operations: ["get seat"] });
-    this.runTo(START);
+    this.#runTo(START);
   }
 
   step(): void {
-    this.cluster.runTo(this.cluster.nextDue);
-    const reached = this.#arrivals.get(this.cluster.now);
+    const { run, cluster } = this;
+    const at = cluster.nextDue;
+    cluster.runTo(at);
+    const reached = this.#arrivals.get(at);
     if (reached !== undefined) this.#changed.add(reached);
-    this.#arrivals.delete(this.cluster.now);
+    this.#arrivals.delete(at);
     this.#look();
-    this.#readClocks();
-    for (const { id, lies } of this.cluster.world.replicas)
-      if (lies > 0 && !this.run.lied.has(id)) this.run.lied.set(id, this.cluster.now);
+    for (const replica of cluster.world.replicas) {
+      const { id, lies } = replica;
+      if (lies > 0 && !run.lied.has(id)) run.lied.set(id, at);
+      const until = run.facts.patience === null ? null : replica.dueAt(run.facts.patience);
+      if (until !== (run.clocks[id]?.at(-1)?.until ?? null)) run.clocks[id]?.push({ at, until });
+    }
   }
 
-  runTo(time: number): void {
+  #runTo(time: number): void {
     while (this.cluster.nextDue <= time) this.step();
     this.cluster.runTo(time);
   }
@@ -91,27 +97,32 @@ export class Simulation {
     this.cluster.at(at, order);
     const { partitions, replicas } = this.run;
     if (order.kind === "partition") partitions.push({ at, groups: allGroups(order.groups, replicas.length) });
-    if (order.kind === "heal") partitions.push({ at, groups: null });
+    if (order.kind === "heal") partitions.push({ at, groups: [replicas] });
     for (const replica of replicas) this.#changed.add(replica);
     this.#look();
   }
 
   /** Runs until nothing more will happen, or the cluster is stuck. Returns the end of the playback. */
   playOut(): number {
+    const end = this.#findEnd();
+    this.#runTo(end);
+    if (this.run.marks.some(({ kind }) => kind === "lies")) this.#judgeAnswers();
+    return end;
+  }
+
+  #findEnd(): number {
     const { run, cluster } = this;
     const begun = cluster.now;
-    let lastArrival = begun;
-    let known = 0;
     let progress = { text: "", at: begun };
     while (cluster.now - progress.at < STUCK_MS && cluster.now - begun < LONG_MS) {
-      for (; known < run.messages.length; known++) lastArrival = Math.max(lastArrival, run.messages[known]?.arrives ?? 0);
-      if (cluster.now >= lastArrival) {
-        const end = lastArrival + LINGER_MS;
-        if (this.#isSettled) return this.#finishAt(end);
-        if (this.#hasBrokenSince(begun)) {
+      if (cluster.now >= this.#lastArrival) {
+        const end = Math.max(begun, this.#lastArrival) + LINGER_MS;
+        if (this.#isSettled) return end;
+        if (run.disagreement !== null && run.disagreement.at >= begun && this.isAnswered) {
           // A broken cluster might never settle, so stop at its next pause.
-          this.runTo(end);
-          if (run.messages.length === known) return this.#finishAt(end);
+          const known = run.messages.length;
+          this.#runTo(end);
+          if (run.messages.length === known) return end;
         }
         const text = this.#progress;
         if (text !== progress.text) progress = { text, at: cluster.now };
@@ -119,7 +130,7 @@ export class Simulation {
       if (cluster.nextDue === Number.POSITIVE_INFINITY) break;
       this.step();
     }
-    return this.#finishAt(cluster.now);
+    return cluster.now;
   }
 
   /** Changes whenever a request is answered or executed, or a leader takes over. */
@@ -130,17 +141,16 @@ export class Simulation {
     return `${answered} ${run.executions.length} ${states.map(({ leader, election }) => (election === null ? leader : null))}`;
   }
 
-  #hasBrokenSince(begun: number): boolean {
-    const { disagreement, requests } = this.run;
-    return disagreement !== null && disagreement.at >= begun && requests.every(({ answer }) => answer !== null);
+  get isAnswered(): boolean {
+    return this.run.requests.every(({ answer }) => answer !== null);
   }
 
   /** True if every request is answered, and wherever a quorum is connected, its replicas have a leader and the same `lastExecuted`. */
   get #isSettled(): boolean {
     const { run } = this;
     const { now } = this.cluster;
-    if (run.requests.some(({ answer }) => answer === null)) return false;
-    return (run.partitionAt(now) ?? [run.replicas]).every((group) => {
+    if (!this.isAnswered) return false;
+    return run.groupsAt(now).every((group) => {
       const up = group.map((id) => run.stateAt(id, now)).filter((state) => state.up);
       if (up.length < run.facts.quorum) return true;
       // If a replica's timer runs, and its leader is down or cut off, the replica will soon start an election.
@@ -151,12 +161,6 @@ export class Simulation {
       });
       return isLed && up.every(({ election, lastExecuted }) => election === null && lastExecuted === up[0]?.lastExecuted);
     });
-  }
-
-  #finishAt(end: number): number {
-    this.runTo(end);
-    if (this.run.marks.some(({ kind }) => kind === "lies")) this.#judgeAnswers();
-    return end;
   }
 
   /** Finds the first moment at which the checkers can tell that a client was misled. */
@@ -178,24 +182,15 @@ export class Simulation {
     run.misledAt = times[from] ?? cluster.now;
   }
 
-  transcript(purpose: string): string {
+  transcript(): string {
     const plan = this.cluster.recorded();
     const { report, trace } = tracedRun(plan, simulate);
-    return writeTranscript({ purpose, plan, violated: report.violation?.checker ?? null, trace });
+    return writeTranscript({ purpose: "A run from bft play", plan, violated: report.violation?.checker ?? null, trace });
   }
 
   #look(): void {
     for (const replica of this.#changed) this.run.change(replica, this.#stateOf(replica));
     this.#changed.clear();
-  }
-
-  #readClocks(): void {
-    const { patience } = this.run.facts;
-    if (patience === null) return;
-    for (const [replica, clocks] of this.run.clocks.entries()) {
-      const until = this.cluster.world.replicas[replica]?.timers.dueAt(patience) ?? null;
-      if (until !== (clocks.at(-1)?.until ?? null)) clocks.push({ at: this.cluster.now, until });
-    }
   }
 
   #stateOf(replica: number): ReplicaState {
@@ -224,15 +219,20 @@ export class Simulation {
     // Draw a repeated message only if no earlier copy arrives.
     if (isKnown || this.#drawn.get(name) === true || (lost && this.#drawn.has(name))) return;
     this.#drawn.set(name, !lost);
+    const arrives = lost ? sent + HOP_MS : fate;
+    this.#lastArrival = Math.max(this.#lastArrival, arrives);
+    const { kind, ...fields } = signed.message;
     this.run.messages.push({
       ...about,
       from: sender,
       to: receiver,
       sent,
-      arrives: lost ? sent + HOP_MS : fate,
+      arrives,
       lost,
       lying: from.role === "replica" && !this.run.isHonest(from.id, sent),
-      read: () => signedText(signed),
+      signer: principalName(signed.signer),
+      kind,
+      fields: { ...fields, signature: `${toHex(signed.signature.subarray(0, 12))}…` },
     });
   }
 
@@ -318,9 +318,4 @@ export class Simulation {
       if (request !== undefined) request.answer = { at, ok, value };
     }
   }
-}
-
-function signedText({ signer, message, signature }: Flight["signed"]) {
-  const { kind, ...fields } = message;
-  return { signer: principalName(signer), kind, fields: { ...fields, signature: `${toHex(signature.subarray(0, 12))}…` } };
 }

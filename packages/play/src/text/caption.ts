@@ -1,7 +1,9 @@
-import { distinct, groupBy, runsOf } from "@bft/core";
-import { answerAt, type Burst, BY_IMPORTANCE, clientAt, type Message, type Phase, type Run } from "../run/run.js";
-import { askingText, capital, nameOr, peopleIn, replicas } from "./names.js";
-import { harmAt, outcomeAt, whyNoAnswer } from "./outcome.js";
+import { distinct, groupBy, listed, runsOf } from "@bft/core";
+import { nameOf } from "../run/contents.js";
+import { momentOf } from "../run/moment.js";
+import { type Burst, BY_IMPORTANCE, firstsBy, latest, type Message, type Phase, type Run } from "../run/run.js";
+import { capital, nameOr, passengersOf, replicas } from "./names.js";
+import { harmAt, outcomeAt } from "./outcome.js";
 
 interface Caption {
   readonly phase: Phase | null;
@@ -24,12 +26,11 @@ const REPEATED_AFTER_MS = 300;
 
 /** `isAtRest` means that nothing more will happen. */
 export function captionAt(run: Run, t: number, isAtRest: boolean): Caption {
-  const harm = harmAt(run, t);
+  const now = momentOf(run, t);
+  const harm = harmAt(now);
   const burst = isAtRest ? null : burstAt(run, t);
-  if (harm !== null) return { phase: burst?.phase ?? null, text: harm, isBad: true };
-  if (burst !== null) return { phase: burst.phase, text: burstText(run, t, burst), isBad: false };
-  const isWaiting = !isAtRest && !run.isRecorded && run.isWaiting(t);
-  return { phase: null, text: isWaiting ? whyNoAnswer(run, t) : outcomeAt(run, t), isBad: false };
+  const text = harm ?? (burst === null ? outcomeAt(now) : burstText(run, t, burst));
+  return { phase: burst?.phase ?? null, text, isBad: harm !== null };
 }
 
 /** The times at which the caption can change. */
@@ -75,7 +76,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "prepare": {
       const isTorn = storiesAbout(run, burst).length > 1;
       // In HotStuff, only the next leader counts the votes.
-      if (facts.toleratesLies && !isTorn && facts.words.phases.length === 2 && new Set(messages.map(({ to }) => to)).size === 1)
+      if (facts.toleratesLies && !isTorn && facts.words.phases.length === 2 && messages.every(({ to }) => to === first.to))
         return `The replicas send their votes only to replica ${first.to}, the next ${primary}. It needs ${facts.quorum} of them.`;
       if (!facts.toleratesLies)
         return `Each replica writes down what it heard, and tells only its ${primary}.${isTorn ? " They never compare." : ""}`;
@@ -93,7 +94,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
       const votes = messages.filter(({ sent }) => sent <= t + SOON_MS);
       // A liar can call for a vote without any timeout, so don't say that it gives up on its leader.
       if (messages.some(({ lying }) => lying)) return `${sendersDo(votes, "call")} for a new ${primary}.`;
-      const isOne = new Set(votes.map(({ from }) => from)).size === 1;
+      const isOne = firstsBy(votes, "from").length === 1;
       return `${sendersDo(votes, "give")} up on ${isOne ? `its ${primary}, and votes` : `their ${primary}, and vote`} for a new one.`;
     }
     case "vote":
@@ -107,7 +108,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "word":
       return wordText(burst);
     case "proof": {
-      const signer = /^replica (\d+)$/.exec(first.read().signer)?.[1];
+      const signer = /^replica (\d+)$/.exec(first.signer)?.[1];
       return storiesAbout(run, burst, Number(signer)).length > 1
         ? `The replicas show each other what replica ${signer} signed: two different stories.`
         : `The replicas show each other what their ${primary} signed.`;
@@ -131,17 +132,16 @@ function votesTwice(run: Run, { phase, messages }: Burst): string | null {
 
 /** The page doesn't understand the messages of a user's program, so it only quotes them. */
 function wordText({ messages }: Burst): string {
-  const { kind, fields } = messages[0].read();
-  const isOne = new Set(messages.map((message) => message.read().fields["about"])).size === 1;
-  const about = isOne && typeof fields["about"] === "string" ? ` ${fields["about"]}` : "";
-  return `${sendersDo(messages, "send")}: ${kind}${about}.`;
+  const [{ value, kind }] = messages;
+  const isAlike = value != null && messages.every((each) => each.value === value);
+  return `${sendersDo(messages, "send")}: ${kind}${isAlike ? ` ${value}` : ""}.`;
 }
 
 /** True if a lower sequence number was proposed since the latest request. The reader has then just seen the same phases. */
 function isRepetition(run: Run, { phase, seq, at, messages }: Burst): boolean {
   const isStep = STEPS.includes(phase) && messages.some(({ lying }) => !lying);
   if (run.isRecorded || !isStep || seq === null || run.unnumbered.has(seq)) return false;
-  const asked = run.askedAt(at);
+  const asked = latest(run.requests, at)?.at ?? 0;
   const isEarlier = (other: number | null) => other !== null && other < seq && !run.unnumbered.has(other);
   return run.bursts.some((other) => other.phase === "propose" && other.at >= asked && isEarlier(other.seq));
 }
@@ -155,11 +155,14 @@ function requestText(run: Run, { messages }: Burst): string {
   const stories = new Set(messages.map(({ says }) => says));
   const asking = run.requests.filter(({ says }) => stories.has(says));
   const down = run.replicas.filter((id) => !run.stateAt(id, sent).up);
-  const receivers = new Set(messages.map((message) => message.to)).size;
   if (asking.every(({ at }) => sent - at > REPEATED_AFTER_MS)) return "No answer came in time, so the client asks all replicas.";
-  if (down.length === 0 || receivers === 1) return `${askingText(asking)}.`;
-  const people = peopleIn(asking);
-  return `${people === "" ? "The client" : people} cannot reach ${replicas(down)}, and ask${asking.length === 1 ? "s" : ""} all others.`;
+  const people = passengersOf(asking);
+  if (down.length > 0 && messages.some((each) => each.to !== to))
+    return `${listed(people) || "The client"} cannot reach ${replicas(down)}, and ask${asking.length === 1 ? "s" : ""} all others.`;
+  const want = { 1: "wants", 2: "both want" }[people.length] ?? "all want";
+  if (people.length === asking.length) return `${listed(people)} ${want} the seat.`;
+  const operation = asking[0]?.operation ?? "";
+  return operation === "get seat" ? "A client asks who has the seat." : `A client asks for “${nameOf(operation)}”.`;
 }
 
 /** What `liar` proposed for the burst's sequence number. Without `liar`, what the latest leader proposed. */
@@ -173,10 +176,10 @@ function storiesAbout(run: Run, { seq, messages: [{ sent }] }: Burst, liar?: num
 
 function proposalText(run: Run, burst: Burst): string {
   const [first] = burst.messages;
-  const { primary } = run.facts.words;
+  const { primary, phases } = run.facts.words;
   if (nameOr(run, first.says, "") === "" && run.isEmpty(first.seq))
     return run.facts.toleratesLies
-      ? `Replica ${first.from}, the next ${primary}, shows the votes in an empty ${run.facts.words.phases[0]?.name}.`
+      ? `Replica ${first.from}, the next ${primary}, shows the votes in an empty ${phases[0]?.name}.`
       : `Replica ${first.from}, the ${primary}, begins with an empty entry.`;
   const number = first.seq === null ? 0 : run.numberOf(first.seq);
   const stories = storiesAbout(run, burst);
@@ -189,9 +192,9 @@ function proposalText(run: Run, burst: Burst): string {
 
 function replyText(run: Run, { messages }: Burst): string {
   const { answers, words } = run.facts;
-  const isLate = messages.every(({ to, sent }) => {
-    const request = run.requests.findLast(({ client, at }) => clientAt(client) === to && at <= sent);
-    return request !== undefined && answerAt(request, sent) !== null;
+  const isLate = messages.every((reply) => {
+    const answer = run.requestOf(reply, reply.sent)?.answer ?? null;
+    return answer !== null && answer.at <= reply.sent;
   });
   if (isLate) return `${sendersDo(messages, "answer")}, too. Nobody waits for that any more.`;
   if (answers < 2) return `The ${words.primary} answers, and the client believes it.`;

@@ -1,9 +1,10 @@
 import type { Order } from "@bft/sim/interactive";
-import { answerAt, type Facts, type Run } from "../run/run.js";
+import type { Moment } from "../run/moment.js";
+import type { Facts } from "../run/run.js";
 import { bookingFor } from "./names.js";
 
-/** `beside` is the second cluster, in chapters that have one. */
-type Fact = (run: Run, t: number, beside: Run) => boolean;
+/** A claim about the end of a step. `beside` is the second cluster, in chapters that have one. */
+export type Fact = (end: Moment, beside: Moment) => boolean;
 
 export interface Guess {
   readonly text: string;
@@ -41,20 +42,21 @@ const bookAlice = { label: "Book the seat for Alice", orders: [book(0, "Alice")]
 const bookBoth = { label: "Alice and Bob both book it", orders: [book(0, "Alice"), book(1, "Bob")], pauseMs: 13 };
 const equivocate = { label: "Make replica 0 lie", orders: [lie([0], "equivocate")] };
 
-function answerTo(run: Run, t: number, operation: string): string | null {
-  const request = run.requests.findLast((each) => each.operation === operation);
-  return request === undefined ? null : (answerAt(request, t)?.value ?? null);
+function answerTo({ requests }: Moment, operation: string): string | null {
+  return requests.findLast((each) => each.operation === operation)?.answer?.value ?? null;
 }
 
-const isBooked = (run: Run, t: number, name: string) => answerTo(run, t, bookingFor(name)) === "yes";
-const disagrees = (run: Run, t: number) => run.disagreementAt(t) !== null;
+const isBooked = (end: Moment, name: string) => answerTo(end, bookingFor(name)) === "yes";
+const agrees = ({ disagreement }: Moment) => disagreement === null;
 
-/** The people whose booking a correct replica has executed as number 1. */
-function ownersAt(run: Run, t: number): ReadonlySet<string> {
-  const first = run.executions.filter(({ seq }) => run.numberOf(seq) === 1 && !run.unnumbered.has(seq));
-  const correct = first.filter(({ at, replica }) => at <= t && run.isHonest(replica, t));
-  return new Set(correct.map(({ says }) => run.contents.nameOf(says)));
+/** Counts the people whose booking a correct replica has executed as number 1. */
+function owners({ run, t, executions }: Moment): number {
+  const first = executions.filter(({ seq }) => run.numberOf(seq) === 1 && !run.unnumbered.has(seq));
+  const correct = first.filter(({ replica }) => run.isHonest(replica, t));
+  return new Set(correct.map(({ digest }) => run.contents.nameOf(digest))).size;
 }
+
+const aliceHasSeat = (end: Moment) => isBooked(end, "Alice");
 
 const either = (isTrue: Fact, yes = "Yes", no = "No"): readonly Guess[] => [
   { text: yes, isRight: isTrue },
@@ -64,7 +66,7 @@ const either = (isTrue: Fact, yes = "Yes", no = "No"): readonly Guess[] => [
 const bookBothAgainstLiars: Step = {
   ...bookBoth,
   question: "Alice and Bob both book. Will all honest replicas write down the same person?",
-  guesses: either((run, t) => ownersAt(run, t).size === 1),
+  guesses: either((end) => owners(end) === 1),
 };
 
 export const CHAPTERS: readonly Chapter[] = [
@@ -80,7 +82,7 @@ export const CHAPTERS: readonly Chapter[] = [
           text: count === 1 ? "1, the primary" : count === 4 ? "All 4" : `${count} of 4`,
           isRight: ({ facts }) => facts.quorum === count,
         })),
-        happened: (run, t) => isBooked(run, t, "Alice"),
+        happened: aliceHasSeat,
         why: [
           "No replica decides alone. Twice, 3 of the 4 had to agree before they went on.",
           "So one replica can fail, and the other three can still decide.",
@@ -98,8 +100,8 @@ export const CHAPTERS: readonly Chapter[] = [
       {
         ...bookAlice,
         question: "Now Alice wants the seat. Does she get it?",
-        guesses: either((run, t) => isBooked(run, t, "Alice"), "Yes, but later"),
-        happened: (run, t) => isBooked(run, t, "Alice") && run.stateAt(1, t).leader === 1,
+        guesses: either(aliceHasSeat, "Yes, but later"),
+        happened: (end) => aliceHasSeat(end) && end.states[1]?.leader === 1,
         why: [
           "The other three waited for replica 0 until their clocks ran out. Then they made replica 1 the new primary.",
           "Three of four are enough to decide. After one more crash, nothing could be decided, and Alice would get no answer.",
@@ -115,7 +117,7 @@ export const CHAPTERS: readonly Chapter[] = [
       equivocate,
       {
         ...bookBothAgainstLiars,
-        happened: (run, t) => isBooked(run, t, "Alice") && !disagrees(run, t) && run.isCaught(0, t),
+        happened: (end) => aliceHasSeat(end) && agrees(end) && end.isCaught(0),
         why: [
           "The replicas compared what they had heard. “Alice” had 3 votes, and “Bob” only 2, although the liar voted for both. So Alice has the seat everywhere.",
           "Replica 0 had signed both stories, and that proves that it lied.",
@@ -134,11 +136,11 @@ export const CHAPTERS: readonly Chapter[] = [
         ...bookBoth,
         question: "Alice and Bob both book. Which cluster sells the seat only once?",
         guesses: [
-          { text: "Raft", isRight: (raft, t) => ownersAt(raft, t).size === 1 },
-          { text: "PBFT", isRight: (_, t, pbft) => ownersAt(pbft, t).size === 1 },
-          { text: "Neither", isRight: (raft, t, pbft) => ownersAt(raft, t).size > 1 && ownersAt(pbft, t).size > 1 },
+          { text: "Raft", isRight: (raft) => owners(raft) === 1 },
+          { text: "PBFT", isRight: (_, pbft) => owners(pbft) === 1 },
+          { text: "Neither", isRight: (raft, pbft) => owners(raft) > 1 && owners(pbft) > 1 },
         ],
-        happened: (raft, t, pbft) => disagrees(raft, t) && isBooked(pbft, t, "Alice") && !disagrees(pbft, t),
+        happened: (raft, pbft) => !agrees(raft) && aliceHasSeat(pbft) && agrees(pbft),
         why: [
           "In Raft, one replica heard “Alice”, and the other “Bob”. Both believed their leader, so the seat is sold twice.",
           "In PBFT, the replicas compared what they had heard. Only “Alice” had 3 votes, so the seat is sold once.",
@@ -156,12 +158,12 @@ export const CHAPTERS: readonly Chapter[] = [
       {
         ...bookAlice,
         question: "Alice wants the seat. Can one half give it to her?",
-        guesses: either((run, t) => isBooked(run, t, "Alice"), "Yes", "No, she must wait"),
+        guesses: either(aliceHasSeat, "Yes", "No, she must wait"),
       },
       {
         label: "Mend the network",
         orders: [{ kind: "heal" }],
-        happened: (run, t) => isBooked(run, t, "Alice"),
+        happened: aliceHasSeat,
         why: [
           "Neither half had 3 replicas, so both waited. Once the network was whole, Alice got her seat.",
           "If 2 were enough, one half could sell the seat to Alice, and the other half to Bob.",
@@ -179,8 +181,8 @@ export const CHAPTERS: readonly Chapter[] = [
       {
         ...bookBoth,
         question: "Alice books just before Bob. Replica 0 will tell Bob that the seat is his. Does he believe it?",
-        guesses: either((run, t) => isBooked(run, t, "Bob")),
-        happened: (run, t) => isBooked(run, t, "Alice") && !isBooked(run, t, "Bob"),
+        guesses: either((end) => isBooked(end, "Bob")),
+        happened: (end) => aliceHasSeat(end) && !isBooked(end, "Bob"),
         why: [
           "A client believes an answer only if 2 replicas give it. At most one replica lies, so at least one of the two is honest.",
           "In Raft, a client believes the leader alone. There, Bob would think that the seat is his.",
@@ -196,7 +198,7 @@ export const CHAPTERS: readonly Chapter[] = [
       { label: "Let replicas 0 and 1 lie together", orders: [lie([0, 1], "collude")] },
       {
         ...bookBothAgainstLiars,
-        happened: (run, t) => disagrees(run, t) && isBooked(run, t, "Alice") && isBooked(run, t, "Bob"),
+        happened: (end) => !agrees(end) && aliceHasSeat(end) && isBooked(end, "Bob"),
         why: [
           "The liars voted for “Alice” with replica 2, and for “Bob” with replica 3. So both names had the 3 votes that they needed.",
           "These groups share only the liars. No honest replica was in both, so none could refuse the second name. The proof that replica 0 lied came too late.",
@@ -207,8 +209,8 @@ export const CHAPTERS: readonly Chapter[] = [
         orders: [],
         faults: 2,
         question: "Among 7 replicas, a name needs 5 votes. Can the same two liars sell the seat twice again?",
-        guesses: either((run, t) => ownersAt(run, t).size > 1),
-        happened: (run, t) => isBooked(run, t, "Alice") && !isBooked(run, t, "Bob") && !disagrees(run, t),
+        guesses: either((end) => owners(end) > 1),
+        happened: (end) => aliceHasSeat(end) && !isBooked(end, "Bob") && agrees(end),
         why: [
           "“Alice” had 5 votes: three honest replicas and both liars. “Bob” had only 4: the liars, and replicas 5 and 6. These two wrote down “Alice” once they saw her 5 votes.",
           "Any two groups of 5 among 7 share at least 3 replicas. Only 2 lie, so an honest one in both refuses the second name.",
@@ -232,8 +234,8 @@ export const CHAPTERS: readonly Chapter[] = [
         orders: [{ kind: "heal" }, { kind: "submit", client: 2, operations: ["get seat"] }],
         question:
           "Alice was told that the seat is hers. Now replica 1 comes back, and a client asks who has the seat. What is the answer?",
-        guesses: either((run, t) => answerTo(run, t, "get seat") === "Alice", "Alice", "Nobody"),
-        happened: (run, t) => answerTo(run, t, "get seat") === "free",
+        guesses: either((end) => answerTo(end, "get seat") === "Alice", "Alice", "Nobody"),
+        happened: (end) => answerTo(end, "get seat") === "free",
         why: [
           "Alice's booking is lost. Replica 0 is down, and replica 2, the only other one that knew, said that it knew nothing.",
           "Any two majorities in Raft share one replica, and here that one lied. In PBFT, they also share an honest one, which remembers.",

@@ -1,8 +1,5 @@
 import { ascending, listed } from "@bft/core";
-import { nameOf } from "../run/contents.js";
 import type { Phase, Request, Run } from "../run/run.js";
-
-export const NUMBERS = ["No", "One", "Two", "Three", "Four", "Five", "Six", "Seven", "Eight", "Nine", "Ten"];
 
 export function capital(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
@@ -25,23 +22,14 @@ export function passengerOf(operation: string): string | null {
   return /^cas seat free ([^ ]+)$/.exec(operation)?.[1] ?? null;
 }
 
-export function peopleIn(requests: readonly Request[]): string {
-  return listed(requests.flatMap(({ operation }) => passengerOf(operation) ?? []));
+export function passengersOf(requests: readonly Request[]): readonly string[] {
+  return requests.flatMap(({ operation }) => passengerOf(operation) ?? []);
 }
 
 export function answerText(operation: string, value: string | null = null, ok = true): string {
   if (!ok) return `refused: ${value ?? ""}`;
   if (passengerOf(operation) === null) return value ?? "nothing";
   return value === "yes" ? "booked" : "seat taken";
-}
-
-export function askingText(requests: readonly Request[]): string {
-  const people = requests.flatMap(({ operation }) => passengerOf(operation) ?? []);
-  const want = { 1: "wants", 2: "both want" }[people.length] ?? "all want";
-  if (people.length === requests.length) return `${listed(people)} ${want} the seat`;
-  const [first] = requests;
-  if (first?.operation === "get seat") return "A client asks who has the seat";
-  return `A client asks for “${nameOf(first?.operation ?? "")}”`;
 }
 
 export function phaseNames({ facts: { words }, hasPhases }: Run): Partial<Record<Phase, string>> {

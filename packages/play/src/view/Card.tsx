@@ -1,47 +1,48 @@
-import { listed } from "@bft/core";
-import { type Colour, grey } from "../run/contents.js";
-import { clientAt, type Run } from "../run/run.js";
+import { listed, range } from "@bft/core";
+import { type Colour, grey, tookEffect } from "../run/contents.js";
+import type { Moment } from "../run/moment.js";
+import type { ReplicaState } from "../run/run.js";
 import { answerText, nameOr, passengerOf } from "../text/names.js";
-import { At, DrawnButton, type Moment, Text, Tick, Unequal } from "./drawing.js";
+import { At, DrawnButton, ring, sign, Text } from "./drawing.js";
 import { contraryVotesIn, hasRoomForCount, type Layout, type Spot } from "./layout.js";
 
 type Ids = readonly number[];
 
-interface CardProps extends Moment {
+export interface CardProps extends Moment, ReplicaState {
   readonly id: number;
   readonly spot: Spot;
   readonly place: Layout;
-  readonly onOpen: () => void;
+  readonly onCard: (replica: number) => void;
 }
 
 /** The vertical positions of the two rows below a card's title and log. */
 const ROWS = [62, 88] as const;
 
 export function Card(props: CardProps) {
-  const { run, t, id, place, onOpen } = props;
-  const { isDense } = place;
+  const { run, id, up, lastExecuted, disagreement, onCard } = props;
+  const { isDense } = props.place;
   const { x, y, w, h } = props.spot.card;
-  const { up, lastExecuted } = run.stateAt(id, t);
-  const disagreement = run.disagreementAt(t);
   const isBroken = disagreement?.replicas.includes(id) === true;
   const [fill, stroke] = isBroken ? ["var(--alarm-soft)", "var(--alarm)"] : ["var(--surface)", "var(--line)"];
-  const note = noteOf(run, t, id);
-  const executions = run.executions.filter(({ replica, at }) => replica === id && at <= t);
+  const note = noteOf(props);
+  const executions = props.executions.filter(({ replica }) => replica === id);
   const logged = executions.filter(({ seq }) => !run.unnumbered.has(seq));
   const room = w < 210 ? 2 : 3;
   const places = isDense ? 1 : room;
   // An entry on which replicas disagree always comes first. If only one entry fits, prefer one that had an effect.
   const disputed = logged.find(({ seq }) => isBroken && seq === disagreement.seq);
-  const first = disputed ?? (isDense ? logged.findLast(({ took }) => took) : undefined);
+  const first = disputed ?? (isDense ? logged.findLast(tookEffect) : undefined);
   const log = logged.filter((each) => each !== first).slice(-places);
   if (first !== undefined) log.splice(0, log.length - places + 1, first);
   // `executions` can lack earlier batches, for example if a recorded run begins long after the cluster started.
   const hasEarlier = run.isRecorded || lastExecuted > (executions.at(-1)?.seq ?? 0);
-  const heard = run.heardBy(id, t).length;
+  const earlier =
+    lastExecuted === 0 ? "Nothing executed yet" : `Executed everything up to ${lastExecuted.toLocaleString("en-US")}`;
+  const heard = props.heardBy(id).length;
   const shortTitle = w < 86 ? "" : id;
   const entryW = isDense ? 52 : Math.min(74, (w - 24) / places - 4);
   return (
-    <DrawnButton class="card" transform={`translate(${x} ${y})`} opacity={up ? 1 : 0.65} onPress={onOpen}>
+    <DrawnButton class="card" transform={`translate(${x} ${y})`} opacity={up ? 1 : 0.65} onPress={() => onCard(id)}>
       <title>{`The signed messages that replica ${id} has`}</title>
       <rect width={w} height={h} rx="12" fill={fill} stroke={stroke} stroke-width={isBroken ? 2.5 : 1} />
       <Text x="12" y="22" font-size="14" font-weight="640" text={isDense ? shortTitle : `Replica ${id}`} />
@@ -58,21 +59,19 @@ export function Card(props: CardProps) {
         class={note.isBad ? "alarm" : "muted"}
         text={isDense && w < 150 ? "" : note.text}
       />
-      {log.length === 0 && !isDense && (
-        <Text x="12" y="47" class="muted" text={hasEarlier ? executedText(lastExecuted) : "No bookings yet"} />
-      )}
+      {log.length === 0 && !isDense && <Text x="12" y="47" class="muted" text={hasEarlier ? earlier : "No bookings yet"} />}
       <g transform={isDense ? `translate(${w - entryW - 10} 7)` : "translate(11 32)"}>
-        {log.map(({ seq, says, took }, index) => {
-          const name = nameOr(run, says);
+        {log.map((entry, index) => {
+          const { seq, digest } = entry;
+          const name = nameOr(run, digest);
           const text = isDense ? clipped(name, 6) : `${run.numberOf(seq)} ${clipped(name, 7)}`;
-          const entryX = index * (entryW + 4);
           return (
-            <g>
+            <At x={index * (entryW + 4)}>
               {isBroken && disagreement.seq === seq && (
-                <rect class="rift" x={entryX - 3} y="-3" width={entryW + 6} height="27" rx="8.5" fill="none" stroke-width="3" />
+                <rect class="rift" x="-3" y="-3" width={entryW + 6} height="27" rx="8.5" fill="none" stroke-width="3" />
               )}
-              {chipAt(entryX, 0, entryW, text, run.contents.colourOf(says), !took)}
-            </g>
+              {chipAt(0, 0, entryW, text, run.contents.colourOf(digest), !tookEffect(entry))}
+            </At>
           );
         })}
       </g>
@@ -85,14 +84,9 @@ function clipped(name: string, length: number): string {
   return name.length > length ? `${name.slice(0, length - 1)}…` : name;
 }
 
-function executedText(last: number): string {
-  return last === 0 ? "Nothing executed yet" : `Executed everything up to ${last.toLocaleString("en-US")}`;
-}
-
-function noteOf(run: Run, t: number, id: number): { readonly text: string; readonly isBad: boolean } {
-  const { up, election, leader, lie } = run.stateAt(id, t);
+function noteOf({ run, id, up, election, leader, lie, isCaught }: CardProps): { readonly text: string; readonly isBad: boolean } {
   if (!up) return { text: "crashed", isBad: false };
-  if (run.isCaught(id, t)) return { text: "caught lying", isBad: true };
+  if (isCaught(id)) return { text: "caught lying", isBad: true };
   if (lie !== null) return { text: "lies", isBad: true };
   if (election !== null) return { text: "votes", isBad: false };
   return { text: leader === id ? run.facts.words.primary : "", isBad: false };
@@ -111,16 +105,15 @@ function chipAt(x: number, y: number, width: number, text: string, { fill, ink }
 }
 
 /** The lower part of a card. It shows a circle (`socket`) for each vote that the replica needs, or what a liar has told whom. */
-function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: CardProps) {
-  const { facts, contents } = run;
+function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardProps) {
+  const { run, t, facts, focus, id, leader, election, lastExecuted, lie } = now;
   const { primary, phases } = facts.words;
-  const { leader, election, lastExecuted, lie } = run.stateAt(id, t);
   if (!run.hasPhases) return null;
   const [first, second] = isDense ? [card.h > 60 ? 42 : 33, 0] : ROWS;
   if (election !== null) return row(first, isDense ? "" : "votes", election, null);
   const told = lie === null || isDense ? [] : lies();
   if (told.length > 0) return told.slice(0, isShort ? 1 : 2);
-  const slot = run.slotAt(id, t);
+  const slot = run.slotAt(id, focus, t);
   const digest = slot?.digest ?? null;
   if (!facts.toleratesLies && leader !== id) {
     if (isDense || slot === null || digest === null || slot.seq <= lastExecuted) return null;
@@ -140,15 +133,19 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
   return isDense || isShort ? (rows[rounds.findLastIndex(({ by }) => by.length > 0)] ?? rows[0]) : rows;
 
   function lies() {
-    const stories = run.storiesOf(id, t);
-    const about = run.focusAt(t);
-    const number = about === null ? "" : `${run.numberOf(about)} `;
+    const stories = now.storiesOf(id);
+    const number = focus === null ? "" : `${run.numberOf(focus)} `;
     const yOf = (index: number) => (index === 0 ? first : second);
     if (stories.length > 1)
       return stories.map(({ says, to }, index) => [chip(yOf(index), says, 12, number), text(yOf(index), `to ${listed(to)}`, 78)]);
-    return run.falseAnswersOf(id, t).map(({ to, value }, index) => {
-      const operation = run.requests.findLast(({ client, at }) => clientAt(client) === to && at <= t)?.operation ?? "";
-      return text(yOf(index), `tells ${passengerOf(operation) ?? "the client"}: ${answerText(operation, value)}`);
+    const replies = now.messages.filter(({ phase, sent }) => phase === "reply" && sent > now.askedAt);
+    const others = replies.filter(({ from }) => from !== id);
+    const wrong = replies.filter(
+      ({ from, to, says }) => from === id && others.some((each) => each.to === to && each.says !== says),
+    );
+    return wrong.map((reply, index) => {
+      const operation = run.requestOf(reply, t)?.operation ?? "";
+      return text(yOf(index), `tells ${passengerOf(operation) ?? "the client"}: ${answerText(operation, reply.value)}`);
     });
   }
 
@@ -157,12 +154,12 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
   }
 
   function chip(y: number, says: string, x: number, number = "") {
-    return chipAt(x, y, 60, `${number}${clipped(nameOr(run, says), 7)}`, contents.colourOf(says));
+    return chipAt(x, y, 60, `${number}${clipped(nameOr(run, says), 7)}`, run.contents.colourOf(says));
   }
 
   /** What `from` voted for, as far as this card's replica knows. A proposal counts as a vote. */
   function saidBy(from: number): string | null {
-    const votes = run.about(slot?.seq ?? null, t).filter(({ phase }) => phase === "prepare" || phase === "propose");
+    const votes = now.inFocus.filter(({ phase }) => phase === "prepare" || phase === "propose");
     return votes.findLast((vote) => vote.from === from && (vote.to === id || from === id))?.says ?? null;
   }
 
@@ -172,45 +169,27 @@ function Waiting({ run, t, id, spot: { card }, place: { isDense, isShort } }: Ca
     const isFull = votes.length >= need;
     const [size, gap] = isDense ? [Math.min(13, (card.w - 40) / need - 2.5), 2.5] : [20, 3];
     const start = name === "" ? 12 : Math.max(68, 20 + name.length * 7.1);
-    const end = start + need * (size + gap) + 2;
-    const place = (by: number | undefined, what: string | null, x: number) => (
-      <At x={x + size / 2} y={size / 2}>
-        {socket(by, what, size, isRing)}
-      </At>
-    );
+    const [r, step] = [size / 2, size + gap];
+    const end = start + need * step + 2;
+    const contrary = isFull ? [] : others.slice(0, contraryVotesIn(card.w, end + 14, step));
+    const socket = (by: number | undefined, what: string | null, x: number) => {
+      if (by === undefined) return <circle cx={x + r} cy={r} r={r} fill="var(--socket)" />;
+      const { fill, ink } = what === null ? grey("ink") : run.contents.colourOf(what);
+      return (
+        <At x={x + r} y={r}>
+          {isRing ? ring(r, fill) : <circle r={r} fill={fill} />}
+          {!isDense && <Text class="label" font-size="12" y={r * 0.42} fill={isRing ? "var(--ink)" : ink} text={by} />}
+        </At>
+      );
+    };
     return (
-      <At x={0} y={y}>
+      <At y={y}>
         <Text x="12" y="15" class={isFull ? "" : "muted"} font-weight={isFull ? 640 : 420} text={name} />
-        {Array.from({ length: need }, (_, index) => place(votes[index], says, start + index * (size + gap)))}
-        {isFull && (
-          <At x={end + size / 2} y={size / 2}>
-            <Tick r={isDense ? 8 : 12} colour="var(--ok)" />
-          </At>
-        )}
-        {!isFull && others.length > 0 && (
-          <>
-            <At x={end + (isDense ? 4 : 6)} y={size / 2}>
-              <Unequal r={isDense ? 4 : 5.5} colour="var(--alarm)" />
-            </At>
-            {others
-              .slice(0, contraryVotesIn(card.w, end + 14, size + gap))
-              .map((by, index) => place(by, saidBy(by), end + (isDense ? 11 : 14) + index * (size + gap)))}
-          </>
-        )}
+        {range(need).map((index) => socket(votes[index], says, start + index * step))}
+        {isFull && sign("tick", isDense ? 8 : 12, "var(--ok)", end + r, r)}
+        {contrary.length > 0 && sign("unequal", isDense ? 4 : 5.5, "var(--alarm)", end + (isDense ? 4 : 6), r)}
+        {contrary.map((by, index) => socket(by, saidBy(by), end + (isDense ? 11 : 14) + index * step))}
       </At>
-    );
-  }
-
-  function socket(by: number | undefined, says: string | null, size: number, isRing: boolean) {
-    if (by === undefined) return <circle r={size / 2} fill="var(--socket)" />;
-    const { fill, ink } = says === null ? grey("ink") : contents.colourOf(says);
-    const border = size * 0.14;
-    return (
-      <>
-        {isRing && <circle r={(size - border) / 2} fill="var(--surface)" stroke={fill} stroke-width={border} />}
-        {!isRing && <circle r={size / 2} fill={fill} />}
-        {!isDense && <Text class="label" font-size="12" y={size * 0.21} fill={isRing ? "var(--ink)" : ink} text={by} />}
-      </>
     );
   }
 }

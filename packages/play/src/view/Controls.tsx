@@ -1,10 +1,11 @@
-import { groupBy } from "@bft/core";
+import { groupBy, range } from "@bft/core";
 import type { Order } from "@bft/sim/interactive";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
-import { answerAt, clientAt, type Message, type Request, type Run } from "../run/run.js";
+import type { Moment } from "../run/moment.js";
+import { clientAt, firstsBy, type Message, type Request } from "../run/run.js";
 import { answerText } from "../text/names.js";
-import { Button, Chip, type Moment } from "./drawing.js";
+import { Button, Chip } from "./drawing.js";
 import type { Layout } from "./layout.js";
 
 interface ControlsProps extends Moment {
@@ -12,7 +13,7 @@ interface ControlsProps extends Moment {
 }
 
 export function Controls({ state }: { readonly state: PageState }) {
-  const { draft } = state.opened;
+  const { draft } = state;
   const isOperation = state.bookingIn(draft) === null;
   const label = isOperation ? "Operation" : "Book the seat for";
   const submit = (event: Event) => {
@@ -33,14 +34,14 @@ export function Controls({ state }: { readonly state: PageState }) {
           autocomplete="off"
           spellcheck={false}
           title="A name, or an operation such as: set x 1, get seat"
-          onInput={(event) => state.open({ draft: event.currentTarget.value })}
+          onInput={(event) => state.set({ draft: event.currentTarget.value })}
         />
         <Button type="submit" class="primary" text={isOperation ? "Send" : "Book"} />
       </form>
       {state.isCut ? (
         <Button class="primary" onClick={() => state.order({ kind: "heal" })} text="Mend the network" />
       ) : (
-        <Button class="muted" onClick={() => state.open({ isCutting: true, chosen: null })} text="Cut the network" />
+        <Button class="muted" onClick={() => state.set({ isCutting: true, chosen: null })} text="Cut the network" />
       )}
     </div>
   );
@@ -66,35 +67,34 @@ export function Cutter({ run: { replicas }, state }: ControlsProps) {
 }
 
 /** What each client has been told, and by which replicas. */
-export function Tickets({ run, t }: Moment) {
-  const asked = run.requests.filter(({ at }) => at <= t);
-  const latest = asked.filter((request) => request === asked.findLast(({ client }) => client === request.client)).slice(-2);
+export function Tickets({ run, t, requests }: Moment) {
+  const latest = requests.filter((request) => request === requests.findLast(({ client }) => client === request.client)).slice(-2);
   const { answers: needed } = run.facts;
+  const saidBy = (some: readonly Message[]) => [
+    <span class="muted">{some.length === 1 ? "says" : "say"}</span>,
+    some.slice(0, needed).map(({ from, says }) => <Chip run={run} says={says} text={from} />),
+  ];
   return (
     <ul class="tickets row">
       {latest.map((request) => {
-        const [most = [], ...others] = answersTo(run, t, request);
-        const answer = answerAt(request, t);
+        const { operation, answer, says } = request;
+        const [most = [], other] = answersTo(run.messages, t, request);
         const empty = answer === null ? Math.max(0, needed - most.length) : 0;
-        const by = (some: readonly Message[]) =>
-          some.slice(0, needed).map(({ from, says }) => <Chip run={run} says={says} text={from} />);
         return (
           <li class="row">
-            <Chip run={run} says={request.says} text={run.contents.nameOf(request.says)} />
-            {answer !== null && <span>{answerText(request.operation, answer.value, answer.ok)}</span>}
+            <Chip run={run} says={says} text={run.contents.nameOf(says)} />
+            {answer !== null && <span>{answerText(operation, answer.value, answer.ok)}</span>}
             <span class="row by" title={`The replicas that gave this answer. The client waits for ${needed}.`}>
-              {most.length > 0 && <span class="muted">{most.length === 1 ? "says" : "say"}</span>}
-              {by(most)}
-              {Array.from({ length: empty }, () => (
+              {most.length > 0 && saidBy(most)}
+              {range(empty).map(() => (
                 <Chip run={run} says={null} text={"\u00a0"} />
               ))}
             </span>
-            {others.slice(0, 1).map((some) => (
+            {other !== undefined && (
               <span class="row by">
-                <b class="alarm">but</b> {answerText(request.operation, some[0]?.value)}{" "}
-                <span class="muted">{some.length === 1 ? "says" : "say"}</span> {by(some)}
+                <b class="alarm">but</b> {answerText(operation, other[0]?.value)} {saidBy(other)}
               </span>
-            ))}
+            )}
           </li>
         );
       })}
@@ -103,15 +103,12 @@ export function Tickets({ run, t }: Moment) {
 }
 
 /** Groups the replicas' first answers by content. The group that the client believed comes first, then the largest. */
-function answersTo({ messages }: Run, t: number, request: Request): readonly (readonly Message[])[] {
-  const { client, at } = request;
-  const answer = answerAt(request, t);
+function answersTo(messages: readonly Message[], t: number, { client, at, answer }: Request): readonly (readonly Message[])[] {
   const isBelieved = ([first]: readonly Message[]) => answer !== null && first?.value === (answer.value ?? "nothing");
   const answers = messages.filter(
     ({ phase, to, sent, arrives }) => phase === "reply" && to === clientAt(client) && sent > at && arrives <= t,
   );
-  const first = [...groupBy(answers, ({ from }) => from).values()].map(([each]) => each);
-  const groups = [...groupBy(first, ({ says }) => says).values()];
+  const groups = [...groupBy(firstsBy(answers, "from"), ({ says }) => says).values()];
   return groups.sort((a, b) => Number(isBelieved(b)) - Number(isBelieved(a)) || b.length - a.length);
 }
 

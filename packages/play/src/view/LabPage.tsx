@@ -1,7 +1,6 @@
 import { range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.js";
-import type { Ending } from "../run/comparison.js";
 import { FAULTS_MAX, linkText } from "../run/orders.js";
 import { screen } from "../screen.js";
 import { CHAPTERS, type Chapter, freePlay } from "../text/chapters.js";
@@ -49,21 +48,21 @@ async function share(lab: Lab): Promise<void> {
   const address = `#${linkText(lab.player)}`;
   try {
     await navigator.clipboard.writeText(new URL(address, location.href).href);
-    lab.open({ notice: "Link copied" });
+    lab.set({ notice: "Link copied" });
   } catch {
     // The browser denies access to the clipboard.
     history.replaceState(null, "", address);
-    lab.open({ notice: "The link is in the address bar" });
+    lab.set({ notice: "The link is in the address bar" });
   }
 }
 
 function save(lab: Lab): void {
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob([lab.player.simulation.transcript("A run from bft play")], { type: "text/plain" }));
+  link.href = URL.createObjectURL(new Blob([lab.player.simulations[0]?.transcript() ?? ""], { type: "text/plain" }));
   link.download = "run.txt";
   link.click();
   URL.revokeObjectURL(link.href);
-  lab.open({ notice: "Saved. Repeat it with: bft sim replay run.txt" });
+  lab.set({ notice: "Saved. Repeat it with: bft sim replay run.txt" });
 }
 
 function Next({ lab, isPaged = false }: LabProps & { readonly isPaged?: boolean }) {
@@ -95,13 +94,14 @@ function Story({ lab }: LabProps) {
   const { lesson, player } = lab;
   const { chapter, progress, next, why } = lesson;
   const { title, ask } = chapter ?? freePlay(player.run.facts);
+  const isUnderWay = chapter !== null && why === null;
   if (screen.isCompact && chapter !== null) return null;
   return (
     <section class="story" aria-label="Story">
       <h1>{title}</h1>
       {why === null && <p>{ask}</p>}
       {chapter === null && <Setup lab={lab} />}
-      {chapter !== null && why === null && (
+      {isUnderWay && (
         <ol class="steps">
           {chapter.steps.slice(0, progress.done).map(({ label }) => (
             <li>{label}</li>
@@ -122,7 +122,7 @@ function Story({ lab }: LabProps) {
         <Next lab={lab} />
       </div>
       <Endings lab={lab} />
-      {chapter !== null && why === null && <p class="hint">Or break it your own way: click a replica.</p>}
+      {isUnderWay && <p class="hint">Or break it your own way: click a replica.</p>}
     </section>
   );
 }
@@ -146,29 +146,23 @@ function Setup({ lab }: LabProps) {
 }
 
 function Endings({ lab }: LabProps) {
-  const { endings, setup } = lab.player;
+  const { endings, setup, isAtRest } = lab.player;
   const { chapter, why, next } = lab.lesson;
-  if (endings === null || (chapter !== null && (why === null || next !== null))) return null;
+  if (endings === null || !isAtRest || (chapter !== null && (why === null || next !== null))) return null;
   return (
     <section class="endings">
       <h2>This run with other protocols</h2>
-      {endings.map((ending) => (
+      {endings.map(({ protocol, text, isBad }) => (
         <button
           type="button"
           class="row"
-          aria-current={ending.protocol === setup.protocol ? "true" : undefined}
-          onClick={() => lab.retell({ protocol: ending.protocol })}
+          aria-current={protocol === setup.protocol ? "true" : undefined}
+          onClick={() => lab.retell({ protocol })}
         >
-          {protocolNamed(ending.protocol).title}
-          {verdictOn(ending)}
+          {protocolNamed(protocol).title}
+          <b class={isBad ? "alarm" : undefined}>{text}</b>
         </button>
       ))}
     </section>
   );
-}
-
-function verdictOn({ disagrees, misleads, unanswered }: Ending) {
-  if (disagrees) return <b class="alarm">replicas disagree</b>;
-  if (misleads) return <b class="alarm">a client was misled</b>;
-  return <b>{unanswered > 0 ? "all agree, no answer" : "all agree"}</b>;
 }

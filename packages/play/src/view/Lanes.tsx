@@ -63,7 +63,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
           </clipPath>
         </defs>
         {names.map((name, index) => (
-          <At x={0} y={top + index * lane} font-size={lane < 14 ? 9.5 : 11}>
+          <At y={top + index * lane} font-size={lane < 14 ? 9.5 : 11}>
             <path d={`M${left} 0H${width}`} stroke="var(--line)" />
             {!isNarrow && <Text x={left - 12} y="4" text-anchor="end" class="muted" text={name} />}
           </At>
@@ -72,9 +72,9 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
           <At x={left - shift} y={top}>
             {!isNarrow && phaseTitles(run, messages, xOf, shift, known)}
             {messageLines(run, messages, xOf, yOf)}
-            {executed.map(({ at, replica, says }) => (
+            {executed.map(({ at, replica, digest }) => (
               <At x={xOf(at)} y={yOf(replica)} stroke="var(--paper)" stroke-width="1.5">
-                <rect x="-4.5" y="-4.5" width="9" height="9" rx="2.5" fill={run.contents.colourOf(says).fill} />
+                <rect x="-4.5" y="-4.5" width="9" height="9" rx="2.5" fill={run.contents.colourOf(digest).fill} />
               </At>
             ))}
             {run.marks.map(({ at, replica, kind }) => (

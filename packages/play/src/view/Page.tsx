@@ -3,13 +3,14 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
 import type { Playback } from "../playback.js";
 import { grey } from "../run/contents.js";
+import { type Moment, momentOf } from "../run/moment.js";
 import type { Phase, Run } from "../run/run.js";
 import { screen } from "../screen.js";
 import { captionAt } from "../text/caption.js";
 import { nameOr, phaseNames } from "../text/names.js";
-import { faultsAt, verdictsAt } from "../text/verdict.js";
+import { verdictsAt } from "../text/verdict.js";
 import { Controls, Tickets } from "./Controls.js";
-import { Button, Chip, Glyph, type Moment } from "./drawing.js";
+import { Button, Chip, glyph } from "./drawing.js";
 import { Lanes } from "./Lanes.js";
 import { World } from "./World.js";
 
@@ -29,10 +30,11 @@ export function Page({ playback, state, title, header, actions, story, compact }
   const [details, setDetails] = useState<{ readonly run: Run; readonly replica: number } | null>(null);
   const { runs, t, isAtRest } = playback;
   const { isCompact, isProjected } = screen;
+  const moments = runs.map((run) => momentOf(run, t));
   const captions = runs.map((run) => captionAt(run, t, isAtRest));
   const told = isCompact ? (compact?.text ?? null) : null;
   const showDetails = (run: Run, replica: number) => {
-    state?.open({ chosen: null });
+    state?.set({ chosen: null });
     setDetails({ run, replica });
   };
   return (
@@ -43,7 +45,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
             <b class="wide">{title}</b>
             {header}
             <span class="notice hint" role="status">
-              {state?.opened.notice}
+              {state?.notice}
             </span>
             {actions}
             <Button class="wide" title="Large text for a projector (p)" onClick={() => screen.project()} text="Projector" />
@@ -51,11 +53,11 @@ export function Page({ playback, state, title, header, actions, story, compact }
           </header>
         )}
         <main class={runs.length > 1 ? "pair" : ""}>
-          {runs.map((run, index) => (
+          {moments.map((now) => (
             <div class="status row">
-              {runs.length > 1 ? <b>{run.facts.title}</b> : <PhaseName run={run} phase={captions[index]?.phase ?? null} />}
+              {runs.length > 1 ? <b>{now.facts.title}</b> : <PhaseName run={now.run} phase={captions[0]?.phase ?? null} />}
               <ul class="verdicts row" aria-label="Verdicts">
-                {(run.isRecorded ? [faultsAt(run, t)] : verdictsAt(run, t, isAtRest)).map(({ text, hint, state: verdict }) => (
+                {verdictsAt(now, isAtRest).map(({ text, hint, state: verdict }) => (
                   <li class={verdict} title={hint}>
                     {text}
                   </li>
@@ -70,11 +72,11 @@ export function Page({ playback, state, title, header, actions, story, compact }
                 {text}
               </p>
             ))}
-          {runs.map((run, index) => (
-            <World run={run} t={t} state={index === 0 ? state : undefined} onCard={(replica) => showDetails(run, replica)} />
+          {moments.map((now, index) => (
+            <World {...now} state={index === 0 ? state : undefined} onCard={(replica) => showDetails(now.run, replica)} />
           ))}
-          {runs.map((run) => (
-            <Tickets run={run} t={t} />
+          {moments.map((now) => (
+            <Tickets {...now} />
           ))}
           {state?.isFree === true && <Controls state={state} />}
           {isCompact && (
@@ -94,7 +96,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
           </footer>
         )}
       </div>
-      {details !== null && <Details {...details} t={t} onClose={() => setDetails(null)} />}
+      {details !== null && <Details {...momentOf(details.run, t)} replica={details.replica} onClose={() => setDetails(null)} />}
     </>
   );
 }
@@ -113,7 +115,7 @@ function PhaseName({ run, phase }: { readonly run: Run; readonly phase: Phase | 
   return (
     <span class="symbol row" aria-hidden="true">
       <svg width="28" height="22" viewBox="-14 -11 28 22">
-        <Glyph phase={phase} r={8} colour={grey("ink")} text="" />
+        {glyph(phase, 8, grey("ink"))}
       </svg>
       {name}
     </span>
@@ -152,29 +154,25 @@ function TimeControls({ playback }: { readonly playback: Playback }) {
   );
 }
 
-function Details({ run, t, replica, onClose }: Moment & Readonly<{ replica: number; onClose: () => void }>) {
+function Details({ run, focus, heardBy, replica, onClose }: Moment & Readonly<{ replica: number; onClose: () => void }>) {
   const dialog = useRef<HTMLDialogElement>(null);
   useEffect(() => dialog.current?.showModal(), []);
-  const seq = run.focusAt(t);
-  const heard = run.heardBy(replica, t);
+  const heard = heardBy(replica);
   return (
     <dialog ref={dialog} aria-labelledby="details" onClose={onClose}>
       <h2 id="details">
-        What replica {replica} has heard {seq === null ? "" : `about number ${run.numberOf(seq)}`}
+        What replica {replica} has heard {focus === null ? "" : `about number ${run.numberOf(focus)}`}
       </h2>
       {heard.length === 0 && <p>Nothing yet.{run.isRecorded ? "" : " Ask the cluster for something, and look again."}</p>}
-      {heard.map(({ from, says, read }) => {
-        const { kind, signer, fields } = read();
-        return (
-          <details>
-            <summary>
-              <Chip run={run} says={says} text={says === null ? kind : nameOr(run, says)} />
-              {` ${kind} signed by ${signer}${signer === `replica ${from}` ? "" : `, shown by replica ${from}`}`}
-            </summary>
-            <pre>{Object.entries(fields).map(([name, value]) => value !== null && `${name}: ${valueText(value)}\n`)}</pre>
-          </details>
-        );
-      })}
+      {heard.map(({ from, says, kind, signer, fields }) => (
+        <details>
+          <summary>
+            <Chip run={run} says={says} text={says === null ? kind : nameOr(run, says)} />
+            {` ${kind} signed by ${signer}${signer === `replica ${from}` ? "" : `, shown by replica ${from}`}`}
+          </summary>
+          <pre>{Object.entries(fields).map(([name, value]) => value !== null && `${name}: ${valueText(value)}\n`)}</pre>
+        </details>
+      ))}
       <p class="hint">Every message is signed. A replica can lie in its own name, but it cannot sign for another.</p>
       <Button class="primary" onClick={onClose} text="Close" />
     </dialog>

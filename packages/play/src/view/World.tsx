@@ -1,12 +1,14 @@
 import { clamp, sum, truthy } from "@bft/core";
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { PageState } from "../page-state.js";
-import { type Colour, grey } from "../run/contents.js";
-import type { Message, Run } from "../run/run.js";
+import { grey, tookEffect } from "../run/contents.js";
+import type { Moment } from "../run/moment.js";
+import type { Message } from "../run/run.js";
 import { draw, isStill, screen } from "../screen.js";
-import { Card } from "./Card.js";
+import { nameOr } from "../text/names.js";
+import { Card, type CardProps } from "./Card.js";
 import { Cutter, Menu } from "./Controls.js";
-import { DrawnButton, Glyph, type Moment, Text, Unequal } from "./drawing.js";
+import { At, DrawnButton, glyph, sign, Text } from "./drawing.js";
 import { type Layout, layoutFor, type Spot } from "./layout.js";
 
 interface WorldProps extends Moment {
@@ -25,7 +27,7 @@ const STROKE_MIN = 80;
 
 /** The reader can cut the network by drawing a line across the picture. */
 export function World(props: WorldProps) {
-  const { run, state } = props;
+  const { facts, state } = props;
   const box = useRef<HTMLDivElement>(null);
   const [width, height] = [box.current?.clientWidth ?? 0, box.current?.clientHeight ?? 0];
   useEffect(() => {
@@ -37,7 +39,7 @@ export function World(props: WorldProps) {
   const projected = width < 1.6 * height ? PROJECTED_PAIR : PROJECTED;
   const natural = screen.isProjected ? projected : NATURAL;
   const scale = width < 560 ? 1 : clamp(Math.min(width / natural.w, height / natural.h), 1, 2.6);
-  const place = layoutFor(run.facts.replicas, width / scale, height / scale);
+  const place = layoutFor(facts.replicas, width / scale, height / scale);
   const pointAt = (event: PointerEvent): Point => {
     const { left, top } = box.current?.getBoundingClientRect() ?? { left: 0, top: 0 };
     return { x: (event.clientX - left) / scale, y: (event.clientY - top) / scale };
@@ -58,7 +60,7 @@ export function World(props: WorldProps) {
         // Capture the pointer, so that the line also ends if the reader lets go outside the picture.
         box.current?.setPointerCapture(event.pointerId);
         setStroke([pointAt(event), pointAt(event)]);
-        state.open({ chosen: null });
+        state.set({ chosen: null });
       }}
       onPointerMove={(event) => stroke !== null && setStroke([stroke[0], pointAt(event)])}
       onPointerUp={() => {
@@ -73,24 +75,24 @@ export function World(props: WorldProps) {
           <path d={`M${stroke[0].x} ${stroke[0].y}L${stroke[1].x} ${stroke[1].y}`} stroke-width="3" stroke-dasharray="9 6" />
         </svg>
       )}
-      {state?.opened.isCutting === true && <Cutter {...props} state={state} />}
-      {width > 0 && state !== undefined && state.opened.chosen !== null && (
-        <Menu {...props} state={state} place={place} replica={state.opened.chosen} />
+      {state?.isCutting === true && <Cutter {...props} state={state} />}
+      {width > 0 && state !== undefined && state.chosen !== null && (
+        <Menu {...props} state={state} place={place} replica={state.chosen} />
       )}
     </div>
   );
 }
 
 type StageProps = WorldProps & { readonly place: Layout };
-type FlyingProps = StageProps & { readonly message: Message };
+type Flight = ReturnType<typeof flightOf>;
 
 function Stage(props: StageProps) {
-  const { run, t, state, place, onCard } = props;
-  const flying = run.inTheAir(t);
-  const wanted = flying.length === 0 && state?.opened.chosen === null ? state.wanted : undefined;
+  const { run, t, flying, disagreement, place } = props;
+  const flights = flying.map((message) => flightOf(message, props));
+  const replicas = place.spots.map((spot, id) => ({ ...props, ...run.stateAt(id, t), id, spot }));
   // Skip the first group, because two groups need only one line between them.
-  const cuts = run.partitionAt(t)?.slice(1) ?? [];
-  const [one, other] = run.disagreementAt(t)?.replicas.map((id) => place.spots[id]) ?? [];
+  const cuts = run.groupsAt(t).slice(1);
+  const [one, other] = disagreement?.replicas.map((id) => place.spots[id]) ?? [];
   const isBroken = one !== undefined && other !== undefined;
   const links = place.spots.flatMap((a, i) => place.spots.slice(i + 1).map((b) => `M${a.x} ${a.y}L${b.x} ${b.y}`));
   return (
@@ -99,37 +101,28 @@ function Stage(props: StageProps) {
       {cuts.map((group) => (
         <path class="rift" d={lineAround(group, place)} stroke-width="2.5" stroke-dasharray="2 9" />
       ))}
-      {flying.map((message) => (
-        <Trail {...props} message={message} />
-      ))}
+      {flights.map((flight) => trailOf(flight, place))}
       {isBroken && <path class="rift" d={`M${one.x} ${one.y}L${other.x} ${other.y}`} stroke-width="3" stroke-dasharray="1 8" />}
-      {place.spots.map((spot, id) => (
-        <Card run={run} t={t} id={id} spot={spot} place={place} onOpen={() => onCard(id)} />
+      {replicas.map((each) => (
+        <Card {...each} />
       ))}
       {isBroken && (
         <g transform={`translate(${(one.x + other.x) / 2} ${(one.y + other.y) / 2}) scale(${place.isNarrow ? 0.55 : 1})`}>
           <circle r="26" fill="var(--alarm)" stroke="var(--paper)" stroke-width="5" />
-          <Unequal r={11} colour="var(--surface)" />
+          {sign("unequal", 11, "var(--surface)")}
         </g>
       )}
-      {place.spots.map((spot, id) => (
-        <Replica {...props} id={id} spot={spot} isWanted={id === wanted} />
+      {replicas.map((each) => (
+        <Replica {...each} />
       ))}
-      {flying.map((message) => (
-        <Flying {...props} message={message} />
-      ))}
+      {flights.map((flight) => tokenOf(flight, props))}
     </svg>
   );
 }
 
-function colourOf(run: Run, { says, phase }: Message): Colour {
-  if (says !== null) return run.contents.colourOf(says);
-  return grey(["elect", "vote", "lead", "commit"].includes(phase) ? "ink" : "faint");
-}
-
 /** `u` is how far a message has come, from 0 to 1. A lost message stops halfway and fades out. */
-function progressOf({ run, t, message, place }: FlyingProps) {
-  const { from, to, sent, arrives } = message;
+function flightOf(message: Message, { run, t, place }: StageProps) {
+  const { from, to, phase, says, sent, arrives } = message;
   const [a, b] = [place.spots[from] ?? place.client, place.spots[to] ?? place.client];
   const [dx, dy] = [b.x - a.x, b.y - a.y];
   const length = Math.hypot(dx, dy) || 1;
@@ -147,45 +140,41 @@ function progressOf({ run, t, message, place }: FlyingProps) {
     const along = (k: "x" | "y") => (1 - v) ** 2 * a[k] + 2 * v * (1 - v) * middle[k] + v ** 2 * b[k];
     return { x: along("x"), y: along("y") };
   };
-  return { u, edge, opacity, at, d: `M${a.x} ${a.y}Q${middle.x} ${middle.y} ${b.x} ${b.y}` };
+  const d = `M${a.x} ${a.y}Q${middle.x} ${middle.y} ${b.x} ${b.y}`;
+  const shade = ["elect", "vote", "lead", "commit"].includes(phase) ? "ink" : "faint";
+  const colour = says === null ? grey(shade) : run.contents.colourOf(says);
+  return { ...message, colour, u, edge, opacity, at, d };
 }
 
 /** A line and an arrowhead show the message's direction, even in a paused picture. */
-function Trail(props: FlyingProps) {
-  const { run, message, place } = props;
-  const { u, edge, opacity, at, d } = progressOf(props);
-  const { fill } = colourOf(run, message);
+function trailOf({ colour, u, edge, opacity, at, d }: Flight, { isDense }: Layout) {
   const [tip, before] = [at(1 - edge * 0.9), at(1 - edge * 0.9 - 0.02)];
   const angle = (Math.atan2(tip.y - before.y, tip.x - before.x) * 180) / Math.PI;
-  const width = place.isDense ? 0.9 : 2;
+  const width = isDense ? 0.9 : 2;
   return (
-    <g fill="none" stroke={fill} opacity={opacity}>
+    <g fill="none" stroke={colour.fill} opacity={opacity}>
       <path d={d} stroke-width={width / 2} opacity="0.35" />
       <path d={d} stroke-width={width} pathLength="1" stroke-dasharray={`${u.toFixed(3)} 2`} opacity="0.6" />
-      {!place.isDense && (
+      {!isDense && (
         <path d="M-9-5L0 0L-9 5" transform={`translate(${tip.x} ${tip.y}) rotate(${angle})`} stroke-width="2" opacity="0.75" />
       )}
     </g>
   );
 }
 
-function Flying(props: FlyingProps) {
-  const { run, message, place } = props;
-  const { phase, says, seq } = message;
+function tokenOf({ phase, says, seq, colour, u, opacity, at }: Flight, { run, place }: StageProps) {
   const r = place.token;
-  const { u, opacity, at } = progressOf(props);
-  const { x, y } = at(u);
-  const name = says === null ? "" : run.contents.nameOf(says);
+  const name = nameOr(run, says, "");
   // A ring has room only for an initial, or for two characters of a value.
   const short = /=(.{0,2})/.exec(name)?.[1] ?? name.charAt(0);
   const text = phase === "prepare" ? short : name.slice(0, 9);
   return (
-    <g transform={`translate(${x.toFixed(1)} ${y.toFixed(1)})`} opacity={opacity} pointer-events="none">
-      <Glyph phase={phase} r={r} colour={colourOf(run, message)} text={text} />
+    <At {...at(u)} opacity={opacity} pointer-events="none">
+      {glyph(phase, r, colour, text)}
       {(phase === "propose" || phase === "proof") && seq !== null && !place.isDense && (
         <Text y={-r * 1.25} class="label" font-size={r * 0.9} text={`#${run.numberOf(seq)}`} />
       )}
-    </g>
+    </At>
   );
 }
 
@@ -203,18 +192,20 @@ function lineAround(group: readonly number[], { spots }: Layout): string {
   return `M${x - dy * 900} ${y + dx * 900}L${x + dy * 900} ${y - dx * 900}`;
 }
 
-function Replica(props: StageProps & { readonly id: number; readonly spot: Spot; readonly isWanted: boolean }) {
-  const { run, t, id, spot, isWanted, state, onCard } = props;
-  const isChosen = state?.opened.chosen === id;
+function Replica(props: StageProps & CardProps) {
+  const { run, t, id, up, leader, election, lie, spot, state, onCard } = props;
+  const isChosen = state?.chosen === id;
+  const isWanted = props.flying.length === 0 && state?.chosen === null && state.wanted === id;
   const { r } = props.place;
-  const { up, leader, election, lie } = run.stateAt(id, t);
   const lies = lie !== null;
   const leads = up && leader === id && election === null;
-  const last = run.lastChange(id, t);
-  const { fill, ink } = last === null ? grey("muted") : run.contents.colourOf(last.says);
+  // The replica has the colour of its latest execution that had an effect.
+  const last = props.executions.findLast((each) => each.replica === id && tookEffect(each));
+  const { fill, ink } = last === undefined || run.unnumbered.has(last.seq) ? grey("muted") : run.contents.colourOf(last.digest);
   // A liar is drawn as two halves, in the colours of its first two conflicting claims.
-  const faces = lies ? run.storiesOf(id, t).map(({ says }) => run.contents.colourOf(says).fill) : [];
+  const faces = lies ? props.storiesOf(id).map(({ says }) => run.contents.colourOf(says).fill) : [];
   const facts = [`Replica ${id}`, leads && run.facts.words.primary, !up && "crashed", lies && "lies"];
+  const patience = run.patienceAt(id, t);
   const idColour = lies ? "var(--ink)" : ink;
   const crown = `translate(0 ${-r}) scale(${r / 34})`;
   return (
@@ -222,11 +213,11 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
       class="replica"
       transform={`translate(${spot.x} ${spot.y})`}
       aria-label={truthy(facts).join(", ")}
-      onPress={() => (state === undefined ? onCard(id) : state.open({ chosen: isChosen ? null : id }))}
+      onPress={() => (state === undefined ? onCard(id) : state.set({ chosen: isChosen ? null : id }))}
     >
       {isWanted && <circle class="wanted" fill="none" r={r + 8} stroke="var(--ink)" stroke-width="3" />}
       {isChosen && <circle fill="none" r={r + 11} stroke="var(--v0)" stroke-width="3" />}
-      <Clock run={run} t={t} id={id} r={r} />
+      {patience !== null && clockOf(patience, r)}
       {!up && <circle r={r} fill="var(--paper)" stroke="var(--faint)" stroke-width="2" stroke-dasharray="4 5" />}
       {up && !lies && <circle r={r} fill={fill} />}
       {up && lies && (
@@ -244,9 +235,7 @@ function Replica(props: StageProps & { readonly id: number; readonly spot: Spot;
   );
 }
 
-function Clock({ run, t, id, r }: Moment & Readonly<{ id: number; r: number }>) {
-  const left = run.patienceAt(id, t);
-  if (left === null) return null;
+function clockOf(left: number, r: number) {
   const colour = left < 0.25 ? "var(--alarm)" : "var(--clock)";
   return (
     <g fill="none" transform="rotate(-90)" stroke-width={r / 8}>

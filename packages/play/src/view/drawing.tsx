@@ -2,29 +2,16 @@ import type { ButtonHTMLAttributes, SVGAttributes } from "preact";
 import type { Colour } from "../run/contents.js";
 import type { Phase, Run } from "../run/run.js";
 
-export type Moment = Readonly<{ run: Run; t: number }>;
-
-export function Glyph({
-  phase,
-  r,
-  colour: { fill, ink },
-  text,
-}: Readonly<{ phase: Phase; r: number; colour: Colour; text: string }>) {
+export function glyph(phase: Phase, r: number, { fill, ink }: Colour, text = "") {
   const isRing = phase === "prepare";
   const label = r >= 9 && <Text class="label" y={r * 0.36} font-size={r} fill={isRing ? "var(--ink)" : ink} text={text} />;
-  if (isRing)
-    return (
-      <g>
-        <circle r={r * 0.86} fill="var(--surface)" stroke={fill} stroke-width={r * 0.28} />
-        {label}
-      </g>
-    );
+  if (isRing) return [ring(r, fill), label];
   if (phase === "commit" || phase === "catch-up")
     return (
       <g>
         {phase === "catch-up" && <circle r={r * 1.32} fill="none" stroke={fill} stroke-width={r * 0.16} />}
         <circle r={r} fill={fill} />
-        {r >= 6 && <Tick r={r} colour={ink} />}
+        {r >= 6 && sign("tick", r, ink)}
       </g>
     );
   if (phase === "elect" || phase === "vote" || phase === "lead") {
@@ -34,27 +21,27 @@ export function Glyph({
   const w = r * Math.max(phase === "reply" ? 1.8 : 2.6, label === false ? 0 : text.length * 0.6 + 1);
   const h = r * 1.8;
   const [stroke, width] = phase === "proof" ? ["var(--alarm)", r * 0.28] : ["var(--paper)", 1.5];
-  const frame = { fill, stroke, "stroke-width": width, rx: phase === "request" ? h / 2 : r * 0.3 };
+  const rx = phase === "request" ? h / 2 : r * 0.3;
+  return [<rect x={-w / 2} y={-h / 2} width={w} height={h} rx={rx} fill={fill} stroke={stroke} stroke-width={width} />, label];
+}
+
+export function ring(r: number, colour: string) {
+  return <circle r={r * 0.86} fill="var(--surface)" stroke={colour} stroke-width={r * 0.28} />;
+}
+
+/** The signs are drawn, because the fonts of many systems don't have ≠. Their radius is 1. */
+const SIGNS = {
+  tick: { d: "M-0.42 0.02L-0.1 0.36L0.46 -0.34", "stroke-width": 0.24, "stroke-linejoin": "round" },
+  unequal: { d: "M-1 -0.5h2M-1 0.5h2M0.64 -1.23L-0.64 1.23", "stroke-width": 0.36 },
+} as const;
+
+export function sign(name: keyof typeof SIGNS, r: number, colour: string, x = 0, y = 0) {
   return (
-    <g>
-      <rect x={-w / 2} y={-h / 2} width={w} height={h} {...frame} />
-      {label}
-    </g>
+    <path {...SIGNS[name]} transform={`translate(${x} ${y}) scale(${r})`} fill="none" stroke={colour} stroke-linecap="round" />
   );
 }
 
-export function Tick({ r, colour }: { readonly r: number; readonly colour: string }) {
-  const d = `M${-r * 0.42} ${r * 0.02}L${-r * 0.1} ${r * 0.36}L${r * 0.46} ${-r * 0.34}`;
-  return <path d={d} fill="none" stroke={colour} stroke-width={r * 0.24} stroke-linecap="round" stroke-linejoin="round" />;
-}
-
-/** Draws the sign ≠, because the fonts of many systems don't have it. */
-export function Unequal({ r, colour }: { readonly r: number; readonly colour: string }) {
-  const d = `M${-r} ${-r / 2}h${2 * r}M${-r} ${r / 2}h${2 * r}M${r * 0.64} ${-r * 1.23}L${-r * 0.64} ${r * 1.23}`;
-  return <path d={d} fill="none" stroke={colour} stroke-width={r * 0.36} stroke-linecap="round" />;
-}
-
-export function At({ x, y, ...others }: SVGAttributes<SVGGElement> & Readonly<{ x: number; y: number }>) {
+export function At({ x = 0, y = 0, ...others }: SVGAttributes<SVGGElement>) {
   return <g transform={`translate(${x} ${y})`} {...others} />;
 }
 

@@ -32,7 +32,7 @@ export class SimulatedCluster {
       this.events.push(event);
       watcher.happened?.(event);
     };
-    this.world = new World(plan, onEvent, watcher.detail === true, (flight) => watcher.sent?.(flight));
+    this.world = new World(plan, onEvent, watcher.detail === true, watcher.sent);
     this.world.begin();
   }
 

@@ -1,0 +1,61 @@
+import { type Run, TOGETHER_MS } from "./run.js";
+
+export type Moment = Readonly<ReturnType<typeof momentOf>>;
+
+/** The part of a run that has happened by the time `t`. */
+export function momentOf(run: Run, t: number) {
+  const past = <Event extends { readonly at: number }>(event: Event | null) => (event !== null && event.at <= t ? event : null);
+  const messages = run.messages.filter(({ sent }) => sent <= t);
+  const flying = messages.filter(({ arrives }) => arrives > t);
+  const requests = run.requests.filter(past).map((request) => ({ ...request, answer: past(request.answer) }));
+  const askedAt = requests.at(-1)?.at ?? 0;
+  const focus = findFocus();
+  const inFocus = focus === null ? [] : messages.filter(({ seq }) => seq === focus);
+
+  /**
+   * Returns the sequence number that the replicas' cards show. That is usually the latest one.
+   * If the leader has lied and no message is in transit, it is the first number with contradictory proposals.
+   */
+  function findFocus(): number | null {
+    const proposals = messages.filter(({ phase }) => phase === "propose");
+    let found = proposals.findLast(({ seq }) => seq !== null && !run.unnumbered.has(seq))?.seq ?? null;
+    if (found === null || flying.length > 0) return found;
+    for (let seq = found; seq > 0; seq--) {
+      const lies = proposals.filter((each) => each.seq === seq && each.lying && each.sent > askedAt - TOGETHER_MS);
+      if (lies.length === 0) break;
+      if (lies.some(({ says }) => says !== lies[0]?.says)) found = seq;
+    }
+    return found;
+  }
+
+  return {
+    run,
+    t,
+    facts: run.facts,
+    states: run.replicas.map((id) => ({ id, ...run.stateAt(id, t) })),
+    messages,
+    flying,
+    requests,
+    open: requests.filter(({ answer }) => answer === null),
+    answered: requests.flatMap(({ answer, ...request }) => (answer === null ? [] : { ...request, answer })),
+    askedAt,
+    focus,
+    inFocus,
+    executions: run.executions.filter(past),
+    disagreement: past(run.disagreement),
+    isSafe: run.misledAt > t && past(run.disagreement) === null,
+    isCaught: (liar: number) => (run.caught.get(liar) ?? Number.POSITIVE_INFINITY) <= t,
+
+    /** What the liar told other replicas about the sequence number in focus. */
+    storiesOf(liar: number) {
+      const told = inFocus.filter(({ from, to, phase }) => from === liar && to >= 0 && phase !== "proof");
+      const lies = told.filter(({ lying, says }) => lying && says !== null);
+      return run.storiesIn(lies, t);
+    },
+
+    /** What `replica` has received about the sequence number in focus. In a run without phases, returns all messages to it. */
+    heardBy(replica: number) {
+      return (run.hasPhases ? inFocus : messages).filter(({ to, arrives, lost }) => to === replica && arrives <= t && !lost);
+    },
+  };
+}
