@@ -42,7 +42,7 @@ describe("the operator's folder of a cluster on several machines", function () {
     const hosts = ports.map((port, id) => ({ host: "127.0.0.1", port, folder: HOSTS[id] ?? "" }));
     const config = await createHostFolders({ dir: join(lab.dir, "cluster"), service: "kv", hosts });
     operator = join(lab.dir, "cluster", "operator");
-    cluster = { dir: operator, config, replicaCommand: [] };
+    cluster = { dir: operator, config };
     await Promise.all(HOSTS.map((_, id) => start(id)));
     await until("the cluster serves", async () => /serves: 4 of 4 up/.test(await ok("status")));
   });

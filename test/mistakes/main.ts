@@ -5,7 +5,6 @@ import { setImmediate } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { addSimProtocol, judge, type ProgramProtocol, planOf, programProtocol, STAGES, whyUnusable } from "@bft/sim/program";
 import { Programs } from "../../packages/cli/src/grade/programs.js";
-import { inProject } from "../support/project.js";
 import { type Habit, habitsFor } from "./habits.js";
 import { Original } from "./original.js";
 import { hashOf, plainRunner, type Runner, runnerOf } from "./runner.js";
@@ -62,7 +61,7 @@ const worlds = STAGES.flatMap(({ tests }, stage) =>
 );
 for (const { caught } of results.values()) for (const each of worlds) if (each.name === caught) each.found += 1;
 
-const programs = new Programs(inProject("packages", "cli", "bundle", "watchdog.js"), 0);
+const programs = new Programs(0);
 const folder = mkdtempSync(path.join(tmpdir(), "bft-mistakes-"));
 
 /** Each text has a file of its own, because the program itself still starts while its variants run. */

@@ -4,7 +4,6 @@ import path from "node:path";
 import { ProgramError } from "@bft/sim/program";
 import { expect } from "chai";
 import { Programs } from "../../packages/cli/src/grade/programs.js";
-import { inProject } from "../support/project.js";
 import { runnerOf } from "./runner.js";
 import { variantsOf } from "./variants.js";
 
@@ -23,7 +22,7 @@ describe("npm run mistakes", () => {
   it("ends a variant with an endless loop that allocates, as bft grade does", function () {
     this.timeout(60_000);
     const folder = mkdtempSync(path.join(tmpdir(), "bft-mistakes-"));
-    const programs = new Programs(inProject("packages", "cli", "bundle", "watchdog.js"), 0);
+    const programs = new Programs(0);
     const runner = runnerOf(programs, path.join(folder, "echo.js"), ECHO);
     try {
       const same = { line: "1", answer: "1" };

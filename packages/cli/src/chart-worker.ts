@@ -8,7 +8,7 @@ import type { ChartAnswer, ChartRequest } from "./dashboard/command-runner.js";
 /** Runs in a worker thread, because reading the traces can freeze the dashboard for over a second. */
 async function answerTo({ dir, seq, newest, columns }: ChartRequest): Promise<ChartAnswer> {
   try {
-    const cluster = { dir, config: await loadCluster(dir), replicaCommand: [] };
+    const cluster = { dir, config: await loadCluster(dir) };
     const chart = await chartOf(cluster, { kind: "seq", seq }).catch((error: unknown) => {
       if (!newest) throw error;
       // The newest slot is not in the traces yet, so draw the last slot that they contain.

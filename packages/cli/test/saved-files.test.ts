@@ -83,7 +83,7 @@ describe("files from people", () => {
     return read(path);
   };
   const inDocs = {
-    scenarios: [examples("scenarios.md", "yaml").map(wholeScenario), inFile("mine.yaml", (path) => loadScenario(path, folder))],
+    scenarios: [examples("scenarios.md", "yaml").map(wholeScenario), inFile("mine.yaml", (path) => loadScenario(path))],
     histories: [examples("history-format.md", "json"), inFile("history.json", checkHistoryFile)],
     operations: [["set ü 1\n# a comment\nget ü\n"], readOperations],
     services: [[firstProgram("services.md")], inFile("votes.js", async (path) => (await buildUserService(path)).code)],

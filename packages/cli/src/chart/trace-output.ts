@@ -4,7 +4,7 @@ import type { Chart } from "@bft/play";
 import { mergedHeaderLine } from "@bft/replica";
 import { LineWriter, type Output, outputWidth, writeRows, writingTo } from "../command-line/output.js";
 import { pngOf } from "../picture/png.js";
-import { chartPage, pageFileIn } from "../play/page.js";
+import { chartPage } from "../play/page.js";
 import { lineText, span } from "../terminal/line.js";
 import { chartMermaid } from "./mermaid.js";
 import { chartSvg } from "./svg.js";
@@ -13,16 +13,14 @@ import type { TraceSource } from "./trace.js";
 
 const COLUMNS = 100;
 
-type Setting = { readonly root: string; readonly widthMm: number };
-
 export const RENDERERS = {
   text: (chart: Chart) =>
     chartLines(chart, COLUMNS)
       .map((line) => `${lineText(line).trimEnd()}\n`)
       .join(""),
-  svg: (chart: Chart, { widthMm }: Setting) => chartSvg(chart, widthMm),
-  png: (chart: Chart, { widthMm, root }: Setting) => pngOf(chartSvg(chart, widthMm), widthMm, root),
-  html: (chart: Chart, { root }: Setting) => chartPage(pageFileIn(root), chart),
+  svg: (chart: Chart, widthMm: number) => chartSvg(chart, widthMm),
+  png: (chart: Chart, widthMm: number) => pngOf(chartSvg(chart, widthMm), widthMm),
+  html: (chart: Chart) => chartPage(chart),
   mermaid: chartMermaid,
   json: (chart: Chart) => `${JSON.stringify(chart)}\n`,
 };
@@ -38,10 +36,10 @@ export function formatOf(named: ChartFormat | null, file: string | null): ChartF
   return EXTENSIONS[extension] ?? CHART_FORMATS.find((format) => extension === `.${format}`) ?? null;
 }
 
-export async function writeChart(chart: Chart, format: ChartFormat, file: string | null, setting: Setting, output: Output) {
+export async function writeChart(chart: Chart, format: ChartFormat, file: string | null, widthMm: number, output: Output) {
   if (file === null && output.json) return output.object(chart);
   if (file === null && format === "text") return output.lines(chartLines(chart, outputWidth(COLUMNS)));
-  const content = await RENDERERS[format](chart, setting);
+  const content = await RENDERERS[format](chart, widthMm);
   if (file !== null) {
     writingTo(file, "--output", () => writeFileSync(file, content));
     reportWritten(output, file, format, Buffer.byteLength(content));

@@ -11,12 +11,11 @@ const NAME = "linearizability";
 const ENDED = "the client histories are full, so later requests are not checked; to continue in a new cluster: bft backup saved";
 const ONE_STATE = "only one replica knows the state before these requests, and it could lie";
 
-type Place = Pick<Cluster, "dir" | "config">;
 type Records = Pick<ClusterTrace, "histories" | "stateAfter" | "otherEngine">;
 
 /** @param order the replicas' order of execution, which explains all answers unless there is a bug or a lie */
 export function checkClients(
-  cluster: Place,
+  cluster: Cluster,
   trace: Records,
   events: readonly TraceEvent[] | null,
   order: ExecutedOrder,
@@ -45,7 +44,7 @@ export function checkClients(
 }
 
 /** The state before the first request of the order. A string says why that state is unknown. */
-function stateBefore({ first }: ExecutedOrder, trace: Records, { dir, config }: Place): Beginning | string {
+function stateBefore({ first }: ExecutedOrder, trace: Records, { dir, config }: Cluster): Beginning | string {
   const { earlier, since } = trace.histories;
   const start = config.start?.seq ?? 0;
   const seq = first === null ? start : first - 1;

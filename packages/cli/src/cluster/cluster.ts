@@ -10,11 +10,9 @@ export interface Cluster {
   /** The folder, exactly as the user typed it. */
   readonly dir: string;
   readonly config: ClusterConfig;
-  /** The arguments that make `node` start a replica process. */
-  readonly replicaCommand: readonly string[];
 }
 
-export function isHere({ dir, config }: Pick<Cluster, "dir" | "config">, id: number): boolean {
+export function isHere({ dir, config }: Cluster, id: number): boolean {
   return accessTo(dir, config, id) === "here";
 }
 
@@ -73,10 +71,10 @@ export function refuseIfEnded(dir: string): void {
 export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> {
   const dir = folderNow(cluster.dir);
   const config = dir === cluster.dir ? cluster.config : await loadCluster(dir);
-  const found: Cluster[] = [{ ...cluster, dir, config }];
+  const found: Cluster[] = [{ dir, config }];
   for (let number = config.earlier.length; number > 0; number--) {
     const folder = path.join(dir, path.relative(new ClusterPaths(dir).dir, new ClusterPaths(dir).earlier(number)));
-    if (existsSync(folder)) found.push({ ...cluster, dir: folder, config: await loadCluster(folder) });
+    if (existsSync(folder)) found.push({ dir: folder, config: await loadCluster(folder) });
   }
   return found;
 }

@@ -12,13 +12,12 @@ import {
 import type { Cluster } from "./cluster.js";
 
 /** Keeps the configuration up to date for a command that keeps running while the members change (docs/adr/0077). */
-export function followedCluster({ dir, config, replicaCommand }: Cluster) {
+export function followedCluster({ dir, config }: Cluster) {
   // cluster.json might have changed since the caller read it. No version is empty, so the first `refresh` always reads the file.
   let version = "";
   let present = config;
   return {
     dir,
-    replicaCommand,
     get config(): ClusterConfig {
       return present;
     },

@@ -1,3 +1,4 @@
+import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import {
   afterInterruptedChange,
   type ClusterConfig,
@@ -27,7 +28,7 @@ export type StartOutcome = Awaited<ReturnType<typeof startAll>>;
 
 /** `signal` stops the replicas that are still starting. Throws if no replica comes up. */
 export async function startAll(cluster: Cluster, report?: StartReport, signal?: AbortSignal) {
-  const { dir, config, replicaCommand: command } = cluster;
+  const { dir, config } = cluster;
   await refuseIfRunningElsewhere(dir, config);
   let started: StartedReplica[] = [];
   const failed: { id: number; why: string }[] = [];
@@ -35,7 +36,7 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
     replicas.map(async ({ id, host, port }) => {
       try {
         const onReplay = (progress: ReplayProgress) => report?.onReplay(id, progress);
-        const { pid, recovers } = await startReplica({ dir, id, command, onReplay, ...(signal && { signal }) });
+        const { pid, recovers } = await startReplica({ dir, id, command: REPLICA_COMMAND, onReplay, ...(signal && { signal }) });
         const replica = { id, pid, address: `${host}:${port}`, metrics: metricsUrl(config, id), recovers };
         started.push(replica);
         report?.onStarted(replica);

@@ -9,10 +9,7 @@ import { killAll, startAll } from "./replicas.js";
 export type TemporaryCluster = Awaited<ReturnType<typeof startTemporaryCluster>>;
 
 /** The cluster stops when this process ends, even after a crash. */
-export async function startTemporaryCluster(
-  options: Omit<CreateClusterOptions, "dir" | "basePort">,
-  replicaCommand: readonly string[],
-) {
+export async function startTemporaryCluster(options: Omit<CreateClusterOptions, "dir" | "basePort">) {
   const home = await mkdtemp(path.join(tmpdir(), "bft-own-"));
   const dir = path.join(home, ".bft");
   let cluster: Cluster | null = null;
@@ -23,7 +20,7 @@ export async function startTemporaryCluster(
     if (!keep) await rm(home, { recursive: true, force: true });
   };
   try {
-    cluster = { dir, config: await createCluster({ ...options, dir, basePort: null }), replicaCommand };
+    cluster = { dir, config: await createCluster({ ...options, dir, basePort: null }) };
     lifeline = await openLifeline(dir);
     const { failed } = await startAll(cluster);
     if (failed[0] !== undefined) throw new CliError("start-failed", failed[0].why);

@@ -1,4 +1,3 @@
-import path from "node:path";
 import { KeyFileError } from "@bft/net";
 import { ClusterError, hasEnded, loadCluster, refusalOf } from "@bft/replica";
 import { Command, Flags, type Interfaces } from "@oclif/core";
@@ -20,9 +19,7 @@ export interface Context {
   /** All arguments, for a command that is not `strict`. */
   readonly argv: readonly string[];
   readonly output: Output;
-  readonly root: string;
   readonly version: string;
-  readonly replicaCommand: readonly string[];
   /** From the first call until the command ends, signals no longer end the process. The command must then stop by itself. */
   readonly signals: () => Signals;
   readonly oclif: Command;
@@ -59,11 +56,10 @@ export function command<F extends FlagInput, A extends ArgInput>(definition: Def
 
     async run(): Promise<void> {
       const parsed = await this.parse();
-      const { root, version } = this.config;
+      const { version } = this.config;
       let caught = null as Signals | null;
       const signals = () => (caught ??= catchSignals());
-      const replicaCommand = [bundled(root, "replica-main.cjs")];
-      const context = { output: new Output(parsed.flags["json"] === true), root, version, replicaCommand, signals, oclif: this };
+      const context = { output: new Output(parsed.flags["json"] === true), version, signals, oclif: this };
       const code = await definition.run({ ...parsed, ...context } as never).finally(() => caught?.dispose());
       if (typeof code === "number" && code !== 0) this.exit(code);
     }
@@ -98,7 +94,7 @@ export function folderCommand<F extends FlagInput, A extends ArgInput>(definitio
     async function open(): Promise<Cluster> {
       if (!definition.readsRecords) refuseIfEnded(dir);
       const config = await loadCluster(dir);
-      return { dir, config: hasEnded(dir) ? config : await followed(dir, config), replicaCommand: context.replicaCommand };
+      return { dir, config: hasEnded(dir) ? config : await followed(dir, config) };
     }
     return definition.run({ ...context, open } as never);
   }
@@ -117,8 +113,4 @@ export function clusterCommand<F extends FlagInput, A extends ArgInput>(
 function example(text: string) {
   const [command = "", description] = text.split(" # ");
   return description === undefined ? command : { command, description };
-}
-
-export function bundled(root: string, name: string): string {
-  return path.join(root, "bundle", name);
 }

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
 import { isMainThread } from "node:worker_threads";
 import { getOrCreate, isOwnModule, warningAbout } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, type OwnProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
@@ -43,8 +42,6 @@ export function isProgram(name: string): boolean {
   return existsSync(name) ? !/\.[cm]?[jt]s$/.test(name) : /\S\s+\S/.test(name);
 }
 
-/** The watchdog ends users' programs at their limits. It is one folder above this code, which the bundle has in `chunks`. */
-const WATCHDOG = fileURLToPath(new URL("../watchdog.js", import.meta.url));
 let programs: Programs | null = null;
 
 export function listenToPrograms(onPrint: Programs["onPrint"]): void {
@@ -56,7 +53,7 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
   if (name === undefined || !isProgram(name)) return null;
   if (process.platform === "win32") throw misuse("programs in other languages need Linux or macOS; on Windows, run bft in WSL");
   const command = existsSync(name) ? commandFor(name) : directCommand(name);
-  programs ??= new Programs(WATCHDOG);
+  programs ??= new Programs();
   const running = programs;
   const unusable = running.whyUnusable(command);
   if (unusable !== null) throw misuse(`the program "${name}" ${unusable}`);

@@ -85,7 +85,7 @@ export default folderCommand({
     auth: withFresh(authFlag),
     crypto: withFresh(settingFlags.crypto),
   },
-  async run({ flags, open, output, root, replicaCommand, signals }) {
+  async run({ flags, open, output, signals }) {
     if (flags.compare !== undefined) return compareCommands(flags.compare, flags.rounds, output);
     refuseIdleCrypto(flags.auth, flags.crypto);
     const plotFormat = flags.plot === undefined ? "svg" : plotFormatOf(flags.plot);
@@ -113,7 +113,7 @@ export default folderCommand({
     const service = await serviceToReplicate(flags.service ?? "kv");
     const options = { ...flags, faults, service, reads: flags["fast-reads"] ? "fast" : "ordered" } as const;
     const { stopped } = signals();
-    const { cluster, close } = running ? { cluster: running, close: null } : await startTemporaryCluster(options, replicaCommand);
+    const { cluster, close } = running ? { cluster: running, close: null } : await startTemporaryCluster(options);
     try {
       noteUnauthenticated(output, cluster.config);
       const measured = await runBench({ cluster, plan, stopped, output });
@@ -125,7 +125,7 @@ export default folderCommand({
       };
       if (flags.csv !== undefined) save(flags.csv, "--csv", benchCsv(report));
       const { plot = flags.svg, width } = flags;
-      if (plot !== undefined) save(plot, "--plot", await plotFile(benchPlot(report, width), plotFormat, width, root));
+      if (plot !== undefined) save(plot, "--plot", await plotFile(benchPlot(report, width), plotFormat, width));
       return benchExitCode(report);
     } finally {
       await close?.(false);

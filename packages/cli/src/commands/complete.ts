@@ -7,7 +7,6 @@ import { misuse } from "../command-line/errors.js";
 import { optionalArg } from "../command-line/flags.js";
 import { writeRows } from "../command-line/output.js";
 import { allowOwnModules } from "../command-line/own-code.js";
-import { scenarioFolder } from "../scenario/command.js";
 import { shippedScenarios } from "../scenario/load.js";
 
 /** `bft complete -- <words>` prints one completion per line: the word, a tab and its meaning. */
@@ -38,23 +37,23 @@ export default command({
   ],
   args: { shell: optionalArg("bash, zsh or fish") },
   strict: false,
-  async run({ root, oclif }) {
+  async run({ oclif }) {
     const [shell = "", ...words] = oclif.argv;
     if (shell !== "--") {
       const script = SCRIPTS[shell];
       if (script === undefined) throw misuse(`name your shell (${SHELLS.join(", ")}), such as: bft complete bash`);
       return writeRows(`${script}\n`);
     }
-    const found = completions(words, oclif.config.commands, await argumentValues(root));
+    const found = completions(words, oclif.config.commands, await argumentValues());
     writeRows(found.map(({ word, about }) => `${word}\t${about}\n`).join(""));
   },
 });
 
-async function argumentValues(root: string): Promise<Values> {
+async function argumentValues(): Promise<Values> {
   allowOwnModules();
   const cluster = await loadCluster(process.env["BFT_DIR"] ?? ".bft").catch(() => null);
   const behaviours = [...behavioursOf(cluster?.protocol ?? DEFAULT_PROTOCOL), ...CLIENT_BEHAVIOURS];
-  const scenarios = await shippedScenarios(scenarioFolder(root));
+  const scenarios = await shippedScenarios();
   const replicas = cluster?.replicas.map(({ id }) => `${id}`) ?? [];
   return {
     replica: replicas,

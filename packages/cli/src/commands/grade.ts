@@ -46,7 +46,7 @@ export default command({
     classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),
     starter: choiceFlag(LANGUAGES, "print a program to begin with", { exclusive: ["run", "stage"] }),
   },
-  async run({ argv, flags, output, root }) {
+  async run({ argv, flags, output }) {
     if (flags.starter !== undefined) {
       const text = STARTERS[flags.starter];
       output.object({ language: flags.starter, text });
@@ -60,7 +60,7 @@ export default command({
     const subjects = subjectsOf(argv, flags.run);
     if (subjects.length > 1 && (flags.gradescope !== undefined || flags.classroom))
       throw misuse("--gradescope and --classroom report about one program; name only one, or use --csv");
-    const grades = await runGrade(subjects, { stage, test, world, seed }, flags, root, output);
+    const grades = await runGrade(subjects, { stage, test, world, seed }, flags, output);
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);

@@ -1,7 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Args } from "@oclif/core";
-import { bundled, command } from "../command-line/command.js";
+import { command } from "../command-line/command.js";
+import { bundled } from "../command-line/bundled.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import { choiceFlag, requiredArg } from "../command-line/flags.js";
 import { type Kind, TEMPLATES } from "../new/templates.js";
@@ -42,7 +43,7 @@ export default command({
       exclusive: ["tolerates"],
     }),
   },
-  async run({ args, flags, output, root }) {
+  async run({ args, flags, output }) {
     const { name } = args;
     const kind = args.kind as Kind;
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
@@ -51,7 +52,7 @@ export default command({
       if (flags[flag] !== undefined && kind !== "protocol") throw misuse(`--${flag} is only for protocols`);
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
     // The bundled protocols use only the public interface, so only their import path changes.
-    const source = readFileSync(bundled(root, `protocols/${like}.js`), "utf8").replace("../own/interface.js", "bft-cli/protocol");
+    const source = readFileSync(bundled(`protocols/${like}.js`), "utf8").replace("../own/interface.js", "bft-cli/protocol");
     // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs.
     const js = isCommonJs(process.cwd()) ? "mjs" : "js";
     const file = `${name}.${kind === "experiment" || kind === "scenario" ? "yaml" : js}`;

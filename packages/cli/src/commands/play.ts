@@ -9,7 +9,7 @@ import { type Output, writingTo } from "../command-line/output.js";
 import { allowOwnModules, allowProgram } from "../command-line/own-code.js";
 import { programPage } from "../grade/chart.js";
 import { startLiveServer } from "../play/live-server.js";
-import { labPage, pageFileIn } from "../play/page.js";
+import { labPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
 import { catchSignals } from "../terminal/signals.js";
 
@@ -42,13 +42,12 @@ export default folderCommand({
     port: portFlag("serve the page on this local port", { dependsOn: ["live"] }),
     open: switchFlag("open the page in the browser", { default: true, allowNo: true }),
   },
-  async run({ flags, open, output, root }) {
-    const pageFile = pageFileIn(root);
-    if (flags.live) return playLive(await open(), pageFile, flags.port ?? 0, flags.open, output);
+  async run({ flags, open, output }) {
+    if (flags.live) return playLive(await open(), flags.port ?? 0, flags.open, output);
     const { output: file, protocol, behaviour, chapter } = flags;
     allowOwnModules();
     const program = allowProgram(protocol);
-    const page = program === null ? labPage(pageFile, protocol, behaviour) : programPage(pageFile, program);
+    const page = program === null ? labPage(protocol, behaviour) : programPage(program);
     writingTo(file, "--output", () => writeFileSync(file, page));
     output.object({ output: file });
     const about =
@@ -60,10 +59,10 @@ export default folderCommand({
   },
 });
 
-async function playLive(cluster: Cluster, pageFile: string, port: number, isOpened: boolean, output: Output): Promise<void> {
+async function playLive(cluster: Cluster, port: number, isOpened: boolean, output: Output): Promise<void> {
   refuseIfStopped(cluster);
   const signals = catchSignals();
-  const { url, close } = await startLiveServer(cluster, pageFile, port);
+  const { url, close } = await startLiveServer(cluster, port);
   try {
     output.object({ url });
     output.lines([[span(url)]]);

@@ -56,7 +56,7 @@ export default folderCommand({
     ),
   },
   readsRecords: true,
-  async run({ flags, open, output, root }) {
+  async run({ flags, open, output }) {
     const file = flags.output === undefined || flags.output === "-" ? null : flags.output;
     const opened = flags.file === undefined ? await open() : null;
     const cluster = opened === null || flags.seq === undefined ? opened : await clusterAt(opened, flags.seq);
@@ -74,7 +74,7 @@ export default folderCommand({
       const one: Selection = view === undefined ? { kind: "last", count } : { kind: "view", view };
       const selection: Selection = seq === undefined ? one : { kind: "seq", seq };
       const chart = await chartFrom(source, selection, cluster);
-      await writeChart(chart, format, file, { root, widthMm: flags.width }, output);
+      await writeChart(chart, format, file, flags.width, output);
       // Only suggest the flag. A trace file can name any module, so loading that module unasked could run a stranger's code.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))
         output.hint(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`);

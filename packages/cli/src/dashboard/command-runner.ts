@@ -1,4 +1,4 @@
-import path from "node:path";
+import { bundled } from "../command-line/bundled.js";
 import { Worker } from "node:worker_threads";
 import type { Fault } from "@bft/sim/faults";
 import type { Cluster } from "../cluster/cluster.js";
@@ -66,9 +66,7 @@ const MEGABYTES_MAX = 1024;
 const IDLE_MS = 15_000;
 
 /** Draws charts in a thread. Call `draw` again only after the previous chart is ready. */
-export function chartDrawer({ dir, replicaCommand }: Cluster) {
-  const [program = ""] = replicaCommand;
-  const file = path.join(path.dirname(program), "chart-worker.js");
+export function chartDrawer({ dir }: Cluster) {
   let thread: Worker | null = null;
   let idle: NodeJS.Timeout | undefined;
 
@@ -82,7 +80,7 @@ export function chartDrawer({ dir, replicaCommand }: Cluster) {
   async function draw({ seq, newest, columns }: ChartCommand): Promise<DrawnChart> {
     const beganMs = Date.now();
     clearTimeout(idle);
-    thread ??= new Worker(file, { resourceLimits: { maxOldGenerationSizeMb: MEGABYTES_MAX } });
+    thread ??= new Worker(bundled("chart-worker.js"), { resourceLimits: { maxOldGenerationSizeMb: MEGABYTES_MAX } });
     const result = await answerOf<ChartAnswer>(thread, { dir, seq, newest, columns } satisfies ChartRequest).catch((error) => {
       thread = null;
       return { ok: false, why: `the chart cannot be drawn: ${reasonOf(error)}` } as const;

@@ -76,12 +76,12 @@ const PLAN: Omit<BenchPlan, "clients"> = {
   faults: [],
 };
 
-export async function calibrate(file: string, { replicaCommand, output, signals }: Context): Promise<number> {
+export async function calibrate(file: string, { output, signals }: Context): Promise<number> {
   output.progress("measuring signatures and hashes");
   const crypto = cryptography();
   const { stopped } = signals();
   const options = { faults: 1, protocol: "pbft", service: "kv", durability: "buffered", trace: "off" } as const;
-  const { cluster, close } = await startTemporaryCluster(options, replicaCommand);
+  const { cluster, close } = await startTemporaryCluster(options);
   try {
     const loads: BenchReport[] = [];
     for (const clients of CLIENTS) {

@@ -25,7 +25,7 @@ const ANSWER_TIMEOUT_MS = 60_000;
 const AROUND_MS = 5_500;
 
 /** Measures with real processes. Only one cluster runs at a time, because two would compete for this machine. */
-export async function measureAllLive(store: Store, replicaCommand: readonly string[], output: Output, stopped: () => boolean) {
+export async function measureAllLive(store: Store, output: Output, stopped: () => boolean) {
   const { experiment } = store;
   const { common, protocols } = experiment;
   const ignored = truthy([common.megabitsPerSecond !== null && "the bandwidth", common.loss !== 0 && "the loss"]);
@@ -50,7 +50,7 @@ export async function measureAllLive(store: Store, replicaCommand: readonly stri
       const of = `cluster ${index + 1} of ${parts.length}`;
       output.progress(`measuring ${run.protocol} with ${counted(run.replicas, "real replica")} (${of})`);
       const beganAt = performance.now();
-      const figures = await measureLive(experiment, run, replicaCommand);
+      const figures = await measureLive(experiment, run);
       store.save(run, { figures, tookMs: performance.now() - beganAt });
     }
 }
@@ -59,10 +59,10 @@ function isPossible(protocol: string, replicas: number): boolean {
   return replicas <= REPLICAS_MAX && protocolNamed(protocol).replicasFor(faultsOf(protocol, replicas)) === replicas;
 }
 
-async function measureLive(experiment: Experiment, run: Run, replicaCommand: readonly string[]): Promise<Figures> {
+async function measureLive(experiment: Experiment, run: Run): Promise<Figures> {
   const setting = settingOf(experiment, run);
   const { preparation, next } = workloadOf(setting.service, experiment.operations, Math.random);
-  const { cluster, close } = await startTemporaryCluster(await optionsFor(experiment, setting), replicaCommand);
+  const { cluster, close } = await startTemporaryCluster(await optionsFor(experiment, setting));
   const measure = (clients: readonly ClusterClient[]) => measureWith(clients, cluster, setting, next);
   return withClients(cluster.dir, run.load.clients, preparation, measure).finally(() => close(false));
 }

@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
-import { bundled } from "../command-line/command.js";
+import { bundled } from "../command-line/bundled.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { numberFlag } from "../command-line/flags.js";
 import { answerOf } from "../command-line/worker.js";
@@ -22,10 +22,10 @@ export const jobsFlag = numberFlag("number of runs at a time (default: one per c
 
 export type Pool = ReturnType<typeof startPool>;
 
-export function startPool(experiment: Experiment, root: string, tasks: number, jobs = availableParallelism()) {
+export function startPool(experiment: Experiment, tasks: number, jobs = availableParallelism()) {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
   const size = Math.min(jobs, tasks);
-  const workers = Array.from({ length: size }, () => new Worker(bundled(root, "experiment-worker.js"), { resourceLimits }));
+  const workers = Array.from({ length: size }, () => new Worker(bundled("experiment-worker.js"), { resourceLimits }));
 
   async function runOn(worker: Worker, run: Run): Promise<Measured> {
     const task: Task = { setting: settingOf(experiment, run), operations: experiment.operations };

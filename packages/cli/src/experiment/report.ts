@@ -12,7 +12,7 @@ import type { Store } from "./store.js";
 import type { Cluster, Estimate, Point, Row } from "./summary.js";
 import { comparedRows, limitsOf, loadText, pointOf, pointsOf, toleratedBy, warningsAbout } from "./summary.js";
 
-export async function writeReport(store: Store, live: readonly Row[], { root, output }: Context): Promise<number> {
+export async function writeReport(store: Store, live: readonly Row[], { output }: Context): Promise<number> {
   const { experiment } = store;
   const rows = store.rows();
   const table = tableOf(experiment, rows);
@@ -29,7 +29,7 @@ export async function writeReport(store: Store, live: readonly Row[], { root, ou
   for (const name of PLOTS.filter((each) => experiment.plots.includes(each))) {
     const plot = plotOf(name, experiment, { simulated: rows, live }, COLUMN_MM);
     for (const format of PLOT_FORMATS)
-      write(`${name.replaceAll(" ", "-")}.${format}`, await plotFile(plot, format, COLUMN_MM, root));
+      write(`${name.replaceAll(" ", "-")}.${format}`, await plotFile(plot, format, COLUMN_MM));
   }
   const silent = rows.filter(({ figures }) => figures.latencyMs === null).length;
   output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits: limitsOf(experiment, rows) });

@@ -21,7 +21,7 @@ import type { Row } from "./summary.js";
 export type RunFlags = Readonly<{ out: string | undefined; jobs: number | undefined; shard: Shard | undefined; live: boolean }>;
 
 export async function runExperiment(file: string, { out, jobs, shard, live }: RunFlags, context: Context): Promise<number> {
-  const { root, version, replicaCommand, output } = context;
+  const { version, output } = context;
   const { manifest, notes } = loadExperiment(file, version, (problem) => output.note(span(problem, "bad")));
   const { experiment } = manifest;
   output.warn(...notes);
@@ -31,12 +31,12 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
   const parts = shardOf(partsOf(experiment), shard ?? null);
   const real = storeIn(folder, manifest, true);
   const signals = catchSignals();
-  const pool = startPool(experiment, root, parts.length, jobs);
+  const pool = startPool(experiment, parts.length, jobs);
   const line = new ProgressLine();
   try {
     await Promise.race([simulateAll(store, parts, pool, output, line), signals.first]);
     line.clear();
-    if (live) await measureAllLive(real, replicaCommand, output, signals.stopped);
+    if (live) await measureAllLive(real, output, signals.stopped);
     if (signals.stopped()) {
       output.warn(`interrupted; ${folder} has all finished runs, and the same command continues`);
       return 130;
@@ -125,7 +125,7 @@ export async function mergeExperiment(folders: readonly string[], context: Conte
 type VerifyFlags = Pick<RunFlags, "jobs"> & { readonly runs: number };
 
 export async function verifyExperiment(folder: string, { runs, jobs }: VerifyFlags, context: Context): Promise<number> {
-  const { root, version, output } = context;
+  const { version, output } = context;
   const sources = readManifest(folder);
   if (sources.version !== version) {
     const made = `${folder} was made with bft ${sources.version}`;
@@ -138,7 +138,7 @@ export async function verifyExperiment(folder: string, { runs, jobs }: VerifyFla
   const [head = "", ...lines] = readFileSync(path.join(folder, "runs.csv"), "utf8").trimEnd().split("\n");
   const sample = new Random(randomInt(2 ** 32)).sample([...rows.entries()], runs);
   const sampled = counted(sample.length, "run");
-  const pool = startPool(experiment, root, sample.length, jobs);
+  const pool = startPool(experiment, sample.length, jobs);
   const different: { readonly saved: string; readonly repeated: string }[] = [];
   let done = 0;
   const repeat = async ([index, { run }]: [number, Row], runner: Runner) => {

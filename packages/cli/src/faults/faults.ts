@@ -1,3 +1,4 @@
+import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isOwnModule } from "@bft/core";
 import {
@@ -110,11 +111,11 @@ export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, d
 
 export async function restart(cluster: Cluster, id: number, onReplay?: StartReport["onReplay"]) {
   refuseElsewhere(cluster, id, "restart");
-  const { dir, config, replicaCommand: command } = cluster;
+  const { dir, config } = cluster;
   if (runningReplicas(cluster).length === 0) await refuseIfRunningElsewhere(dir, config);
   refuseOtherResults(dir, id, config);
   const wasRunning = await stopReplica(dir, id);
-  const started = await startReplica({ dir, id, command, onReplay: (progress) => onReplay?.(id, progress) });
+  const started = await startReplica({ dir, id, command: REPLICA_COMMAND, onReplay: (progress) => onReplay?.(id, progress) });
   return { ...started, wasRunning };
 }
 

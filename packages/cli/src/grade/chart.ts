@@ -114,17 +114,17 @@ function behaviourOf(id: number, { liars, twins, actions }: Plan): string | null
 }
 
 /** A page with a short recorded run, because a browser cannot run the program itself. */
-export function programPage(pageFile: string, protocol: ProgramProtocol): string {
+export function programPage(protocol: ProgramProtocol): string {
   const plan = shortStory(protocol.core.name);
   const events: TraceEvent[] = [];
   const { failure } = judge(protocol, plan, {}, (event) => events.push(event));
   const chart = chartOfWorld(plan, events, "Three requests, and then the leader dies");
-  return chartPage(pageFile, chart, failure);
+  return chartPage(chart, failure);
 }
 
 /** A page with a simulated run, in which messages have the program's own names. */
-export function programRunPage(pageFile: string, plan: Plan, violation: Violation | null): string {
+export function programRunPage(plan: Plan, violation: Violation | null): string {
   const events: TraceEvent[] = [];
   simulate(plan, (event) => events.push(event));
-  return chartPage(pageFile, chartOfWorld(plan, events, "What happened"), violation);
+  return chartPage(chartOfWorld(plan, events, "What happened"), violation);
 }

@@ -1,3 +1,4 @@
+import { bundled } from "../command-line/bundled.js";
 import { isUtf8 } from "node:buffer";
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { closeSync, constants, mkdtempSync, openSync, readFileSync, readSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
@@ -41,9 +42,9 @@ export class Programs {
   readonly #spareMax: number;
   #command: string | null = null;
 
-  constructor(watchdogFile: string, spare = SPARE) {
+  constructor(spare = SPARE) {
     this.#spareMax = spare;
-    this.#watchdog = new Worker(watchdogFile, { workerData: { shared: this.#places.buffer, folder: this.#folder } });
+    this.#watchdog = new Worker(bundled("watchdog.js"), { workerData: { shared: this.#places.buffer, folder: this.#folder } });
     this.#watchdog.unref();
     const cleaner = ["-c", CLEANER, "cleaner", this.#folder];
     this.#cleaner = spawn("sh", cleaner, { detached: true, stdio: ["pipe", "ignore", "ignore"] });

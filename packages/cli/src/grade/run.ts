@@ -2,9 +2,8 @@ import { writeFileSync } from "node:fs";
 import { addSimProtocol, programProtocol, STAGES } from "@bft/sim/program";
 import { chartSvg } from "../chart/svg.js";
 import { chartLines } from "../chart/text.js";
-import { bundled } from "../command-line/command.js";
 import { type Output, outputWidth, writingTo } from "../command-line/output.js";
-import { chartPage, pageFileIn } from "../play/page.js";
+import { chartPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
 import { type Choice, firstFailure, type Grading, type TestResult, testOf, UNTESTED, ungraded } from "./grade.js";
 import { gradeLine, scoreLine, testLines, withoutRepetition } from "./lines.js";
@@ -20,15 +19,13 @@ export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
 
 type Flags = Readonly<{ budget: number } & Record<"svg" | "page" | "csv" | "gradescope", string | undefined>>;
 
-/** `root` is the folder of bft itself. */
 export async function runGrade(
   subjects: readonly Subject[],
   choice: Choice,
   { budget, svg, page, csv, gradescope }: Flags,
-  root: string,
   output: Output,
 ): Promise<readonly Grade[]> {
-  const programs = new Programs(bundled(root, "watchdog.js"));
+  const programs = new Programs();
   /** Null if several programs are graded, because each one then gets only a line of summary. */
   const details = subjects.length === 1 ? output : null;
   const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
@@ -91,7 +88,7 @@ export async function runGrade(
     const { lines, chart, failure } = storyOf(grading, result, choice.world, columns);
     details.lines([...lines, [], ...chartLines(chart, outputWidth(COLUMNS))]);
     save(svg, "--svg", () => chartSvg(chart));
-    save(page, "--page", () => chartPage(pageFileIn(root), chart, failure));
+    save(page, "--page", () => chartPage(chart, failure));
   }
 }
 

@@ -1,3 +1,4 @@
+import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import {
   addressText,
   adoptInHostFolders,
@@ -98,7 +99,7 @@ export async function withOtherMembers(
 
 /** Starts the new replicas on this machine. Replicas with new ids start before the change, and stop again if it fails. */
 async function changeHere(cluster: Cluster, change: MemberChange): Promise<ClusterConfig> {
-  const { dir, config, replicaCommand: command } = cluster;
+  const { dir, config } = cluster;
   const leaving = change.kind === "replace" ? change.replicas : [];
   const plan = await planChange(dir, config, change, await presentIn(cluster, "canChangeMembers", leaving));
   const added = plan.keys.map(({ principal }): number => principal.id);
@@ -106,7 +107,7 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
   // An interrupted command can have left a new replica running, so stop that process first.
   const restart = async (id: number) => {
     await stopReplica(dir, id);
-    await startReplica({ dir, id, command });
+    await startReplica({ dir, id, command: REPLICA_COMMAND });
   };
   let next: ClusterConfig;
   let isOrdering = false;

@@ -72,9 +72,7 @@ function isAt({ host, port }: ReplicaHost, replica: Address): boolean {
   return replica.host === host && replica.port === port;
 }
 
-type Folder = Pick<Cluster, "dir" | "config">;
-
-export function isDone({ dir, config }: Folder, change: MemberChange, hosts: readonly ReplicaHost[]): boolean {
+export function isDone({ dir, config }: Cluster, change: MemberChange, hosts: readonly ReplicaHost[]): boolean {
   if (change.kind === "resize") return config.faults === change.faults && config.replicas.length === sizeAfter(config, change);
   const [id = 0] = change.replicas;
   const [host] = hosts;
@@ -86,7 +84,7 @@ export function isDone({ dir, config }: Folder, change: MemberChange, hosts: rea
   return keysIn(paths, id).some(({ path: file, publicKey }) => file === next && toHex(publicKey) === member.publicKey);
 }
 
-function folderFor({ dir, config }: Folder, change: MemberChange, host: ReplicaHost): string {
+function folderFor({ dir, config }: Cluster, change: MemberChange, host: ReplicaHost): string {
   const leaving = change.kind === "replace" ? change.replicas : [];
   const neighbour = config.replicas.find((each) => each.host === host.host && !leaving.includes(each.id));
   if (neighbour?.port === host.port)
@@ -99,7 +97,7 @@ function folderFor({ dir, config }: Folder, change: MemberChange, host: ReplicaH
  * Makes room for the folder of a new replica. An old folder might hold the only copy of a key, so it is renamed and not deleted.
  * Returns the new replica's key if an interrupted command has already written the folder.
  */
-export function placeFor({ dir, config }: Folder, change: MemberChange, host: ReplicaHost, id: number) {
+export function placeFor({ dir, config }: Cluster, change: MemberChange, host: ReplicaHost, id: number) {
   const folder = folderFor({ dir, config }, change, host);
   const key = newcomerIn(dir, folder, id);
   if (key !== null && !hasBeenMember(dir, config, key)) return { folder, key, renamed: null };

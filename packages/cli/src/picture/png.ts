@@ -1,5 +1,5 @@
+import { bundled } from "../command-line/bundled.js";
 import { readFileSync } from "node:fs";
-import path from "node:path";
 import { crc32 } from "node:zlib";
 import { MM_PER_INCH } from "./size.js";
 
@@ -9,9 +9,8 @@ const PIXELS_PER_METRE = Math.round((PIXELS_PER_INCH / MM_PER_INCH) * 1000);
 
 let isReady = false;
 
-/** `root` is the folder of the command line program, which contains the renderer and its fonts. */
-export async function pngOf(svg: string, widthMm: number, root: string): Promise<Uint8Array> {
-  const read = (name: string) => readFileSync(path.join(root, "bundle", "png", name));
+export async function pngOf(svg: string, widthMm: number): Promise<Uint8Array> {
+  const read = (name: string) => readFileSync(bundled(`png/${name}`));
   const { initWasm, Resvg } = await import("@resvg/resvg-wasm");
   if (!isReady) await initWasm(read("resvg.wasm"));
   isReady = true;

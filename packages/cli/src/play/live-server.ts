@@ -28,7 +28,7 @@ const CONNECTIONS_MAX = 16;
 type Answer = readonly [code: number, body: string, type?: string];
 
 /** @throws CliError if the port cannot be used */
-export async function startLiveServer(given: Cluster, pageFile: string, port: number) {
+export async function startLiveServer(given: Cluster, port: number) {
   const cluster = followedCluster(given);
   const token = randomBytes(16).toString("hex");
   const isToken = tokenCheck(token);
@@ -57,7 +57,7 @@ export async function startLiveServer(given: Cluster, pageFile: string, port: nu
     const inAddress = pathname === "/" ? searchParams.get("token") : null;
     if (!isToken(bearerOf(authorization) || (inAddress ?? "")))
       return [403, "The token is missing or wrong. Open the address that bft play --live has printed."];
-    if (method === "GET" && pathname === "/") return [200, livePage(pageFile), "text/html"];
+    if (method === "GET" && pathname === "/") return [200, livePage(), "text/html"];
     if (method === "GET" && pathname === "/state") {
       await cluster.refresh();
       const state = await liveState(cluster, Number(searchParams.get("executed") ?? -1));

@@ -1,6 +1,6 @@
+import { bundled } from "../command-line/bundled.js";
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import path from "node:path";
 import { isOwnModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { SOUND_LINK } from "@bft/net";
@@ -14,12 +14,10 @@ import { faultWords } from "../cluster/model/links.js";
 import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 
-export function pageFileIn(root: string): string {
-  return path.join(root, "bundle", "play.html");
-}
+const PAGE_FILE = bundled("play.html");
 
 /** @throws CliError if a damaged trace describes an impossible cluster */
-export function chartPage(pageFile: string, chart: Chart, violation: Violation | null = null): string {
+export function chartPage(chart: Chart, violation: Violation | null = null): string {
   let facts: Recording["facts"];
   try {
     facts = factsOf(chart.protocol, chart.faults, chart.replicas);
@@ -33,7 +31,7 @@ export function chartPage(pageFile: string, chart: Chart, violation: Violation |
   };
   // Escape `<`, so that a hostile operation from a client cannot close the script element.
   const data = JSON.stringify(recording).replaceAll("<", "\\u003c");
-  return pageWith(pageFile, `<script type="application/json" id="recording">${data}</script>`);
+  return pageWith(`<script type="application/json" id="recording">${data}</script>`);
 }
 
 /** A trace lists the faults of a link as fields, such as `delayMs 50, drop 0.1`. The page says `50 ms late, 10% dropped`. */
@@ -45,16 +43,16 @@ function inWords(mark: Mark): Mark {
 }
 
 /** Calls `replay` twice. @throws CliError if nothing was ordered, or the file cannot be written */
-export function writeRunPage(file: string, pageFile: string, facts: ChartFacts, violation: Violation | null, replay: Replay) {
+export function writeRunPage(file: string, facts: ChartFacts, violation: Violation | null, replay: Replay) {
   const seq = violation?.seq ?? null;
   const drawn = drawChart(facts, seq === null ? { kind: "last", count: 8 } : { kind: "seq", seq }, replay);
   if (!drawn.ok) throw new CliError("not-traced", "nothing was ordered in this run, so there is no page to write");
-  const page = chartPage(pageFile, drawn.chart, violation);
+  const page = chartPage(drawn.chart, violation);
   writingTo(file, "--page", () => writeFileSync(file, page));
 }
 
-export function labPage(pageFile: string, protocol: string | undefined, lie: string | undefined): string {
-  if (protocol === undefined && lie === undefined) return readFileSync(pageFile, "utf8");
+export function labPage(protocol: string | undefined, lie: string | undefined): string {
+  if (protocol === undefined && lie === undefined) return readFileSync(PAGE_FILE, "utf8");
   try {
     // Load the modules now. Otherwise, their mistakes would appear only in the browser.
     if (protocol !== undefined) protocolNamed(protocol);
@@ -72,15 +70,15 @@ globalThis.bftModules = { protocols: {${loaded(protocol)}}, lies: {${loaded(lie)
 }`.replaceAll("</script", "<\\/script");
   // The page runs only scripts whose digests are in its security policy.
   const digest = createHash("sha256").update(script).digest("base64");
-  return pageWith(pageFile, `<script>${script}</script>`).replace("script-src ", () => `script-src 'sha256-${digest}' `);
+  return pageWith(`<script>${script}</script>`).replace("script-src ", () => `script-src 'sha256-${digest}' `);
 }
 
 /** Changes the page's security policy, so that it can send requests to its own server. */
-export function livePage(pageFile: string): string {
-  return pageWith(pageFile, '<meta id="live">').replace("default-src 'none'", "default-src 'none'; connect-src 'self'");
+export function livePage(): string {
+  return pageWith('<meta id="live">').replace("default-src 'none'", "default-src 'none'; connect-src 'self'");
 }
 
-function pageWith(pageFile: string, data: string): string {
+function pageWith(data: string): string {
   const app = '<div id="app">';
-  return readFileSync(pageFile, "utf8").replace(app, () => `${data}\n${app}`);
+  return readFileSync(PAGE_FILE, "utf8").replace(app, () => `${data}\n${app}`);
 }

@@ -1,4 +1,3 @@
-import path from "node:path";
 import type { ProtocolName } from "@bft/core";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
 import { Args, Flags } from "@oclif/core";
@@ -17,17 +16,16 @@ import { realStage } from "./real-stage.js";
 const COLUMNS = 110;
 
 export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
-export const scenarioFolder = (root: string) => path.join(root, "scenarios");
 
 type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: boolean }>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, context: Context, guest?: string) {
   const { sim, seed, honest, keep = false } = flags;
-  const { root, replicaCommand, output, signals } = context;
+  const { output, signals } = context;
   allowOwnModules();
   allowProgram(guest);
-  const scenario = await loadScenario(nameOrFile, scenarioFolder(root), (problem) => output.note(span(problem, "bad")), guest);
+  const scenario = await loadScenario(nameOrFile, (problem) => output.note(span(problem, "bad")), guest);
   const { faults, service } = scenario;
   async function stageFor(protocol: ProtocolName): Promise<Stage> {
     if (sim) {
@@ -36,7 +34,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, context: 
     }
     // A scenario kills processes but never cuts the power, so buffered writes are safe enough.
     const options = { protocol, faults, service: await serviceToReplicate(service), durability: "buffered" } as const;
-    const own = await startTemporaryCluster(options, replicaCommand);
+    const own = await startTemporaryCluster(options);
     if (keep) output.note(span(`the folder of this cluster will be kept: ${own.cluster.dir}`, "dim"));
     return realStage(own, keep);
   }

@@ -1,4 +1,6 @@
-import { readdir, readFile } from "node:fs/promises";
+import { bundled } from "../command-line/bundled.js";
+import { readdirSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "@bft/replica";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
@@ -7,30 +9,29 @@ import { counted, printable } from "../terminal/text.js";
 
 export const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;
+const SHIPPED = bundled("../scenarios");
 
 export type Report = (problem: string) => void;
 
-export async function loadScenario(nameOrFile: string, folder: string, report?: Report, guest?: string): Promise<Scenario> {
-  const isFile = /\.ya?ml$/i.test(nameOrFile) || nameOrFile.includes("/") || nameOrFile.includes(path.sep);
-  if (isFile) return readScenario(nameOrFile, report, guest);
-  const names = await shippedNames(folder);
-  if (names.includes(nameOrFile)) return readScenario(path.join(folder, `${nameOrFile}.yaml`), report, guest);
-  const advice = "to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml";
-  const what = `there is no scenario "${printable(nameOrFile)}"${didYouMean(nameOrFile, names)}`;
-  throw new CliError("no-scenario", `${what}; ${advice}`, 2);
+export function shippedScenarios(): Promise<readonly Scenario[]> {
+  return Promise.all(shippedNames().map((name) => loadScenario(name)));
 }
 
-export async function shippedScenarios(folder: string): Promise<readonly Scenario[]> {
-  const names = await shippedNames(folder);
-  return Promise.all(names.map((name) => readScenario(path.join(folder, `${name}.yaml`))));
-}
-
-async function shippedNames(folder: string): Promise<readonly string[]> {
-  const files = (await readdir(folder)).filter((file) => file.endsWith(".yaml"));
+function shippedNames(): readonly string[] {
+  const files = readdirSync(SHIPPED).filter((file) => file.endsWith(".yaml"));
   return files.map((file) => path.basename(file, ".yaml")).sort();
 }
 
-async function readScenario(file: string, report?: Report, guest?: string): Promise<Scenario> {
+function fileOf(name: string): string {
+  if (/\.ya?ml$/i.test(name) || name.includes("/") || name.includes(path.sep)) return name;
+  const names = shippedNames();
+  if (names.includes(name)) return path.join(SHIPPED, `${name}.yaml`);
+  const advice = "to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml";
+  throw new CliError("no-scenario", `there is no scenario "${printable(name)}"${didYouMean(name, names)}; ${advice}`, 2);
+}
+
+export async function loadScenario(nameOrFile: string, report?: Report, guest?: string): Promise<Scenario> {
+  const file = fileOf(nameOrFile);
   const bytes = await readFile(file).catch((error: Error) => {
     throw new CliError("no-scenario", `${file} cannot be read: ${whyUnreadable(error)}`, 2);
   });

@@ -31,7 +31,7 @@ export async function changeAlone<T>(cluster: Cluster, change: (present: Cluster
   const config = await loadCluster(dir);
   if (config.clusterId !== cluster.config.clusterId)
     throw new CliError("members-changed", `another command has just changed the members of the cluster in ${dir}; try again`);
-  return await change({ ...cluster, config });
+  return await change({ dir, config });
 }
 
 /** Stops waiting after a while, because a suspended `bft up` would never end. */

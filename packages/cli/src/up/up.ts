@@ -61,12 +61,12 @@ export const startFlags = {
 type RunRequest = UpRequest & Record<"detach" | "dashboard", boolean>;
 
 export async function runCluster(request: RunRequest, context: Context): Promise<number> {
-  const { output, replicaCommand } = context;
+  const { output } = context;
   const { dir, detach, dashboard } = request;
   refuseIfEnded(dir);
   using lock = lockCluster(dir);
   const { config, created } = await prepareCluster(request, (text) => output.note(text));
-  const cluster = { dir, config, replicaCommand };
+  const cluster = { dir, config };
   using down = watchDown(dir);
   const start = { cluster, created, quorum: quorumOf(config), down, output };
   const macs = config.auth === "macs" ? ", with MACs" : "";

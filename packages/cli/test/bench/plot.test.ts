@@ -1,18 +1,16 @@
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
 import { benchPlot, plotFormatOf } from "../../src/bench/plot.js";
 import type { BenchReport } from "../../src/bench/run.js";
 import { type PlotFormat, plotFile } from "../../src/picture/vega.js";
 import { report } from "./example-report.js";
 
-const root = inProject("packages", "cli");
 
-const benchPlotFile = (report: BenchReport, format: PlotFormat, widthMm: number, root: string) =>
-  plotFile(benchPlot(report, widthMm), format, widthMm, root);
+const benchPlotFile = (report: BenchReport, format: PlotFormat, widthMm: number) =>
+  plotFile(benchPlot(report, widthMm), format, widthMm);
 
 describe("the plot of a benchmark", () => {
   it("is an SVG image as wide as a column, with units, round ticks and every fault", async () => {
-    const svg = String(await benchPlotFile(report, "svg", 84, root));
+    const svg = String(await benchPlotFile(report, "svg", 84));
     expect(svg).to.match(/^<svg [^>]*role="img" width="84mm" height="\d\d\.\d\dmm"/);
     const texts = Array.from(svg.matchAll(/<text[^>]*>([^<]*)<\/text>/g), ([, text]) => text);
     expect(texts).to.include.members([
@@ -34,14 +32,14 @@ describe("the plot of a benchmark", () => {
   });
 
   it("is a PNG image that knows its size in print", async () => {
-    const png = Buffer.from(await benchPlotFile(report, "png", 40, root));
+    const png = Buffer.from(await benchPlotFile(report, "png", 40));
     expect(png.subarray(1, 4).toString()).to.equal("PNG");
     const [pixels, perMetre] = [png.readUInt32BE(16), png.readUInt32BE(png.indexOf("pHYs") + 4)];
     expect((pixels / perMetre) * 1000).to.be.closeTo(40, 0.1);
   });
 
   it("can be saved as a specification, which contains the data", async () => {
-    const specification = JSON.parse(String(await benchPlotFile(report, "json", 84, root)));
+    const specification = JSON.parse(String(await benchPlotFile(report, "json", 84)));
     expect(specification.$schema).to.match(/vega-lite/);
     expect(specification.datasets.slices[3]).to.deep.equal({
       from: 3,
@@ -67,7 +65,7 @@ describe("the plot of a benchmark", () => {
   it("can be drawn if nothing was answered", async () => {
     const nothing = { sliceMs: 1_000, operationsPerSecond: [0, 0], medianMs: [null, null], p99Ms: [null, null] };
     const clients = { ...report.clients, timeline: nothing };
-    expect(await benchPlotFile({ ...report, clients }, "svg", 84, root)).to.not.match(/NaN|undefined|Infinity/);
+    expect(await benchPlotFile({ ...report, clients }, "svg", 84)).to.not.match(/NaN|undefined|Infinity/);
   });
 
   it("refuses a file with an unknown extension before the measurement begins", () => {

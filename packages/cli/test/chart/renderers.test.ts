@@ -11,7 +11,7 @@ import { chartPage } from "../../src/play/page.js";
 import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
 import { chartIn, simRun, without } from "./support.js";
 
-const page = (chart: Chart) => chartPage("packages/cli/bundle/play.html", chart);
+const page = (chart: Chart) => chartPage(chart);
 
 const normal = chartIn(simRun(), { kind: "seq", seq: 1 });
 const viewChange = chartIn(simRun({}, 1, without(0)), { kind: "view", view: 1 });

@@ -2,7 +2,6 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
 import type { Cluster } from "../../src/cluster/cluster.js";
 import { followedCluster } from "../../src/cluster/followed-cluster.js";
 import { isIsolated } from "../../src/cluster/model/links.js";
@@ -33,7 +32,7 @@ describe("the dashboard on a running cluster", function () {
   before(async () => {
     dir = await mkdtemp(path.join(tmpdir(), "bft-live-"));
     const { config } = await prepareCluster({ dir, fresh: false });
-    cluster = { dir, config, replicaCommand: [inProject("packages", "cli", "bundle", "replica-main.cjs")] };
+    cluster = { dir, config };
     await startAll(cluster);
     const initial = initialState({
       cluster: newModel(factsOf(cluster)),

@@ -2,7 +2,6 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
 import type { Context } from "../../src/command-line/command.js";
 import { Output } from "../../src/command-line/output.js";
 import { measureAllLive } from "../../src/experiment/live.js";
@@ -34,9 +33,7 @@ class Collected extends Output {
 
 describe("bft experiment", () => {
   const output = new Collected(true);
-  const root = inProject("packages", "cli");
-  const replicaCommand = [path.join(root, "bundle", "replica-main.cjs")];
-  const context = { version: "1.2.3", root, replicaCommand, output } as unknown as Context;
+  const context = { version: "1.2.3", output } as unknown as Context;
   let dir: string;
   before(() => {
     dir = mkdtempSync(path.join(tmpdir(), "bft-experiment-"));
@@ -84,7 +81,7 @@ describe("bft experiment", () => {
   it("names the sizes that real processes skip, even if only some protocols skip them", async () => {
     writeFileSync(inDir("odd.yaml"), "{ name: odd, protocols: [pbft, raft], replicas: [4, 5, 6, 7], load: { clients: 1 } }");
     const { manifest } = loadExperiment(inDir("odd.yaml"), "1", () => undefined);
-    await measureAllLive(storeIn(inDir("odd"), manifest, true), replicaCommand, output, () => true);
+    await measureAllLive(storeIn(inDir("odd"), manifest, true), output, () => true);
     const skipped = "not measured with real processes: pbft with 5 and 6 replicas, raft with 4 and 6 replicas;";
     expect(output.hints.join("\n")).to.include(skipped);
   });

@@ -16,7 +16,6 @@ describe("bft explain on a stopped cluster", () => {
     cluster = {
       dir,
       config: await createCluster({ dir, faults: 1, service: "kv", basePort: null }),
-      replicaCommand: [],
     };
   });
   afterEach(() => rmSync(cluster.dir, { recursive: true, force: true }));

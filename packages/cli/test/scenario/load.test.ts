@@ -2,11 +2,8 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
 import { CliError } from "../../src/command-line/errors.js";
 import { loadScenario, reported, shippedScenarios } from "../../src/scenario/load.js";
-
-const SCENARIO_FOLDER = inProject("packages", "cli", "scenarios");
 
 async function refusal(work: Promise<unknown>): Promise<CliError> {
   const error = await work.catch((reason: unknown) => reason);
@@ -23,35 +20,35 @@ describe("the scenario loader", () => {
   after(() => rm(folder, { recursive: true, force: true }));
 
   it("finds every built-in scenario by its file name", async () => {
-    const all = await shippedScenarios(SCENARIO_FOLDER);
+    const all = await shippedScenarios();
     expect(all.map(({ name }) => name)).to.include.members(["fail-stop-bound", "equivocating-primary", "four-steps"]);
-    for (const { name } of all) expect((await loadScenario(name, SCENARIO_FOLDER)).name).to.equal(name);
+    for (const { name } of all) expect((await loadScenario(name)).name).to.equal(name);
   });
 
   it("accepts a path to a file", async () => {
     const file = path.join(folder, "mine.yaml");
     await writeFile(file, "name: mine\nabout: x\nsteps: [heal]\n");
-    expect((await loadScenario(file, SCENARIO_FOLDER)).name).to.equal("mine");
+    expect((await loadScenario(file)).name).to.equal("mine");
   });
 
   it("suggests a similar name for an unknown scenario", async () => {
-    const error = await refusal(loadScenario("four-step", SCENARIO_FOLDER));
+    const error = await refusal(loadScenario("four-step"));
     expect(error).to.include({ code: "no-scenario", exitCode: 2 });
     expect(error.message).to.match(
       /^there is no scenario "four-step"; did you mean four-steps; to see all scenarios: bft scenario list/,
     );
-    expect((await refusal(loadScenario("zzzzzzzz", SCENARIO_FOLDER))).message).to.match(
+    expect((await refusal(loadScenario("zzzzzzzz"))).message).to.match(
       /^there is no scenario "zzzzzzzz"; to see all scenarios/,
     );
   });
 
   it("fails if the file is missing or too large", async () => {
-    expect((await refusal(loadScenario("./gone.yaml", SCENARIO_FOLDER))).message).to.match(
+    expect((await refusal(loadScenario("./gone.yaml"))).message).to.match(
       /^\.\/gone\.yaml cannot be read: there is no such file/,
     );
     const file = path.join(folder, "large.yaml");
     await writeFile(file, "#".repeat((1 << 20) + 1));
-    expect((await refusal(loadScenario(file, SCENARIO_FOLDER))).message).to.match(
+    expect((await refusal(loadScenario(file))).message).to.match(
       /large\.yaml is not a valid scenario: it is too large \(1048577 bytes\); docs\/scenarios\.md describes the format$/,
     );
   });
@@ -60,7 +57,7 @@ describe("the scenario loader", () => {
     const file = path.join(folder, "bad.yaml");
     await writeFile(file, `name: bad\nabout: x\nsteps:\n${"  - kil: 2\n".repeat(12)}`);
     const problems: string[] = [];
-    const error = await refusal(loadScenario(file, SCENARIO_FOLDER, (problem) => problems.push(problem)));
+    const error = await refusal(loadScenario(file, (problem) => problems.push(problem)));
     expect(error).to.include({ code: "bad-scenario", exitCode: 2 });
     expect(error.message).to.match(/bad\.yaml is not a valid scenario: 12 problems; docs\/scenarios\.md describes the format$/);
     expect(problems).to.have.length(11);

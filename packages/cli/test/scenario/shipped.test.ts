@@ -1,9 +1,8 @@
 import { type Outcome, runScenario, type Scenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
 import { shippedScenarios } from "../../src/scenario/load.js";
 
-const scenarios = await shippedScenarios(inProject("packages", "cli", "scenarios"));
+const scenarios = await shippedScenarios();
 
 async function play(scenario: Scenario, protocol: Scenario["plays"][number]["protocol"], withoutLies: boolean): Promise<Outcome> {
   const { faults, service } = scenario;

@@ -22,7 +22,7 @@ describe("the cluster status", () => {
         await new Promise<void>((resolve) => server.listen(paths.adminSocket(id), resolve));
         servers.push(server);
       }
-      const model = await lookAt({ dir, config, replicaCommand: [] });
+      const model = await lookAt({ dir, config });
       const text = statusLines(model, 160).map(lineText);
       expect(text.filter((line) => /^ \d/.test(line)).map((line) => line.slice(0, 12).trim())).to.deep.equal([
         "0  ◌ busy",

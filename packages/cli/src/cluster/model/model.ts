@@ -82,7 +82,7 @@ export interface ClusterModel {
   readonly executedTo: number;
 }
 
-export function factsOf({ dir, config }: Pick<Cluster, "dir" | "config">) {
+export function factsOf({ dir, config }: Cluster) {
   const { clusterId, protocol, service, faults, replicas, auth, crypto } = config;
   const addresses = replicas.map(({ host, port }) => `${host}:${port}`);
   const quorum = quorumOf(config);

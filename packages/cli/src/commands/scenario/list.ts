@@ -1,5 +1,5 @@
 import { command } from "../../command-line/command.js";
-import { scenarioColumns, scenarioFolder } from "../../scenario/command.js";
+import { scenarioColumns } from "../../scenario/command.js";
 import { scenarioListJson, scenarioListLines } from "../../scenario/lines.js";
 import { shippedScenarios } from "../../scenario/load.js";
 
@@ -11,8 +11,8 @@ export default command({
   ],
   examples: ["bft scenario list"],
   givesVerdict: true,
-  async run({ output, root }) {
-    const scenarios = await shippedScenarios(scenarioFolder(root));
+  async run({ output }) {
+    const scenarios = await shippedScenarios();
     output.answer(scenarioListJson(scenarios), scenarioListLines(scenarios, scenarioColumns()));
   },
 });

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { command } from "../../command-line/command.js";
 import { fileFlag, protocolFlag, switchFlag } from "../../command-line/flags.js";
-import { pageFileIn, writeRunPage } from "../../play/page.js";
+import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
 
@@ -28,7 +28,7 @@ export default command({
   givesVerdict: true,
   async run({ args, flags, ...context }) {
     const { protocol = null, page = null } = flags;
-    const { output, root } = context;
+    const { output } = context;
     const request = await requestFor(args.scenario, flags, context);
     const { scenario, columns } = request;
     const isOne = protocol !== null || scenario.plays.length === 1;
@@ -46,7 +46,7 @@ export default command({
           const { events, violations } = await stage.judge();
           const facts = { protocol: stage.protocol, replicas: stage.system.replicas, faults: stage.system.faults };
           const shown = violations.find(({ seq }) => seq !== null) ?? null;
-          writeRunPage(file, pageFileIn(root), facts, shown, (observe) => events.forEach(observe));
+          writeRunPage(file, facts, shown, (observe) => events.forEach(observe));
           output.hint(`written to ${file}; open it in a browser`);
         }
         output.lines(outcomeLines(outcome, columns));

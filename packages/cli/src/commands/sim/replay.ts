@@ -5,7 +5,7 @@ import { fileFlag } from "../../command-line/flags.js";
 import { LineWriter, saveFile } from "../../command-line/output.js";
 import { isProgram, listenToPrograms } from "../../command-line/own-code.js";
 import { programRunPage } from "../../grade/chart.js";
-import { pageFileIn, writeRunPage } from "../../play/page.js";
+import { writeRunPage } from "../../play/page.js";
 import { pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
@@ -33,7 +33,7 @@ export default command({
     page: fileFlag("write a page that shows the end of the run, or where it went wrong; no trace here then"),
     ...pinFlags,
   },
-  async run({ args, flags, output, root }) {
+  async run({ args, flags, output }) {
     const { name, plan, transcript, pins } = await subjectOf(args.transcript, flags);
     const { out, trace, page } = flags;
     const events = trace === undefined ? null : new LineWriter(trace, "--trace");
@@ -57,8 +57,8 @@ export default command({
     events?.flush();
     const { violation, undecided, stats } = run.report;
     if (page !== undefined) {
-      if (isProgram(plan.protocol)) saveFile(page, "--page", programRunPage(pageFileIn(root), plan, violation));
-      else writeRunPage(page, pageFileIn(root), plan, violation, (observe) => void simulate(plan, observe));
+      if (isProgram(plan.protocol)) saveFile(page, "--page", programRunPage(plan, violation));
+      else writeRunPage(page, plan, violation, (observe) => void simulate(plan, observe));
       output.hint(`written to ${page}; open it in a browser`);
     }
     const different = whyDifferent(plan);

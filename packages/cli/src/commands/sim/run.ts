@@ -1,7 +1,8 @@
 import { availableParallelism } from "node:os";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { PLAN_OPTIONS, Steering, type Violation, writeTranscript } from "@bft/sim";
-import { bundled, command } from "../../command-line/command.js";
+import { command } from "../../command-line/command.js";
+import { bundled } from "../../command-line/bundled.js";
 import { numberFlag, switchFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
 import { rangeOf, shardFlag } from "../../experiment/shard.js";
@@ -49,7 +50,7 @@ export default command({
     list: switchFlag("list all options for --set"),
     ...pinFlags,
   },
-  async run({ flags, output, root, signals }) {
+  async run({ flags, output, signals }) {
     const options = PLAN_OPTIONS.map(({ name, summary }) => ({ name, summary }));
     if (flags.list) return output.answer({ options }, optionLines(PLAN_OPTIONS, outputWidth(100)));
     const { from, seeds } = rangeOf(flags, flags.shard ?? null);
@@ -65,7 +66,7 @@ export default command({
     const beganMs = performance.now();
     const elapsedMs = () => Math.round(performance.now() - beganMs);
     const steering = new Steering(from, mode === "random" && like === undefined);
-    const pool = startWorkers(bundled(root, "sim-worker.js"), Math.min(jobs, seeds), texts);
+    const pool = startWorkers(bundled("sim-worker.js"), Math.min(jobs, seeds), texts);
     const found: FoundViolation[] = [];
     let different = null as string | null;
     const { done, totals } = await hunt({

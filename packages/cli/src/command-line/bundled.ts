@@ -1,0 +1,9 @@
+import { fileURLToPath } from "node:url";
+
+/** Returns the path of a file in the bundle. This code runs from `bundle/chunks`, or in tests from `dist/command-line`. */
+export function bundled(name: string): string {
+  return fileURLToPath(new URL(`../../bundle/${name}`, import.meta.url));
+}
+
+/** The arguments that make `node` start a replica process. */
+export const REPLICA_COMMAND = [bundled("replica-main.cjs")];
