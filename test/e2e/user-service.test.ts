@@ -112,7 +112,7 @@ describe("a user's own service", function () {
     writeFileSync(join(lab.dir, "polls.js"), "export default () => 'polls';\n");
     const other = await lab.run("up", "--detach", "--service", "./polls.js");
     expect(other.stderr).to.match(
-      /runs other code than \.\/polls\.js; to keep its data, .* bft service upgrade \.\/polls\.js; to delete /,
+      /runs other code than \.\/polls\.js; to keep its data, .* bft service upgrade \.\/polls\.js; to replace it /,
     );
 
     await lab.ok("up", "--detach", "--service", "./votes.js", "--fresh");

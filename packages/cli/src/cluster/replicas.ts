@@ -1,4 +1,3 @@
-import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import {
   afterInterruptedChange,
   type ClusterConfig,
@@ -11,6 +10,7 @@ import {
   startReplica,
   stopReplica,
 } from "@bft/replica";
+import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";

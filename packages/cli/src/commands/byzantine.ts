@@ -9,8 +9,16 @@ import { misuse } from "../command-line/errors.js";
 import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import { allowOwnModules, allowProgram } from "../command-line/own-code.js";
-import { behaviourLines, clientLiesLines, grouped, honestLines, lieLines, tooManyLiars } from "../faults/behaviour-lines.js";
-import { behaviourNamed, clientBehaviourNamed } from "../faults/behaviours.js";
+import {
+  behaviourLines,
+  behaviourNamed,
+  clientBehaviourNamed,
+  clientLiesLines,
+  grouped,
+  honestLines,
+  lieLines,
+  tooManyLiars,
+} from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
 import { behave } from "../faults/faults.js";
 import { explaining } from "../sim/subject.js";

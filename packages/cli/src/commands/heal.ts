@@ -1,6 +1,5 @@
 import { clusterCommand } from "../command-line/command.js";
-import { heal } from "../faults/link-faults.js";
-import { concluded, healLines } from "../faults/link-lines.js";
+import { concluded, heal, healLines } from "../faults/link-faults.js";
 
 export default clusterCommand({
   summary: "remove all partitions and link faults",

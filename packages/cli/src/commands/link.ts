@@ -3,8 +3,7 @@ import { dirFlag } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
 import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
-import { directionsOf, impair } from "../faults/link-faults.js";
-import { concluded, linkLines } from "../faults/link-lines.js";
+import { concluded, directionsOf, impair, linkLines } from "../faults/link-faults.js";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",

@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Args } from "@oclif/core";
-import { command } from "../command-line/command.js";
 import { bundled } from "../command-line/bundled.js";
+import { command } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import { choiceFlag, requiredArg } from "../command-line/flags.js";
 import { type Kind, TEMPLATES } from "../new/templates.js";

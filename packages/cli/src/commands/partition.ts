@@ -1,8 +1,7 @@
 import { dirFlag } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
 import { listArg, switchFlag } from "../command-line/flags.js";
-import { partition, planPartition } from "../faults/link-faults.js";
-import { concluded, partitionLines } from "../faults/link-lines.js";
+import { concluded, partition, partitionLines, planPartition } from "../faults/link-faults.js";
 
 export default clusterCommand({
   summary: "split the cluster into groups that cannot reach each other",

@@ -1,7 +1,6 @@
 import { trustsLeader } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/sim/byzantine";
-import { Box } from "ink";
-import { grouped } from "../faults/behaviour-lines.js";
+import { grouped } from "../faults/behaviours.js";
 import { type Line, span } from "../terminal/line.js";
 import { charactersOf, fit, glyphs } from "../terminal/text.js";
 import { Fitting, firstShown, type Height, Rows, remarks, section } from "./sections/parts.js";
@@ -88,9 +87,7 @@ export const BehaviourMenu = section<Height>((state, { rows }) => {
   return (
     <>
       <Fitting apart of={[[question], mode.filter === "" ? [place] : found]} />
-      <Box flexDirection="column" height={room} flexShrink={0}>
-        <Rows of={chosen === undefined ? none : list.slice(first, first + room)} />
-      </Box>
+      <Rows of={chosen === undefined ? none : list.slice(first, first + room)} height={room} />
       {chosen !== undefined && <Rows of={explanation(chosen)} />}
     </>
   );

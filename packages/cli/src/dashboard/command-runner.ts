@@ -1,12 +1,11 @@
-import { bundled } from "../command-line/bundled.js";
 import { Worker } from "node:worker_threads";
 import type { Fault } from "@bft/sim/faults";
 import type { Cluster } from "../cluster/cluster.js";
+import { bundled } from "../command-line/bundled.js";
 import { reasonOf } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
 import { makeFault } from "../faults/faults.js";
-import { clientOnDemand } from "../submit/client-on-demand.js";
-import { outcomeSentence } from "../submit/submit.js";
+import { clientOnDemand, outcomeSentence } from "../submit/submit.js";
 import type { Tone } from "../terminal/line.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 

@@ -1,5 +1,4 @@
 import type { Cluster } from "../cluster/cluster.js";
-import { followedCluster } from "../cluster/followed-cluster.js";
 import { emptyFeed, entryText } from "../cluster/model/feed.js";
 import { factsOf, hasNotReported } from "../cluster/model/model.js";
 import { newModel, observe } from "../cluster/model/observe.js";
@@ -18,8 +17,7 @@ export function hasScreen(): boolean {
   return stdout.isTTY && stdin.isTTY && !inCi && env["TERM"] !== "dumb" && env["INK_SCREEN_READER"] !== "true";
 }
 
-export async function printFeed(given: Cluster, output: Output, until: Promise<unknown>): Promise<void> {
-  const cluster = followedCluster(given);
+export async function printFeed(cluster: Cluster, output: Output, until: Promise<unknown>): Promise<void> {
   let model = newModel(factsOf(cluster));
   let printed = "";
   const print = () => {
@@ -44,10 +42,7 @@ export async function printFeed(given: Cluster, output: Output, until: Promise<u
   const watcher = watchCluster(cluster, (action) => {
     model = observe(model, action);
   });
-  try {
-    await until;
-  } finally {
-    clearInterval(timer);
-    watcher.stop();
-  }
+  await until;
+  clearInterval(timer);
+  watcher.stop();
 }

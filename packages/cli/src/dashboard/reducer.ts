@@ -24,7 +24,7 @@ import { startTyping, typingKey } from "./typing.js";
 export function reduce(state: DashboardState, action: DashboardAction): Transition {
   if (action.kind === "key") return onKey(state, action.press, action.atMs);
   if (action.kind === "resize") return next({ ...state, size: action.size });
-  if (action.kind === "chart") return next({ ...state, chart: { drawn: action.drawn, drawing: null } });
+  if (action.kind === "chart") return next({ ...state, chart: action.drawn, isDrawing: false });
   if (action.kind === "busy") {
     const { [action.replica]: _, ...others } = state.busy;
     return next({ ...state, busy: action.doing === null ? others : { ...others, [action.replica]: action.doing } });
@@ -38,8 +38,7 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
 function withChart(state: DashboardState, atMs: number): Transition {
   const seq = wantedChart(state, atMs);
   if (seq === null) return next(state);
-  const drawing = { ...state, chart: { ...state.chart, drawing: seq } };
-  return next(drawing, { kind: "chart", seq, newest: state.cursor === null, columns: state.size.columns });
+  return next({ ...state, isDrawing: true }, { kind: "chart", seq, newest: state.cursor === null, columns: state.size.columns });
 }
 
 function onKey(state: DashboardState, press: Press, atMs: number): Transition {
@@ -82,8 +81,7 @@ function openPage(state: DashboardState, page: Page): DashboardState {
 
 /** Gives the chart a wrong width, so that `wantedChart` asks for a new one. The old chart stays on the screen until then. */
 function redrawn(state: DashboardState): DashboardState {
-  const { drawn } = state.chart;
-  return { ...state, chart: { ...state.chart, drawn: drawn && { ...drawn, columns: 0 } } };
+  return { ...state, chart: state.chart && { ...state.chart, columns: 0 } };
 }
 
 /** A step past the newest slot makes the page follow new slots again. */

@@ -1,5 +1,6 @@
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { getOrCreate } from "@bft/core";
 import { jsonOf } from "@bft/replica";
 
 /** Read at most this much of each history at once. The newest lines are enough to compute a median. */
@@ -18,22 +19,17 @@ export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
   let isBusy = false;
 
   async function read(name: string): Promise<readonly number[]> {
-    const file = await open(join(folder, name), "r");
-    try {
-      const { size } = await file.stat();
-      const reading = readings.get(name) ?? { offset: isFirst ? size : 0, waiting: new Map() };
-      readings.set(name, reading);
-      if (reading.offset === size) return [];
-      const from = Math.max(reading.offset > size ? 0 : reading.offset, size - READ_BYTES_MAX);
-      const { buffer } = await file.read(Buffer.alloc(size - from), 0, size - from, from);
-      // Leave an incomplete last line for the next call. An incomplete first line is not JSON, so it is ignored.
-      const end = buffer.lastIndexOf("\n") + 1;
-      reading.offset = from + end;
-      const lines = buffer.toString("utf8", 0, end).split("\n");
-      return lines.flatMap((line) => answered(reading.waiting, line));
-    } finally {
-      await file.close();
-    }
+    await using file = await open(join(folder, name));
+    const { size } = await file.stat();
+    const reading = getOrCreate(readings, name, () => ({ offset: isFirst ? size : 0, waiting: new Map() }));
+    if (reading.offset === size) return [];
+    const from = Math.max(reading.offset > size ? 0 : reading.offset, size - READ_BYTES_MAX);
+    const { buffer } = await file.read(Buffer.alloc(size - from), 0, size - from, from);
+    // Leave an incomplete last line for the next call. An incomplete first line is not JSON, so it is ignored.
+    const end = buffer.lastIndexOf("\n") + 1;
+    reading.offset = from + end;
+    const lines = buffer.toString("utf8", 0, end).split("\n");
+    return lines.flatMap((line) => answered(reading.waiting, line));
   }
 
   return async () => {

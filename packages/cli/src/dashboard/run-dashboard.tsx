@@ -4,17 +4,16 @@ import { behavioursOf } from "@bft/sim/byzantine";
 import { type Key, render, renderToString, useApp, useInput } from "ink";
 import { useEffect, useRef, useSyncExternalStore } from "react";
 import type { Cluster } from "../cluster/cluster.js";
-import { followedCluster } from "../cluster/followed-cluster.js";
 import { factsOf } from "../cluster/model/model.js";
 import { newModel } from "../cluster/model/observe.js";
-import { type Line, merged, span, styles, type Tone, wantsColour } from "../terminal/line.js";
+import { type Line, merged, painter, span, styles, type Tone, wantsColour } from "../terminal/line.js";
 import { svgScreen } from "../terminal/svg-screen.js";
 import { asciiOf, charactersOf, wantsAscii } from "../terminal/text.js";
 import { chartedSlot } from "./chart-view.js";
 import { chartDrawer, commandRunner } from "./command-runner.js";
 import { type DashboardStore, dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
-import { Palette } from "./sections/parts.js";
+import { Paint } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press, type Size } from "./state.js";
 import { TICK_MS, watchCluster } from "./watcher.js";
 
@@ -79,8 +78,7 @@ function Shown({ store }: { readonly store: DashboardStore }) {
   return <Screen state={useSyncExternalStore(store.subscribe, store.shown)} />;
 }
 
-export async function runDashboard(given: Cluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
-  const cluster = followedCluster(given);
+export async function runDashboard(cluster: Cluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
   const { stdout, env } = process;
   const size = () => ({ columns: stdout.columns || 80, rows: stdout.rows || 24 });
   const behaviours = behavioursOf(cluster.config.protocol);
@@ -95,7 +93,7 @@ export async function runDashboard(given: Cluster, owned: boolean, until: Promis
     store.dispatch(action);
     if (action.kind === "tick") store.flushNews(pauseMs);
   });
-  const runner = commandRunner(cluster, (action) => {
+  const runner = commandRunner(watcher.cluster, (action) => {
     store.dispatch(action);
     watcher.check();
   });
@@ -107,9 +105,9 @@ export async function runDashboard(given: Cluster, owned: boolean, until: Promis
   stdout.on("resize", resized);
   const write = (text: string, ...others: []) => stdout.write(asciiOf(text), ...others);
   const ink = render(
-    <Palette value={wantsColour(stdout, env) ? "colour" : "plain"}>
+    <Paint value={painter(wantsColour(stdout, env) ? "colour" : "plain")}>
       <Dashboard store={store} />
-    </Palette>,
+    </Paint>,
     {
       stdout: wantsAscii(env) ? Object.create(stdout, { write: { value: write } }) : stdout,
       alternateScreen: true,
@@ -150,7 +148,7 @@ const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charac
 export async function pictureOf(cluster: Cluster, size: Size, watchMs: number, until: Promise<unknown>, firstView: FirstView) {
   const initial = initialState({ cluster: newModel(factsOf(cluster)), size, owned: false, behaviours: [], ...firstView });
   const store = dashboardStore(initial, () => {});
-  const watcher = watchCluster(followedCluster(cluster), store.dispatch);
+  const watcher = watchCluster(cluster, store.dispatch);
   await Promise.race([until, setTimeout(Math.max(TICK_MS, watchMs))]);
   watcher.stop();
   store.dispatch({ kind: "tick", atMs: Date.now() });

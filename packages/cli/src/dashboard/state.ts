@@ -24,8 +24,8 @@ export interface DashboardState {
   readonly cameFrom: Page;
   /** The selected slot, or null to follow the newest one. */
   readonly cursor: number | null;
-  /** `drawing` is the slot whose chart is being drawn. */
-  readonly chart: { readonly drawn: DrawnChart | null; readonly drawing: number | null };
+  readonly chart: DrawnChart | null;
+  readonly isDrawing: boolean;
   readonly mode: Mode;
   readonly history: readonly string[];
   /** What is being done to each replica, such as `restarting`. */
@@ -83,7 +83,8 @@ export function initialState(given: Given): DashboardState {
     page: "overview",
     cameFrom: "overview",
     cursor: null,
-    chart: { drawn: null, drawing: null },
+    chart: null,
+    isDrawing: false,
     mode: { kind: "watch" },
     history: [],
     busy: {},

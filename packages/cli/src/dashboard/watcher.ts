@@ -1,6 +1,6 @@
 import { AdminClient, accessTo, ClusterPaths } from "@bft/replica";
-import { newMembers } from "../cluster/cluster.js";
-import type { FollowedCluster } from "../cluster/followed-cluster.js";
+import { type Cluster, newMembers } from "../cluster/cluster.js";
+import { followedCluster } from "../cluster/followed-cluster.js";
 import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { factsOf } from "../cluster/model/model.js";
 import type { WatchAction } from "../cluster/model/observe.js";
@@ -13,7 +13,8 @@ const CONNECT_TIMEOUT_MS = 1000;
 /** A machine that loses its power never closes its connections. So the dashboard closes a connection that is silent for this long. */
 const SILENT_MS = 3000;
 
-export function watchCluster(cluster: FollowedCluster, report: (action: WatchAction) => void) {
+export function watchCluster(given: Cluster, report: (action: WatchAction) => void) {
+  const cluster = followedCluster(given);
   const { dir } = cluster;
   /** The connection to each replica, or null while it is being opened. */
   const admins = new Map<number, AdminClient | null>();
@@ -109,6 +110,7 @@ export function watchCluster(cluster: FollowedCluster, report: (action: WatchAct
     if (access[id] === "network") onAction(unreached(id, "it has not answered yet", false));
   check();
   return {
+    cluster,
     check,
     stop(): void {
       stopped = true;

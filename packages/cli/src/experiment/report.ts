@@ -28,8 +28,7 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
   write("summary.md", summaryText(experiment, table, measured, warnings));
   for (const name of PLOTS.filter((each) => experiment.plots.includes(each))) {
     const plot = plotOf(name, experiment, { simulated: rows, live }, COLUMN_MM);
-    for (const format of PLOT_FORMATS)
-      write(`${name.replaceAll(" ", "-")}.${format}`, await plotFile(plot, format, COLUMN_MM));
+    for (const format of PLOT_FORMATS) write(`${name.replaceAll(" ", "-")}.${format}`, await plotFile(plot, format, COLUMN_MM));
   }
   const silent = rows.filter(({ figures }) => figures.latencyMs === null).length;
   output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits: limitsOf(experiment, rows) });

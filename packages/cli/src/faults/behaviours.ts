@@ -1,8 +1,11 @@
-import { isOwnModule, type ProtocolName } from "@bft/core";
+import { groupBy, isOwnModule, listed, type ProtocolName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
 import { asMisuse, CliError, didYouMean } from "../command-line/errors.js";
 import { allowOwnModules } from "../command-line/own-code.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { counted, countsText, fit, replicasNamed, replicasThat } from "../terminal/text.js";
+import type { ClientLies } from "./client-lies.js";
 
 type Behaviours = readonly BehaviourInfo[];
 
@@ -28,4 +31,77 @@ function find(name: string, known: Behaviours, who: string, others: Behaviours, 
   const names = known.map((behaviour) => behaviour.name);
   const what = `there is no lie "${name}" for ${who}${didYouMean(name, names)}`;
   throw new CliError("no-behaviour", `${what}; to see all lies: bft byzantine --list`, 2);
+}
+
+export function grouped<B extends { readonly group: string }>(behaviours: readonly B[]): readonly B[] {
+  return [...groupBy(behaviours, ({ group }) => group).values()].flat();
+}
+
+export function behaviourLines(behaviours: Behaviours, columns: number, protocol: ProtocolName): readonly Line[] {
+  const width = Math.max(0, ...behaviours.map(({ name }) => name.length));
+  const linesOf = (lie: BehaviourInfo) => [
+    ...paragraph(lie.summary, columns, "plain", span(`  ${fit(lie.name, width)}  `, "lying")),
+    ...paragraph(`${holdsWord(protocol, lie)}: ${lie.holds}`, columns, "dim", span(" ".repeat(width + 4))),
+  ];
+  const groups = [...groupBy(behaviours, ({ group }) => group)];
+  return groups.flatMap(([group, lies]) => [[], [span(group, "strong")], ...lies.flatMap(linesOf)]).slice(1);
+}
+
+/** Labels the property that a lie attacks. Raft and Multi-Paxos do not survive lying replicas, but all protocols survive lying clients. */
+function holdsWord(protocol: ProtocolName, { group }: BehaviourInfo): "must hold" | "breaks" {
+  return protocolNamed(protocol).toleratesLies || group === "clients" ? "must hold" : "breaks";
+}
+
+function rows(label: string, text: string, tone: Tone = "plain", width = Number.POSITIVE_INFINITY): readonly Line[] {
+  return paragraph(text, width, tone, span(`  ${label.padEnd(9)}  `, "dim"));
+}
+
+export function lieLines(
+  replicas: readonly number[],
+  behaviour: BehaviourInfo,
+  undo: string,
+  protocol: ProtocolName,
+  primary?: number,
+  width = Number.POSITIVE_INFINITY,
+): readonly Line[] {
+  const { name, summary, holds } = behaviour;
+  const [lie, it] = replicas.length === 1 ? ["now lies", "it"] : ["now lie by a shared plan", "each"];
+  const mustWait = primary !== undefined && !replicas.includes(primary) && behaviourOf(protocol, name).occasion.onlyLeaders;
+  const notYet = `only the ${protocolNamed(protocol).words.primary} can tell this lie, and that is replica ${primary} now`;
+  return [
+    [span(`${replicasNamed(replicas)} ${lie}: `), span(name, "lying")],
+    ...rows(it, summary, "plain", width),
+    ...(holds === "" ? [] : rows(holdsWord(protocol, behaviour), holds, "plain", width)),
+    ...(mustWait ? rows("not yet", notYet, "warn", width) : []),
+    ...rows("undo", undo),
+  ];
+}
+
+export function honestLines(replicas: readonly number[]): readonly Line[] {
+  return [[span(`${replicasThat(replicas, "is", "are")} honest again`)]];
+}
+
+export function tooManyLiars(liars: readonly number[], faults: number, protocol: ProtocolName): string | null {
+  const { title, toleratesLies } = protocolNamed(protocol);
+  if (!toleratesLies && liars.length > 0)
+    return `${title} tolerates crashes, but not lies, and ${replicasThat(liars, "is", "are")} lying: safety can break`;
+  if (liars.length <= faults) return null;
+  return `${counted(liars.length, "replica")} are lying (${listed(liars)}), more than f = ${faults}: safety can break`;
+}
+
+export function clientLiesLines(lies: ClientLies, { name, summary, holds }: BehaviourInfo): readonly Line[] {
+  const { client, liesTold, requests, messages, needed, answered, refusedByService, replies, contradicted } = lies;
+  const timestamps = counted(lies.timestamps, "timestamp");
+  const equal = `each with ${needed === 1 ? "a reply" : `${needed} matching replies`}`;
+  const refused = refusedByService === 0 ? "" : `, but the service refused ${refusedByService} of them`;
+  const answers = `${answered} of ${timestamps}${answered === 0 ? "" : `, ${equal}`}${refused}`;
+  return [
+    [span(`client ${client} told ${counted(liesTold, "lie")}: `), span(name, "lying")],
+    ...rows("it", summary),
+    ...rows("must hold", holds),
+    ...rows("sent", `${counted(requests, "request")} with ${timestamps}, in ${counted(messages, "message")}`),
+    ...rows("answered", `${answers} (${counted(replies, "reply", "replies")})`),
+    ...rows("refused", countsText(lies.reasons) || "nothing"),
+    ...(contradicted === 0 ? [] : rows("broken", `${counted(contradicted, "timestamp")} with two answers, ${equal}`, "bad")),
+  ];
 }

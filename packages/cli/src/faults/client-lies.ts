@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
-import { type ClientEffect, type ClientInput, groupBy } from "@bft/core";
+import { type ClientEffect, type ClientInput, groupBy, range, sameItems } from "@bft/core";
 import type { Reply } from "@bft/core/pbft";
 import { ClusterClient, ClusterError, rulesForClients } from "@bft/replica";
 import { createClientBehaviour, Random } from "@bft/sim/byzantine";
@@ -34,8 +34,7 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
   const operation = (number: number) =>
     cluster.config.service === "kv" ? `set liar-${client.id}-${number} ${number}` : `liar ${client.id} ${number}`;
   for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
-    const length = Math.min(REQUESTS_AT_ONCE, count - from);
-    const all = Array.from({ length }, (_, index) => answered(client, operation(from + index)));
+    const all = range(Math.min(REQUESTS_AT_ONCE, count - from), from).map((number) => answered(client, operation(number)));
     // The lie might replace these requests by others, so `all` might only time out. Continue as soon as the sent requests are answered.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
@@ -71,7 +70,7 @@ export function monitorClient(needed: number) {
   const answers = new Map<string, { timestamp: number; isRefusal: boolean; from: Set<number> }>();
   const timestamps = new Set<number>();
   const open = new Set<number>();
-  let onAllAnswered: () => void = () => undefined;
+  let onAllAnswered = () => {};
   let liesTold = 0;
   let messages = 0;
   let replies = 0;
@@ -95,8 +94,7 @@ export function monitorClient(needed: number) {
 
   return {
     observe(input: ClientInput, honest: readonly ClientEffect[], actual: readonly ClientEffect[]): void {
-      const isHonest = honest.length === actual.length && honest.every((effect, index) => effect === actual[index]);
-      if (!isHonest) liesTold++;
+      if (!sameItems(honest, actual)) liesTold++;
       for (const effect of actual) if (effect.kind === "send") onSent(effect);
       if (input.kind === "message" && input.signed.kind === "reply") onReply(input.signed.signer.id, input.signed.message);
     },

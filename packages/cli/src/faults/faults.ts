@@ -1,4 +1,3 @@
-import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isOwnModule } from "@bft/core";
 import {
@@ -20,6 +19,7 @@ import type { Fault, Parsed } from "@bft/sim/faults";
 import { faultAt, type Selector } from "@bft/sim/perf";
 import { type Cluster, groupOf, idsIn, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
 import type { StartReport } from "../cluster/replicas.js";
+import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { lookAt } from "../status/status.js";
@@ -121,30 +121,33 @@ export async function restart(cluster: Cluster, id: number, onReplay?: StartRepo
 
 export async function pause(cluster: Cluster, id: number): Promise<void> {
   refuseElsewhere(cluster, id, "pause");
+  if (isPaused(cluster, id)) throw paused(cluster, id, "already-paused", "is already paused");
+  signalReplica(cluster.dir, id, "SIGSTOP");
+}
+
+export async function resume(cluster: Cluster, id: number): Promise<void> {
+  refuseElsewhere(cluster, id, "resume");
+  if (!isPaused(cluster, id)) throw new CliError("not-paused", `replica ${id} is not paused`);
+  signalReplica(cluster.dir, id, "SIGCONT");
+}
+
+/** Throws if the replica is down. */
+function isPaused(cluster: Cluster, id: number): boolean {
   const running = replicaProcess(cluster.dir, id);
-  if (running?.state === "paused") throw paused(cluster, id, "already-paused", "is already paused");
-  if (!signalReplica(cluster.dir, id, "SIGSTOP")) throw notRunning(cluster, id);
+  if (running === null) throw notRunning(cluster, id);
+  return running.state === "paused";
 }
 
 function paused({ dir }: Cluster, id: number, code: string, what: string): CliError {
   return new CliError(code, `replica ${id} ${what}; resume it with: bft resume ${id}${dirFlag(dir)}`);
 }
 
-export async function resume(cluster: Cluster, id: number): Promise<void> {
-  refuseElsewhere(cluster, id, "resume");
-  const running = replicaProcess(cluster.dir, id);
-  if (running !== null && running.state !== "paused") throw new CliError("not-paused", `replica ${id} is not paused`);
-  if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
-}
-
 /** If any of the replicas is down, paused or out of reach, none of them changes. */
 export async function behave(cluster: Cluster, ids: readonly number[], behaviour: string | null): Promise<void> {
   const { dir } = cluster;
-  for (const id of ids.filter((each) => isHere(cluster, each))) {
-    const running = replicaProcess(dir, id);
-    if (!running) throw notRunning(cluster, id);
-    if (running.state === "paused") throw paused(cluster, id, "paused", "is paused and cannot receive commands");
-  }
+  for (const id of ids)
+    if (isHere(cluster, id) && isPaused(cluster, id))
+      throw paused(cluster, id, "paused", "is paused and cannot receive commands");
   const code = behaviour !== null && isOwnModule(behaviour) ? builtModule(behaviour) : null;
   if (behaviour !== null && code !== null) writeLie(new ClusterPaths(dir), behaviour, code);
   const connected = await Promise.allSettled(ids.map((id) => AdminClient.connect(dir, id)));

@@ -1,23 +1,18 @@
-import { ascending } from "@bft/core";
-import type { LinkImpairment } from "@bft/net";
-import {
-  AdminClient,
-  accessTo,
-  type ClusterConfig,
-  ClusterError,
-  type LinkChange,
-  NotOperatorError,
-  replicaProcess,
-  UnreachableError,
-} from "@bft/replica";
+import { ascending, groupBy } from "@bft/core";
+import type { LinkFault, LinkImpairment } from "@bft/net";
+import type { ClusterConfig, LinkChange } from "@bft/replica";
+import { AdminClient, accessTo, ClusterError, dirFlag, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
 import { allGroups } from "@bft/sim/faults";
 import { type Cluster, groupOf, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
+import { faultWords } from "../cluster/model/links.js";
 import { CliError, misuse } from "../command-line/errors.js";
-import { idsOf } from "../terminal/text.js";
+import type { Output } from "../command-line/output.js";
+import { type Line, span } from "../terminal/line.js";
+import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
 
-export type Links = readonly Readonly<Record<"from" | "to", number>>[];
+type Links = readonly Readonly<Record<"from" | "to", number>>[];
 
-export type PartitionPlan = ReturnType<typeof planPartition>;
+type PartitionPlan = ReturnType<typeof planPartition>;
 
 export function planPartition(texts: readonly string[], oneWay: boolean, config: ClusterConfig) {
   const named = texts.map((text) => groupOf(text, config));
@@ -100,9 +95,9 @@ async function changeLinks(
 }
 
 /** `unknown`: the replica runs on another machine and does not answer. */
-type UnreachableState = "down" | "paused" | "silent" | "unknown";
+const UNREACHABLE = { down: "down", paused: "paused", silent: "too busy to answer", unknown: "out of reach" } as const;
 
-async function applyChange(dir: string, id: number, change: LinkChange): Promise<UnreachableState | null> {
+async function applyChange(dir: string, id: number, change: LinkChange): Promise<keyof typeof UNREACHABLE | null> {
   if (replicaProcess(dir, id)?.state === "paused") return "paused";
   try {
     await AdminClient.use(dir, id, (admin) => admin.ask("link", { change }));
@@ -113,4 +108,64 @@ async function applyChange(dir: string, id: number, change: LinkChange): Promise
     if (error instanceof ClusterError && error.code === "no-answer") return "silent";
     throw error;
   }
+}
+
+export function partitionLines({ groups, notNamed, oneWay }: PartitionPlan, flag: string): readonly Line[] {
+  const [first = [], second = []] = groups;
+  const what = oneWay
+    ? `cut one way: messages from ${replicasNamed(first)} do not reach ${replicasNamed(second)}`
+    : `cut: ${groups.map(replicasNamed).join(" | ")}`;
+  return [
+    [span(what, "warn")],
+    ...(notNamed.length === 0 ? [] : [[span(notNamedText(groups, notNamed), "dim")]]),
+    [span(`the links of clients do not change; undo it with: bft heal${flag}`)],
+  ];
+}
+
+function notNamedText(groups: PartitionPlan["groups"], notNamed: readonly number[]): string {
+  const isGroup = groups.flat().some((id) => notNamed.includes(id));
+  if (isGroup) return replicasThat(notNamed, "was not named, so it is alone", "were not named, so they form another group");
+  return replicasThat(notNamed, "was not named, so its links do not change", "were not named, so their links do not change");
+}
+
+export function linkLines(links: Links, fault: LinkFault | null, flag: string): readonly Line[] {
+  const [{ from, to } = { from: 0, to: 0 }] = links;
+  const which = links.length === 1 ? `from replica ${from} to replica ${to}` : `between replicas ${from} and ${to}`;
+  if (fault === null) return [[span(`${which}: `), span("link faults removed", "good")]];
+  const undo = `undo it with: bft link ${from} ${to} --off${links.length === 1 ? " --one-way" : ""}${flag}`;
+  return [[span(`${which}: `), span(faultWords(fault), "warn")], [span(undo)]];
+}
+
+/** Says which replicas a change has missed, and returns the exit code. */
+export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
+  output.warn(...unreachedNotes(result, dirFlag(dir), isRepair));
+  return result.done ? 0 : 1;
+}
+
+export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] {
+  if (told.length > 0) return [[span(`${replicasNamed(told)}: link faults removed`, "good")]];
+  return notTold.every(({ state }) => state === "down") ? [[span("no replica is running, so there are no link faults")]] : [];
+}
+
+/** `isRepair` is true if the change removes faults. */
+export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
+  const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
+  const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));
+  const notes = [...groupBy(byState, ({ state }) => state)].map(([state, group]) => {
+    const what = `${replicasThat(group, "is", "are")} ${UNREACHABLE[state]}`;
+    if (state === "down") return `${what}, and will start without link faults`;
+    const [it, keeps, its] = group.length === 1 ? ["it", "keeps", "its"] : ["they", "keep", "their"];
+    if (!isRepair) return `${what}, so ${its} link faults do not change`;
+    return `${what}, so ${it} ${state === "unknown" ? "might keep" : keeps} ${its} link faults`;
+  });
+  if (done) return notes;
+  return [...notes, `${isRepair ? "" : "the change is incomplete; "}${remedy(missed, flag)}`];
+}
+
+function remedy(missed: LinkChangeResult["notTold"], flag: string): string {
+  const [first] = missed;
+  if (first === undefined || first.state === "silent" || first.state === "unknown") return "run the command again";
+  const ids = idsOf(missed.filter(({ state }) => state === first.state));
+  const next = first.state === "paused" ? "resume" : "restart";
+  return `${next} ${ids.length === 1 ? "it" : "them"} with: bft ${next} ${ids.join(",")}${flag}, then run the command again`;
 }

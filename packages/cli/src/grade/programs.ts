@@ -1,4 +1,3 @@
-import { bundled } from "../command-line/bundled.js";
 import { isUtf8 } from "node:buffer";
 import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { closeSync, constants, mkdtempSync, openSync, readFileSync, readSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
@@ -8,6 +7,7 @@ import { Worker } from "node:worker_threads";
 import { jsonIn } from "@bft/core";
 import { orNull } from "@bft/replica";
 import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
+import { bundled } from "../command-line/bundled.js";
 import { LIMITS, PLACES, REASONS } from "./limits.js";
 import { bytesIn, lastNotesIn } from "./notes.js";
 

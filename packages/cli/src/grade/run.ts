@@ -1,8 +1,7 @@
-import { writeFileSync } from "node:fs";
 import { addSimProtocol, programProtocol, STAGES } from "@bft/sim/program";
 import { chartSvg } from "../chart/svg.js";
 import { chartLines } from "../chart/text.js";
-import { type Output, outputWidth, writingTo } from "../command-line/output.js";
+import { type Output, outputWidth, saveFile } from "../command-line/output.js";
 import { chartPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
 import { type Choice, firstFailure, type Grading, type TestResult, testOf, UNTESTED, ungraded } from "./grade.js";
@@ -93,5 +92,5 @@ export async function runGrade(
 }
 
 function save(file: string | undefined, flag: string, text: () => string): void {
-  if (file !== undefined) writingTo(file, flag, () => writeFileSync(file, text()));
+  if (file !== undefined) saveFile(file, flag, text());
 }

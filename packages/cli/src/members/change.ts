@@ -1,4 +1,3 @@
-import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import {
   addressText,
   adoptInHostFolders,
@@ -21,6 +20,7 @@ import {
 } from "@bft/replica";
 import { type Cluster, newMembers, refuseIfStopped } from "../cluster/cluster.js";
 import { collectParts } from "../cluster/collect.js";
+import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { hostsOf } from "../init/hosts.js";

@@ -1,6 +1,6 @@
-import { bundled } from "../command-line/bundled.js";
 import { readFileSync } from "node:fs";
 import { crc32 } from "node:zlib";
+import { bundled } from "../command-line/bundled.js";
 import { MM_PER_INCH } from "./size.js";
 
 /** Enough for a printed line drawing. */

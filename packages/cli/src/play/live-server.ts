@@ -16,7 +16,7 @@ import { bodyOf } from "../gateway/http/body.js";
 import { whyForeign } from "../gateway/http/foreign.js";
 import { listen } from "../gateway/listen.js";
 import { lookAt } from "../status/status.js";
-import { clientOnDemand } from "../submit/client-on-demand.js";
+import { clientOnDemand } from "../submit/submit.js";
 import { livePage } from "./page.js";
 
 const LOOPBACK = "127.0.0.1";

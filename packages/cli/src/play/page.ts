@@ -1,4 +1,3 @@
-import { bundled } from "../command-line/bundled.js";
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { isOwnModule } from "@bft/core";
@@ -11,6 +10,7 @@ import { behaviourOf } from "@bft/sim/byzantine";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
 import { faultWords } from "../cluster/model/links.js";
+import { bundled } from "../command-line/bundled.js";
 import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 

@@ -1,10 +1,9 @@
 import type { ProtocolName } from "@bft/core";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
-import { Args, Flags } from "@oclif/core";
 import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import type { Context } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
-import { numberFlag } from "../command-line/flags.js";
+import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { allowOwnModules, allowProgram, allowService } from "../command-line/own-code.js";
 import { SEED_MAX } from "../sim/flags.js";
@@ -20,9 +19,8 @@ export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
 type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: boolean }>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
-export async function requestFor(nameOrFile: string, flags: PlayFlags, context: Context, guest?: string) {
+export async function requestFor(nameOrFile: string, flags: PlayFlags, { output, signals }: Context, guest?: string) {
   const { sim, seed, honest, keep = false } = flags;
-  const { output, signals } = context;
   allowOwnModules();
   allowProgram(guest);
   const scenario = await loadScenario(nameOrFile, (problem) => output.note(span(problem, "bad")), guest);
@@ -35,14 +33,14 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, context: 
     // A scenario kills processes but never cuts the power, so buffered writes are safe enough.
     const options = { protocol, faults, service: await serviceToReplicate(service), durability: "buffered" } as const;
     const own = await startTemporaryCluster(options);
-    if (keep) output.note(span(`the folder of this cluster will be kept: ${own.cluster.dir}`, "dim"));
+    if (keep) output.hint(`the folder of this cluster will be kept: ${own.cluster.dir}`);
     return realStage(own, keep);
   }
   return { scenario, stageFor, signals, withoutLies: honest, columns: scenarioColumns() };
 }
 
 export function interrupted(output: Output): number {
-  output.note(span("interrupted; nothing is left running", "warn"));
+  output.warn("interrupted; nothing is left running");
   return 130;
 }
 
@@ -60,49 +58,40 @@ export interface PlayOptions extends Pick<Context, "signals"> {
 
 /** Plays a scenario on each protocol in turn. Returns null if the user interrupted it. */
 export async function playScenario(options: PlayOptions): Promise<readonly Outcome[] | null> {
-  const { scenario, protocol: asked } = options;
+  const { scenario, protocol: asked, withoutLies, stageFor, onStage, onEntry, onOutcome } = options;
   const supported = scenario.plays.map(({ protocol }) => protocol);
   const protocols = supported.filter((protocol) => asked === null || protocol === asked);
   if (protocols.length === 0)
     throw misuse(`the scenario ${scenario.name} does not run on ${asked}; it runs on ${supported.join(", ")}`);
+  const signals = options.signals();
   const outcomes: Outcome[] = [];
   for (const protocol of protocols) {
-    const outcome = await playOn(protocol, options);
-    if (outcome === null) return null;
-    outcomes.push(outcome);
+    const stage = await stageFor(protocol).catch((error: unknown) => {
+      // The signal that interrupts the command can also end a replica that was just starting.
+      if (signals.stopped()) return null;
+      throw error;
+    });
+    try {
+      if (stage === null || signals.stopped()) return null;
+      onStage(stage);
+      const outcome = await Promise.race([runScenario(scenario, stage, withoutLies, onEntry), signals.first.then(() => null)]);
+      if (outcome === null) return null;
+      await onOutcome?.(outcome, stage);
+      outcomes.push(outcome);
+    } finally {
+      await stage?.close();
+    }
   }
   return outcomes;
-}
-
-async function playOn(protocol: ProtocolName, options: PlayOptions): Promise<Outcome | null> {
-  const signals = options.signals();
-  const { scenario, withoutLies, stageFor, onStage, onEntry, onOutcome } = options;
-  const stage = await stageFor(protocol).catch((error: unknown) => {
-    // The signal that interrupts the command can also end a replica that was just starting.
-    if (signals.stopped()) return null;
-    throw error;
-  });
-  try {
-    if (stage === null || signals.stopped()) return null;
-    onStage(stage);
-    const outcome = await Promise.race([runScenario(scenario, stage, withoutLies, onEntry), signals.first.then(() => null)]);
-    if (outcome !== null) await onOutcome?.(outcome, stage);
-    return outcome;
-  } finally {
-    await stage?.close();
-  }
 }
 
 export const EXIT_CODES =
   "Exit codes: 0 if everything went as the scenario expects; 1 if it did not; 2 if the scenario could not be finished, or if its liar never got a chance to lie; 130 if you interrupted it.";
 
-export const scenarioArg = Args.string({
-  required: true,
-  description: "name from bft scenario list, or a file, such as mine.yaml",
-});
+export const scenarioArg = requiredArg("name from bft scenario list, or a file, such as mine.yaml");
 
 export const playFlags = {
-  sim: Flags.boolean({ summary: "run in the simulator, without starting processes" }),
+  sim: switchFlag("run in the simulator, without starting processes"),
   seed: numberFlag("random seed for the simulation", 0, SEED_MAX, { default: 1, helpValue: "<seed>" }),
-  honest: Flags.boolean({ default: false, summary: "omit the lies; every protocol should then reach agreement" }),
+  honest: switchFlag("omit the lies; every protocol should then reach agreement", { default: false }),
 };

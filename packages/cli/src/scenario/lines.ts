@@ -1,9 +1,8 @@
-import { groupBy, listed, median } from "@bft/core";
+import { groupBy, listed, median, range } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import type { Divergence, Entry, Outcome, Scenario, Stage } from "@bft/sim/scenario";
 import { executedText, operationsText, resultText } from "@bft/sim/scenario";
 import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { headLine, rowLine } from "../terminal/table.js";
 import { counted, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
 
 /** The widths of columns. */
@@ -15,8 +14,8 @@ function hanging(lead: Span, rows: readonly Line[]): readonly Line[] {
   return rows.map((row, index) => [index === 0 ? lead : span(" ".repeat(lead.text.length)), ...row]);
 }
 
-function prose(text: string, columns: number, tone: Tone = "plain"): readonly Line[] {
-  return paragraphsOf(text).flatMap((each) => paragraph(each, columns, tone));
+function prose(text: string, columns: number, tone: Tone, indent = ""): readonly Line[] {
+  return paragraphsOf(text).flatMap((each) => paragraph(each, columns, tone, span(indent)));
 }
 
 function paragraphsOf(text: string): string[] {
@@ -24,12 +23,8 @@ function paragraphsOf(text: string): string[] {
 }
 
 export function introLines({ name, about, question }: Scenario, columns: number): readonly Line[] {
-  const indented = (text: string, tone?: Tone) => hanging(span("  "), prose(text, columns - 2, tone));
-  return [
-    [span(name, "strong")],
-    ...indented(about),
-    ...(question === null ? [] : [[], ...indented(`Think first: ${question}`, "primary")]),
-  ];
+  const asked = question === null ? [] : [[], ...prose(`Think first: ${question}`, columns, "primary", "  ")];
+  return [[span(name, "strong")], ...prose(about, columns, "plain", "  "), ...asked];
 }
 
 export function stageLines({ protocol, system }: Stage): readonly Line[] {
@@ -183,23 +178,22 @@ export function compareLines(outcomes: readonly Outcome[], seed: number | null, 
 function tableLines(outcomes: readonly Outcome[], columns: number): readonly Line[] {
   const room = Math.floor((columns - LABEL_WIDTH) / Math.max(1, outcomes.length)) - 2;
   const width = Math.min(32, Math.max(16, room));
-  const column = { align: "left", priority: 0 } as const;
-  const layout = [
-    { ...column, title: "", width: LABEL_WIDTH },
-    ...outcomes.map(({ protocol }) => ({ ...column, title: titleOf(protocol), width })),
+  const line = (label: string, cells: readonly Span[]): Line => [
+    span(fit(label, LABEL_WIDTH), "dim"),
+    ...cells.map(({ text, tone }) => span(`  ${fit(text, width)}`, tone)),
   ];
   const row = (label: string, cells: readonly (Span | readonly Span[])[]): readonly Line[] => {
-    const lines = cells.map((cell) =>
+    const stacks = cells.map((cell) =>
       [cell].flat().flatMap(({ text, tone }) => wrapped(printable(text), width).map((part) => span(part, tone))),
     );
-    return Array.from({ length: Math.max(1, ...lines.map(({ length }) => length)) }, (_, at) =>
-      rowLine(layout, [span(at === 0 ? label : "", "dim"), ...lines.map((each) => each[at] ?? span(""))]),
-    );
+    const cellsAt = (at: number) => stacks.map((stack) => stack[at] ?? span(""));
+    return range(Math.max(1, ...stacks.map(({ length }) => length))).map((at) => line(at === 0 ? label : "", cellsAt(at)));
   };
+  const titles = outcomes.map(({ protocol }) => span(titleOf(protocol), "strong"));
   const answers = answersIn(outcomes).flatMap(({ asks, told }) => [...paragraph(asks, columns), ...row("  answer", told)]);
   const compared = outcomes.map((outcome) => ({ ...outcome, ...figuresOf(outcome) }));
   return [
-    headLine(layout, "strong"),
+    line("", titles),
     ...answers,
     ...(answers.length === 0 ? [] : [[]]),
     ...ROWS.flatMap(([label, cell]) => row(label, compared.map(cell))),

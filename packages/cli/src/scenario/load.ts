@@ -1,9 +1,9 @@
-import { bundled } from "../command-line/bundled.js";
 import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "@bft/replica";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
+import { bundled } from "../command-line/bundled.js";
 import { CliError, didYouMean, misuse, reasonOf, whyUnreadable } from "../command-line/errors.js";
 import { counted, printable } from "../terminal/text.js";
 

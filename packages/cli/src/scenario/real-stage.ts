@@ -3,7 +3,7 @@ import { getOrCreate, type MachineStatus, sum, type TraceEvent } from "@bft/core
 import { protocolNamed } from "@bft/core/protocols";
 import { ClusterClient, ClusterError, ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
-import type { Answer, Judgement, Stage } from "@bft/sim/scenario";
+import type { Answer, Stage } from "@bft/sim/scenario";
 import { SETTLE_MS } from "../check/check.js";
 import { checkClients } from "../check/history.js";
 import { judgeTrace } from "../check/trace.js";
@@ -114,7 +114,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
 }
 
 /** Judges the events up to `until`, a time from `traceNow`. */
-function judgeTraces(cluster: Cluster, until: number): Pick<Judgement, "violations" | "linearizable" | "events"> {
+function judgeTraces(cluster: Cluster, until: number) {
   const trace = new ClusterTrace(cluster.dir, cluster.config, until);
   const events: TraceEvent[] = [];
   const { violations, history, order } = judgeTrace(trace, cluster.config, (event) => events.push(event));

@@ -22,27 +22,24 @@ export async function submitAll(
   let sent = 0;
   let answered = 0;
   let accepted = true;
-  let failure: unknown = null;
-  const stopping = new AbortController();
-  const fail = (error: unknown) => {
-    failure ??= error;
-    stopping.abort();
-  };
+  const failing = new AbortController();
+  const { signal: failed } = failing;
+  const fail = (error: unknown) => failing.abort(error);
   /** Oldest first. Outcomes are reported in this order. */
   const underWay: Promise<void>[] = [];
   const report = async (outcome: Promise<SubmitOutcome>, before: Promise<void> | undefined) => {
     // The error is handled below, after the outcomes of the earlier requests.
     outcome.catch(() => undefined);
     await before;
-    if (failure !== null) return;
+    if (failed.aborted) return;
     const answer = await outcome;
     answered += 1;
     accepted &&= answer.results.every((result) => result.ok);
     onOutcome(answer);
   };
   try {
-    for await (const operations of requestsUntil(stopping.signal)) {
-      if (stopping.signal.aborted) break;
+    for await (const operations of requestsUntil(failed)) {
+      if (failed.aborted) break;
       client.check(operations);
       sent += 1;
       underWay.push(report(client.submit(operations, { ...options, inOrder: true }), underWay.at(-1)).catch(fail));
@@ -54,7 +51,7 @@ export async function submitAll(
   }
   await Promise.all(underWay);
   await client.close();
-  return { answered, unanswered: sent - answered, accepted, failure };
+  return { answered, unanswered: sent - answered, accepted, failure: failed.reason ?? null };
 }
 
 export function tooFewWarning(cluster: Cluster): string | null {
@@ -134,4 +131,21 @@ export function outcomeLines(outcome: SubmitOutcome, protocol: string): readonly
     ...(silent.length > 0 ? [row("silent", `${replicasNamed(silent)} did not answer in time`, "warn")] : []),
     row("latency", timeSpan(latencyMs)),
   ];
+}
+
+export function clientOnDemand(dir: string) {
+  let opened: Promise<ClusterClient> | null = null;
+  return {
+    open(): Promise<ClusterClient> {
+      opened ??= ClusterClient.open(dir);
+      return opened.catch((error: unknown) => {
+        opened = null;
+        throw error;
+      });
+    },
+    async close(): Promise<void> {
+      const client = await opened?.catch(() => null);
+      await client?.close();
+    },
+  };
 }

@@ -1,4 +1,4 @@
-import { type Line, lineWidth, type Span, span, type Tone } from "./line.js";
+import { type Line, lineWidth, type Span, span } from "./line.js";
 import { fit } from "./text.js";
 
 const GAP = span("  ");
@@ -37,12 +37,12 @@ export function columnsThatFit<C extends Column>(columns: readonly C[], room: nu
   return kept;
 }
 
-export function headLine(columns: readonly Column[], tone: Tone = "dim"): Line {
-  const titles = columns.map(({ title }) => span(title, tone));
+export function headLine(columns: readonly Column[]): Line {
+  const titles = columns.map(({ title }) => span(title, "dim"));
   return rowLine(columns, titles);
 }
 
-export function rowLine(columns: readonly Column[], cells: readonly Span[]): Line {
+function rowLine(columns: readonly Column[], cells: readonly Span[]): Line {
   return columns.flatMap(({ width, align }, index) => {
     const { text, tone } = cells[index] ?? span("");
     return [...(index === 0 ? [] : [GAP]), span(fit(text, width, align), tone)];

@@ -54,15 +54,10 @@ export function requestDown(dir: string): void {
   writeFileSync(downMark(dir), "", { mode: 0o600 });
 }
 
-export type DownWatch = ReturnType<typeof watchDown>;
-
-/** `asked` settles when the user next runs `bft down`. */
-export function watchDown(dir: string) {
+/** Calls `onAsked` when the user next runs `bft down`. */
+export function watchDown(dir: string, onAsked: () => void) {
   rmSync(downMark(dir), { force: true });
   const isAsked = () => existsSync(downMark(dir));
-  let timer: NodeJS.Timeout | undefined;
-  const asked = new Promise<void>((resolve) => {
-    timer = setInterval(() => isAsked() && resolve(), DOWN_POLL_MS);
-  });
-  return { asked, isAsked, [Symbol.dispose]: () => clearInterval(timer) };
+  const timer = setInterval(() => isAsked() && onAsked(), DOWN_POLL_MS);
+  return { isAsked, [Symbol.dispose]: () => clearInterval(timer) };
 }

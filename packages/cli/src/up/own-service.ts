@@ -9,7 +9,6 @@ import {
   ClusterPaths,
   changedSource,
   dirFlag,
-  isMadeFrom,
   orNull,
   shellWord,
   sourcesInUse,
@@ -22,19 +21,6 @@ export async function serviceToReplicate(service: string): Promise<string | Buil
   if (SERVICES.has(service)) return service;
   const names = [...SERVICES.keys()].join(", ");
   throw new CliError("bad-service", `there is no service ${service}; use ${names} or the path of your own module`, 2);
-}
-
-export function runsService(dir: string, config: ClusterConfig, service: string): boolean {
-  if (!isOwnModule(service)) return config.service === service;
-  return isMadeFrom(dir, config.module, service);
-}
-
-export function whyOtherCode(dir: string, { module }: ClusterConfig, service: string): string | null {
-  if (module === null || !isOwnModule(service)) return null;
-  const [file, at] = [shellWord(service), dirFlag(dir)];
-  const keep = `to keep its data, start it without --service, then use: bft service upgrade ${file}${at}`;
-  const drop = `to delete its data: bft up --service ${file} --fresh${at}`;
-  return `the cluster in ${dir} runs other code than ${service}; ${keep}; ${drop}`;
 }
 
 export function sourceChanged(dir: string, { module }: ClusterConfig): string | null {

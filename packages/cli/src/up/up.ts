@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { isLogName, isOwnModule, warningAbout } from "@bft/core";
@@ -16,6 +17,7 @@ import {
   DEFAULT_TIMEOUTS,
   defaultExportOf,
   dirFlag,
+  isMadeFrom,
   isOfOneMachine,
   isSpread,
   loadCluster,
@@ -28,7 +30,6 @@ import {
   whyNotRead,
 } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
-import { Flags } from "@oclif/core";
 import { type Cluster, quorumOf, refuseIfEnded } from "../cluster/cluster.js";
 import { killAll, type StartOutcome, type StartReport, startAll, startReport, stopAll } from "../cluster/replicas.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
@@ -41,34 +42,33 @@ import { submitToTry } from "../submit/mistyped.js";
 import { span } from "../terminal/line.js";
 import type { Signals } from "../terminal/signals.js";
 import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
-import { type DownWatch, lockCluster, watchDown } from "./lock.js";
-import { protocolChanged, runsService, serviceToReplicate, sourceChanged, whyOtherCode } from "./own-service.js";
+import { lockCluster, watchDown } from "./lock.js";
+import { protocolChanged, serviceToReplicate, sourceChanged } from "./own-service.js";
 
 interface Start {
   readonly cluster: Cluster;
   readonly created: boolean;
-  readonly quorum: number;
-  readonly down: DownWatch;
+  readonly stopping: AbortController;
+  readonly isDownAsked: () => boolean;
   readonly output: Output;
 }
 
 export const startFlags = {
   detach: switchFlag("return when the replicas are up, and keep them running", { char: "d" }),
   port: numberFlag("replica i listens on port <base> + i (default: free ports)", 1024, 65_535, { helpValue: "<base>" }),
-  dashboard: Flags.boolean({ summary: "show the dashboard when running in a terminal", default: true, allowNo: true }),
+  dashboard: switchFlag("show the dashboard when running in a terminal", { default: true, allowNo: true }),
 };
 
 type RunRequest = UpRequest & Record<"detach" | "dashboard", boolean>;
 
-export async function runCluster(request: RunRequest, context: Context): Promise<number> {
-  const { output } = context;
+export async function runCluster(request: RunRequest, { output, signals }: Context): Promise<number> {
   const { dir, detach, dashboard } = request;
   refuseIfEnded(dir);
   using lock = lockCluster(dir);
-  const { config, created } = await prepareCluster(request, (text) => output.note(text));
-  const cluster = { dir, config };
-  using down = watchDown(dir);
-  const start = { cluster, created, quorum: quorumOf(config), down, output };
+  const { config, created } = await prepareCluster(request, output);
+  const stopping = new AbortController();
+  using down = watchDown(dir, () => stopping.abort());
+  const start = { cluster: { dir, config }, created, stopping, isDownAsked: down.isAsked, output };
   const macs = config.auth === "macs" ? ", with MACs" : "";
   const settings = `${titleOf(config.protocol)}, f = ${config.faults}, service ${config.service}${macs}`;
   const what = `${counted(config.replicas.length, "replica")} (${settings})`;
@@ -76,64 +76,61 @@ export async function runCluster(request: RunRequest, context: Context): Promise
   noteUnauthenticated(output, config);
   output.warn(sourceChanged(dir, config), protocolChanged(dir, config));
   if (detach) return (await leaveRunning(start)) ? 0 : 1;
-  await keepRunning(start, dashboard && !output.json && hasScreen(), context.signals(), lock.release);
+  await keepRunning(start, dashboard && !output.json && hasScreen(), signals(), lock.release);
   return 0;
 }
 
 /** Returns whether a quorum can vote. */
 async function leaveRunning(start: Start): Promise<boolean> {
-  const { cluster, quorum, down, output } = start;
+  const { cluster, output } = start;
+  const quorum = quorumOf(cluster.config);
   const beganMs = performance.now();
-  const stopping = new AbortController();
-  void down.asked.then(() => stopping.abort());
-  const outcome = await startReplicas(start, startReport(output, quorum, "all"), stopping.signal);
-  if (down.isAsked()) throw new CliError("stopped", "bft down stopped the cluster before it was up");
+  const outcome = await startReplicas(start, startReport(output, quorum, "all"));
+  if (start.isDownAsked()) throw new CliError("stopped", "bft down stopped the cluster before it was up");
   output.object(upJson(start, outcome));
   const { started, failed } = outcome;
-  const [first] = failed;
   const at = dirFlag(cluster.dir);
   const of = started.length + failed.length;
   const voting = started.filter(({ recovers }) => recovers === null).length;
   const after = `up after ${timeSpan(performance.now() - beganMs)}`;
   const some = `${started.length} of ${of} replicas are ${after}, which is enough to serve`;
-  const up = first === undefined ? `all replicas are ${after}` : some;
+  const up = failed.length === 0 ? `all replicas are ${after}` : some;
   const what = voting < quorum ? `no quorum: ${voting} of ${of} replicas can vote, and ${quorum} are needed` : up;
-  const back = first && `; restart ${replicasNamed(failed)} with: bft restart ${idsOf(failed).join(",")}${at}`;
-  output.note(span(`${what}${back ?? ""}; watch: bft dashboard${at}; stop: bft down${at}`, voting < quorum ? "bad" : "dim"));
+  const back = failed.length === 0 ? "" : `; restart ${replicasNamed(failed)} with: bft restart ${idsOf(failed).join(",")}${at}`;
+  output.note(span(`${what}${back}; watch: bft dashboard${at}; stop: bft down${at}`, voting < quorum ? "bad" : "dim"));
   return voting >= quorum;
 }
 
-async function startReplicas({ cluster, down }: Start, report: StartReport, signal: AbortSignal): Promise<StartOutcome> {
-  return startAll(cluster, report, signal).catch((error: unknown) => {
-    if (down.isAsked()) return { started: [], failed: [] };
+function startReplicas({ cluster, stopping, isDownAsked }: Start, report: StartReport): Promise<StartOutcome> {
+  return startAll(cluster, report, stopping.signal).catch((error: unknown) => {
+    if (isDownAsked()) return { started: [], failed: [] };
     throw error;
   });
 }
 
 async function keepRunning(start: Start, showsDashboard: boolean, signals: Signals, unlock: () => void): Promise<void> {
-  const { cluster, quorum, down, output } = start;
+  const { cluster, stopping, output } = start;
+  const until = once(stopping.signal, "abort");
   const lifeline = await openLifeline(cluster.dir);
-  const until = Promise.race([signals.first, down.asked]);
-  const stopping = new AbortController();
-  void until.then(() => stopping.abort());
+  void signals.first.then(() => stopping.abort());
   try {
-    const report = startReport(output, quorum, showsDashboard ? "problems" : "all");
-    const starting = startReplicas(start, report, stopping.signal).finally(unlock);
+    const report = startReport(output, quorumOf(cluster.config), showsDashboard ? "problems" : "all");
+    const starting = startReplicas(start, report).finally(unlock);
     // Open the dashboard as soon as a quorum is up, because it can show the replicas that are still starting.
     if (showsDashboard) await Promise.race([starting, report.quorumUp]);
     else output.object(upJson(start, await starting));
     report.end();
-    if (!stopping.signal.aborted) await stayWith(cluster, showsDashboard, until, output);
+    if (!stopping.signal.aborted) await stayWith(start, showsDashboard, until);
     stopping.abort();
     await starting;
-    await stop(cluster, signals, output, down.isAsked());
+    await stop(start, signals);
   } finally {
     // The lifeline is a socket of this process. Each replica connects to it, and stops when the connection closes.
     await lifeline.close();
   }
 }
 
-async function stayWith(cluster: Cluster, showsDashboard: boolean, until: Promise<unknown>, output: Output): Promise<void> {
+async function stayWith({ cluster, output }: Start, showsDashboard: boolean, until: Promise<unknown>): Promise<void> {
   if (showsDashboard) {
     const { runDashboard } = await import("../dashboard/run-dashboard.js");
     return runDashboard(cluster, true, until);
@@ -143,7 +140,8 @@ async function stayWith(cluster: Cluster, showsDashboard: boolean, until: Promis
 }
 
 /** If the user sends a second signal while the replicas are stopping, this kills them. */
-async function stop(cluster: Cluster, signals: Signals, output: Output, byDown: boolean): Promise<void> {
+async function stop({ cluster, isDownAsked, output }: Start, signals: Signals): Promise<void> {
+  const byDown = isDownAsked();
   const stopping = stopAll(cluster);
   const inOrder = await Promise.race([stopping.then(() => true), signals.second.then(() => false)]);
   if (!inOrder) await killAll(cluster);
@@ -167,10 +165,7 @@ export interface UpRequest extends ClusterChanges, Pick<CreateClusterOptions, "p
   readonly backup?: Backup;
 }
 
-export async function prepareCluster(
-  request: UpRequest,
-  onNote: (text: string) => void = () => undefined,
-): Promise<{ config: ClusterConfig; created: boolean }> {
+export async function prepareCluster(request: UpRequest, output?: Output): Promise<{ config: ClusterConfig; created: boolean }> {
   const { dir, fresh, backup, faults = 1, protocol = DEFAULT_PROTOCOL, basePort = null } = request;
   if (backup !== undefined) {
     if (clusterExists(dir))
@@ -179,19 +174,21 @@ export async function prepareCluster(
     return { config: await restoreBackup(backup, { dir, basePort, service }), created: true };
   }
   const kept = fresh ? null : await convertFormat2(dir);
-  if (kept !== null) onNote(`converted this cluster from an earlier release of bft; its old files are in ${fromHere(kept)}`);
-  const exists = clusterExists(dir);
-  // Do not fail yet if cluster.json is damaged, because `refuseIfRunning` might have a more useful error.
-  const known = exists ? await loadCluster(dir).catch(() => null) : null;
-  if (exists) refuseIfSpread(dir, known);
-  if (known !== null && !fresh) refuseIfOther(request, known);
-  if (exists) refuseIfRunning(request);
-  if (exists && !fresh) {
-    const there = known ?? (await loadCluster(dir));
-    refuseReads(there.protocol, request.reads);
-    // This folder might be a copy of a running cluster. Look for that cluster on the old ports, before `changeCluster` replaces them.
-    await refuseIfRunningElsewhere(dir, there);
-    return { config: await changeCluster(dir, request), created: false };
+  if (kept !== null)
+    output?.note(`converted this cluster from an earlier release of bft; its old files are in ${fromHere(kept)}`);
+  if (clusterExists(dir)) {
+    // Do not fail yet if cluster.json is damaged, because `refuseIfRunning` might have a more useful error.
+    const known = await loadCluster(dir).catch(() => null);
+    refuseIfSpread(dir, known);
+    if (known !== null && !fresh) refuseIfOther(request, known);
+    refuseIfRunning(request);
+    if (!fresh) {
+      const there = known ?? (await loadCluster(dir));
+      refuseReads(there.protocol, request.reads);
+      // This folder might be a copy of a running cluster. Look for that cluster on the old ports, before `changeCluster` replaces them.
+      await refuseIfRunningElsewhere(dir, there);
+      return { config: await changeCluster(dir, request), created: false };
+    }
   }
   if (!fresh) refuseIfNameless(dir);
   refuseReads(protocol, request.reads);
@@ -199,7 +196,7 @@ export async function prepareCluster(
   const config = await createCluster({ ...request, faults, protocol, service, basePort });
   const own = isOwnModule(protocol) ? (defaultExportOf(builtModule(protocol), protocol) as OwnProtocol) : null;
   const warning = own && warningAbout(protocol, own);
-  if (warning !== null) onNote(warning);
+  if (warning !== null) output?.note(warning);
   return { config, created: true };
 }
 
@@ -236,12 +233,12 @@ function refuseIfRunning({ dir, fresh, reads, durability, trace, regions, client
   if (fresh) throw refuse("", `stop it first with: bft down${at}`);
   if ([reads, durability, trace, regions, clients, basePort, metrics].some((setting) => setting !== undefined))
     throw refuse("", `to change its settings, stop it first with: bft down${at}`);
-  if (down[0] === undefined) throw refuse("", `watch it with: bft dashboard${at}`);
+  if (down.length === 0) throw refuse("", `watch it with: bft dashboard${at}`);
   const them = down.length === 1 ? "it" : "them";
   throw refuse(` without ${replicasNamed(down)}`, `start ${them} with: bft restart ${down.join(",")}${at}`);
 }
 
-function refuseReads(protocol: ClusterConfig["protocol"], reads: UpRequest["reads"]): void {
+function refuseReads(protocol: string, reads: UpRequest["reads"]): void {
   const why = reads === undefined ? null : whyNotRead(protocol, reads);
   if (why !== null) throw misuse(`--reads ${reads}: ${why}; omit --reads`);
 }
@@ -249,28 +246,29 @@ function refuseReads(protocol: ClusterConfig["protocol"], reads: UpRequest["read
 /** A cluster's data depends on its protocol, size and service. PBFT also stores signatures, so `auth` must not change. */
 function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   const { dir, faults, protocol, service, clients } = request;
-  const refuse = (what: string, is: string, flags: string) => {
-    const next = `to replace it and delete its data: bft up ${flags} --fresh${dirFlag(dir)}`;
-    return new CliError(`other-${what}`, `the cluster in ${dir} ${is}; ${next}`);
+  const refuse = (flag: string, wanted: string, is: string) => {
+    const next = `to replace it and delete its data: bft up --${flag} ${shellWord(wanted)} --fresh${dirFlag(dir)}`;
+    return new CliError(`other-${flag}`, `the cluster in ${dir} ${is}; ${next}`);
   };
   if (protocol !== undefined && protocol !== there.protocol)
-    throw refuse("protocol", `uses ${there.protocol}, not ${protocol}`, `--protocol ${shellWord(protocol)}`);
+    throw refuse("protocol", protocol, `uses ${there.protocol}, not ${protocol}`);
   if (faults !== undefined && faults !== there.faults) {
     const change = `bft ${faults > there.faults ? "grow" : "shrink"} --f ${faults}${dirFlag(dir)}`;
     const is = `has f = ${there.faults} (${there.replicas.length} replicas), not ${faults}`;
     throw new CliError("other-faults", `the cluster in ${dir} ${is}; start it without --f, then change it with: ${change}`);
   }
   if (clients !== undefined && clients < there.clients.length)
-    throw refuse("clients", `already has ${there.clients.length} clients and cannot remove any`, `--clients ${clients}`);
-  if (service !== undefined && !runsService(dir, there, service)) {
-    const change = whyOtherCode(dir, there, service);
-    if (change !== null) throw new CliError("other-service", change);
-    throw refuse("service", `uses the service ${there.service}, not ${service}`, `--service ${shellWord(service)}`);
+    throw refuse("clients", `${clients}`, `already has ${there.clients.length} clients and cannot remove any`);
+  if (service !== undefined && !(isOwnModule(service) ? isMadeFrom(dir, there.module, service) : service === there.service)) {
+    const upgrade = `bft service upgrade ${shellWord(service)}${dirFlag(dir)}`;
+    const otherCode = `runs other code than ${service}; to keep its data, start it without --service, then use: ${upgrade}`;
+    const canUpgrade = there.module !== null && isOwnModule(service);
+    throw refuse("service", service, canUpgrade ? otherCode : `uses the service ${there.service}, not ${service}`);
   }
   for (const flag of ["auth", "crypto"] as const) {
     const wanted = request[flag];
     if (wanted !== undefined && wanted !== there[flag])
-      throw refuse(flag, `uses --${flag} ${there[flag]}, not ${wanted}`, `--${flag} ${wanted}`);
+      throw refuse(flag, wanted, `uses --${flag} ${there[flag]}, not ${wanted}`);
   }
 }
 

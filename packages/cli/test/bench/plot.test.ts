@@ -4,7 +4,6 @@ import type { BenchReport } from "../../src/bench/run.js";
 import { type PlotFormat, plotFile } from "../../src/picture/vega.js";
 import { report } from "./example-report.js";
 
-
 const benchPlotFile = (report: BenchReport, format: PlotFormat, widthMm: number) =>
   plotFile(benchPlot(report, widthMm), format, widthMm);
 

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { expect } from "chai";
 import type { Cluster } from "../../src/cluster/cluster.js";
-import { followedCluster } from "../../src/cluster/followed-cluster.js";
 import { isIsolated } from "../../src/cluster/model/links.js";
 import { factsOf, stateOf } from "../../src/cluster/model/model.js";
 import { newModel } from "../../src/cluster/model/observe.js";
@@ -47,7 +46,7 @@ describe("the dashboard on a running cluster", function () {
       store.dispatch(action);
       wake();
     };
-    watcher = watchCluster(followedCluster(cluster), seen);
+    watcher = watchCluster(cluster, seen);
     runner = commandRunner(cluster, seen);
   });
 

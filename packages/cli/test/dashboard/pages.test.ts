@@ -92,14 +92,11 @@ describe("the dashboard", () => {
   const modes: readonly Mode[] = [{ kind: "watch" }, { kind: "watch" }, { kind: "help" }];
   const models = clusters();
   const chart = {
-    drawing: null,
-    drawn: {
-      seq: 7,
-      atMs: START_MS,
-      tookMs: 1,
-      columns: 80,
-      result: { ok: true as const, lines: Array.from({ length: 100 }, () => [span(`${HOSTILE}${"─".repeat(300)}`)]) },
-    },
+    seq: 7,
+    atMs: START_MS,
+    tookMs: 1,
+    columns: 80,
+    result: { ok: true as const, lines: Array.from({ length: 100 }, () => [span(`${HOSTILE}${"─".repeat(300)}`)]) },
   };
 
   it("escapes control characters on every page", () => {

@@ -1,14 +1,7 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/byzantine";
 import { expect } from "chai";
-import {
-  behaviourLines,
-  clientLiesLines,
-  grouped,
-  honestLines,
-  lieLines,
-  tooManyLiars,
-} from "../../src/faults/behaviour-lines.js";
+import { behaviourLines, clientLiesLines, grouped, honestLines, lieLines, tooManyLiars } from "../../src/faults/behaviours.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 
 const equivocate = {

@@ -37,9 +37,7 @@ describe("the scenario loader", () => {
     expect(error.message).to.match(
       /^there is no scenario "four-step"; did you mean four-steps; to see all scenarios: bft scenario list/,
     );
-    expect((await refusal(loadScenario("zzzzzzzz"))).message).to.match(
-      /^there is no scenario "zzzzzzzz"; to see all scenarios/,
-    );
+    expect((await refusal(loadScenario("zzzzzzzz"))).message).to.match(/^there is no scenario "zzzzzzzz"; to see all scenarios/);
   });
 
   it("fails if the file is missing or too large", async () => {

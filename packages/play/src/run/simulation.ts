@@ -82,7 +82,7 @@ export class Simulation {
     for (const replica of cluster.world.replicas) {
       const { id, lies } = replica;
       if (lies > 0 && !run.lied.has(id)) run.lied.set(id, at);
-      const until = run.facts.patience === null ? null : replica.dueAt(run.facts.patience);
+      const until = run.facts.patience === null ? null : replica.timers.dueAt(run.facts.patience);
       if (until !== (run.clocks[id]?.at(-1)?.until ?? null)) run.clocks[id]?.push({ at, until });
     }
   }

@@ -1,8 +1,8 @@
 import { availableParallelism } from "node:os";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { PLAN_OPTIONS, Steering, type Violation, writeTranscript } from "@bft/sim";
-import { command } from "../../command-line/command.js";
 import { bundled } from "../../command-line/bundled.js";
+import { command } from "../../command-line/command.js";
 import { numberFlag, switchFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
 import { rangeOf, shardFlag } from "../../experiment/shard.js";

@@ -1,8 +1,9 @@
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { span } from "../../terminal/line.js";
+import { lineText, span } from "../../terminal/line.js";
 import { fit, glyphs } from "../../terminal/text.js";
 import type { Page } from "../state.js";
 import { type Height, Rows, remarks, section } from "./parts.js";
+import { legend } from "./slots-page.js";
 
 export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) => {
   const keys = {
@@ -57,13 +58,11 @@ const meanings: Readonly<Record<Page, (protocol: string) => readonly string[]>> 
     ];
   },
   slots(protocol) {
-    const { seq, phases, checkpoint } = wordsOf(protocol);
-    const signs = { prePrepared: glyphs.quarter, prepares: glyphs.half, commits: glyphs.most };
-    const steps = phases.map(({ name, shows }) => `${signs[shows]} ${name}`);
+    const { seq, checkpoint } = wordsOf(protocol);
     return [
       `Each column is one ${seq}, and each row is one replica. A fuller symbol means more progress.`,
-      `${glyphs.off} nothing, ${steps.join(", ")}, ${glyphs.on} executed.`,
-      `${glyphs.lying} lied: proposed two batches, or voted for another one than most. ${glyphs.deceived} deceived: honest, but got another batch from a liar.`,
+      `${legend(protocol).map(lineText).join(", ")}.`,
+      "lied: proposed two batches, or voted for another one than most. deceived: honest, but got another batch from a liar.",
       `Below the grid, h and H mark the window (h is the last ${checkpoint})${trustsLeader(protocol) ? "" : ", and c marks the next checkpoint"}. A replica that does not answer is dim.`,
     ];
   },

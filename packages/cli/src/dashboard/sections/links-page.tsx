@@ -1,7 +1,7 @@
 import { listed, truthy } from "@bft/core";
 import type { ReplicaLink } from "@bft/replica";
 import { faultWords, linkOf } from "../../cluster/model/links.js";
-import { convictionsOf, type Observation } from "../../cluster/model/model.js";
+import type { Observation } from "../../cluster/model/model.js";
 import { faultEffects, faultyLinkLines } from "../../status/report.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";
 import { fit, glyphs, idsOf } from "../../terminal/text.js";
@@ -12,9 +12,9 @@ const HEAD = 9;
 const WIDE = 7;
 const NARROW = 3;
 
-export const LinksPage = section(({ cluster: { replicas }, selected, size: { columns } }) => {
-  const convictions = convictionsOf(replicas);
-  const isWide = HEAD + replicas.length * WIDE <= columns;
+export const LinksPage = section((state) => {
+  const { replicas } = state.cluster;
+  const isWide = HEAD + replicas.length * WIDE <= state.size.columns;
   const cell = isWide ? WIDE : NARROW;
   const ids = replicas.map(({ id }) => fit(isWide ? `to ${id}` : `${id}`, cell));
   const rows = replicas.map((from): Line => {
@@ -25,20 +25,20 @@ export const LinksPage = section(({ cluster: { replicas }, selected, size: { col
       const { sign, word, tone } = linkSymbol(link);
       return span(fit(isWide ? `${sign} ${word}` : sign, cell), from.answers ? tone : "dim");
     });
-    return [...headOf(from, from.id === selected, convictions), span(" "), ...cells];
+    return [...headOf(from, state), span(" "), ...cells];
   });
   const { on, down, cut, busy } = glyphs;
   const legend = isWide
     ? " late: delayed  drop: lossy  dup: duplicated  swap: reordered  bad: several"
     : ` ${on} up  ${down} down  ${cut} cut  ${busy} delayed, lossy, duplicated or reordered`;
   const hasFaults = replicas.some(({ status }) => status?.links.some(({ fault }) => fault !== null));
-  const others = replicas.filter(({ id }) => id !== selected).flatMap(faultyLinkLines);
+  const others = replicas.filter(({ id }) => id !== state.selected).flatMap(faultyLinkLines);
   const lines = [
     [span(fit("  from", HEAD) + ids.join(""), "dim")],
     ...rows,
     [],
     ...(isWide && !hasFaults ? [] : [[span(legend, "dim")], []]),
-    ...selectedLines(replicas[selected]),
+    ...selectedLines(replicas[state.selected]),
     ...(others.length === 0 ? [] : [[], [span(" other link faults", "strong"), span("  remove them with: bft heal", "dim")]]),
     ...others.map((line) => [span("   "), ...line]),
   ];

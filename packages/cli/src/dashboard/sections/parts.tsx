@@ -1,10 +1,10 @@
 import { clamp, range } from "@bft/core";
-import { Box, type DOMElement, Text, Transform, useBoxMetrics, useInput } from "ink";
+import { Box, type BoxProps, type DOMElement, Text, useBoxMetrics, useInput } from "ink";
 import { createContext, createElement, memo, type ReactNode, use, useRef, useState } from "react";
 import isEqual from "react-fast-compare";
-import type { Convictions, Observation } from "../../cluster/model/model.js";
+import { convictionsOf, type Observation } from "../../cluster/model/model.js";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
-import { type Line, merged, type Span, span, styles, type Tone } from "../../terminal/line.js";
+import { type Line, merged, painter, type Span, span, type Tone } from "../../terminal/line.js";
 import { fit, glyphs, printable, wrapped } from "../../terminal/text.js";
 import type { DashboardState } from "../state.js";
 
@@ -25,21 +25,17 @@ export function section<P extends object>(draw: (state: DashboardState, props: P
   };
 }
 
-export const Palette = createContext<"colour" | "plain">("colour");
+export const Paint = createContext(painter("colour"));
 
-/** Draws one row. It escapes control characters, because the texts can come from replicas, clients and traces. */
+/** Draws one row. The painter escapes control characters, because the texts can come from replicas, clients and traces. */
 export const Texts = memo(function Texts({ of }: { readonly of: Line }) {
-  const palette = use(Palette);
-  const texts = merged(of).map(({ text, tone }) => {
-    const transform = (row: string) => styles[tone][palette](row);
-    return tone === "plain" ? printable(text) : createElement(Transform, { transform }, printable(text));
-  });
   // Without any text, the row would have no height.
-  return createElement(Text, { wrap: "truncate-end" }, ...(texts.length === 0 ? [" "] : texts));
+  return <Text wrap="truncate-end">{use(Paint)(merged(of)) || " "}</Text>;
 }, isEqual);
 
-export function Rows({ of }: { readonly of: readonly Line[] }): ReactNode {
-  return createElement(Box, { flexDirection: "column", flexShrink: 0 }, ...of.map((row) => createElement(Texts, { of: row })));
+export function Rows({ of, ...style }: { readonly of: readonly Line[] } & BoxProps): ReactNode {
+  const rows = of.map((row) => createElement(Texts, { of: row }));
+  return createElement(Box, { flexDirection: "column", flexShrink: 0, ...style }, ...rows);
 }
 
 /** A row of as many texts as fit. `apart` spreads them across the whole row. */
@@ -72,10 +68,10 @@ export function fieldLine(label: string, ...value: Line): Line {
   return [span(fit(` ${label}`, LABEL), "dim"), ...value];
 }
 
-export function headOf(replica: Observation, isSelected: boolean, convictions: Convictions): Line {
-  const mark = span(isSelected ? `${glyphs.chosen} ` : "  ", "strong");
+export function headOf(replica: Observation, { cluster, selected }: DashboardState): Line {
+  const mark = span(replica.id === selected ? `${glyphs.chosen} ` : "  ", "strong");
   const { text, tone } = stateSpan(replica);
-  return [mark, span(text.charAt(0), tone), span(" "), ...idSpans(replica.id, convictions), span(" ")];
+  return [mark, span(text.charAt(0), tone), span(" "), ...idSpans(replica.id, convictionsOf(cluster.replicas)), span(" ")];
 }
 
 /** The bar is empty only if nothing is done, and full only if everything is. */

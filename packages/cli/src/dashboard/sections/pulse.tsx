@@ -1,4 +1,4 @@
-import { clamp, sum } from "@bft/core";
+import { clamp, range, sum } from "@bft/core";
 import { Box } from "ink";
 import { type ClusterModel, throughput } from "../../cluster/model/model.js";
 import { clusterCheckpoint } from "../../cluster/model/slots.js";
@@ -43,7 +43,7 @@ function checkpoint({ replicas, facts }: ClusterModel): Line {
 }
 
 /** Each column shows the mean of a period. Periods begin at fixed times, so a column's height does not change as the graph moves. */
-function means({ past, nowMs }: ClusterModel, width: number, measure: "operations" | "roundTripMs"): (number | null)[] {
+function means({ past, nowMs }: ClusterModel, width: number, measure: "operations" | "roundTripMs"): number[] {
   const seconds = Math.max(1, Math.ceil(SECONDS / width));
   const last = Math.floor((past.moments.at(-1)?.second ?? Math.floor(nowMs / 1000)) / seconds);
   const values: number[][] = Array.from({ length: width }, () => []);
@@ -51,18 +51,18 @@ function means({ past, nowMs }: ClusterModel, width: number, measure: "operation
     const value = moment[measure];
     if (value !== null) values[width - 1 - (last - Math.floor(moment.second / seconds))]?.push(value);
   }
-  return values.map((of) => (of.length === 0 ? null : sum(of, (value) => value) / of.length));
+  return values.map((of) => (of.length === 0 ? 0 : sum(of, (value) => value) / of.length));
 }
 
 /** The room for a label such as `500 ms`. */
 const SCALE = 7;
 
-function graph(values: readonly (number | null)[], rows: number, tone: Tone, text: (value: number) => string) {
-  const top = topOf(Math.max(0, ...values.map((value) => value ?? 0)));
-  const lines = Array.from({ length: rows }, (_, row) => {
+function graph(values: readonly number[], rows: number, tone: Tone, text: (value: number) => string) {
+  const top = topOf(Math.max(0, ...values));
+  const lines = range(rows).map((row) => {
     const cells = values.map((value) => {
       const below = (rows - 1 - row) * 8;
-      if (value === null || value <= 0) return span(below === 0 ? glyphs.off : " ", "dim");
+      if (value <= 0) return span(below === 0 ? glyphs.off : " ", "dim");
       // Subtract one eighth of a row, so that the highest bar does not touch the row above.
       const height = Math.max(1, Math.round((value / top) * (rows * 8 - 1)));
       return span(blocks[clamp(height - below, 0, 8)] ?? "", tone);

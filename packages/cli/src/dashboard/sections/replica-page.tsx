@@ -25,32 +25,28 @@ export const ReplicaPage = section(({ cluster, selected, busy, size: { columns }
   const width = hasTwo ? Math.floor(columns / 2) - 1 : columns;
   return (
     <Scrolled>
-      {head(cluster, replica, busy[selected] ?? null)}
+      {head(cluster, replica, busy[selected])}
       {!answers && <Rows of={field("", whySilent(replica, cluster), columns, "warn")} />}
       {status !== null && (
         <Box flexDirection={hasTwo ? "row" : "column"} gap={1} paddingTop={1}>
-          <Box flexDirection="column" width={width}>
-            <Rows of={agreementLines(cluster, replica, status, width)} />
-          </Box>
-          <Box flexDirection="column" width={width}>
-            <Rows of={otherLines(replica, status, width)} />
-          </Box>
+          <Rows of={agreementLines(cluster, replica, status, width)} width={width} />
+          <Rows of={otherLines(replica, status, width)} width={width} />
         </Box>
       )}
     </Scrolled>
   );
 });
 
-function head({ replicas, facts }: ClusterModel, replica: Observation, doing: string | null) {
+function head({ replicas, facts }: ClusterModel, replica: Observation, doing?: string) {
   const { id, pid, status } = replica;
   const convictions = convictionsOf(replicas);
   const holders = convictions.get(id) ?? [];
   const proof = `  convicted, ${replicasThat(holders, "has", "have")} a proof`;
-  const state = doing === null ? stateSpan(replica) : span(doing, "warn");
+  const state = doing === undefined ? stateSpan(replica) : span(doing, "warn");
   const left = [span(" replica", "strong"), ...idSpans(id, convictions), span(" "), state];
   const right = [facts.addresses[id], pid !== null && `pid ${pid}`, status !== null && `up ${timeSpan(status.uptimeMs)}`];
   const convicted = span(holders.length === 0 ? "" : proof, "lying");
-  return <Fitting apart of={[[...left, convicted], [span(`${right.filter(Boolean).join(", ")} `, "dim")]]} />;
+  return <Fitting apart of={[[...left, convicted], [span(`${truthy(right).join(", ")} `, "dim")]]} />;
 }
 
 function whySilent(replica: Observation, { replicas, facts }: ClusterModel): string {

@@ -2,7 +2,7 @@ import { clamp, requestText, type SlotStatus, truthy, viewName } from "@bft/core
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { firstOperation } from "../../cluster/model/feed.js";
-import { type ClusterModel, convictionsOf, lastExecutedBy, type Observation } from "../../cluster/model/model.js";
+import { type ClusterModel, lastExecutedBy, type Observation } from "../../cluster/model/model.js";
 import {
   checkpointOf,
   clusterCheckpoint,
@@ -68,9 +68,8 @@ export const SlotsPage = section<Height>((state, { rows }) => {
     <>
       <Box flexDirection="column" flexShrink={0} paddingTop={top} paddingBottom={1}>
         <Fitting apart of={[[title], [span(`${windowText(cluster)} `, "dim")]]} />
-        <Rows of={[rulerLine(range, columns), ...replicaRows(state, range, at, shown)]} />
-        <Texts of={marksLine(cluster, range, at, columns)} />
-        <Fitting of={legend(cluster)} />
+        <Rows of={[rulerLine(range, columns), ...replicaRows(state, range, at, shown), marksLine(cluster, range, at, columns)]} />
+        <Fitting of={legend(cluster.facts.protocol)} />
       </Box>
       <Rows of={slotDetail(cluster, at, rows - shown - AROUND - top - 1)} />
     </>
@@ -99,19 +98,18 @@ function rulerLine({ first, last }: GridRange, columns: number): Line {
   return [span(text, "dim")];
 }
 
-function replicaRows({ cluster, selected, size }: DashboardState, range: GridRange, at: number, shown: number): Line[] {
-  const { replicas } = cluster;
-  const convictions = convictionsOf(replicas);
+function replicaRows(state: DashboardState, range: GridRange, at: number, shown: number): Line[] {
+  const { replicas } = state.cluster;
   const phases = gridRows(replicas, range);
-  const gap = " ".repeat(pitch(size.columns) - 1);
-  const first = firstShown(replicas.length, shown, selected);
+  const gap = " ".repeat(pitch(state.size.columns) - 1);
+  const first = firstShown(replicas.length, shown, state.selected);
   return replicas.slice(first, first + shown).map((replica) => {
     const cells = (phases[replica.id] ?? []).flatMap((phase, index): Span[] => {
       const [sign, tone] = looks[phase];
       if (range.first + index === at) return [span(sign, "chosen"), span(gap)];
       return [span(sign + gap, replica.answers || phase === "lied" || phase === "deceived" ? tone : "dim")];
     });
-    return [...headOf(replica, replica.id === selected, convictions), ...cells];
+    return [...headOf(replica, state), ...cells];
   });
 }
 
@@ -130,9 +128,9 @@ function marksLine({ replicas }: ClusterModel, { first, last }: GridRange, at: n
   return [span(" ".repeat(HEAD)), ...cells.flat()];
 }
 
-function legend({ facts }: ClusterModel): readonly Line[] {
+export function legend(protocol: string): readonly Line[] {
   const shownAs = { prePrepared: "pre-prepared", prepares: "prepared", commits: "committed" } as const;
-  const phases = wordsOf(facts.protocol).phases.map(({ name, shows }) => [shownAs[shows], name] as const);
+  const phases = wordsOf(protocol).phases.map(({ name, shows }) => [shownAs[shows], name] as const);
   const others = (["executed", "nothing", "lied", "deceived"] as const).map((name) => [name, name] as const);
   return [...phases, ...others].map(([phase, name]) => [span(...looks[phase]), span(` ${name}`, "dim")]);
 }
