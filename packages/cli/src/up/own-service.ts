@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { isOwnModule, SERVICES } from "@bft/core";
 import {
@@ -31,7 +31,7 @@ export function sourceChanged(dir: string, { module }: ClusterConfig): string | 
   return `${fromHere(changed)} has changed, but this cluster still uses the old version; ${next}`;
 }
 
-/** A cluster runs a copy of the user's protocol. Returns a warning if the original has changed since. */
+/** A cluster runs a copy of the user's protocol. Returns a warning if the original, or a file that it imports, has changed. */
 export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "protocol">): string | null {
   if (!isOwnModule(protocol) || !existsSync(protocol) || isSame(protocol, new ClusterPaths(dir).protocol)) return null;
   const next = `to use the new one, and delete the data: bft up --protocol ${shellWord(protocol)} --fresh${dirFlag(dir)}`;
@@ -41,7 +41,5 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 function isSame(name: string, copy: string): boolean {
   // Compare without comments. The build adds comments with file paths, which differ from one working directory to another.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
-  // Usually, the file has not been touched since the cluster made its copy. Then skip the slow build.
-  const isOlder = () => statSync(name).mtimeMs < statSync(copy).mtimeMs;
-  return orNull(() => isOlder() || plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
+  return orNull(() => plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
 }

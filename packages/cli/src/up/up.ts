@@ -74,7 +74,7 @@ export async function runCluster(request: RunRequest, { output, signals }: Conte
   const what = `${counted(config.replicas.length, "replica")} (${settings})`;
   output.hint(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`);
   noteUnauthenticated(output, config);
-  output.warn(sourceChanged(dir, config), protocolChanged(dir, config));
+  output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
   if (detach) return (await leaveRunning(start)) ? 0 : 1;
   await keepRunning(start, dashboard && !output.json && hasScreen(), signals(), lock.release);
   return 0;

@@ -15,8 +15,6 @@ describe("A cluster with a user's own protocol", () => {
     write("return 1;");
     const copy = join(dir, "protocol.js");
     writeFileSync(copy, builtModule(protocol));
-    // Changes in the same millisecond have the same time.
-    utimesSync(copy, 1, 1);
     expect(protocolChanged(dir, { protocol })).to.equal(null);
     expect(protocolChanged(dir, { protocol: "pbft" })).to.equal(null);
     for (const code of ["return 2;", "return ("]) {
@@ -25,5 +23,17 @@ describe("A cluster with a user's own protocol", () => {
         /mine\.js has changed, but this cluster still uses the old version; .* --fresh/,
       );
     }
+  });
+
+  it("says so too if only a file that the protocol imports has changed", () => {
+    const [protocol, rules] = [join(dir, "split.js"), join(dir, "rules.js")];
+    writeFileSync(protocol, 'import { start } from "./rules.js";\nexport default { start };\n');
+    // The protocol's own file is older than the cluster.
+    utimesSync(protocol, 1, 1);
+    writeFileSync(rules, "export const start = () => 1;\n");
+    writeFileSync(join(dir, "protocol.js"), builtModule(protocol));
+    expect(protocolChanged(dir, { protocol })).to.equal(null);
+    writeFileSync(rules, "export const start = () => 2;\n");
+    expect(protocolChanged(dir, { protocol })).to.match(/split\.js has changed, but this cluster still uses the old version/);
   });
 });
