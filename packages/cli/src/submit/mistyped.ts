@@ -86,9 +86,8 @@ export function withQuotes(operations: readonly string[], usage: string): readon
   const begins = (operation: string) => forms.has(wordOf(operation));
   const isTornApart = operations.some((operation, index) => {
     const next = operations[index + 1];
-    return (
-      forms.has(operation) && !isComplete(operation, forms) && next !== undefined && !(begins(next) && isComplete(next, forms))
-    );
+    if (next === undefined || !forms.has(operation) || isComplete(operation, forms)) return false;
+    return !(begins(next) && isComplete(next, forms));
   });
   if (!isTornApart) return null;
   const meant: string[] = [];
