@@ -19,8 +19,7 @@ interface BenchJson {
   readonly limit: { readonly limit: string; readonly sentence: string };
 }
 
-describe("bft bench", function () {
-  this.timeout(240_000);
+describe("bft bench", () => {
   let lab: Lab;
   before(async () => {
     lab = await Lab.open();
@@ -141,9 +140,7 @@ describe("bft bench", function () {
   });
 });
 
-describe("bft up --trace off", function () {
-  this.timeout(240_000);
-
+describe("bft up --trace off", () => {
   it("records no requests, so bft check cannot judge them later", async () => {
     const lab = await Lab.open();
     try {

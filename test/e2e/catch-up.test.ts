@@ -4,8 +4,7 @@ import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
-describe("a replica that missed requests", function () {
-  this.timeout(240_000);
+describe("a replica that missed requests", () => {
   let lab: Lab;
 
   before(async () => {

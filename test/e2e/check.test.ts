@@ -7,8 +7,7 @@ import { Lab, until } from "../support/lab.js";
 
 type Checked = CheckReport & { readonly code: number | null };
 
-describe("bft check", function () {
-  this.timeout(240_000);
+describe("bft check", () => {
   let lab: Lab;
 
   async function check(...args: readonly string[]): Promise<Checked> {

@@ -23,8 +23,7 @@ async function failure(call: Promise<unknown>): Promise<ClusterError> {
   return error as ClusterError;
 }
 
-describe("the client library", function () {
-  this.timeout(4 * PATIENCE_MS);
+describe("the client library", () => {
   let lab: Lab;
   let cluster: Cluster;
 
@@ -198,8 +197,7 @@ describe("the client library", function () {
   });
 });
 
-describe("the client library while primaries crash and lie", function () {
-  this.timeout(6 * PATIENCE_MS);
+describe("the client library while primaries crash and lie", () => {
   const PROGRAMS = 4;
   const CALLS = 8;
   let lab: Lab;

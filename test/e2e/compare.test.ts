@@ -31,8 +31,7 @@ interface Compared {
   }[];
 }
 
-describe("bft compare", function () {
-  this.timeout(120_000);
+describe("bft compare", () => {
   let lab: Lab;
   let temporary: string;
 

@@ -6,8 +6,7 @@ import { isAlive, Lab, until } from "../support/lab.js";
 
 const ALL = [0, 1, 2, 3];
 
-describe("the durability of writes", function () {
-  this.timeout(240_000);
+describe("the durability of writes", () => {
   let lab: Lab;
 
   before(async () => {

@@ -13,8 +13,7 @@ function expectOneSentence(stderr: string): void {
   expect(stderr).to.not.match(/\bat .*:\d+:\d+/);
 }
 
-describe("bft error messages", function () {
-  this.timeout(120_000);
+describe("bft error messages", () => {
   let lab: Lab;
 
   before(async () => {
@@ -77,8 +76,7 @@ describe("bft error messages", function () {
   });
 });
 
-describe("a busy port", function () {
-  this.timeout(60_000);
+describe("a busy port", () => {
   let lab: Lab;
   let server: Server;
 

@@ -24,8 +24,7 @@ interface EvidenceJson {
   readonly witnesses: readonly number[];
 }
 
-describe("evidence in a real cluster", function () {
-  this.timeout(240_000);
+describe("evidence in a real cluster", () => {
   let lab: Lab;
   let config: ClusterConfig;
 

@@ -7,8 +7,7 @@ import { CountingClients } from "../support/counting-clients.js";
 import { Lab, until } from "../support/lab.js";
 
 /** This test needs a separate disk, which only root can mount. It is skipped for other users. */
-describe("a replica whose disk is full", function () {
-  this.timeout(240_000);
+describe("a replica whose disk is full", () => {
   let lab: Lab;
   let disk: SmallDisk | null = null;
 

@@ -44,8 +44,7 @@ const FIRST_STAGE = {
   },
 } as const;
 
-describe("bft grade", function () {
-  this.timeout(180_000);
+describe("bft grade", () => {
   let lab: Lab;
 
   before(async () => {

@@ -26,8 +26,7 @@ async function expectNoAnswer(dir: string): Promise<void> {
   expect(failed).to.be.instanceOf(ClusterError);
 }
 
-describe("hostile connections", function () {
-  this.timeout(120_000);
+describe("hostile connections", () => {
   let lab: Lab;
   let port: number;
 

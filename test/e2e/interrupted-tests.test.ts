@@ -6,8 +6,7 @@ import { inProject } from "../support/project.js";
 
 const INNER = ["test/e2e/clean-end.test.ts", "--grep", "after bft down"];
 
-describe("interrupting npm test", function () {
-  this.timeout(180_000);
+describe("interrupting npm test", () => {
   let lab: Lab;
 
   beforeEach(async () => {

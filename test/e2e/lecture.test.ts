@@ -54,8 +54,7 @@ function squeezed(text: string): string {
 
 const blocks = blocksOf(readFileSync(FILE, "utf8"));
 
-describe("docs/lecture.md", function () {
-  this.timeout(120_000);
+describe("docs/lecture.md", () => {
   let lab: Lab;
 
   // All sections run in the same folder, as they do for a reader.

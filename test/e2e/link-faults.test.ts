@@ -14,8 +14,7 @@ interface LinkFaultOutput {
 
 type Counter = keyof ReplicaStatus["links"][number]["faultCounts"];
 
-describe("link faults on a running cluster", function () {
-  this.timeout(240_000);
+describe("link faults on a running cluster", () => {
   let lab: Lab;
 
   /** These tests use one cluster. Each ends with four correct replicas and no link faults. */

@@ -5,8 +5,7 @@ import { Lab, until } from "../support/lab.js";
 const FAULTS = 2;
 const ALL = Array.from({ length: 3 * FAULTS + 1 }, (_, id) => id);
 
-describe(`a real cluster with f = ${FAULTS}`, function () {
-  this.timeout(240_000);
+describe(`a real cluster with f = ${FAULTS}`, () => {
   let lab: Lab;
 
   before(async () => {

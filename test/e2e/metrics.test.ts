@@ -3,8 +3,7 @@ import { expect } from "chai";
 import { parsePage } from "../../packages/replica/test/metrics/text-format.js";
 import { Lab } from "../support/lab.js";
 
-describe("metrics of a real cluster", function () {
-  this.timeout(120_000);
+describe("metrics of a real cluster", () => {
   let lab: Lab;
 
   before(async () => {

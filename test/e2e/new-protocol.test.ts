@@ -21,8 +21,7 @@ const register: Plugin = {
   },
 };
 
-describe("a toy protocol added to the registry", function () {
-  this.timeout(240_000);
+describe("a toy protocol added to the registry", () => {
   const program = inProject("build", "new-protocol");
   let lab: Lab;
 

@@ -1,6 +1,6 @@
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
-import { Lab, PATIENCE_MS } from "../support/lab.js";
+import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 interface Node {
@@ -12,9 +12,7 @@ const { otherNodes } = (await import(pathToFileURL(inProject("scripts", "lib", "
   otherNodes: () => Promise<readonly Node[] | null>;
 };
 
-describe("bft with other versions of Node.js", function () {
-  // The first run downloads them.
-  this.timeout(10 * PATIENCE_MS);
+describe("bft with other versions of Node.js", () => {
   let nodes: readonly Node[];
   let lab: Lab;
 

@@ -9,8 +9,7 @@ import { inProject } from "../support/project.js";
 const LIE = `export default (message: { kind: string }, to: number | "client") =>
   message.kind === "reply" ? { ...message, results: [{ ok: true, value: "a false answer" }] } : to === 3 ? null : undefined;`;
 
-describe("a lie or a service defined by a user", function () {
-  this.timeout(240_000);
+describe("a lie or a service defined by a user", () => {
   let lab: Lab;
 
   before(async () => {

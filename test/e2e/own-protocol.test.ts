@@ -5,8 +5,7 @@ import { expect } from "chai";
 import { allowOwnModules } from "../../packages/cli/src/command-line/own-code.js";
 import { Lab } from "../support/lab.js";
 
-describe("a user's own protocol", function () {
-  this.timeout(240_000);
+describe("a user's own protocol", () => {
   let lab: Lab;
 
   before(async () => {

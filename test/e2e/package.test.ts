@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "chai";
-import { PATIENCE_MS } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 const run = promisify(execFile);
@@ -18,8 +17,7 @@ function firstProgram(page: string): string {
   return /^```js\n(.*?)^```$/ms.exec(readFileSync(inProject("docs", page), "utf8"))?.[1] ?? "";
 }
 
-describe("the npm package", function () {
-  this.timeout(8 * PATIENCE_MS);
+describe("the npm package", () => {
   let dir: string;
   /** The environment of all commands, in which npm has an empty cache. */
   let env: NodeJS.ProcessEnv;

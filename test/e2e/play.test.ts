@@ -42,8 +42,7 @@ async function completeChapter(page: Page, chapter: number): Promise<void> {
   }
 }
 
-describe("bft play", function () {
-  this.timeout(240_000);
+describe("bft play", () => {
   let lab: Lab;
   let browser: Browser;
   let url: string;

@@ -9,8 +9,7 @@ import { refusal } from "../../packages/cli/test/support/refusal.js";
 import { CountingClients } from "../support/counting-clients.js";
 import { Lab, until } from "../support/lab.js";
 
-describe("bft replay", function () {
-  this.timeout(240_000);
+describe("bft replay", () => {
   let lab: Lab;
 
   beforeEach(async () => {

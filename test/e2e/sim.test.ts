@@ -18,8 +18,7 @@ interface Summary {
 /** One more liar than four replicas tolerate. */
 const TOO_MANY = ["--f", "1", "--liars", "2", "--behaviour", "collude", "--set", "replicas=4"] as const;
 
-describe("bft sim", function () {
-  this.timeout(180_000);
+describe("bft sim", () => {
   let lab: Lab;
 
   before(async () => {

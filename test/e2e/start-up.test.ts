@@ -12,8 +12,7 @@ interface Up {
   readonly failed: readonly { readonly id: number; readonly why: string }[];
 }
 
-describe("bft up", function () {
-  this.timeout(120_000);
+describe("bft up", () => {
   let lab: Lab;
 
   /** A stopped cluster with some data. Most tests damage a copy of it. */

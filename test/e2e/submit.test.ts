@@ -6,8 +6,7 @@ import { text } from "node:stream/consumers";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
 
-describe("bft submit", function () {
-  this.timeout(180_000);
+describe("bft submit", () => {
   let lab: Lab;
 
   before(async () => {

@@ -43,8 +43,7 @@ interface Chart {
 
 const HOSTILE = "</script><img/src=x/onerror=document.title='taken'>";
 
-describe("bft trace", function () {
-  this.timeout(240_000);
+describe("bft trace", () => {
   let lab: Lab;
 
   before(async () => {
@@ -171,9 +170,7 @@ describe("bft trace", function () {
   });
 });
 
-describe("bft trace after bft down", function () {
-  this.timeout(120_000);
-
+describe("bft trace after bft down", () => {
   it("still shows which replica had crashed", async () => {
     const lab = await Lab.open();
     try {

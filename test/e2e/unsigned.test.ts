@@ -5,8 +5,7 @@ import { Lab } from "../support/lab.js";
 
 const WARNING = "NOT AUTHENTICATED";
 
-describe("message authentication", function () {
-  this.timeout(240_000);
+describe("message authentication", () => {
   let lab: Lab;
   beforeEach(async () => {
     lab = await Lab.open();

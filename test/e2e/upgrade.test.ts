@@ -56,8 +56,7 @@ function numbered(last: number): Readonly<Record<string, string>> {
   return { "get k1": "v1", [`get k${last}`]: `v${last}`, "incr n 1": "42" };
 }
 
-describe("a cluster of an earlier release", function () {
-  this.timeout(60_000);
+describe("a cluster of an earlier release", () => {
   let lab: Lab;
   const replicas = new OneProcess();
 

@@ -32,8 +32,7 @@ export default {
 };
 `;
 
-describe("a user's own service", function () {
-  this.timeout(180_000);
+describe("a user's own service", () => {
   let lab: Lab;
 
   beforeEach(async () => {

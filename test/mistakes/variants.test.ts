@@ -19,8 +19,7 @@ describe("npm run mistakes", () => {
     expect(names).to.include.members(["1:8: + 1 -> nothing", "1:19: + 1 -> nothing"]);
   });
 
-  it("ends a variant with an endless loop that allocates, as bft grade does", function () {
-    this.timeout(60_000);
+  it("ends a variant with an endless loop that allocates, as bft grade does", () => {
     const folder = mkdtempSync(path.join(tmpdir(), "bft-mistakes-"));
     const programs = new Programs(0);
     const runner = runnerOf(programs, path.join(folder, "echo.js"), ECHO);

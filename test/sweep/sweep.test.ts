@@ -56,8 +56,7 @@ function begin({ step: name, kill, victims, at }: Crash): Promise<Outcome> {
   return outcome;
 }
 
-describe("a cluster whose members change", function () {
-  this.timeout(120_000);
+describe("a cluster whose members change", () => {
   const outcomes = new Map<Crash, Promise<Outcome>>();
 
   before(function () {

@@ -76,7 +76,7 @@ describe("before a planned stop, a leader hands over", () => {
       const ids = Array.from({ length }, (_, id) => id);
       const shuffled = [1, 3, 0, 2].filter((id) => id < length);
       for (const order of [ids, shuffled]) expect(restartAll(make(), order), `in the order ${order}`).to.be.lessThan(mostMs);
-    }).timeout(300_000);
+    });
 
   for (const faults of [1, 2])
     it(`PBFT §4.4: the backups join the view change of their primary at once (f = ${faults})`, () => {

@@ -167,8 +167,7 @@ describe("host: resource limits", () => {
     expect(host.stats().clientsConnected).to.equal(1);
   });
 
-  it("survives random bytes before and after the handshake", async function () {
-    this.timeout(30_000);
+  it("survives random bytes before and after the handshake", async () => {
     const { host, address, machine, fatal } = await startOne(keys);
     const bytes = fc.uint8Array({ minLength: 1, maxLength: 300 });
     const one = async (garbage: Uint8Array, proven: boolean, framed: boolean): Promise<void> => {

@@ -46,8 +46,7 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
     });
   }
 
-  it("each library accepts the signatures of the others", function () {
-    this.timeout(60_000);
+  it("each library accepts the signatures of the others", () => {
     const bytes = fc.uint8Array({ maxLength: 300 });
     const seed = fc.uint8Array({ minLength: 32, maxLength: 32 });
     fc.assert(
@@ -68,8 +67,7 @@ describe("the Ed25519 libraries (docs/adr/0010)", () => {
     );
   });
 
-  it("each library rejects random bytes as a signature", function () {
-    this.timeout(60_000);
+  it("each library rejects random bytes as a signature", () => {
     const key = fc.uint8Array({ minLength: 30, maxLength: 34 });
     const signature = fc.uint8Array({ minLength: 62, maxLength: 66 });
     fc.assert(

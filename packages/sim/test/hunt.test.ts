@@ -16,7 +16,7 @@ describe("a hunt with at most f liars", () => {
         if (violation !== null) expect.fail(`${violation.checker}: ${violation.what}\nsee: bft sim replay --seed ${seed}`);
         for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += stats[key];
       }
-    }).timeout(120_000);
+    });
   }
 
   it("includes view changes, crashes, state transfers and lies", () => {
@@ -50,7 +50,7 @@ describe("a hunt with many clients", () => {
         expect.fail(`${violation.checker}: ${violation.what}\nsee: bft sim replay --seed ${seed} ${pinned}`);
     }
     expect(spared).to.be.greaterThan(SEEDS);
-  }).timeout(120_000);
+  });
 });
 
 for (const protocol of ["hotstuff", "tendermint"] as const)
@@ -66,7 +66,7 @@ for (const protocol of ["hotstuff", "tendermint"] as const)
         for (const key of Object.keys(seen) as (keyof typeof seen)[]) seen[key] += stats[key];
       }
       for (const [what, count] of Object.entries(seen)) expect(count, what).to.be.greaterThan(last / 4);
-    }).timeout(600_000);
+    });
   });
 
 for (const protocol of ["multipaxos", "raft"] as const) {
@@ -85,7 +85,7 @@ for (const protocol of ["multipaxos", "raft"] as const) {
       const seeds = last - first + 1;
       expect(seen.executed).to.be.greaterThan(5 * seeds);
       for (const [what, count] of Object.entries(seen)) expect(count, what).to.be.greaterThan(seeds / 4);
-    }).timeout(600_000);
+    });
 
     it("finds that one equivocating replica breaks agreement", () => {
       const found = Array.from({ length: 10 }, (_, i) =>

@@ -13,9 +13,7 @@ addProtocol(page, ((await import(inProject(page))) as { readonly default: OwnPro
 /** Writes the current results into the files. Read the diff before you commit it. */
 const updates = process.env["UPDATE_TRANSCRIPTS"] === "1";
 
-describe("recorded scenarios", function () {
-  this.timeout(60_000);
-
+describe("recorded scenarios", () => {
   it("are present in the test folder", () => expect(files).to.not.be.empty);
 
   for (const file of files) {

@@ -28,8 +28,7 @@ const OUTCOMES: Readonly<Record<string, readonly [answered: number | null, reaso
   accomplice: [null, null],
 };
 
-describe("lies that cause no view change in a real cluster", function () {
-  this.timeout(240_000);
+describe("lies that cause no view change in a real cluster", () => {
   let liars: LiarLab;
 
   before(async () => {

@@ -5,8 +5,7 @@ import { OCCASIONS } from "./support/occasions.js";
 /** Only these replicas lie, one at a time, so `bft check` can compare the other two. */
 const LIARS = [0, 1];
 
-describe("a lying primary in a real cluster", function () {
-  this.timeout(240_000);
+describe("a lying primary in a real cluster", () => {
   let liars: LiarLab;
 
   before(async () => {

@@ -8,8 +8,7 @@ import { OCCASIONS } from "./support/occasions.js";
 const LIARS = [0, 1, 2];
 const ACCOMPLICES = [0, 2];
 
-describe("colluding replicas", function () {
-  this.timeout(240_000);
+describe("colluding replicas", () => {
   let liars: LiarLab;
 
   before(async () => {

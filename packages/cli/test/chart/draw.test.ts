@@ -229,7 +229,7 @@ describe("a message chart", () => {
             if (lying) expect(chart.lanes[from]?.behaviour, `seed ${seed}`).to.not.equal(null);
         }
       }
-    }).timeout(30_000);
+    });
 });
 
 describe("the chart of a hostile trace", () => {
@@ -284,5 +284,5 @@ describe("the chart of a hostile trace", () => {
     });
     const result = drawChart(facts, { kind: "seq", seq: 1 }, (observe) => [...events, ...flood].forEach(observe));
     expect(result.ok && result.chart.notes.join()).to.match(/ends after 20000 events/);
-  }).timeout(30_000);
+  });
 });

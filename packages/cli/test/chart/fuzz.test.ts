@@ -117,5 +117,5 @@ describe("the chart of random events", () => {
       { numRuns: 500 },
     );
     expect(charts, "enough of the runs have a chart").to.be.above(100);
-  }).timeout(60_000);
+  });
 });

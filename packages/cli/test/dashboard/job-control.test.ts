@@ -49,9 +49,7 @@ function openShell() {
   };
 }
 
-describe("the dashboard in a shell", function () {
-  this.timeout(60_000);
-
+describe("the dashboard in a shell", () => {
   it("gives the terminal to the shell on Ctrl+Z and kill -STOP, and fg draws the whole screen", async function () {
     if (process.platform !== "linux") return this.skip();
     const dir = await mkdtemp(path.join(tmpdir(), "bft-shell-"));

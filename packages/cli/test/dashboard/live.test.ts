@@ -19,8 +19,7 @@ import { screenOf } from "../support/fixtures.js";
 const PATIENCE_MS = 30_000;
 
 /** The dashboard without a terminal, on real replicas. The tests press keys, and read the state instead of the screen. */
-describe("the dashboard on a running cluster", function () {
-  this.timeout(2 * PATIENCE_MS);
+describe("the dashboard on a running cluster", () => {
   let dir: string;
   let cluster: Cluster;
   let store: DashboardStore;

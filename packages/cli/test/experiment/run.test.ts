@@ -76,7 +76,7 @@ describe("bft experiment", () => {
     expect(cell(crashed, "what_happened")).to.match(/^kill 1 @\d+ms$/);
     expect(cell(crashed, "crash_has_shown")).to.equal("yes");
     expect(read("near", "throughput-over-replicas.svg")).to.include("HotStuff-2, real");
-  }).timeout(240_000);
+  });
 
   it("names the sizes that real processes skip, even if only some protocols skip them", async () => {
     writeFileSync(inDir("odd.yaml"), "{ name: odd, protocols: [pbft, raft], replicas: [4, 5, 6, 7], load: { clients: 1 } }");

@@ -93,5 +93,5 @@ describe("bft explain on random replica reports", () => {
       ),
       { numRuns: 1000, seed: 17 },
     );
-  }).timeout(30_000);
+  });
 });

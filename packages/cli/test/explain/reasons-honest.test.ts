@@ -18,7 +18,7 @@ describe("the explanation of dropped messages", () => {
       const kinds = [...seen.keys()].map((reason) => `${wordsOfReason(protocol, reason).kind} ${reason}`).sort();
       expect(kinds.filter((each) => each.startsWith("fault"))).to.deep.equal([]);
       for (const kind of ["repeat", "timing"]) expect(kinds.join("; "), "such reasons were given").to.contain(kind);
-    }).timeout(120_000);
+    });
 
   it("blames a replica that sends wrong batches", () => {
     const faults = new Set<string>();

@@ -165,8 +165,7 @@ const BYTES = [
 
 const hasRedis = spawnSync("redis-server", ["--version"]).status === 0;
 
-describe("the gateway, compared with a local Redis server", function () {
-  this.timeout(30_000);
+describe("the gateway, compared with a local Redis server", () => {
   let dir = "";
   let redis: ChildProcess;
   let path = "";

@@ -11,8 +11,7 @@ import { encoded, lastWords, OneReplica, readReplies, replies, startRedis, trans
 
 type Started = Awaited<ReturnType<typeof startRedis>>;
 
-describe("the gateway's Redis port", function () {
-  this.timeout(30_000);
+describe("the gateway's Redis port", () => {
   const open: Started[] = [];
 
   async function start(options: Parameters<typeof startRedis>[0] = {}): Promise<number> {

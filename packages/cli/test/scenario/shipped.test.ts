@@ -31,9 +31,7 @@ const BROKEN: Readonly<Record<string, readonly string[]>> = {
   "lying-reply": ["multipaxos", "raft"],
 };
 
-describe("the built-in scenarios", function () {
-  this.timeout(60_000);
-
+describe("the built-in scenarios", () => {
   for (const scenario of scenarios)
     for (const { protocol, steps } of scenario.plays) {
       const lies = steps.some(({ kind }) => kind === "byzantine");

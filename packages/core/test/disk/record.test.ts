@@ -2,9 +2,7 @@ import { expect } from "chai";
 import { decide } from "../../src/disk/record.js";
 import { type Deciding, explore, HISTORIES } from "./place.js";
 
-describe("what a replica is, whatever happens to its folder", function () {
-  this.timeout(60_000);
-
+describe("what a replica is, whatever happens to its folder", () => {
   for (const isSpread of [false, true])
     for (const history of HISTORIES)
       it(`never votes twice ${isSpread ? "on several machines" : "on one machine"}, as ${history.map((key) => key ?? "no member").join(", then ")}`, () => {

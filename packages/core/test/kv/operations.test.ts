@@ -166,10 +166,11 @@ describe("the kv service: `empty`", () => {
 
 describe("the kv service: `add`", () => {
   it("`add` quickly rejects a long string of digits that ends with a letter", () => {
-    const long = `${"1".repeat(60_000)}x`;
+    // A pattern that backtracks would need longer than a test may take.
+    const long = `${"1".repeat(1_000_000)}x`;
     expect(new Kv().last(`add x ${long}`)).to.equal("refused: value is not a valid float");
     expect(new Kv().last(`set x ${long}`, "add x 1")).to.equal("refused: value is not a valid float");
-  }).timeout(1000);
+  });
 });
 
 describe("the kv service: `sum`", () => {

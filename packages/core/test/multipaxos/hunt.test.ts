@@ -7,5 +7,5 @@ const SEEDS = huntSeeds("1-60");
 describe("Multi-Paxos without any timing assumptions", () => {
   it(`stays safe (seeds ${SEEDS.join(" to ")})`, () => {
     runEach(SEEDS, (seed) => explore(MULTIPAXOS, seed, { wait: "silence", tick: "tick" }));
-  }).timeout(600_000);
+  });
 });

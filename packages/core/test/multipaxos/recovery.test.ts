@@ -51,7 +51,7 @@ describe("Paxos Made Simple §2.5: stable storage", () => {
         let crashes = 0;
         while (crashAt(id, crashes, saveDelayMs)) crashes += 1;
         expect(crashes, "the replica crashed, each time after another record").to.be.greaterThan(25);
-      }).timeout(20_000);
+      });
 
   it("a replica can restart from a log that contains every record twice", () => {
     const lone = new LonePaxos(1, { checkpointInterval: 2 });

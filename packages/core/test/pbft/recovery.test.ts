@@ -117,7 +117,7 @@ describe("recovery: a replica never contradicts itself after a crash", () => {
         let point = 1;
         while (killedAt(scenario, point, compact)) point += 1;
         expect(point).to.be.at.least(20);
-      }).timeout(60_000);
+      });
 });
 
 /** Cuts the power of all replicas once replica 2 has written `point` records. Only synchronised records survive. */
@@ -166,7 +166,7 @@ describe("recovery: a power failure", () => {
     }
     expect(point).to.be.greaterThan(20);
     expect(gone, "records that the power failure deleted").to.be.greaterThan(10);
-  }).timeout(60_000);
+  });
 
   it("a fast read sees every write that was acknowledged before the power failure", () => {
     const cluster = new TestCluster({ reads: "fast" });

@@ -7,5 +7,5 @@ const SEEDS = huntSeeds("1-80");
 describe("Raft without any timing assumptions", () => {
   it(`stays safe (seeds ${SEEDS.join(" to ")})`, () => {
     runEach(SEEDS, (seed) => explore(RAFT, seed, { wait: "election", tick: "heartbeat" }));
-  }).timeout(600_000);
+  });
 });

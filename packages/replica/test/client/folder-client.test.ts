@@ -5,8 +5,7 @@ import { FolderClient } from "../../src/client/folder-client.js";
 import { createCluster } from "../../src/cluster/new-cluster.js";
 import { Folders } from "../support/folders.js";
 
-describe("FolderClient", function () {
-  this.timeout(60_000);
+describe("FolderClient", () => {
   const folders = new Folders();
   afterEach(() => folders.remove());
 

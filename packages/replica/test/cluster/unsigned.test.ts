@@ -11,8 +11,7 @@ import { Folders } from "../support/folders.js";
 const self = replicaPrincipal(replicaId(0));
 const payload = Uint8Array.of(1);
 
-describe("a cluster", function () {
-  this.timeout(20_000);
+describe("a cluster", () => {
   const folders = new Folders();
   let dir: string;
   let config: ClusterConfig;

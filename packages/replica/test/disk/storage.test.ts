@@ -72,7 +72,7 @@ describe("a replica's storage", () => {
       if (n === 1 || n === 20) await saved(folder);
       await storage.close();
     }
-  }).timeout(10_000);
+  });
 
   it("restores the saved state and all later records", async () => {
     const folder = await written();

@@ -12,8 +12,7 @@ function metricsPorts(config: ClusterConfig): readonly number[] {
   return config.replicas.map(({ id }) => Number(new URL(metricsUrl(config, id) ?? "").port));
 }
 
-describe("ports for metrics", function () {
-  this.timeout(20_000);
+describe("ports for metrics", () => {
   const folders = new Folders();
   let dir: string;
   let config: ClusterConfig;

@@ -50,8 +50,7 @@ describe("a process lock", () => {
     expect(readdirSync(folder)).to.deep.equal([]);
   });
 
-  it("goes to exactly one of several competing processes", async function () {
-    this.timeout(60_000);
+  it("goes to exactly one of several competing processes", async () => {
     expect(await race(4)).to.equal(1);
     expect(lockHolder(path), "its holder has ended").to.equal(null);
     expect(await race(4)).to.equal(1);

@@ -18,8 +18,7 @@ import { Folders } from "../support/folders.js";
 
 const moduleNamed = (name: string) => JSON.stringify(new URL(`../../src/${name}.js`, import.meta.url).href);
 
-describe("startReplica", function () {
-  this.timeout(60_000);
+describe("startReplica", () => {
   const folders = new Folders();
   let dir: string;
   let paths: ClusterPaths;

@@ -27,5 +27,5 @@ describe("a replica's text log", () => {
     text.info("first");
     text.fatal("second");
     closeSync(file);
-  }).timeout(5000);
+  });
 });

@@ -148,5 +148,5 @@ describe("a liar among liars", () => {
     for (const { name, liar } of liars) expect(countKept(liar), name).to.be.at.most(max);
     // The replicas themselves must stay in memory until here.
     for (const { step } of [honest, ...liars.map(({ liar }) => liar)]) step({ kind: "timer-fired", timer: "no such" });
-  }).timeout(60_000);
+  });
 });

@@ -31,9 +31,7 @@ function small(protocol: string, views: number, liars: readonly number[]) {
   return { plan, replicas, graph: graphOf(replicas, plan.heal.core) };
 }
 
-describe("a search through everything within a bound", function () {
-  this.timeout(60_000);
-
+describe("a search through everything within a bound", () => {
   it("finds no broken rule in the first view of PBFT, whichever replica lies", () => {
     const { found, views, states, unconfirmed } = searched(PBFT, 1);
     expect({ found, views, unconfirmed }).to.deep.equal({ found: null, views: 1, unconfirmed: 0 });

@@ -4,9 +4,7 @@ import { expect } from "chai";
 
 const WALKS = 40;
 
-describe("a random run of single steps", function () {
-  this.timeout(60_000);
-
+describe("a random run of single steps", () => {
   for (const protocol of ALL_PROTOCOL_NAMES)
     it(`breaks no rule of ${protocol}`, () => {
       const walks = new Walks({ protocol, f: 1 });

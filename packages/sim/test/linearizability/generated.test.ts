@@ -109,14 +109,14 @@ describe("the linearizability search on generated histories", () => {
     // This is only a few steps per request, so the search hardly ever backtracks.
     expect(verdict).to.have.property("steps").that.is.below(100_000);
     expect(check(withInvention(history, 2000)).verdict).to.equal("violated");
-  }).timeout(60_000);
+  });
 
   it("checks ten thousand requests on one key", () => {
     const load = { service: "kv", requests: 10_000, clients: 10, lost: 0.03, operations: kvLoad(1, 0) };
     const verdict = check(linearizableHistory(new Random(7), load));
     expect(verdict.verdict).to.equal("linearizable");
     expect(verdict).to.have.property("steps").that.is.below(1_000_000);
-  }).timeout(60_000);
+  });
 
   describe("with one answer that depends on many unanswered requests", () => {
     const indexes = Array.from({ length: 40 }, (_, i) => i);

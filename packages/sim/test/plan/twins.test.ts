@@ -123,7 +123,7 @@ describe("the Twins scenarios", () => {
       if (stats.view > 0) views += 1;
     }
     expect(views, "scenarios with view changes").to.be.greaterThan(10);
-  }).timeout(60_000);
+  });
 
   it("can break agreement if two of four replicas have twins", () => {
     let found: string | undefined;
@@ -132,5 +132,5 @@ describe("the Twins scenarios", () => {
       if (violation?.checker === "agreement") found = violation.what;
     }
     expect(found).to.match(/meet only in the liars 0 and 1: 2 replicas lie, but f = 1/);
-  }).timeout(60_000);
+  });
 });

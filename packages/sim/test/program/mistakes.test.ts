@@ -35,8 +35,7 @@ function withMistake({ reads = (line) => line, does = (actions) => actions }: Mi
 
 describe("a mistake costs points in the stage that teaches the matter", () => {
   for (const [name, mistake] of Object.entries(MISTAKES))
-    it(`stage ${mistake.stage}: it ${name}`, function () {
-      this.timeout(180_000);
+    it(`stage ${mistake.stage}: it ${name}`, () => {
       const protocol = protocolOf(name, () => withMistake(mistake));
       const tests = STAGES[mistake.stage - 1]?.tests ?? [];
       const hasFailed = tests.some((test) =>

@@ -79,7 +79,7 @@ describe("simulated clusters that follow each other", () => {
         { replicas: large, faults: 2, members: upTo(large), joined: upTo(large).slice(small) },
         { replicas: small, faults: 1, members: upTo(small), joined: [] },
       ]);
-    }).timeout(30_000);
+    });
 
     it(`a replica that was down during two changes follows them when it is back (${protocol})`, () => {
       const { events, clusters, violation } = playing(
@@ -97,7 +97,7 @@ describe("simulated clusters that follow each other", () => {
       expect(clusters.map(({ members }) => members)).to.deep.equal([upTo(large), upTo(small)]);
       const own = events.filter((event) => event.kind === "cluster-entered" && event.replica === 0);
       expect(own.map(({ at }) => at >= 6_000)).to.deep.equal([true, true]);
-    }).timeout(30_000);
+    });
   }
 
   it("a replica that lost its disk begins with the first cluster, and does not vote until it has joined the last one", () => {

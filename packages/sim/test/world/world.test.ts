@@ -50,8 +50,7 @@ const hashOf = (events: readonly TraceEvent[]) =>
     .digest("hex");
 
 describe("a simulated world", () => {
-  it("always produces the same trace for the same seed", function () {
-    this.timeout(60_000);
+  it("always produces the same trace for the same seed", () => {
     const hashes = new Set<string>();
     for (let seed = 1; seed <= 4; seed++) {
       const plan = () => drawPlan(seed, { f: 1 });
