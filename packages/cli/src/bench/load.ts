@@ -93,11 +93,11 @@ export async function withClients<Result>(
   }
 }
 
-export function submitTo(client: ClusterClient, timeoutMs: () => number): Submit {
+export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
   return ({ operations, readOnly }) =>
     client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
       // The caller submits its next request at once. Without this pause, a client that keeps failing would cause a busy loop.
-      await setTimeout(PAUSE_MS);
+      await setTimeout(pauseMs);
       throw error;
     });
 }

@@ -104,8 +104,9 @@ export function checkTrace(
     return rule.name === "validity" ? orUnknown({ ...rule, looked: rule.looked + elsewhere }, strangers) : rule;
   });
   const gaps = missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status);
-  // The returned trace, history and order omit the replicas whose traces might be forged.
-  return { ...(honest ?? all), lines: [orUnknown(traced, all.unreadable ?? gaps), ...rules] };
+  // These omit the replicas whose traces might be forged.
+  const { trace: trusted, history, order } = honest ?? all;
+  return { trace: trusted, history, order, lines: [orUnknown(traced, all.unreadable ?? gaps), ...rules] };
 }
 
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";

@@ -143,7 +143,7 @@ function usedSince(before: ReplicaStatus | null, after: ReplicaStatus | null) {
 }
 
 async function submitRequests(client: ClusterClient, load: Load, given: Omit<LoadOptions, "submitters">): Promise<unknown> {
-  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS);
+  const submit = submitTo(client, () => ANSWER_TIMEOUT_MS, GRACE_MS);
   const length = "rate" in load ? client.window : load.outstanding;
   const options = { ...given, submitters: Array.from({ length }, () => submit) };
   if ("outstanding" in load) return closedLoop(options);

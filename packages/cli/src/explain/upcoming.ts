@@ -11,15 +11,20 @@ export interface Upcoming extends Point {
   readonly inMs: number | null;
 }
 
+/** `executed` is the explained sequence number, if some replicas have already executed it. */
+type Awaited = Readonly<{ executed: number | null; lacksMessages: boolean }>;
+
 type Explanations = Situation["protocol"]["explanations"];
 
 /** Says what a timer makes some replicas do. `names` is text such as `replicas 1 and 2`. */
 type Describe = (names: string, many: boolean) => string;
 
 export function upcoming(s: Situation, kind: ExplainKind): readonly Upcoming[] {
+  const lacksMessages = kind.startsWith("waits-for-") && blockerOf(s) === null;
+  const executed = kind === "behind" ? s.seq : null;
   const timers = s.heard.flatMap(({ id, status }) =>
     status.timers.flatMap(({ timer, dueInMs }) => {
-      const describe = consequenceOf(s, kind, status.machine, timer);
+      const describe = consequenceOf(s, status.machine, timer, { executed, lacksMessages });
       return describe ? { id, dueInMs, describe, section: sectionOf(s.protocol.explanations, timer) } : [];
     }),
   );
@@ -39,10 +44,13 @@ export function upcoming(s: Situation, kind: ExplainKind): readonly Upcoming[] {
 }
 
 /** Returns null if the timer has no effect on the explained request. */
-function consequenceOf(s: Situation, kind: ExplainKind, machine: MachineStatus, timer: string): Describe | null {
+function consequenceOf(
+  s: Situation,
+  machine: MachineStatus,
+  timer: string,
+  { executed, lacksMessages }: Awaited,
+): Describe | null {
   const { explanations } = s.protocol;
-  const executed = kind === "behind" ? s.seq : null;
-  const lacksMessages = kind.startsWith("waits-for-") && blockerOf(s) === null;
   const isBehind = machine.lastExecuted < (executed ?? Math.max(...s.machines.map((each) => each.lastExecuted)));
   if (timer === explanations.timers.catchUp && (isBehind || (lacksMessages && s.toleratesLies))) return catchingUp;
   if (timer === explanations.timers.leader && machine.isPrimary && (lacksMessages || executed !== null))

@@ -1,4 +1,4 @@
-import { type Effect, happeningText, type Input, type MessageBase, replicaId, runsOf, sum, viewName } from "@bft/core";
+import { type Effect, happeningText, type Input, replicaId, runsOf, sum, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { dirFlag, type ReplayedLife, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
 import { isHere } from "../cluster/cluster.js";
@@ -166,12 +166,12 @@ export function replayJson(report: ReplayReport) {
   };
 }
 
-export function inputText(input: Input<MessageBase>, { protocol, replica, replicas }: ReplicaIdentity): string {
+export function inputText(input: Input, { protocol, replica, replicas }: ReplicaIdentity): string {
   const happening = protocolNamed(protocol).telling.ofInput(input, replicaId(replica), replicas);
   return happening === null ? "starts" : happeningText(happening);
 }
 
-export function effectText(effect: Effect<MessageBase>, { protocol, replica, replicas }: ReplicaIdentity): string {
+export function effectText(effect: Effect, { protocol, replica, replicas }: ReplicaIdentity): string {
   if (effect.kind === "persist") return `writes ${counted(effect.record.length, "byte")}`;
   if (effect.kind === "start-timer") return `starts the ${effect.timer} timer: ${timeSpan(effect.delayMs)}`;
   if (effect.kind === "cancel-timer") return `stops the ${effect.timer} timer`;

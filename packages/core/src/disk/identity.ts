@@ -1,5 +1,5 @@
 import { getOrCreate } from "../collections.js";
-import type { Machine, MessageBase } from "../machine.js";
+import type { Machine } from "../machine.js";
 import { RecoveryError, type SavedState } from "../replication/replica-base.js";
 import { endOf, heritageOf, isUsable } from "../replication/replicated-state.js";
 import type { Change, Decision, Found, NamedLog, ReplicaRecord } from "./record.js";
@@ -17,7 +17,7 @@ export interface Disk {
   keys(): readonly string[];
   carryOut(change: Change): void;
   /** Replays an earlier cluster's log. Without a saved state, starts from `beginning`. @throws DamageError or RecoveryError */
-  replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase>;
+  replay(log: NamedLog, beginning: () => SavedState["state"]): Machine;
   initialState(): SavedState["state"];
   /** The recent state that a new replica has copied from another replica, which might have lied. */
   copiedState(): SavedState["state"];

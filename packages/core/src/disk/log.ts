@@ -1,9 +1,9 @@
 import type { SeqNum } from "../ids.js";
-import type { Effect, MessageBase, SavedCheckpoint } from "../machine.js";
+import type { Effect, SavedCheckpoint } from "../machine.js";
 import type { Snapshot } from "../store/trie.js";
 
 /** Entries must stay in order, because a checkpoint replaces all earlier entries. */
-export type LogEntry = Extract<Effect<MessageBase>, { kind: "persist" | "checkpoint-stable" }>;
+export type LogEntry = Extract<Effect, { kind: "persist" | "checkpoint-stable" }>;
 
 /**
  * A replica's log consists of the state at a stable checkpoint, and of segments. Each stable checkpoint begins a new segment, which repeats

@@ -1,5 +1,5 @@
 import { type Digest, isNatural, type SeqNum } from "../ids.js";
-import type { Machine, MessageBase } from "../machine.js";
+import type { Machine } from "../machine.js";
 import { isRemembered } from "../service-calls.js";
 import { forgetCode } from "../service-code.js";
 import type { Hash } from "../store/merkle.js";
@@ -97,7 +97,7 @@ export function successorState(ended: Snapshot): Snapshot {
  * What a replica takes along from a cluster that has ended. `state` is the next cluster's first state, or an earlier state if the
  * replica is behind. With `hasLostDisk`, the replica cannot know whether it has already voted in the next cluster.
  */
-export function heritageOf(machine: Machine<MessageBase>) {
+export function heritageOf(machine: Machine) {
   const { lastExecuted, abstaining } = machine.inspect();
   const root = machine.state();
   const end = endOf(root);

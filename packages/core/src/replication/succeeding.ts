@@ -58,19 +58,19 @@ export function succeeding(protocol: Protocol): Protocol {
   };
 }
 
-function ending(inner: Machine<MessageBase>, config: ReplicaConfig, system: QuorumSystem, ports: Ports): Machine<MessageBase> {
+function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, ports: Ports): Machine {
   const { self, start } = config;
   /** The first END of each replica. A correct replica never signs a second. */
   const ends = new Map<ReplicaId, Signed<End>>();
   /** The replicas that have sent us the proof of the end. */
   const proven = new Set<ReplicaId>();
   const liars = new Set<ReplicaId>();
-  const effects: Effect<MessageBase>[] = [];
+  const effects: Effect[] = [];
   /** Set once this replica has executed the operator's order. */
   let own: Readonly<{ end: Signed<End>; order: string; next: Succession | null }> | null = null;
   let proof: Signed<Successor> | null = null;
   /** The effect that moves this replica to the next cluster. Null before the proof exists, and after the move. */
-  let move: Effect<MessageBase> | null = null;
+  let move: Effect | null = null;
   let intervals = 0;
 
   function reasonToDrop(from: Principal, message: MessageBase): string | null {
@@ -83,7 +83,7 @@ function ending(inner: Machine<MessageBase>, config: ReplicaConfig, system: Quor
     return liars.has(from.id) ? ("successor-not-proven" satisfies Reason) : null;
   }
 
-  function step(input: Input<MessageBase>): readonly Effect<MessageBase>[] {
+  function step(input: Input): readonly Effect[] {
     if (input.kind === "message" && isSuccessionMessage(input.signed.message)) {
       const { signer: from, message } = input.signed;
       const reason = reasonToDrop(from, message) ?? onMessage(input.signed, input.via);
@@ -203,6 +203,6 @@ function ending(inner: Machine<MessageBase>, config: ReplicaConfig, system: Quor
 }
 
 /** Whether the cluster might have ended: its last request causes `epoch-began`, and a fetched state can include that request. */
-function canEnd({ kind }: Effect<MessageBase>): boolean {
+function canEnd({ kind }: Effect): boolean {
   return kind === "epoch-began" || kind === "state-installed";
 }

@@ -6,7 +6,6 @@ import {
   type Disk,
   isLogName,
   type Machine,
-  type MessageBase,
   type NamedLog,
   type ReplicaRecord,
   rootDigest,
@@ -82,7 +81,7 @@ export class ReplicaDisk implements Disk {
     }
   }
 
-  replay(log: NamedLog, beginning: () => SavedState["state"]): Machine<MessageBase> {
+  replay(log: NamedLog, beginning: () => SavedState["state"]): Machine {
     const { dir, allEarlier } = this.#paths;
     const config = clustersUpTo(dir, this.cluster).find(({ clusterId }) => clusterId === log.cluster);
     // Don't throw a DamageError. It would make each replica of the cluster set its log aside, although the logs are intact.

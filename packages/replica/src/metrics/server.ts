@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { type Effect, type Input, type MessageBase, type Request, requestText } from "@bft/core";
+import { type Effect, type Input, type Request, requestText } from "@bft/core";
 import type { ReplicaStatus } from "../admin/status.js";
 import { addressText, bearerOf, isLoopback, listening, portBusy, tokenCheck } from "../ports.js";
 import { type MetricsLabels, metricsPage, type Observed } from "./metrics.js";
@@ -90,13 +90,13 @@ export async function serveMetrics(
   return {
     url,
     /** Call this before the replica handles the input. */
-    take(input: Input<MessageBase>): void {
+    take(input: Input): void {
       if (input.kind !== "message" || input.signed.kind !== "request") return;
       const request = requestText(input.signed.message as Request);
       if (!arrivals.has(request)) arrivals.set(request, performance.now());
       if (arrivals.size > TIMED_MAX) arrivals.delete(arrivals.keys().next().value as string);
     },
-    note(effect: Effect<MessageBase>): void {
+    note(effect: Effect): void {
       if (effect.kind === "view-change-started") noted.viewChangesStarted += 1;
       if (effect.kind === "view-entered") noted.viewsEntered += 1;
       if (effect.kind === "evidence") noted.evidenceFound += 1;

@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { Effect, Input, MessageBase, Principal, Signed } from "@bft/core";
+import type { Effect, Input, Principal, Signed } from "@bft/core";
 import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
 import type { RingBounds } from "../disk/ring.js";
 import { orNull } from "../errors.js";
@@ -42,24 +42,18 @@ export function jsonItem(kind: number, value: unknown): Buffer {
   return encodeItem(kind, Buffer.from(JSON.stringify(value)));
 }
 
-export function inputBytesMax(input: Input<MessageBase>, effects: readonly Effect<MessageBase>[]): number {
+export function inputBytesMax(input: Input, effects: readonly Effect[]): number {
   return FRAME_BYTES + 64 + contentBytes(input) + 5 * effects.length;
 }
 
-export function contentBytes(input: Input<MessageBase>): number {
+export function contentBytes(input: Input): number {
   if (input.kind === "start") return 0;
   if (input.kind === "timer-fired") return 4 * input.timer.length;
   return SIGNATURE_BYTES + input.signed.payload.length + (input.signed.attachment?.length ?? 0);
 }
 
 /** Writes the input to `buffer`, from position `start`. Returns the position after the item. */
-export function encodeInput(
-  buffer: Buffer,
-  start: number,
-  at: number,
-  input: Input<MessageBase>,
-  effects: readonly Effect<MessageBase>[],
-): number {
+export function encodeInput(buffer: Buffer, start: number, at: number, input: Input, effects: readonly Effect[]): number {
   let end = buffer.writeUInt8(ITEM.input, start + FRAME_BYTES);
   end = buffer.writeDoubleBE(at, end);
   end = buffer.writeUInt8(INPUT[input.kind], end);
@@ -147,7 +141,7 @@ export function decodeInput(body: Buffer): RecordedInput | null {
 }
 
 /** Recordings contain these numbers, so they must never change. */
-const CODES: Readonly<Record<Effect<MessageBase>["kind"], number>> = {
+const CODES: Readonly<Record<Effect["kind"], number>> = {
   persist: 0,
   send: 1,
   broadcast: 2,
@@ -181,7 +175,7 @@ export function markKind({ code }: EffectMark): string {
  * For a message, the checksum covers the signature instead of the payload. That works because signing is deterministic.
  * For an execution, it omits the results, because a different result would also show in replies and checkpoints.
  */
-export function checksum(effect: Effect<MessageBase>): number {
+export function checksum(effect: Effect): number {
   switch (effect.kind) {
     case "persist":
       return crc32(effect.record);

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { type Effect, type Entry, type Input, type MessageBase, type ReplicaConfig, type SavedState, treeOf } from "@bft/core";
+import { type Effect, type Entry, type Input, type ReplicaConfig, type SavedState, treeOf } from "@bft/core";
 import * as v from "valibot";
 import { bootId, traceNow } from "../disk/machine-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
@@ -130,7 +130,7 @@ export class RecordingWriter extends RingWriter {
   }
 
   /** Call this for every input, in order. `honest` has the machine's effects, before any lie changes them. */
-  add(input: Input<MessageBase>, honest: readonly Effect<MessageBase>[]): void {
+  add(input: Input, honest: readonly Effect[]): void {
     const now = traceNow();
     const bytesMax = inputBytesMax(input, honest);
     this.later(bytesMax, () => {

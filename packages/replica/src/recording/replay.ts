@@ -1,4 +1,4 @@
-import type { DecodeError, Effect, Input, Machine, MachineStatus, MessageBase, Ports, Protocol, Service } from "@bft/core";
+import type { DecodeError, Effect, Input, Machine, MachineStatus, Ports, Protocol, Service } from "@bft/core";
 import { RecoveryError, replicaId, replicaPrincipal } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Keyring, portsOf, SIGNATURE_BYTES, sha256 } from "@bft/net";
@@ -57,7 +57,7 @@ export function replayOf(recording: Iterable<RecordingPart>, { ports, service, o
   const lives: ReplayedLife[] = [];
   let unreadable = 0;
   /** Null if the rest of the current run can't be replayed. */
-  let replica: { readonly machine: Machine<MessageBase>; readonly protocol: Protocol } | null = null;
+  let replica: { readonly machine: Machine; readonly protocol: Protocol } | null = null;
   for (const part of recording) {
     const life = lives.at(-1);
     if (part.kind === "unreadable") unreadable += 1;
@@ -121,7 +121,7 @@ function addTorn(life: ReplayedLife, bytes: number): void {
   life.tornBytes += bytes;
 }
 
-export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Input<MessageBase> | DecodeError {
+export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Input | DecodeError {
   if (raw.kind !== "message") return raw;
   const { signer, via, payload, signature, attachment } = raw;
   const decoded = codec.decode(payload);
@@ -131,8 +131,8 @@ export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Inpu
 }
 
 /** `recorded` has the kinds of the recorded effects. `divergence` describes the first effect that differs from them. */
-function step(machine: Machine<MessageBase>, input: Input<MessageBase>, marks: readonly EffectMark[]) {
-  let effects: readonly Effect<MessageBase>[] = [];
+function step(machine: Machine, input: Input, marks: readonly EffectMark[]) {
+  let effects: readonly Effect[] = [];
   let thrown: string | null = null;
   try {
     effects = machine.step(input);
@@ -147,7 +147,7 @@ function step(machine: Machine<MessageBase>, input: Input<MessageBase>, marks: r
   return { input, effects, recorded, divergence };
 }
 
-function isSame(mark: EffectMark | undefined, effect: Effect<MessageBase> | undefined): boolean {
+function isSame(mark: EffectMark | undefined, effect: Effect | undefined): boolean {
   if (mark === undefined || effect === undefined || markKind(mark) !== effect.kind) return false;
   return mark.sum === checksum(effect) || lacksSignature(effect);
 }
@@ -219,7 +219,7 @@ function portsWithoutKey({ cluster, replica }: ReplayWish): Ports {
 }
 
 /** True if the effect contains a made-up signature. Its checksum then can't match the recording, so only its kind is compared. */
-function lacksSignature(effect: Effect<MessageBase>): boolean {
+function lacksSignature(effect: Effect): boolean {
   if (effect.kind === "persist") return hasMark(effect.record);
   if (effect.kind === "checkpoint-stable") return effect.records.some(hasMark);
   return "signed" in effect && hasMark(effect.signed.signature);

@@ -14,7 +14,7 @@ import type { ReplicaParts } from "./options.js";
 export type AuditTrail = ReturnType<typeof auditTrail>;
 
 /** A replica's trace, recording and evidence. If these files can't be written, the replica continues without them. */
-export function auditTrail(parts: ReplicaParts, machine: Machine<MessageBase>, saved: SavedState) {
+export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedState) {
   const { id, cluster, paths, keyring, log, text } = parts;
   const { clusterId, start } = cluster;
   const config = replicaConfigOf(cluster, id);
@@ -61,7 +61,7 @@ export function auditTrail(parts: ReplicaParts, machine: Machine<MessageBase>, s
     observer: traced ? observer : {},
     convicted: () => ascending(convicted),
 
-    note(effect: Effect<MessageBase>): void {
+    note(effect: Effect): void {
       trace.note(effect);
       if (effect.kind !== "evidence") return;
       text.warn({ accused: effect.accused, message: effect.first.kind }, "found two messages that contradict each other");

@@ -1,4 +1,4 @@
-import { type Effect, type MessageBase, type Principal, principalName, sum } from "@bft/core";
+import { type Effect, type Principal, principalName, sum } from "@bft/core";
 import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
 /** A program that watches the replica misses events if it falls behind by more than this. */
@@ -23,7 +23,7 @@ export class EventFeed {
 
 const OPERATION_LENGTH_MAX = 60;
 
-export function eventOfEffect(effect: Effect<MessageBase>): ReplicaEvent["event"] | null {
+export function eventOfEffect(effect: Effect): ReplicaEvent["event"] | null {
   switch (effect.kind) {
     case "executed": {
       const { kind, seq, view, requests } = effect;

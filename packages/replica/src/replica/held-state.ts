@@ -1,5 +1,5 @@
 import { rmSync } from "node:fs";
-import { type Effect, type Machine, type MessageBase, NO_OPERATION, rootDigest, type Snapshot } from "@bft/core";
+import { type Effect, type Machine, NO_OPERATION, rootDigest, type Snapshot } from "@bft/core";
 import { sha256 } from "@bft/net";
 import type { AdminHandlers } from "../admin/protocol.js";
 import { writeState } from "../disk/state-file.js";
@@ -11,7 +11,7 @@ const HELD_MS = 60_000;
  * `bft backup` submits a no-op. Each correct replica holds the state after that no-op for a while, so they all save the same
  * state.
  */
-export function heldState(machine: Machine<MessageBase>, file: string) {
+export function heldState(machine: Machine, file: string) {
   let held: { readonly seq: number; readonly root: Snapshot } | null = null;
   let timer: NodeJS.Timeout | undefined;
   const removeFile = () => rmSync(file, { force: true });
@@ -26,7 +26,7 @@ export function heldState(machine: Machine<MessageBase>, file: string) {
   }
 
   /** Call this before the machine's next step. */
-  function note(effect: Effect<MessageBase>): void {
+  function note(effect: Effect): void {
     if (effect.kind !== "executed" || !effect.requests.some(({ operations }) => operations[0] === NO_OPERATION)) return;
     // A replica that catches up can execute several batches in one step. Its state is then already past the no-op.
     holdIfCurrent(effect.seq);

@@ -46,7 +46,7 @@ export class ReplicaProcess {
   /** Resolves when a change of the members has ended this cluster. The caller must then close this replica. */
   readonly succeeded = withResolvers<Succeeded>();
   readonly #parts: ReplicaParts;
-  readonly #machine: Machine<MessageBase>;
+  readonly #machine: Machine;
   readonly #host: Host<MessageBase>;
   readonly #linkControl: LinkControl;
   readonly #auditTrail: AuditTrail;
@@ -305,7 +305,7 @@ export class ReplicaProcess {
     void this.close("a fatal error");
   }
 
-  #onEffect(effect: Effect<MessageBase>): void {
+  #onEffect(effect: Effect): void {
     // Unsigned messages prove nothing.
     if (effect.kind === "evidence" && this.cluster.auth === "none") return;
     this.#metrics?.note(effect);

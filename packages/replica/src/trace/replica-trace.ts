@@ -1,14 +1,4 @@
-import type {
-  Effect,
-  Input,
-  Machine,
-  MessageBase,
-  Principal,
-  Protocol,
-  ReplicaConfig,
-  ReplicaHappening,
-  ReplicaId,
-} from "@bft/core";
+import type { Effect, Input, Machine, Principal, Protocol, ReplicaConfig, ReplicaHappening, ReplicaId } from "@bft/core";
 import { getOrCreate, messageIdOf, principalName } from "@bft/core";
 import { afterwards, type DurableLog, systemClock, tokenBucket } from "@bft/net";
 import { bootId } from "../disk/machine-clock.js";
@@ -26,7 +16,7 @@ const STATUS = "status";
 interface ReplicaTraceOptions extends Omit<TraceWriterOptions, "replica" | "boot"> {
   readonly config: Pick<ReplicaConfig, "self" | "replicas">;
   readonly protocol: Protocol;
-  readonly machine: Pick<Machine<MessageBase>, "inspect">;
+  readonly machine: Pick<Machine, "inspect">;
   readonly memoryLost: boolean;
 }
 
@@ -39,7 +29,7 @@ export class ReplicaTrace {
   /** Without these limits, useless messages could push important events out of the trace. */
   readonly #rateLimits = new Map<string, () => number>();
   readonly #timer: NodeJS.Timeout;
-  #input: Input<MessageBase> | null = null;
+  #input: Input | null = null;
 
   constructor(options: ReplicaTraceOptions) {
     const replica = options.config.self;
@@ -63,12 +53,12 @@ export class ReplicaTrace {
   }
 
   /** Call this with each input, before `note` gets the input's effects. */
-  take(input: Input<MessageBase>): void {
+  take(input: Input): void {
     this.#input = input;
     this.#writer.addLater(contentBytes(input), () => this.#eventOfInput(input));
   }
 
-  #eventOfInput(input: Input<MessageBase>): ReplicaHappening | null {
+  #eventOfInput(input: Input): ReplicaHappening | null {
     const { config, protocol } = this.#options;
     const happening = protocol.telling.ofInput(input, this.#self, config.replicas);
     if (happening === null || (happening.kind === "timer-fired" && happening.timer === STATUS)) return null;
@@ -99,7 +89,7 @@ export class ReplicaTrace {
   }
 
   /** Call this with each effect that is carried out, in order. */
-  note(effect: Effect<MessageBase>): void {
+  note(effect: Effect): void {
     if (!this.#options.traced || effect.kind === "start-timer" || effect.kind === "cancel-timer") return;
     if (effect.kind === "persist" || effect.kind === "checkpoint-stable") this.#writer.recordsSeen += 1;
     if (effect.kind === "persist") return;

@@ -29,7 +29,12 @@ export class TraceWriter extends RingWriter {
   constructor(options: TraceWriterOptions) {
     const { folder, clusterId, replica, traced, engine, boot, state, onStopped, bounds = TRACE_BOUNDS, before = [] } = options;
     const closing = new AbortController();
-    let packing: Promise<void> | null = null;
+    let isPacking = false;
+    const pack = async () => {
+      isPacking = true;
+      await packSegments(folder, closing.signal);
+      isPacking = false;
+    };
     const standing = { view: 0, lastExecuted: 0, lowWaterMark: 0, abstaining: false, lied: false };
     super({
       folder,
@@ -39,9 +44,7 @@ export class TraceWriter extends RingWriter {
         if (begins) standing.lied = everLied(folder, [clusterId, ...before]);
         // Ignore errors, because some file systems have no hard links.
         orNull(() => keepState(folder, state));
-        packing ??= packSegments(folder, closing.signal).finally(() => {
-          packing = null;
-        });
+        if (!isPacking) void pack();
         const process = { clusterId, boot, replica, traced, ...(engine && { engine }) };
         const header: SegmentHeader = { version: TRACE_VERSION, ...process, segment, begins, standing };
         return [Buffer.from(lineOf(header))];

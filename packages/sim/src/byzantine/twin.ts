@@ -34,9 +34,9 @@ export function twin(liar: Liar): Behaviour {
    * A request that the second replica gets late: after the next request, or just before one of its own timers fires.
    * So the second replica sees the requests in another order than the first one.
    */
-  let held: Input<MessageBase> | null = null;
+  let held: Input | null = null;
 
-  const reordered = (input: Input<MessageBase>): readonly Input<MessageBase>[] => {
+  const reordered = (input: Input): readonly Input[] => {
     const isRequest = input.kind === "message" && input.signed.kind === "request";
     const isTimer = input.kind === "timer-fired" && input.timer.startsWith(TIMERS);
     if (!isRequest && !isTimer) return [input];

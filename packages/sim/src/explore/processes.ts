@@ -1,4 +1,4 @@
-import type { Effect, Happening, Input, Machine, MessageBase, ReplicaId, SessionId, Signed } from "@bft/core";
+import type { Effect, Happening, Input, Machine, ReplicaId, SessionId, Signed } from "@bft/core";
 import { NOTHING_SAVED, replicaPrincipal, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { isFrom } from "../byzantine/lie.js";
@@ -12,7 +12,7 @@ import { settingsOf } from "../world/sim-replica.js";
 import { World } from "../world/world.js";
 
 /** What can happen to a replica: a message arrives, a timer fires, or its process starts. */
-export type Cause = Input<MessageBase>;
+export type Cause = Input;
 export type Arrival = Extract<Cause, { readonly kind: "message" }>;
 
 /** A message, and the replicas that can get it, as bits. */
@@ -22,12 +22,12 @@ export type Words = Readonly<{ signed: Signed; receivers: number }>;
 export type Topic = Readonly<{ view: number; seq: number; isProposal: boolean; topic: string }>;
 
 export interface Live {
-  readonly machine: Machine<MessageBase>;
+  readonly machine: Machine;
   readonly records: Uint8Array[];
   readonly timers: Set<string>;
 }
 
-export type Effects = readonly (Effect<MessageBase> | { readonly kind: "broke"; readonly error: string })[];
+export type Effects = readonly (Effect | { readonly kind: "broke"; readonly error: string })[];
 
 /** Only their identity tells these two apart. */
 export const START: Cause = { kind: "start" };

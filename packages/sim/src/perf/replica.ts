@@ -1,15 +1,4 @@
-import type {
-  Effect,
-  Input,
-  Machine,
-  MessageBase,
-  Principal,
-  Protocol,
-  ReplicaConfig,
-  Service,
-  SessionId,
-  Signed,
-} from "@bft/core";
+import type { Effect, Input, Machine, Principal, Protocol, ReplicaConfig, Service, SessionId, Signed } from "@bft/core";
 import { changesFor, changesToSave, groupBy, range, replicaPrincipal, sameItems, sum, without } from "@bft/core";
 import type { Behaviour } from "../byzantine/lie.js";
 import { simulatedLiar } from "../protocols/registry.js";
@@ -30,7 +19,7 @@ export interface Surroundings extends Pick<Setting, "cores" | "costs" | "seed" |
   send(from: Computer, via: Principal, to: { role: Principal["role"]; id: number }, signed: Signed, notBefore: number): void;
 }
 
-type MessageInput = Extract<Input<MessageBase>, { readonly kind: "message" }>;
+type MessageInput = Extract<Input, { readonly kind: "message" }>;
 
 const NOTHING = () => {};
 
@@ -45,7 +34,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
   const ports = meteredPorts(principal, costs, computer, world.isTrusted);
   const timers = timersOf(scheduler, 1, (timer) => take({ kind: "timer-fired", timer }));
   const log = new SimLog();
-  let machine: Machine<MessageBase> | null = null;
+  let machine: Machine | null = null;
   let behaviour: Behaviour | null = null;
   let lies = 0;
   let life = 0;
@@ -61,7 +50,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     return () => (then === life ? run() : undefined);
   }
 
-  function take(input: Input<MessageBase>): void {
+  function take(input: Input): void {
     if (machine === null) return;
     if (input.kind !== "message") return computer.run(() => step(input));
     computer.run(() => {
@@ -93,7 +82,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     });
   }
 
-  function step(input: Input<MessageBase>): () => void {
+  function step(input: Input): () => void {
     if (machine === null) return NOTHING;
     computer.spend(costs.step);
     const honest = machine.step(input);
@@ -103,14 +92,14 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     return whileAlive(() => effects.forEach(carryOut));
   }
 
-  function costOf(effect: Effect<MessageBase>): number {
+  function costOf(effect: Effect): number {
     if (effect.kind === "executed") return costs.execute * sum(effect.requests, ({ operations }) => operations.length);
     if (!("signed" in effect)) return 0;
     const copies = effect.kind === "broadcast" ? others.length : 1;
     return copies * (costs.send + costOfBytes(effect.signed));
   }
 
-  function carryOut(effect: Effect<MessageBase>): void {
+  function carryOut(effect: Effect): void {
     switch (effect.kind) {
       case "persist":
         log.carryOut({ kind: "append", records: [effect.record], sync: effect.sync });

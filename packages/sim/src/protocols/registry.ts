@@ -1,4 +1,4 @@
-import { ascending, isOwnModule, type Machine, type MessageBase, type ProtocolName, type ReplicaId } from "@bft/core";
+import { ascending, isOwnModule, type Machine, type ProtocolName, type ReplicaId } from "@bft/core";
 import { protocolNamed, registerProtocol } from "@bft/core/protocols";
 import { LIES_OF_ANY } from "../byzantine/common.js";
 import { type BehaviourInfo, Liar, type LiarContext } from "../byzantine/lie.js";
@@ -49,7 +49,7 @@ export function behaviourOf(protocol: ProtocolName, name: string) {
 export function simulatedLiar(
   { protocol, seed }: { readonly protocol: ProtocolName; readonly seed: number },
   lie: { readonly name: string; readonly accomplices: readonly number[] },
-  machine: Machine<MessageBase> | null,
+  machine: Machine | null,
   own: Omit<LiarContext, "state" | "random" | "accomplices">,
 ) {
   const random = new Random(seed, `liar ${own.config.self}`);

@@ -75,9 +75,11 @@ export function stateConflict(machines: readonly Machine[]) {
 }
 
 function conflictIn(entries: readonly { id: number; seq: number; digest: string }[]) {
+  const firsts = new Map<number, { id: number; digest: string }>();
   for (const { id, seq, digest } of entries) {
-    const first = entries.find((each) => each.seq === seq);
-    if (first && first.digest !== digest) return { seq, replicas: [first.id, id] };
+    const first = firsts.get(seq);
+    if (first === undefined) firsts.set(seq, { id, digest });
+    else if (first.digest !== digest) return { seq, replicas: [first.id, id] };
   }
   return null;
 }

@@ -32,7 +32,7 @@ function outcome(kind: "agrees" | "serves" | "waits" | "unknown" | "stalled" | "
 
 const agrees = outcome("agrees", true); // all replicas are up and honest
 const serves = outcome("serves", true); // some are missing, but an honest quorum is up
-const starting = outcome("waits", false);
+const starting = outcome("waits", false); // there is no quorum yet, but replicas are starting
 const waits = outcome("waits", true); // requests must wait, for example during a view change
 const unknown = outcome("unknown", null); // a quorum needs something that might not work, such as a liar's vote
 const stalled = outcome("stalled", false); // no quorum can decide, or requests have waited for `PATIENCE_MS`

@@ -144,7 +144,7 @@ export function placeOf(seq: number, digest: string): string {
 }
 
 export type CrashLies = Lies<(liar: CrashLiar) => Behaviour>;
-export type CrashInput = Input<MessageBase>;
+export type CrashInput = Input;
 
 export function replicaMessage(input: CrashInput): { readonly message: MessageBase; readonly from: ReplicaId } | null {
   if (input.kind !== "message") return null;
