@@ -41,6 +41,7 @@ export function votesNeeded(
   { votes, fewer = 0 }: CertificateSize,
   system: Pick<QuorumSystem, "replicas" | "faults" | "quorum">,
 ): number {
+  // Older modules can have a number here, which has no effect.
   const declared = typeof votes === "function" ? votes(system) : null;
   return Math.max(1, (declared ?? system.quorum) - fewer);
 }

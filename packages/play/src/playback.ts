@@ -19,7 +19,7 @@ export class Playback {
   readonly start: number;
   t: number;
   end: number;
-  /** The reader can't drag the time past this moment. */
+  /** The reader can't drag the time past this moment. In a `Player`, it is the furthest moment shown so far. */
   seen: number;
   /** "Watch again" begins at this time. */
   protected again: number;

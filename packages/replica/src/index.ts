@@ -45,7 +45,7 @@ export {
 export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
 export { traceNow } from "./disk/machine-clock.js";
 export { readRecord } from "./disk/replica-record.js";
-export { ClusterError, dirFlag, orNull, reasonOf, refusalOf, shellWord } from "./errors.js";
+export { ClusterError, dirFlag, ignoring, orNull, reasonOf, refusalOf, shellWord } from "./errors.js";
 export { crossExamine } from "./evidence/cross-examination.js";
 export { EvidenceFolder, type KeptProof, PROOF_BYTES_MAX, type ProofFileVerdict, verifyProofText } from "./evidence/proofs.js";
 export { convertFormat2 } from "./format-2/convert.js";

@@ -112,7 +112,7 @@ export const NORMAL_CASE = mutantsOf("pbft", [
   {
     name: "no-high-water-mark",
     section: "§4.2",
-    what: "accepts sequence numbers above the window",
+    what: "has no high water mark, for sequence numbers, checkpoints or catching up",
     breaks: { ReplicaState: { high: () => () => Number.MAX_SAFE_INTEGER } },
   },
   {

@@ -122,13 +122,13 @@ export async function restart(cluster: Cluster, id: number, onReplay?: StartRepo
 export async function pause(cluster: Cluster, id: number): Promise<void> {
   refuseElsewhere(cluster, id, "pause");
   if (isPaused(cluster, id)) throw paused(cluster, id, "already-paused", "is already paused");
-  signalReplica(cluster.dir, id, "SIGSTOP");
+  if (!signalReplica(cluster.dir, id, "SIGSTOP")) throw notRunning(cluster, id);
 }
 
 export async function resume(cluster: Cluster, id: number): Promise<void> {
   refuseElsewhere(cluster, id, "resume");
   if (!isPaused(cluster, id)) throw new CliError("not-paused", `replica ${id} is not paused`);
-  signalReplica(cluster.dir, id, "SIGCONT");
+  if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
 }
 
 /** Throws if the replica is down. */

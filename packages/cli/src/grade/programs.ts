@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { jsonIn } from "@bft/core";
-import { orNull } from "@bft/replica";
+import { ignoring, orNull } from "@bft/replica";
 import { FIRST_LINE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
 import { bundled } from "../command-line/bundled.js";
 import { LIMITS, PLACES, REASONS } from "./limits.js";
@@ -162,7 +162,7 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
 
   /** Fails if the program has printed an extra line, because that line would be mistaken for the next answer. */
   function refuseUnasked(): void {
-    const count = orNull(() => readSync(pipe.peek, buffer)) ?? 0;
+    const count = ignoring(["EAGAIN"], () => readSync(pipe.peek, buffer)) ?? 0;
     if (count > 0) fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
   }
 

@@ -74,6 +74,7 @@ export async function runCluster(request: RunRequest, { output, signals }: Conte
   const what = `${counted(config.replicas.length, "replica")} (${settings})`;
   output.hint(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`);
   noteUnauthenticated(output, config);
+  // A new cluster has just copied its protocol, so skip the slow comparison.
   output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
   if (detach) return (await leaveRunning(start)) ? 0 : 1;
   await keepRunning(start, dashboard && !output.json && hasScreen(), signals(), lock.release);
@@ -110,7 +111,7 @@ function startReplicas({ cluster, stopping, isDownAsked }: Start, report: StartR
 
 async function keepRunning(start: Start, showsDashboard: boolean, signals: Signals, unlock: () => void): Promise<void> {
   const { cluster, stopping, output } = start;
-  const until = once(stopping.signal, "abort");
+  const until = stopping.signal.aborted ? Promise.resolve() : once(stopping.signal, "abort");
   const lifeline = await openLifeline(cluster.dir);
   void signals.first.then(() => stopping.abort());
   try {

@@ -66,7 +66,7 @@ export function onAccept(r: PaxosState, leader: ReplicaId, message: Accept, byte
   return null;
 }
 
-/** The leader is also an acceptor, so it saves its proposal here before it asks the other acceptors. */
+/** Accepts and saves a proposal. The leader calls this too, before it asks the other acceptors. */
 export function accept(r: PaxosState, leader: ReplicaId, instance: Instance, proposal: Proposal): void {
   invariant(proposal.ballot === r.promised, "an acceptor accepts only proposals of the ballot that it promised last");
   invariant((instance.accepted?.ballot ?? -1) < proposal.ballot, "an acceptor accepts one proposal for each ballot and instance");

@@ -70,8 +70,9 @@ export class Patience {
   failedViews = 0;
   calmIntervals = 0;
   wasUpToDate = true;
-  /** Whether a request was executed in this view, and since the last call of `isIdle`. */
+  /** True if a request was executed in this view. */
   hasViewWorked = false;
+  /** True if a request was executed since the last call of `isIdle`. */
   hasWorked = false;
   /** The requests that were executed since the primary was last judged, and how many of them were late. */
   executed = 0;

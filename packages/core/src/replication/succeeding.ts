@@ -62,7 +62,7 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
   const { self, start } = config;
   /** The first END of each replica. A correct replica never signs a second. */
   const ends = new Map<ReplicaId, Signed<End>>();
-  /** The replicas that have sent us the proof of the end. */
+  /** The replicas that have sent us the proof of the end. Empty until `proof` exists. */
   const proven = new Set<ReplicaId>();
   const liars = new Set<ReplicaId>();
   const effects: Effect[] = [];

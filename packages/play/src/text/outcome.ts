@@ -17,7 +17,7 @@ export function harmAt(now: Moment): string | null {
   return disagreement !== null && shown(disagreement.at) > 0 ? disagreementText(run, disagreement) : null;
 }
 
-/** Sums up what has happened. Use this only if `harmAt` has nothing to say. */
+/** Sums up what has happened, or why there is no answer yet. Use this only if `harmAt` has nothing to say. */
 export function outcomeAt(now: Moment): string {
   const { run, facts } = now;
   if (now.open.length > 0 || (run.isRecorded && endsUndecided(now))) return whyNoAnswer(now);

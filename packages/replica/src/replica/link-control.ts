@@ -57,6 +57,7 @@ function changedFault(before: LinkFault, id: number, change: LinkChange): LinkFa
   }
 }
 
+/** cli/src/play/page.ts reads this text back. */
 export function faultText({ cut, ...impairment }: LinkFault): string {
   if (cut) return "cut";
   const wrong = Object.entries(impairment).filter(([, value]) => value > 0);

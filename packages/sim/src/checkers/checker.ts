@@ -53,7 +53,10 @@ export type EventKind = TraceEvent["kind"];
 export type EventOf<K extends EventKind> = Extract<TraceEvent, { readonly kind: K }>;
 export type Executed = EventOf<"executed">;
 
-/** Judges a trace, one event at a time, and never throws. From lying replicas, it sees only `sent` and `broke` events. */
+/**
+ * Judges a trace, one event at a time, and never throws. From lying replicas, it sees only `sent` and `broke` events.
+ * It sees no requests or answers of lying clients.
+ */
 export interface Checker {
   readonly name: string;
   readonly interests: readonly EventKind[];

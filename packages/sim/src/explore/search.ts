@@ -84,7 +84,7 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
     return [...causes.flatMap((cause) => replicas.lieIn(plan, step.before.replica, cause)), ...step.events];
   }
 
-  /** The simulator must confirm each finding, because the search ignores signers. A run without restarts is preferred. */
+  /** The simulator must confirm each finding, because the search ignores who signed a certificate. A run without restarts is preferred. */
   function confirmed(cluster: Cluster): Plan | null {
     return failing(cluster, false) ?? failing(cluster, true);
   }

@@ -160,6 +160,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     // A request in `taken` had a wrong answer before the pending request `last`. So it has revealed the effect of `last`.
     const unobserved = taken.length > 0 ? null : last;
     const all = [...chosen, ...taken];
+    // Only answered requests count. They have the numbers below `end`.
     const highest = all.reduce((a, b) => (b < end ? Math.max(a, b) : a), path.at(-1)?.highest ?? -1);
     const step: Step = { state, unobserved, made: all, highest, moves: [], tried: 0, runs: null };
     path.push(step);

@@ -46,6 +46,7 @@ export function withRoles(seed: number, options: PlanOptions) {
     const pinned = options["client-behaviour"];
     return { client: clients - 1 - index, behaviour: known(CLIENT_BEHAVIOURS, pinned === ANY ? name : pinned) };
   });
+  // `wipes` is capped, because each wipe takes its replica from `wiped`.
   const draft = { ...options, seed, lying, lyingClients, correct, wiped, wipes: wiped.length, faulty, struck: ids };
   if (!options["keep-up"] || options.changes > 0) return { ...draft, core: coreOf(random, options, correct, wiped) };
   const others = new Random(seed, "struck").sample(without(correct, ...wiped), f - faulty.length);

@@ -15,7 +15,9 @@ export interface Conditions {
 }
 
 type Executed = EventOf<"executed">;
-type EventsByKind = <K extends EventKind>(kind: K) => readonly EventOf<K>[];
+const KEPT = ["invoked", "sent", "executed", "replied", "answered", "broke"] as const satisfies readonly EventKind[];
+type Kept = (typeof KEPT)[number];
+type EventsByKind = <K extends Kept>(kind: K) => readonly EventOf<K>[];
 
 export interface Judgement {
   readonly failure: Violation | null;
@@ -34,7 +36,7 @@ export function judge(
   const liars = lyingReplicas(plan).map((id) => `replica ${id}`);
   const events: TraceEvent[] = [];
   const observe = (event: TraceEvent) => {
-    events.push(event);
+    if (KEPT.includes(event.kind as Kept)) events.push(event);
     if (event.kind === "took" && liars.includes(event.via) && !liars.includes(`replica ${event.replica}`))
       protocol.journal().hearLiar(event.replica, event.id);
     onEvent?.(event);
@@ -42,7 +44,7 @@ export function judge(
   const rules = isRandom ? [] : [() => flood(FLOOD.stages)];
   if (promptMs !== undefined) rules.push(() => prompt(promptMs));
   const { violation, stats } = simulate(plan, observe, rules);
-  const all = <K extends EventKind>(kind: K) => events.filter((event) => event.kind === kind) as EventOf<K>[];
+  const all = <K extends Kept>(kind: K) => events.filter((event) => event.kind === kind) as EventOf<K>[];
   const failure = violation && { ...violation, what: EXPLANATIONS[violation.checker]?.(violation, all) ?? violation.what };
   return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered, all };
 }

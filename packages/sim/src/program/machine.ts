@@ -65,6 +65,7 @@ export function programMachine(
     const text = (line: Line) => JSON.stringify(line);
     if (input.kind === "start") {
       const more = seed === null ? {} : { appended, seed };
+      // `type` must come first, because cli/src/grade/programs.ts recognises this line by its beginning.
       return text({ type: "init", id: self, n: replicas, f: faults, saved, executed, ...more });
     }
     if (input.kind === "timer-fired") return text({ type: "timer", name: input.timer });

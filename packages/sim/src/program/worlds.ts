@@ -19,7 +19,7 @@ export interface Trouble {
   readonly liars?: Plan["liars"];
   readonly twins?: readonly number[];
   readonly happens?: readonly Action[];
-  /** The replicas that must keep the cluster working after `endsAt`. By default, all correct ones that are not dead by then. */
+  /** The replicas that must keep the cluster working after `endsAt`. By default, all correct ones that the script doesn't leave dead. */
   readonly core?: readonly number[];
   /** The speed of each replica's clock: 2 is twice as fast as it should be. */
   readonly clockRates?: readonly number[];

@@ -221,7 +221,8 @@ export class World implements Surroundings {
       case "replace":
         say(`the operator replaces ${name}`);
         return this.#change(deed);
-      default:
+      case "grow":
+      case "shrink":
         say(`the operator lets the cluster ${deed.kind} to f = ${deed.faults}`);
         return this.#change(deed);
     }

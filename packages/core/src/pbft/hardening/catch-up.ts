@@ -92,6 +92,7 @@ export function enterEpoch(r: ReplicaState): void {
   r.newView = null;
   r.minSeq = start;
   r.viewChanges.clear();
+  // No vote from an earlier epoch counts.
   r.log.forgetVotes(start);
   r.lastAssigned = r.lastExecuted;
   r.preparedBefore = Math.min(r.preparedBefore, start) as SeqNum;

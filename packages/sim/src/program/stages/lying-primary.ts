@@ -59,6 +59,7 @@ export const LYING_PRIMARY = [
     }),
     rule("A liar does not choose the view that a patient replica joins.", { ...lying(0, "ambitious"), clockRates: [1, 1, 1, 2] }),
     rule("A view is a whole number.", (world) => {
+      // The dead replica 3 is in the core, so it must work again after `endsAt`.
       world.has({ ...lying(0, "halfway"), clockRates: [4, 1, 1, 1], endsAt: world.viewChanged, core: BACKUPS });
       world.at(0, kill(3));
     }),
