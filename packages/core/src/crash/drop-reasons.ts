@@ -1,6 +1,6 @@
 import { bound, fault, repeat, timing } from "../replication/explanations.js";
 
-/** Several protocols share these reasons. To add one, follow the comment in raft/drop-reasons.ts. */
+/** To add a reason, follow the comment in raft/drop-reasons.ts. */
 export const SHARED_REASONS = {
   "not-from-the-client": fault("its signer is not the client that it names"),
   "unknown-client": fault("this cluster has no such client"),

@@ -8,18 +8,17 @@ import type { CrashState } from "./state.js";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
 
-/** `M` is the type of the messages between replicas. `reasonToDrop` and `onMessage` return null to accept a message. */
+/** `M` is the type of the messages between replicas. */
 interface Rules<M extends MessageBase, R extends MessageBase> {
   leadership(): Leadership;
   reasonToDrop?(from: ReplicaId, message: ClientMessage | M): string | null;
   onMessage(from: ReplicaId, signed: Signed<M>): string | null;
   /** `timer` is null when the replica starts. */
   onTimer(timer: string | null): void;
-  /** Takes every step that has become possible. */
   advance(): void;
   /** Lets a replica that lost its disk vote again, from `view` on. Without `join`, such a replica never votes again. */
   join?(view: View): void;
-  /** Returns the records that, together with the snapshot, replace the log on disk (Raft §7). */
+  /** These records and the snapshot replace the log on disk (Raft §7). */
   restate(): readonly R[];
   inspect(): ProtocolStatus;
 }
@@ -44,7 +43,6 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
     return rules.onMessage(via.id, signed as Signed<M>);
   }
 
-  /** A replica that lost its disk asks to vote again, until the cluster has executed that request. */
   function onTimer(timer: string | null): void {
     if (r.lostDisk && (timer === null || timer === JOIN_TIMER)) {
       r.broadcast(r.sign(joinRequest(r)));
@@ -85,7 +83,6 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
   };
 }
 
-/** Returns the reason why `from` must not send such a message to this replica, or null. */
 export function reasonToDropSender(
   r: Parameters<typeof reasonToDropRequest>[0],
   from: Principal,

@@ -15,7 +15,7 @@ export function due(ticks: number): boolean {
 
 const isPowerOfTwo = (count: number) => (count & (count - 1)) === 0;
 
-/** Returns the first items, up to `most` items and `bytesMax` bytes. The very first item always fits. */
+/** The first item always fits. */
 export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, bytesOf: (item: T) => Uint8Array): T[] {
   const taken: T[] = [];
   let bytes = 0;
@@ -51,7 +51,7 @@ export class Patience {
     this.#attempts = Math.min(this.#attempts + 1, DOUBLINGS_MAX);
   }
 
-  /** Call this when a replaced leader turns out to be alive. Replacing it was then a mistake. */
+  /** Call this when a replaced leader turns out to be alive. */
   hearOldLeader(): void {
     if (!this.#isMistaken) this.#mistakes = Math.min(this.#mistakes + 1, CALM_DOUBLINGS_MAX);
     this.#isMistaken = true;
@@ -86,7 +86,7 @@ export class Patience {
 
 /** A replica keeps this many checkpoint intervals and bytes of old entries, for replicas that are behind. */
 export const KEPT = { intervals: 16, bytes: 32 << 20 };
-/** For a replica that fetches a snapshot, more is kept. If the entries after the snapshot were discarded, it would have to start over. */
+/** A replica that fetches a snapshot would have to start over if the entries after that snapshot were discarded. */
 const KEPT_AFTER_FETCH = { intervals: 512, bytes: 256 << 20 };
 /** After this many heartbeats of silence, a replica no longer counts as fetching a snapshot. */
 export const FETCHING_TICKS = 64;
@@ -122,7 +122,7 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     return state;
   }
 
-  /** Reads a value in a record. @throws RecoveryError that names `place`, such as `entry 7` */
+  /** @throws RecoveryError that names `place`, such as `entry 7` */
   savedValue(bytes: Uint8Array, place: string): Value {
     const value = readValue(bytes, this.ports);
     if (value === null) throw new RecoveryError(`the value of ${place} in the log cannot be read`);
@@ -136,7 +136,7 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     this.snapshot = snapshot;
   }
 
-  /** The interval between heartbeats is at most a third of the timeout, so that one lost heartbeat does not start an election. */
+  /** At most a third of the timeout, so that one lost heartbeat does not start an election. */
   get heartbeatMs(): number {
     return clamp(this.config.statusIntervalMs, 1, Math.floor(this.config.viewChangeTimeoutMs / 3));
   }

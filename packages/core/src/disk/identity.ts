@@ -5,7 +5,7 @@ import { endOf, heritageOf, isUsable } from "../replication/replicated-state.js"
 import type { Change, Decision, Found, NamedLog, ReplicaRecord } from "./record.js";
 import { decide, NEVER_VOTED, withoutEarlierLogs, withoutPlace } from "./record.js";
 
-/** Durable data is missing or damaged. `message` is a clause that says what is wrong. */
+/** `message` is a clause that says what is wrong. */
 export class DamageError extends Error {
   override readonly name = "DamageError";
 }
@@ -35,7 +35,7 @@ export class Identity {
   #cluster: ClusterHere = { id: "", earlier: [], key: null };
   #record: ReplicaRecord | null = null;
   #hadRecord = true;
-  /** The outcome of replaying each log, by the log's name. It is cached, because replaying takes time. */
+  /** Caches the slow replay of each log, by the log's name. */
   readonly #read = new Map<string, Heritage | Error>();
 
   constructor(disk: Disk, isSpread: boolean) {

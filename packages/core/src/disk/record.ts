@@ -17,7 +17,7 @@ export interface ReplicaRecord {
 
 export interface NamedLog {
   readonly cluster: string;
-  /** The name of the log's folder. Empty if the replica is not a member of this cluster, and so has no log for it. */
+  /** The name of the log's folder. Empty if the replica is not a member of this cluster. */
   readonly name: string;
   /** True if the replica might have lost votes in this cluster, and has not yet written that fact into the log. */
   readonly lost: boolean;
@@ -39,7 +39,7 @@ export interface Found {
   readonly read: (log: NamedLog) => "knows-votes" | "lost-votes" | "damaged";
 }
 
-/** A change to the replica's folder. The replica can crash before any change. */
+/** The replica can crash before any change to its folder. */
 export type Change = Readonly<
   | { kind: "create-log" | "remove-log" | "set-aside"; name: string }
   /** Replaces the record atomically. */
@@ -132,7 +132,7 @@ function removing(logs: readonly string[], { logs: named }: ReplicaRecord): read
   return logs.filter((name) => !named.some((log) => log.name === name)).map((name) => ({ kind: "remove-log", name }));
 }
 
-/** A name contains the cluster and a number, because a cluster's log can be lost and begun again. */
+/** A name ends with a number, because a cluster's log can be lost and begun again. */
 const LOG_NAME = /^log-([^-]+)-(\d+)$/;
 
 export function isLogName(name: string): boolean {
@@ -152,7 +152,7 @@ function newName(cluster: string, last: NamedLog | undefined): string {
   return `log-${partOf(cluster)}-${before + 1}`;
 }
 
-/** Finds the newest log of each cluster. Without a record, nobody knows whether a log has all votes, so each counts as `lost`. */
+/** Without a record, nobody knows whether a log has all votes, so each counts as `lost`. */
 function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
   return [...cluster.earlier, cluster.id].flatMap((id) => {
     const names = logs.filter((name) => LOG_NAME.exec(name)?.[1] === partOf(id));
@@ -170,7 +170,7 @@ export function withoutPlace({ key, logs }: ReplicaRecord, cluster: string, read
   return { key, logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }], heard: [] };
 }
 
-/** Clears the `lost` flags. Call this once the newest log itself says that votes are lost, or once the replica has joined again. */
+/** Call this once the newest log itself says that votes are lost, or once the replica has joined again. */
 export function withLossInLog(record: ReplicaRecord): ReplicaRecord {
   return { ...record, logs: record.logs.map((log) => ({ ...log, lost: false })) };
 }

@@ -8,7 +8,7 @@ import type { PaxosDropReason } from "./drop-reasons.js";
 import type { Accept, Ballot, Heartbeat, Prepare } from "./messages.js";
 import { acceptedRecord, follow, type Instance, noteLeader, type PaxosState, type Proposal } from "./state.js";
 
-/** If an acceptor has more proposals than this, its promise continues in another message. */
+/** A longer promise continues in another message. */
 const PROMISE_PROPOSALS_MAX = 1024;
 
 /** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */
@@ -49,7 +49,7 @@ export function onAccept(r: PaxosState, leader: ReplicaId, message: Accept, byte
   const { ballot, seq, digest, chosen } = message;
   if (ballot < r.promised) return refuse(r, leader, ballot);
   noteLeader(r, leader, ballot, chosen);
-  // This replica has executed and discarded this instance, so the leader is behind. The refusal tells the leader to catch up.
+  // This replica has executed and discarded this instance, so the refusal tells the leader to catch up.
   if (seq <= r.low) return refuse(r, leader, ballot, "below-window");
   if (seq > r.high || r.isLate) return "above-window";
   const known = r.instances.get(seq);
@@ -66,7 +66,7 @@ export function onAccept(r: PaxosState, leader: ReplicaId, message: Accept, byte
   return null;
 }
 
-/** Accepts and saves a proposal. The leader calls this too, before it asks the other acceptors. */
+/** The leader calls this too, before it asks the other acceptors. */
 export function accept(r: PaxosState, leader: ReplicaId, instance: Instance, proposal: Proposal): void {
   invariant(proposal.ballot === r.promised, "an acceptor accepts only proposals of the ballot that it promised last");
   invariant((instance.accepted?.ballot ?? -1) < proposal.ballot, "an acceptor accepts one proposal for each ballot and instance");

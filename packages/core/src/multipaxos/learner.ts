@@ -2,7 +2,7 @@ import { executeRequests, reply } from "../replication/requests.js";
 import type { PaxosRecord } from "./messages.js";
 import type { Instance, PaxosState, Proposal } from "./state.js";
 
-/** §3: executes the next instance. Returns false if its chosen value is not known yet. Only the leader replies to clients. */
+/** §3: executes the next instance. Returns false if its chosen value is not known yet. */
 export function executeNext(r: PaxosState): boolean {
   const instance = r.instances.get(r.nextToExecute);
   const chosen = instance && chosenIn(r, instance);

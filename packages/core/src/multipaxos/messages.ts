@@ -27,7 +27,6 @@ const SHAPES = {
   accept: shape(35, { ballot, seq, digest, chosen: seq }),
   /** Phase 2b (§2.2): the sender has accepted the proposal. Only the leader hears of it, as the distinguished learner (§2.3). */
   accepted: shape(36, { ballot, seq, digest }),
-  /** Every instance up to `chosen` is chosen. */
   heartbeat: shape(37, { ballot, chosen: seq }),
   /** Answers a heartbeat. */
   alive: shape(42, { ballot, executed: seq }),

@@ -54,7 +54,7 @@ function startPhase1(r: PaxosState, above: Ballot, because: string): void {
 }
 
 /**
- * Resends the prepare request to the acceptors whose promise is incomplete. Unlike in the paper, the ballot stays the same.
+ * Unlike in the paper, a repeated prepare request keeps its ballot.
  * Otherwise, a replica that was cut off would return with a much higher ballot, and depose the leader.
  */
 export function prepareAgain(r: PaxosState): void {
@@ -68,8 +68,8 @@ export function prepareAgain(r: PaxosState): void {
 }
 
 /**
- * A leader that is about to stop picks a successor: the acceptor that it heard from last. It sends the successor an unrequested promise for
- * the successor's next ballot. The successor then starts phase 1, as any replica may (§2.4).
+ * A leader that is about to stop sends an unrequested promise to the acceptor that it heard from last.
+ * The promise is for that successor's next ballot. The successor then starts phase 1, as any replica may (§2.4).
  */
 export function handOver(r: PaxosState): void {
   if (r.leading === null) return;
@@ -108,7 +108,7 @@ function readProposals(r: PaxosState, { ballot, from, low, accepted, complete }:
   const proposals = new Map<SeqNum, Proposal>();
   let next = Math.max(from, low + 1);
   for (const each of accepted) {
-    // An acceptor keeps at most `keptMax` instances, and has accepted nothing in the ballot that it promises.
+    // A promise covers at most `keptMax` instances, and its acceptor has accepted nothing in the ballot that it promises.
     if (each.seq < next || each.seq > low + r.keptMax || each.ballot >= ballot) return null;
     const value = acceptableValue(r, each.digest, each.bytes);
     if (typeof value === "string") return null;

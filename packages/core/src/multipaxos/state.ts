@@ -12,7 +12,7 @@ export type Proposal = Readonly<{ ballot: Ballot; value: Value }>;
 export interface Instance {
   readonly seq: SeqNum;
   accepted: Proposal | null;
-  /** The acceptors that are known to have accepted `accepted`. Only the leader hears from all of them. */
+  /** Only the leader hears from all acceptors of `accepted`. */
   readonly acceptors: Set<ReplicaId>;
   /** The chosen value, and the ballot in which this replica learned it. */
   chosen: Proposal | null;
@@ -24,7 +24,7 @@ export function acceptedRecord(seq: SeqNum, { ballot, value }: Proposal): PaxosR
 }
 
 class Instances extends Map<SeqNum, Instance> {
-  /** Creates the instance if necessary. `seq` must be above `low`, and at most `high`. */
+  /** `seq` must be above `low`, and at most `high`. */
   at(seq: SeqNum): Instance {
     return getOrCreate(this, seq, (): Instance => ({ seq, accepted: null, acceptors: new Set(), chosen: null, proposedAt: 0 }));
   }
@@ -61,7 +61,7 @@ interface Candidacy {
 
 interface PromiseSoFar {
   readonly low: SeqNum;
-  /** A long promise arrives in several messages. The next message begins at this instance. Null once the promise is complete. */
+  /** The instance at which the next message of a long promise begins. Null once the promise is complete. */
   readonly next: SeqNum | null;
   readonly accepted: ReadonlyMap<SeqNum, Proposal>;
 }
@@ -88,7 +88,7 @@ interface Fetching {
 /** Each replica is a proposer, an acceptor and a learner (§2.5). */
 export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   promised = 0 as Ballot;
-  /** Equals `promised` if that ballot has a leader. Null otherwise. */
+  /** Equals `promised` if that ballot has a leader. */
   entered: Ballot | null = 0 as Ballot;
   leading: Leading | null = null;
   candidacy: Candidacy | null = null;
@@ -111,11 +111,11 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   transfer: Transfer | null = null;
   /** The snapshot part last sent to each replica, and the parts after it. */
   readonly cursors = new Map<ReplicaId, { current: StatePart; readonly parts: Iterator<StatePart, never> }>();
-  /** Each replica's latest `fetch`, and the tick in which it arrived. */
+  /** Each replica's latest `fetch`. */
   readonly fetching = new Map<ReplicaId, Fetching>();
   readonly answered = new Map<ReplicaId, number>();
 
-  /** How many instances a replica keeps at most: those in the window, and older ones for replicas that are behind. */
+  /** The most instances that a promise covers: those in the window, and older ones for replicas that are behind. */
   get keptMax(): number {
     return (KEPT.intervals + 1) * this.config.checkpointInterval + this.window;
   }

@@ -36,7 +36,7 @@ export function inspect(r: ReplicaState): MachineStatus {
   };
 }
 
-/** Implements `Machine.memory`. It omits the votes of a complete quorum, because the next steps do not depend on who voted. */
+/** PBFT's `Machine.memory` omits the votes of a complete quorum, because the next steps do not depend on who voted. */
 export function memory(r: ReplicaState): unknown {
   const { view, inView, viewChanges, newView, lastAssigned, lastExecuted, waitedInVain, preparedBefore, forgotten } = r;
   const slots = r.log.slots().map(({ phase, prepares, commits, committed, certificate, batches }) => ({

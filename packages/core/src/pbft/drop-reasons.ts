@@ -1,7 +1,6 @@
 import { SHARED_REASONS } from "../crash/drop-reasons.js";
 import { bound, fault, type ReasonTable, repeat, timing } from "../replication/explanations.js";
 
-/** Takes reasons that all protocols share, and adds the section of PBFT's papers. */
 function shared<Reason extends keyof typeof SHARED_REASONS>(section: string, ...reasons: Reason[]): ReasonTable<Reason> {
   return Object.fromEntries(reasons.map((reason) => [reason, { ...SHARED_REASONS[reason], section }])) as ReasonTable<Reason>;
 }

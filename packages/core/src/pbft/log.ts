@@ -14,7 +14,7 @@ export type Phase =
   /** This replica has sent its commit, unless it is `abstaining`. */
   | { readonly name: "prepared"; readonly prePrepare: Signed<PrePrepare> };
 
-/** A batch with the proof that it committed. The proof holds in every view. */
+/** The proof that a batch committed holds in every view. */
 export interface CommittedBatch {
   readonly batch: Batch;
   readonly view: View;
@@ -23,7 +23,7 @@ export interface CommittedBatch {
   readonly prepared: ClaimedCertificate | null;
 }
 
-/** What this replica knows about one sequence number. Per view, a liar can add at most one prepare, one commit and one batch. */
+/** Per view, a liar can add at most one prepare, one commit and one batch. */
 export class Slot {
   readonly seq: SeqNum;
   phase: Phase = { name: "empty" };
@@ -36,7 +36,7 @@ export class Slot {
   readonly batches = new Map<Digest, Batch>();
   /** For each missing batch: the number of status intervals in which this replica has asked for it in this view. */
   readonly asked = new Map<Digest, number>();
-  /** Replicas that voted for another digest, and were shown the pre-prepare (`showPrePrepare`). */
+  /** Replicas that have got the pre-prepare from `showPrePrepare`. */
   readonly shown = new Set<ReplicaId>();
   /** Replicas that contradicted themselves in this slot. Each is reported once. */
   readonly accused = new Set<ReplicaId>();
@@ -53,7 +53,6 @@ export class Slot {
     return this.phase.name === "proposed" ? this.phase.unproven : null;
   }
 
-  /** `digest` and `batch` are those of the pre-prepare. */
   get digest(): Digest | undefined {
     return this.prePrepare?.message.digest;
   }
@@ -130,7 +129,7 @@ export class Log {
     }
   }
 
-  /** Forgets all votes. Keeps only the committed batches up to `decided`, because replicas that are behind need them. */
+  /** Keeps only the committed batches up to `decided`, because replicas that are behind need them. */
   forgetVotes(decided: SeqNum): void {
     for (const [seq, { committed }] of [...this.#slots]) {
       this.#slots.delete(seq);

@@ -11,7 +11,7 @@ export { type Claimed, claimOf, type LastSession, type Reply, type Request } fro
 
 const { replicasMax, slotsMax } = WIRE_LIMITS;
 
-/** A signed message inside another message. Decoding never goes deeper than new-view > view-change > vote. */
+/** Decoding never goes deeper than new-view > view-change > vote. */
 function within<M extends MessageBase>(kind: M["kind"]): Field<Claimed<M>> {
   return claimed<M>(() => pbftCodec, kind);
 }
@@ -31,9 +31,9 @@ export type ClaimedCertificate = Struct<typeof certificate>;
 
 const viewChange = {
   newView: view,
-  /** n: the latest stable checkpoint for which replica i has the state, or 0 for the initial state. */
+  /** n: the latest stable checkpoint for which replica i has the state. */
   stableSeq: seq,
-  /** C: a quorum of checkpoints for `stableSeq`. Empty if `stableSeq` is 0. */
+  /** C: a quorum of checkpoints for `stableSeq`. Empty for the state with which the cluster began. */
   checkpoints,
   /** P: the batches above `stableSeq` that prepared at i, in order and without duplicates. */
   prepared: list(struct(certificate), slotsMax),

@@ -13,7 +13,7 @@ import type { ReplicaState } from "./state.js";
 /** The set V of §4.4. It must not be empty. */
 type ViewChanges = readonly { readonly message: ViewChange }[];
 
-/** Returns a view-change in V whose C proves min-s, the latest stable checkpoint in V (§4.4). */
+/** The view-change whose C proves min-s, the latest stable checkpoint in V (§4.4). */
 export function proofOfMin(V: ViewChanges): ViewChange {
   return V.map(({ message }) => message).reduce((best, each) => (each.stableSeq > best.stableSeq ? each : best));
 }

@@ -33,7 +33,7 @@ export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): 
   return slot === null ? null : reasonToDropLateVote(slot, from, vote);
 }
 
-/** Drops repeated and needless votes. A replica's first contradictory vote passes, because it proves a lie. */
+/** A replica's first contradictory vote passes, because it proves a lie. */
 function reasonToDropLateVote(slot: Slot, from: ReplicaId, vote: Vote): DropReason | null {
   const { phase, digest, committed } = slot;
   const earlier = earlierVote(slot, from, vote);
@@ -197,7 +197,7 @@ export function executeNext(r: ReplicaState): boolean {
   return true;
 }
 
-/** Replies only to the requests in `answered`. A restart repeats executions without any replies. */
+/** Replies only to the requests in `answered`, which is empty during a restart. */
 export function executeBatch(r: ReplicaState, seq: SeqNum, batch: Batch, answered: ReadonlySet<Request> = new Set()) {
   invariant(seq === r.nextToExecute, "batches are executed in the order of their sequence numbers");
   const executed = executeRequests(r, seq, batch.commands, (request, result) => {

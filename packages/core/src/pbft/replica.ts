@@ -109,7 +109,7 @@ function onMessage(r: ReplicaState, received: PbftSigned, via: Principal): void 
   const { signer, kind } = received;
   const reason = reasonToDrop(r, signer, received.message);
   if (reason !== null) return r.drop(signer, kind, reason);
-  // Attachments are not signed, so a liar could add one to any message to fill the memory. Keep it only if this kind carries a batch.
+  // Attachments are not signed, so a liar could add one to any message to fill the memory.
   const signed = CARRIES_BATCH.has(kind) ? received : { ...received, attachment: null };
   if (signed.kind === "request" || signed.kind === "fetch-session") {
     const refusal = signed.kind === "request" ? onRequest(r, signed, via) : onFetchSession(r, signed.message, via);

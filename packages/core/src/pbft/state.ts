@@ -23,7 +23,7 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   lastAssigned = 0 as SeqNum;
 
   readonly viewChanges = new Map<ReplicaId, Signed<ViewChange>>();
-  /** The new-view that started this view. Null during a view change, and in a view that needed none. */
+  /** Null during a view change, and in a view that needed none. */
   newView: Signed<NewView> | null = null;
   /** A short new-view waits here while some of its view-changes are missing (hardening/short-new-view.ts). */
   shortNewView: Signed<ShortNewView> | null = null;

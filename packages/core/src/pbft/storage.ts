@@ -15,7 +15,7 @@ import { installNewView, leaveView } from "./view-change.js";
 const AMNESIA = { kind: "amnesia", unused: 0 as SeqNum } as const;
 
 /**
- * Replays the log. The replica signs its own votes again, and gets the same signatures as before, because Ed25519 is deterministic.
+ * The replica signs its votes again and gets the same signatures, because Ed25519 is deterministic.
  * @throws RecoveryError if records are missing, cannot be read or contradict the saved state
  */
 export function recover(r: ReplicaState, saved: SavedState): void {
@@ -77,16 +77,13 @@ function replay(r: ReplicaState, record: PbftRecord): void {
   }
 }
 
-/**
- * Returns null if `seq` is below the window.
- * @throws RangeError if `seq` is above the window. Somebody has then reduced the checkpoint interval, and votes would be lost.
- */
+/** If `seq` is above the window, somebody has reduced the checkpoint interval, and votes would be lost. */
 function slotAgain(r: ReplicaState, seq: SeqNum): Slot | null {
   if (seq > r.high) throw new RangeError(INTERVAL_TOO_SMALL);
   return r.log.slot(seq);
 }
 
-/** Restores a vote. If its view has ended, restores only the batch and the certificate, which a new-view can still need. */
+/** If the vote's view has ended, restores only the batch and the certificate, which a new-view can still need. */
 function voteAgain(r: ReplicaState, record: PbftRecord & { kind: "accepted" | "prepared" }): void {
   const { view, seq, digest } = record.prePrepare.message;
   const slot = slotAgain(r, seq);

@@ -42,7 +42,6 @@ export function handOver(r: ReplicaState): void {
   if (r.inView && r.isPrimary && !r.abstaining) giveUp(r, "this replica is about to stop");
 }
 
-/** Asks for the next view, if there is a reason. */
 export function giveUp(r: ReplicaState, because: string | null): void {
   if (because !== null) startViewChange(r, (r.view + 1) as View, because);
 }

@@ -32,7 +32,7 @@ export function inspect(r: RaftState): ProtocolStatus {
   };
 }
 
-/** The replicas that are known to have the entry. A follower knows only of itself and its leader. */
+/** A follower knows only that it and its leader have the entry. */
 function storedAt({ followers, self, leader }: RaftState, index: number): readonly number[] {
   const others = [...followers].filter(([, { matchIndex }]) => matchIndex >= index).map(([id]) => id);
   return ascending(new Set([self, leader ?? self, ...others]));

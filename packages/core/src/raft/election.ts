@@ -43,7 +43,7 @@ export function adoptTerm(r: RaftState, from: ReplicaId, message: ServerMessage)
 
 /**
  * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop waits until a follower has the whole log.
- * Unlike in the thesis, the leader sends no TimeoutNow. Instead, it sends that follower an unrequested vote for the next term.
+ * Unlike in the thesis, it sends that follower an unrequested vote for the next term instead of a TimeoutNow.
  */
 export function handOver(r: RaftState): void {
   if (r.role.kind !== "leader" || !r.role.isLeaving || epochOf(r.term + 1) > r.state.epoch.number) return;
@@ -86,7 +86,7 @@ export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVot
   return null;
 }
 
-/** §5.4.1: the later last term wins. If the terms are equal, the longer log wins. */
+/** §5.4.1: the later last term wins, and then the longer log. */
 function isUpToDate(r: RaftState, { lastLogTerm, lastLogIndex }: RequestVote): boolean {
   if (lastLogTerm !== r.log.lastTerm) return lastLogTerm > r.log.lastTerm;
   return lastLogIndex >= r.log.lastIndex;

@@ -54,7 +54,7 @@ function onMessage(r: RaftState, from: ReplicaId, message: ServerMessage): RaftD
   }
 }
 
-/** §5.2: only the leader of a term sends entries and snapshots. Returns the reason why `from` cannot be the leader, or null. */
+/** §5.2: only the leader of a term sends entries and snapshots. */
 function followLeader(r: RaftState, from: ReplicaId, { term }: ServerMessage): RaftDropReason | null {
   if (term < r.term) {
     r.patience.hearOldLeader();

@@ -17,7 +17,7 @@ export const HEARTBEAT_TIMER = "heartbeat";
  */
 const FOLLOWER_WINDOWS = 4;
 const NO_OPS_MAX = 1024;
-/** The most entries in one message. They fit into a follower's reserve for no-ops, which is mostly unused. */
+/** The entries of one message fit into a follower's reserve for no-ops, which is mostly unused. */
 const ENTRIES_MAX = NO_OPS_MAX / 2;
 
 /** §5.3. The steps repeat, because each executed entry makes room for a new one. */
@@ -137,7 +137,7 @@ function conflictStart(r: RaftState, prevLogIndex: Index): number {
 
 function readEntries(r: RaftState, message: AppendEntries): readonly LogEntry[] | RaftDropReason {
   const { term: leaderTerm, prevLogIndex, prevLogTerm, entries } = message;
-  // If the message does not match the log, the follower stores nothing, and only says so. So the limit on its memory need not apply.
+  // The follower stores nothing from a message that does not match its log, so the limit on its memory need not apply.
   const indexMax = isConsistent(r, message) ? r.snapshot.seq + FOLLOWER_WINDOWS * r.window + NO_OPS_MAX : INDEX_MAX;
   if (prevLogIndex + entries.length > indexMax) return "beyond-window";
   // §5.4: a leader has all committed entries, so a correct leader never conflicts with them.
@@ -194,7 +194,7 @@ export function onAppended(r: RaftState, from: ReplicaId, message: Appended): Ra
   return null;
 }
 
-/** Probes for the last common entry. If that entry was compacted, sends the snapshot instead. */
+/** Probes for the last common entry. */
 function searchAgreement(r: RaftState, to: ReplicaId, progress: Progress): void {
   if (progress.snapshot !== null) return;
   if (r.log.termAt(progress.nextIndex - 1) === null) return sendSnapshot(r, to, progress);

@@ -11,7 +11,7 @@ import type { Outgoing, Progress, RaftState } from "./state.js";
 /** No correct log grows this long. Sums of larger indexes could lose precision. */
 export const INDEX_MAX = Number.MAX_SAFE_INTEGER / 2;
 
-/** How many pieces can be in flight. With only one, a transfer over a slow link could outlast the leader. */
+/** With only one piece in flight, a transfer over a slow link could outlast the leader. */
 const PIECES_AHEAD = 8;
 
 /** §7: takes a snapshot after every K entries. The log keeps K entries before the snapshot, or more if a follower is behind. */
@@ -72,7 +72,7 @@ export function onSnapshotReceived(r: RaftState, from: ReplicaId, message: Snaps
   return null;
 }
 
-/** Sends up to `PIECES_AHEAD` pieces from `next` on. `next` can jump ahead, if the follower has pieces from an earlier leader. */
+/** `next` can jump ahead if the follower has pieces from an earlier leader. */
 function sendAhead(r: RaftState, to: ReplicaId, snapshot: Outgoing, next: number): void {
   const before = snapshot.sent.at(-1)?.part ?? 0;
   const sent = [...snapshot.sent];

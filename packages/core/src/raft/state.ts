@@ -84,7 +84,6 @@ interface Incoming {
   readonly index: Index;
   readonly stateDigest: Digest;
   readonly state: ArrivingState;
-  /** The pieces that arrived out of order. */
   readonly early: Map<number, StatePart["leaves"]>;
   /** The total number of pieces, as far as it is known. */
   pieces: number;
@@ -94,7 +93,7 @@ interface Incoming {
 export class Progress {
   nextIndex: Index;
   matchIndex = 0 as Index;
-  /** False if the follower has lost its disk. It then does not count towards a majority. */
+  /** False if the follower has lost its disk. */
   counts = true;
   /** True while the logs do not match. The leader then sends only one message per heartbeat or answer. */
   probing = false;

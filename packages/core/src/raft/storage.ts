@@ -4,7 +4,7 @@ import { execute } from "./replication.js";
 import { install } from "./snapshot.js";
 import { entryRecord, type RaftState } from "./state.js";
 
-/** Replays the log. A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if the log is damaged */
+/** A record can occur twice, because each snapshot rewrites the log. @throws RecoveryError if the log is damaged */
 export function recover(r: RaftState, saved: SavedState): void {
   const state = r.provenState(saved);
   if (state !== null) install(r, state, 0 as Term, 0 as Term);

@@ -53,7 +53,7 @@ export function giveUpOn(r: Checkpointing, source: ReplicaId): void {
 }
 
 // On slow links, a message that seems lost is often still on its way. So before replicas resend anything, they wait for as long as a batch
-// usually takes. They measure time in status intervals, because a protocol has no clock.
+// usually takes. They count status intervals, because a protocol has no clock.
 
 /** The longest wait before resending, in status intervals. */
 const INTERVALS_MAX = 8;

@@ -9,13 +9,11 @@ const ANSWER_SLOTS_MAX = 32;
 /** How many checkpoint intervals and bytes of old batches a replica keeps for replicas that are behind. */
 const INTERVALS_KEPT = 16;
 const BYTES_KEPT = 32 << 20;
-/** While all replicas report the same progress, they report only once in this many intervals. */
 const QUIET_INTERVALS = 4;
 
 /**
  * TOCS '02 §5.2: each replica regularly reports its progress in a status, and the other replicas send what it lacks.
  * Unlike in the paper, an idle cluster reports less often, because the reports of a large cluster would keep the CPU busy.
- * @param isBusy if true, the status is sent even if all replicas report the same progress
  */
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
   const { reports } = r;
@@ -30,13 +28,12 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
 }
 
 /**
- * Upon receiving a status: if the sender is ahead, asks it for batches. If the sender is behind, answers with a status and returns true.
+ * Upon receiving a status: returns true if the sender is behind.
  * @param hasNext true if this replica has a proposal for the next number. It then waits a while for the votes before it asks for the batch.
  */
 export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
   r.reports.answered.add(from);
   r.heard.set(from, heard);
-  // Ask for missing batches at once, unless the messages about the next batch are probably on their way.
   const isOnItsWay = hasNext && r.lastExecuted >= settled(r).used;
   const isAsking = r.catchUp.pull !== null || r.catchUp.transfer !== null;
   if (heard.lastExecuted > r.lastExecuted && !isOnItsWay && !isAsking && patienceWith(r, from) === 1) pullFrom(r, from);
@@ -54,7 +51,7 @@ export function repeatCheckpoints(r: Checkpointing, to: ReplicaId, lastExecuted:
   }
 }
 
-/** Returns the proof of a checkpoint that moves the window of another replica. Empty if that replica should fetch batches first. */
+/** A proof that moves the window of another replica. Empty if that replica should fetch batches first. */
 function usefulProof({ stable, catchUp }: Checkpointing, lastExecuted: SeqNum, stableSeq: SeqNum): CheckpointVotes {
   const reached = [...catchUp.keptProofs].findLast(([seq]) => seq > stableSeq && seq <= lastExecuted);
   if (reached !== undefined) return reached[1];
@@ -92,7 +89,7 @@ export function pullFrom(r: Checkpointing, source: ReplicaId): void {
 }
 
 /**
- * Discards old batches from `kept` at a new stable checkpoint. Unlike in the paper (§4.3), a replica keeps the latest ones.
+ * Unlike in the paper (§4.3), a replica keeps the latest batches up to a stable checkpoint.
  * Otherwise, a replica that restarts under load would have to fetch the state, and would fall behind again meanwhile.
  */
 export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpoint): void {
@@ -109,7 +106,6 @@ export function keepLatest(r: Checkpointing, { seq, certificate }: StableCheckpo
   for (const map of [kept, keptProofs]) for (const each of map.keys()) if (each <= low) map.delete(each);
 }
 
-/** Sends some decided batches, beginning at `from`, and the proofs of the checkpoints among them. */
 export function answerPull<D extends Decided>(
   r: Checkpointing,
   asker: ReplicaId,

@@ -45,7 +45,7 @@ export function digestCheckpoints(r: Checkpointing): boolean {
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // If the checkpoint is already stable, adopt it. That also cancels any transfer of this state, which could only undo later executions.
+  // Adopting a checkpoint that is already stable also cancels any transfer of this state, which could only undo later executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -94,7 +94,7 @@ export function onStable(r: Checkpointing, { signer, message }: Signed<StableChe
   if (proof.seq > r.lastExecuted && isAwaited(r, from)) r.catchUp.isGone = true;
 }
 
-/** Sends the proof of a stable checkpoint. The state with which the cluster began has no proof, and needs none. */
+/** The state with which the cluster began has no proof, and needs none. */
 export function prove(r: Checkpointing, to: ReplicaId, checkpoints = r.stable.certificate): void {
   if (checkpoints.length > 0) r.send(to, r.sign({ kind: "stable-checkpoint", checkpoints }));
 }

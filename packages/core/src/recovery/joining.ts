@@ -9,7 +9,7 @@ export function askToJoin(r: Checkpointing): void {
   if (r.lostDisk) r.broadcast(r.sign(joinRequest(r)));
 }
 
-/** Call this when an epoch begins. If this replica's request to join was executed, the replica votes again. */
+/** Call this when an epoch begins. */
 export function noteEpoch(r: Checkpointing): void {
   const { number, start } = r.state.epoch;
   r.emit({ kind: "epoch-began", epoch: number, seq: start });

@@ -16,7 +16,6 @@ export interface StateRules {
   readonly timers: { readonly digest: string; readonly vouch: string };
   /** What each kind of message costs its sender (budget.ts). A sender over its budget is refused all listed kinds, even at cost 0. */
   readonly costs: Readonly<Record<string, number>>;
-  /** The message in which this replica reports its progress. */
   status(): Signed;
   /** The checkpoint is stable, and this replica has its state. The protocol can discard its votes up to there. */
   discard(checkpoint: StableCheckpoint): void;
@@ -31,7 +30,7 @@ export interface Transfer {
   readonly state: StateFetch;
   /** The open request to each replica, and its age in status intervals. */
   readonly asked: Map<ReplicaId, { readonly paths: readonly string[]; waited: number }>;
-  /** The replicas that have sent parts of the state. Once there are f+1, that counts as progress, and resets this set and `waited`. */
+  /** The replicas that have sent parts since `waited` was last reset. */
   readonly sources: Set<ReplicaId>;
   waited: number;
   /** True once a replica has sent a part. That replica then keeps the target state for a while (`lent`). */
@@ -47,7 +46,7 @@ interface Pull {
   waited: number;
 }
 
-/** A decided batch. Each protocol adds its proof of the decision. */
+/** Each protocol adds its proof that the batch was decided. */
 export type Decided = Readonly<{ batch: Batch }>;
 
 /** What a replica keeps while it is behind, or for other replicas that are behind. All times are in status intervals. */
@@ -120,9 +119,9 @@ export class CheckpointingReplica<
   readonly joins = new JoinLimits();
   /** What each replica's messages have cost in this status interval (budget.ts). */
   readonly spent = new Map<ReplicaId, number>();
-  /** For each client: the total length of the answers that were sent to it again in this status interval (budget.ts). */
+  /** The total length of the answers resent to each client in this status interval (budget.ts). */
   readonly answeredAgain = new Map<ClientId, number>();
-  /** True if a batch got too few votes in time (vouching.ts). It becomes false again at the next stable checkpoint. */
+  /** True if a batch got too few votes in time since the last stable checkpoint (vouching.ts). */
   waitedInVain = false;
   /** Only during a restart: the stable checkpoints in the log, oldest first. They can be from a time with another checkpoint interval. */
   readonly logged = new Map<SeqNum, StableCheckpoint>();
@@ -159,7 +158,7 @@ export class CheckpointingReplica<
     this.stateIsFetched = false;
   }
 
-  /** Drops a message that contradicts an earlier one. Both together prove a lie, unless they carry MACs. */
+  /** Two contradictory messages prove a lie, unless they carry MACs. */
   accuse(accused: ReplicaId, first: Signed<M>, second: Signed<M>): void {
     if (this.config.macs !== true || second.kind !== "commit")
       this.emit({ kind: "evidence", accused, first: first as SignedOf<M>, second: second as SignedOf<M> });
@@ -189,7 +188,7 @@ export type StateReason =
   | "node-malformed"
   | "node-digest-mismatch";
 
-/** `Checkpointing` omits these members, whose types depend on the protocol. `_${string}` covers private members in test/mutants. */
+/** The types of these members depend on the protocol. `_${string}` covers private members in test/mutants. */
 type Others = "takeEffects" | "savedRecords" | "saveStable" | `_${string}`;
 /** A replica of any protocol, as the rules of this folder see it. */
 export type Checkpointing = Omit<CheckpointingReplica<StateMessage | Request, SharedRecord, StateReason>, Others>;

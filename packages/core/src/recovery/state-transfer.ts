@@ -19,7 +19,7 @@ const GONE_INTERVALS = 2;
 const IDLE_INTERVALS = 8;
 /** A replica also fetches the state if the cluster stays beyond its window this long, because a liar could send one batch at a time. */
 const BEYOND_INTERVALS = 64;
-/** For how many intervals a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
+/** How long a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
 const INTERVALS_LENT = 128;
 
 /**
@@ -115,7 +115,7 @@ function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
   return new Set([...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted < lowest ? id : [])));
 }
 
-/** Prefers paths that nobody was asked for. If none are left, returns paths whose answers are overdue. */
+/** Prefers paths that nobody was asked for, and then those whose answers are overdue. */
 function nextPaths({ state: { wanted }, asked }: Transfer, most: number): readonly string[] {
   const others = new Set([...asked.values()].flatMap(({ paths }) => paths));
   const free: string[] = [];
@@ -136,7 +136,7 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
     return;
   }
   // Keep the state for the asker. Otherwise, a busy cluster could discard each state before a slow link has delivered it.
-  // Only a recent state is kept. Otherwise, a liar could make this replica keep an old state forever by asking for it again and again.
+  // The state must be recent, or a liar could keep an old one here forever by asking again and again.
   const isRecent = seq >= oldestOffered(r, r.stable);
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });
   const nodes = nodesAt(snapshot.root, paths, answerBytes(r.config), r.ports.hash);

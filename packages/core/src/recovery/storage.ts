@@ -11,7 +11,7 @@ import { fetchFirstState } from "./state-transfer.js";
 type CheckpointRecord = Readonly<{ kind: "stable" | "installed"; checkpoints: CheckpointVotes }>;
 type LeavesRecord = Readonly<{ kind: "leaves"; seq: SeqNum; leaves: readonly Uint8Array[] }>;
 
-/** Call this before you replay the records. Installs the saved state if a quorum has signed it. @throws RecoveryError */
+/** Call this before you replay the records. @throws RecoveryError */
 export function beginWith(r: Checkpointing, saved: SavedState, codec: MessageCodec<MessageBase>): void {
   for (const bytes of saved.records) {
     const decoded = codec.kindOf(bytes) === "stable" ? codec.decode(bytes) : null;

@@ -25,7 +25,7 @@ export function requestsAreProven(r: Checkpointing, batch: Batch, verify = r.por
   return batch.requests.every((claim) => isChecked(r, claim) || isSigned(claim));
 }
 
-/** Starts the wait for votes on `batch`. Returns false if this replica should check the signatures at once instead. */
+/** Returns false if this replica should check the signatures at once instead. */
 export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Batch): boolean {
   const { faults, replicas, viewChangeTimeoutMs } = r.config;
   if (r.waitedInVain || (r.self - proposer + replicas) % replicas <= faults) return false;

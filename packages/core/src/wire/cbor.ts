@@ -17,7 +17,7 @@ export function encodeWireBriefly(value: WireValue): Uint8Array {
   return cbor.encode(value);
 }
 
-/** Converts a number of more than 32 bits to a bigint, because cbor-x would write it as a float. */
+/** cbor-x would write a number of more than 32 bits as a float. */
 export function wireInteger(value: number): number | bigint {
   return value > 0xffff_ffff ? BigInt(value) : value;
 }

@@ -3,10 +3,9 @@ import { type Digest, isNatural } from "../ids.js";
 import type { Codec, Decoded, MessageBase } from "../machine.js";
 import { decodeWire, encodeWire, type ScanLimits, type WireValue, wireInteger } from "./cbor.js";
 
-/** A message has an invalid value. This file catches the error, so callers of a codec never see it. */
+/** This file catches the error, so callers of a codec never see it. */
 export class BadShape extends Error {}
 
-/** Converts values of one type to `WireValue`s, and untrusted values back. */
 export interface Field<T> {
   write(value: T): WireValue;
   /** @throws BadShape */
@@ -122,7 +121,7 @@ function readFields<T>(fields: Fields, values: unknown, at: number, found: Recor
   return found as T;
 }
 
-/** Decodes untrusted bytes. `read` can throw BadShape. */
+/** `read` can throw BadShape. */
 export function decodeBytes<T>(payload: Uint8Array, limits: ScanLimits, read: (value: unknown) => T): Decoded<T> {
   const decoded = decodeWire(payload, limits);
   return decoded.ok ? attempt("", () => read(decoded.message)) : decoded;
@@ -143,7 +142,7 @@ function badShape(detail: string): Decoded<never> {
 
 export interface MessageCodec<M extends MessageBase> extends Codec<M> {
   readonly kinds: readonly M["kind"][];
-  /** The kind that a payload claims to have, without decoding it. Null for an unknown kind. */
+  /** The kind that a payload claims to have, without decoding it. */
   kindOf(payload: Uint8Array): M["kind"] | null;
 }
 

@@ -29,7 +29,7 @@ export function driveCatchUp(r: PaxosState): void {
   if (!due(catchUp.waited)) return;
   if (r.transfer !== null && catchUp.waited >= catchUp.patience) {
     r.transfer = null;
-    // The link might be slow. So the next transfer gets more time.
+    // The link might be slow, so the next transfer gets more time.
     catchUp.patience *= 2;
   }
   const { transfer } = r;
@@ -128,7 +128,7 @@ export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 
   return true;
 }
 
-/** Sends the requested part. If that part is gone, starts over with the latest snapshot. */
+/** If the requested part is gone, starts over with the latest snapshot. */
 function sendSnapshot(r: PaxosState, to: ReplicaId, seq: SeqNum, part: number): void {
   let cursor = r.cursors.get(to);
   const isNext = cursor?.current.seq === seq && part === cursor.current.part + 1 && !cursor.current.last;

@@ -92,7 +92,6 @@ export function enterEpoch(r: ReplicaState): void {
   r.newView = null;
   r.minSeq = start;
   r.viewChanges.clear();
-  // No vote from an earlier epoch counts.
   r.log.forgetVotes(start);
   r.lastAssigned = r.lastExecuted;
   r.preparedBefore = Math.min(r.preparedBefore, start) as SeqNum;
@@ -102,8 +101,8 @@ export function enterEpoch(r: ReplicaState): void {
   relayWaiting(r);
 }
 
-// Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind gets no proof that a batch committed.
-// Instead, it waits until f+1 replicas say so, because at least one of them is correct.
+// Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind waits until f+1 replicas say that a batch committed,
+// because at least one of them is correct.
 
 const BATCHES_TOLD_MAX = 256;
 
@@ -160,7 +159,7 @@ export function onDecided(r: ReplicaState, { message }: Signed<Decided>, from: R
   acceptConfirmed(r);
 }
 
-/** Upon receiving a batch without a proof that it committed: keep the batch until f+1 replicas have confirmed it. */
+/** Keeps the batch until f+1 replicas have confirmed it. */
 function onUnproven(r: ReplicaState, { signer, message, attachment }: Signed<Committed>, from: ReplicaId): void {
   const { pull, unconfirmed } = r.catchUp;
   const { seq, last } = message;
@@ -190,7 +189,7 @@ function acceptConfirmed(r: ReplicaState): void {
   }
 }
 
-/** Returns the batch that f+1 replicas report as committed. A correct replica saw it commit in the returned view or later. */
+/** A correct replica saw the returned batch commit in the returned view or later. */
 function confirmedAt(r: ReplicaState, seq: SeqNum): Told | null {
   const told = [...r.catchUp.decided.values()].flatMap((each) => toldAt(each, seq) ?? []);
   for (const { digest } of told) {

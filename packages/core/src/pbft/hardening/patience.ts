@@ -14,7 +14,7 @@ import type { Patience, ReplicaState } from "../state.js";
 
 export const VIEW_CHANGE_TIMER = "view-change";
 
-/** The timeout stops doubling. Otherwise, a cluster could stand still for many minutes after a long outage. */
+/** Without this limit, a cluster could stand still for many minutes after a long outage. */
 const DOUBLINGS_MAX = 6;
 const SLOW_PRIMARIES_MAX = 10;
 /** The timeout halves after this many calm status intervals in a view. */
@@ -97,8 +97,8 @@ export function lateRequests(r: ReplicaState, batch: Batch): number {
 }
 
 /**
- * Rule 3: a primary is too slow if `LATE_SHARE` of the requests were late. A request is late if it waited through two status intervals
- * in which the primary had nothing else to do. After a primary was too slow, the next primary is judged on twice as many requests.
+ * Rule 3. A request is late if it waited through two status intervals
+ * in which the primary had nothing else to do. After a slow primary, the next one is judged on twice as many requests.
  */
 function tooSlow(r: ReplicaState): string | null {
   const { patience } = r;

@@ -35,7 +35,7 @@ export function onVouchTimer(r: ReplicaState): void {
   }
 }
 
-/** The primary has proposed a forged request. Its pre-prepares are dropped for the rest of this status interval. */
+/** After a forged request, the primary's pre-prepares are dropped for the rest of this status interval. */
 export function refuseUnsigned(r: ReplicaState): void {
   r.spent.set(r.primary, Number.POSITIVE_INFINITY);
   r.drop(replicaPrincipal(r.primary), "pre-prepare", "request-signature-invalid");
@@ -51,7 +51,7 @@ export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }:
   const { prePrepare, digest, shown } = slot;
   const voter = signer.id as ReplicaId;
   if (prePrepare === null || digest === message.digest || voter === r.self || shown.has(voter)) return;
-  // A primary need not show its pre-prepare, because it has broadcast it. Nor does it need to see one, because it signed it.
+  // The primary has signed and broadcast the pre-prepare, so it need not see or show it.
   if (r.isPrimary || voter === r.primary) return;
   shown.add(voter);
   r.send(voter, prePrepare);

@@ -21,10 +21,10 @@ export const STATUS_TIMER = "status";
 
 const ANSWER_SLOTS_MAX = 32;
 
-/** If a batch is larger than this, the primary resends only its digest, because most backups already have the batch. */
+/** The primary resends only the digest of a larger batch, because most backups already have the batch. */
 const SMALL_BATCH_BYTES = 2048;
 
-/** A replica asks for at most this many batches per status interval, so that it stays within its budget (recovery/budget.ts). */
+/** This limit per status interval keeps the asker within its budget (recovery/budget.ts). */
 const BATCHES_ASKED_MAX = 24;
 
 /** TOCS '02 §5.2: in each status interval, a replica reports its progress (recovery/catch-up.ts) and asks for what it lacks. */
@@ -77,7 +77,7 @@ function lacksBatch({ prePrepare, unproven, batch }: Slot): boolean {
   return prePrepare !== null && unproven === null && batch === undefined;
 }
 
-/** If the primary lied, a quorum can commit another batch than the one that this replica accepted. This replica then fetches that batch. */
+/** If the primary lied, a quorum can commit another batch than the one that this replica accepted. */
 export function fetchCommittedElsewhere(r: ReplicaState, slot: Slot, { seq, digest }: Commit, from: ReplicaId): void {
   if (commitsElsewhere(r, slot, digest) !== null) r.send(from, r.sign({ kind: "fetch-batch", seq, digest }));
 }
@@ -110,7 +110,7 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
   }
 }
 
-/** Resends this replica's votes for `slot`. Returns the size of the batch that it sent with them. */
+/** Returns the size of the batch that was sent with the votes. */
 function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): number {
   // `to` fetches committed batches with their proofs (catch-up.ts). With MACs, there are no proofs, so `to` still needs the votes.
   if (slot.committed !== null && !r.config.macs) return 0;
@@ -184,7 +184,7 @@ function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
 }
 
 function lacks(r: ReplicaState, { seq, digest }: PrePrepare): boolean {
-  // These batches don't count as missing: an executed one is not needed, and one above H is fetched later, once the log has room for it.
+  // An executed batch is not needed, and one above H is fetched once the log has room for it.
   if (seq <= r.lastExecuted || seq > r.high || digest === r.nullBatch.digest) return false;
   return r.log.peek(seq)?.batchWith(digest) === undefined;
 }

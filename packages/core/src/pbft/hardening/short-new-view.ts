@@ -18,7 +18,6 @@ export function sendNewView(r: ReplicaState, signed: Signed<NewView>): void {
   r.broadcast(r.sign({ kind: "short-new-view", view, viewChanges: named, prePrepares, signature }));
 }
 
-/** Rebuilds the new-view. Returns null while some of its view-changes are missing. */
 export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   const short = r.shortNewView;
   if (short === null) return null;
