@@ -9,7 +9,6 @@ export function toHex(bytes: Uint8Array): string {
   return hex;
 }
 
-/** @throws RangeError if `hex` is not an even number of hexadecimal digits */
 export function fromHex(hex: string): Uint8Array {
   const bytes = new Uint8Array(hex.length >> 1);
   writeHex(bytes, 0, hex);

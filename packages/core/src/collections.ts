@@ -50,7 +50,6 @@ export function truthy<Item>(items: readonly (Item | false | null | undefined | 
   return items.filter(Boolean) as Item[];
 }
 
-/** An item begins a new run unless it `continues` the latest run. */
 export function runsOf<Item>(items: readonly Item[], continues: (run: [Item, ...Item[]], item: Item) => boolean) {
   const runs: [Item, ...Item[]][] = [];
   for (const item of items) {

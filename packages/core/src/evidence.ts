@@ -80,9 +80,8 @@ function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
   return isHidden ? { rule: "hidden-certificate", view: newView, seq } : null;
 }
 
-/** How many subjects are kept for each signer. Under full load, they cover a few seconds or minutes. */
+/** The limit is per signer. Under full load, it covers a few seconds or minutes. */
 const SUBJECTS_MAX = 20_000;
-/** Once there are too many subjects, the oldest are deleted until this fraction of the limit is left. */
 const KEPT_PART = 0.9;
 const VIEW_CHANGES_MAX = 100;
 
@@ -94,7 +93,7 @@ class Signer<Tag> {
   readonly found = new Set<string>();
 }
 
-/** Finds replicas that contradict themselves. Checks signatures (with `genuine`) only after finding a contradiction. */
+/** Checks signatures (with `genuine`) only after finding a contradiction. */
 export class EvidenceBook<Tag> {
   readonly #signers = new Map<number, Signer<Tag>>();
   readonly #genuine: (deposition: Deposition<Tag>) => boolean;

@@ -21,7 +21,6 @@ export type SessionId = Brand<number, "SessionId">;
 /** A SHA-256 hash as 64 lower-case hexadecimal digits. */
 export type Digest = Brand<string, "Digest">;
 
-/** The signer of a message. */
 export type Principal = { readonly role: "replica"; readonly id: ReplicaId } | { readonly role: "client"; readonly id: ClientId };
 
 export const replicaPrincipal = (id: ReplicaId): Principal => ({ role: "replica", id });

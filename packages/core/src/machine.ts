@@ -101,7 +101,7 @@ export interface SavedCheckpoint {
 /** A message that has been neither decoded nor verified. */
 export type Encoded = Pick<Signed, "signer" | "payload" | "attachment">;
 
-/** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only InvariantError. */
+/** A replica as a pure, synchronous machine: no clock, randomness or I/O. It throws only on a bug. */
 export interface Machine<M extends MessageBase = MessageBase> {
   reasonToLeaveUnread?(via: Principal, encoded: Encoded): Readonly<{ message: M["kind"]; reason: string }> | null;
   /** Called before the signature is checked. Has no side effects. */

@@ -17,7 +17,6 @@ function editDistance(a: string, b: string): number {
   return cost(a.length, b.length);
 }
 
-/** The known word that the user probably meant, or null. */
 export function nearest(word: string, known: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = Math.max(1, Math.floor(word.length / 3)) + 1;

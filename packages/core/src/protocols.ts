@@ -12,9 +12,9 @@ import tendermint from "./tendermint/tendermint.js";
 
 export type { Protocol as OwnProtocol } from "./own/interface.js";
 
-/** These protocols have machines of their own. The casts hide the types of the messages. */
+/** The casts hide the types of the messages. */
 const BUILT_IN = [PBFT, MULTIPAXOS, RAFT] as unknown as readonly Protocol<MessageBase>[];
-/** These protocols are single files, which `own/host` runs like a user's own protocol. */
+/** `own/host` runs these protocols like a user's own protocol. */
 const MODERN = [ownProtocol("hotstuff", hotstuff), ownProtocol("tendermint", tendermint)] as unknown as typeof BUILT_IN;
 
 /** The protocols that `bft compare` runs, and that a scenario runs unless it names its own. */
@@ -31,7 +31,6 @@ export function readProtocolsWith(reader: (path: string) => OwnProtocol): void {
   read = reader;
 }
 
-/** @throws RangeError if `protocol` is invalid */
 export function addProtocol(path: string, protocol: OwnProtocol): void {
   protocols.set(path, succeeding(ownProtocol(path, protocol) as unknown as Protocol));
 }
@@ -61,7 +60,6 @@ export function titleOf(protocol: string): string {
   return protocols.get(protocol)?.title ?? protocol;
 }
 
-/** Whether a single liar can break the protocol. */
 export function trustsLeader(protocol: string): boolean {
   return protocols.get(protocol)?.toleratesLies === false;
 }

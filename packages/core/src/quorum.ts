@@ -1,7 +1,7 @@
 import { isNatural, type ReplicaId, replicaId, type View } from "./ids.js";
 import { invariant } from "./invariant.js";
 
-/** How many replicas the decisions of a cluster require (§3, §4). `replicas` is n, and `faults` is f. */
+/** In §3 and §4, `replicas` is n, and `faults` is f. */
 export interface QuorumSystem {
   readonly replicas: number;
   readonly faults: number;
@@ -11,7 +11,7 @@ export interface QuorumSystem {
   readonly weakQuorum: number;
 }
 
-/** For replicas that can lie. @throws RangeError unless f >= 0 and n >= 3f+1 */
+/** @throws RangeError unless f >= 0 and n >= 3f+1 */
 export const byzantineQuorums = quorumsOf(3);
 
 /** For replicas that can only crash (Lamport, §2.2). @throws RangeError unless f >= 0 and n >= 2f+1 */
@@ -31,7 +31,7 @@ function quorumsOf(perFault: 2 | 3): (replicas: number, faults: number) => Quoru
   };
 }
 
-/** A protocol's module can declare how many votes a certificate needs: `votes` (by default, a quorum), minus `fewer`. */
+/** The part of `CertificateRule` (own/interface.ts) that says how many votes a certificate needs. */
 export interface CertificateSize {
   readonly votes?: (system: Pick<QuorumSystem, "replicas" | "faults">) => number;
   readonly fewer?: number;

@@ -76,12 +76,11 @@ function checked(result: OperationResult, bytesMax: number): OperationResult {
 /** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
 const MARK = "\0once ";
 
-/** Is ordered, but changes nothing: it lacks an idempotency key, so it fails. `bft backup` copies the data at its sequence number. */
+/** This operation is ordered, but fails for lack of an idempotency key. `bft backup` copies the data at its sequence number. */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */
 const KEYS_MAX = 10_000;
-/** Limits the JSON text with the results of one key. */
 const RESULTS_LENGTH_MAX = 4096;
 const TOO_LONG = `the results are too long to be remembered; with an idempotency key they have at most ${RESULTS_LENGTH_MAX} characters`;
 
@@ -96,7 +95,7 @@ export function isIdempotencyOperation(operation: string): boolean {
   return operation.startsWith(MARK);
 }
 
-/** Answers a repeated idempotency key with the stored results, instead of executing the request again. */
+/** Answers a repeated idempotency key with the stored results. */
 export const callOrdered: Call = (host, store, { client, seq, steps = new StepBudget() }, operations) => {
   const context = { client, seq, steps };
   const [first = "", ...rest] = operations;

@@ -82,7 +82,7 @@ export function forgetCode(tree: MerkleStore, kept: number | null = null): void 
 }
 
 /**
- * Returns the service with the code in this state. The state can come from another machine, so the code must be the operator's.
+ * The state can come from another machine, so the code must be the operator's.
  * @throws OperationError if the code must not run, or cannot be loaded
  */
 export function serviceNow({ service, store: tree }: ServiceHost): Service {
@@ -98,7 +98,7 @@ function isSigned(name: string): boolean {
   return name.split(" ").length > 3;
 }
 
-/** Whether the code in this state is signed and can be loaded. Unlike `serviceNow`, checks even a version that is cached. */
+/** Unlike `serviceNow`, this refuses unsigned code, and checks even a cached version. */
 export function hasUsableCode(tree: MerkleStore, { builder }: Service): boolean {
   const now = codeStore(tree).get(NOW);
   if (builder === undefined || now === undefined) return true;
@@ -111,7 +111,6 @@ export function hasUsableCode(tree: MerkleStore, { builder }: Service): boolean 
   }
 }
 
-/** @throws OperationError unless the operator has started exactly this code */
 function provenCode(builder: ServiceBuilder, tree: MerkleStore, name: string): string {
   const [version, pieces, digest = "", signature = ""] = name.split(" ");
   const command: Command = ["start", Number(version), Number(pieces), digest];
@@ -132,7 +131,7 @@ function assembled(store: Store, name: string): string {
   return Array.from({ length: Number(pieces) }, (_, index) => store.get(`${version}/${index}`) ?? "").join("");
 }
 
-/** `data` is the service's part of the store. If the operation fails, the old code stays. */
+/** `data` is the service's part of the store. */
 export function changeCode(host: ServiceHost, data: Store, steps: StepBudget, operation: string): OperationResult {
   return orUndone(host.store, () => orderedCode(host, data, steps, operation));
 }

@@ -43,12 +43,12 @@ export const STORE_ENTRY_STEPS = 10;
 /** An operation's text costs steps at this rate. So do the texts that built-in services read and write. */
 export const CHARACTERS_PER_STEP = 4;
 
-/** Returns text such as `1,000,000`. `toLocaleString` would depend on the machine and slow down startup. */
+/** `toLocaleString` would depend on the machine and slow down startup. */
 export function grouped(value: number): string {
   return String(value).replace(/\B(?=(\d{3})+$)/g, ",");
 }
 
-/** Returns why an operation failed, in the same words on every correct replica. */
+/** The words are the same on every correct replica. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return "the service failed";
   const words = error instanceof OperationError ? error.message : `${error.name}: ${error.message}`;
@@ -114,7 +114,7 @@ function chargingStore(store: Store, steps: StepBudget): Store {
   };
 }
 
-/** Builds services from code, and checks the operator's signatures. A service without a builder keeps its code forever. */
+/** A service without a builder keeps its code forever. */
 export interface ServiceBuilder {
   /** The answer must be the same on every replica. */
   isFromOperator(command: string, signature: string): boolean;

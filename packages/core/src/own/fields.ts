@@ -16,7 +16,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
 
 /**
- * Returns the fields that have no effect. A module that was written for another version of bft can have such fields.
+ * A module that was written for another version of bft can have fields without effect.
  * @throws RangeError if a field is probably misspelt, because bft would then run another protocol than the user expects
  */
 export function unknownFields(name: string, own: Protocol): readonly string[] {

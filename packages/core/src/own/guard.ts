@@ -1,6 +1,5 @@
 import { FAILED } from "../replication/explanations.js";
 
-/** After this many different errors, all others are reported as `other errors`. */
 const FAILURES_MAX = 10;
 
 export class Guard {
@@ -13,7 +12,6 @@ export class Guard {
     this.#toleratesLies = toleratesLies;
   }
 
-  /** @throws RangeError that names the protocol, if the code throws anything */
   run<T>(code: () => T): T {
     try {
       return code();

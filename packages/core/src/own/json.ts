@@ -6,7 +6,7 @@ export function isDigest(value: unknown): value is string {
   return typeof value === "string" && /^[0-9a-f]{64}$/.test(value);
 }
 
-/** Decodes untrusted JSON. Returns null if `body` is not an object, or if `replace` throws. `replace` gets every object in `body`. */
+/** Decodes untrusted JSON. `replace` gets every object in `body`, and can throw to make the result null. */
 export function fieldsIn(body: string, replace?: (value: Fields, name: string) => unknown): Fields | null {
   try {
     const parsed: unknown = JSON.parse(body, replace && ((name, value) => (isObject(value) ? replace(value, name) : value)));

@@ -58,7 +58,7 @@ export function ownProtocol(name: string, own: OwnProtocol): Protocol<OwnMessage
 
 const FAULTS_CHECKED = 3;
 
-/** The number of replicas, and the votes that the largest certificate needs. @throws RangeError if such a protocol cannot work */
+/** The quorum grows to the size of the largest certificate. */
 function sizesOf(name: string, own: OwnProtocol, tolerant: Tolerance): Pick<Tolerance, "replicasFor" | "quorums"> {
   const replicasFor = typeof own.replicas === "function" ? own.replicas : tolerant.replicasFor;
   const rules = Object.entries(own.certificates ?? {});

@@ -37,7 +37,7 @@ export class Value<C extends Command = Command> {
     return this.#summary ?? summaryOf(this.commands);
   }
 
-  /** Keeps only the bytes and the summary, because the decoded commands take several times as much memory. */
+  /** The decoded commands take several times as much memory as the bytes. */
   pack(): void {
     this.#summary = this.summary;
     this.#commands = null;
@@ -48,7 +48,7 @@ export class Value<C extends Command = Command> {
   }
 }
 
-/** A value whose bytes also contain the clients' signatures. PBFT and users' own protocols use it. */
+/** A value whose bytes also contain the clients' signatures. */
 export class Batch extends Value<Request> {
   #requests: readonly Claimed<Request>[] | null;
 
@@ -95,7 +95,7 @@ export function makeBatch(requests: readonly Claimed<Request>[], { hash }: Pick<
   return new Batch(requests, bytes, hash(bytes));
 }
 
-/** Returns null if the bytes are not a batch. Checks neither the digest nor the clients' signatures. */
+/** Checks neither the digest nor the clients' signatures. */
 export function readBatch(bytes: Uint8Array, digest: Digest): Batch | null {
   const requests = readList(requestList, bytes);
   if (requests === null || requests.some(({ message, signerId }) => authorOf(message).id !== signerId)) return null;
@@ -125,7 +125,7 @@ export function operationsIn({ commands }: Pick<Value, "commands">): number {
   return commands.reduce((sum, { operations }) => sum + operations.length, 0);
 }
 
-/** Describes a slot for `Machine.inspect`. A protocol with two rounds of votes must also put its prepares into `progress`. */
+/** A protocol with two rounds of votes must also put its prepares into `progress`. */
 export function slotOf(
   seq: number,
   view: number,

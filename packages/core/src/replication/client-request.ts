@@ -35,7 +35,7 @@ export function firstIn(session: SessionId, after: number | null): number {
   return (after ?? 0) + 1 + (session % GAP_MAX);
 }
 
-/** The length of a measurement, in requests. During a measurement, all replicas reply, so the client learns which ones are fast. */
+/** A measurement lasts this many requests. All replicas answer them, so the client learns which ones are fast. */
 const LEARNING = { min: 4, max: 1024 } as const;
 /** The number of requests between two measurements. Only the fast replicas answer these. */
 const PREFERRING = 128;

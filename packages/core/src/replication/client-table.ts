@@ -20,7 +20,7 @@ interface ClientRow {
 export type Place = Pick<Request, "client" | "session" | "after" | "timestamp" | "previous">;
 
 /**
- * Records each client's executed requests and their results (§4.1). The table is part of the replicated store.
+ * Records each client's executed requests and their results in the replicated store (§4.1).
  *
  * Unlike the paper, a client can have up to `window` outstanding requests.
  *

@@ -9,7 +9,7 @@ import { provenBeginning, type Successor } from "./succession-messages.js";
 
 const SESSION_TIMER = "session";
 
-/** A client asks a quorum for its last session. If it can't reach a quorum, fewer answers suffice after this many tries. */
+/** After this many tries, a client that can't reach a quorum begins its session with fewer answers. */
 const SESSION_TRIES = 4;
 
 /** Only the oldest requests are resent, up to this size. Resending all would add to the load that delays them. */
@@ -221,7 +221,7 @@ export class Client {
   }
 
   #onLastSession(from: ReplicaId, last: LastSession): void {
-    // A replica's answers can arrive out of order, so keep the one with the highest timestamp.
+    // A replica's answers can arrive out of order.
     if (last.timestamp >= (this.#lastSessions.get(from)?.timestamp ?? 0)) this.#lastSessions.set(from, last);
     const after = this.#after;
     if (after === null) {
@@ -245,17 +245,16 @@ export class Client {
     return [...this.#lastSessions.values()].filter(({ session }) => session !== id);
   }
 
-  /** The client's last executed timestamp before the session `id`. */
   #lastBefore(id: SessionId): Timestamp {
     return this.#believable(this.#otherSessions(id).map(({ timestamp }) => timestamp)) as Timestamp;
   }
 
-  /** The highest number that f+1 replicas report or exceed. The f highest reports could all be lies. */
+  /** Skips the f highest reports, because they could all be lies. */
   #believable(reported: Iterable<number>): number {
     return ascending(reported).at(-1 - this.#config.liars) ?? 0;
   }
 
-  /** Begins the first session, or replaces one that cannot continue. With `neverBegan`, repeats the unanswered requests. */
+  /** Begins the first session, or replaces one that cannot continue. */
   #beginSession(neverBegan = true): void {
     if (this.hasSession) this.#session = ((this.#session + 1) % 2 ** 48) as SessionId;
     this.#after = this.#lastBefore(this.#session);
@@ -279,7 +278,7 @@ export class Client {
     this.#effects.push({ kind: "start-timer", timer: SESSION_TIMER, delayMs: this.#config.retryMs });
   }
 
-  /** Waits for a quorum of answers if possible. Fewer answers might all be outdated, and a session with a wrong `after` never begins. */
+  /** Fewer answers than a quorum might all be outdated, and a session with a wrong `after` never begins. */
   #onSessionTimer(): void {
     if (this.hasSession) return;
     this.#sessionTries += 1;

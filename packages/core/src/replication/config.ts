@@ -25,7 +25,7 @@ export interface ReplicaConfig {
   readonly start?: { readonly seq: SeqNum; readonly stateDigest: Digest };
   /** True if messages that are never shown to a third replica carry MACs instead of signatures (docs/adr/0078). */
   readonly macs?: boolean;
-  /** How many digests one step computes for a checkpoint (recovery/). The default of 200 takes one or two milliseconds. */
+  /** How many digests one step computes for a checkpoint or snapshot. The default of 200 takes one or two milliseconds. */
   readonly digestsPerStep?: number;
   /** An answer to another replica is split if it exceeds this size. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
   readonly answerBytesMax?: number;
@@ -35,7 +35,7 @@ export interface ReplicaConfig {
   readonly wholeNewViewBytes?: number;
 }
 
-/** Returns the log's window. @throws RangeError if a setting is not an integer in its allowed range */
+/** @throws RangeError if any setting is not an integer in its allowed range */
 export function windowOf(config: ReplicaConfig): number {
   const between = (setting: keyof ReplicaConfig, min: number, max: number, value = config[setting]) => {
     if (!isNatural(value) || value < min || value > max)

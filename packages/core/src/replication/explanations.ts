@@ -1,6 +1,5 @@
 import type { Statement } from "../trace/statements.js";
 
-/** The name of one step of a slot, and the field of `SlotStatus` that shows its progress. */
 type PhaseWords = Readonly<{ name: string; shows: "prePrepared" | "prepares" | "commits" }>;
 
 /** A protocol's own names for things that every protocol has. They are singular and in lower case. */
@@ -26,7 +25,7 @@ export const PLAIN_WORDS = {
 
 export type Said = Readonly<{ one: string; many: string }>;
 
-/** For each of these subjects, a protocol names the section of its paper that covers it, or leaves the name empty. */
+/** A protocol can name the section of its paper that covers each of these subjects. */
 const NO_SECTIONS = {
   model: "", // the faults that the protocol tolerates, and the size of a quorum
   lies: "",

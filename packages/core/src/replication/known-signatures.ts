@@ -8,7 +8,7 @@ const PAYLOAD_BYTES_MAX = 1024;
 type Known = Readonly<{ signer: Principal; payload: Uint8Array; signature: Uint8Array }>;
 
 /**
- * Remembers up to `max` valid signatures, because the view-changes of all replicas contain mostly the same votes. With 32 replicas, checking
+ * The view-changes of all replicas contain mostly the same votes. With 32 replicas, checking
  * every signature again would cost each replica more than a second per view change.
  */
 export class KnownSignatures {

@@ -47,7 +47,7 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly acknowledgesPrefix: boolean;
   readonly explanations: Explanations;
   readonly telling: Telling<M>;
-  /** True if `own/host` runs the protocol's rules, and does everything else itself. */
+  /** True if `own/host` runs the protocol. */
   readonly isHosted?: boolean;
   /** True for users' programs, which don't report their views. */
   readonly hasSecretViews?: boolean;

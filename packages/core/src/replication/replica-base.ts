@@ -11,7 +11,6 @@ import { signAs } from "./messages.js";
 import { ReplicatedState } from "./replicated-state.js";
 import { RequestPool, requestKey } from "./request-pool.js";
 
-/** A replica's log cannot be read. */
 export class RecoveryError extends Error {
   override readonly name = "RecoveryError";
 }
@@ -83,7 +82,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
 
   /**
    * Returns the saved state, or null if it is not proven. A new member copies its first state from one old member, which can lie.
-   * So that state must have the digest with which the previous cluster ended.
+   * So the copy must have the digest with which the previous cluster ended.
    * Any later state must have the digest that `digestOf` returns. By default, later states are trusted.
    */
   provenState(
@@ -146,7 +145,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     this.#effects = [...before, { ...saved, isFetched }, ...after];
   }
 
-  /** Decodes the records. Also restores `lostDisk`, which the record `amnesia` sets and the record `trusted-again` clears. */
+  /** Also restores `lostDisk`. */
   *savedRecords({ records }: SavedState): Iterable<R> {
     let count = 0;
     for (const bytes of records) {
@@ -162,7 +161,7 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     this.#read = null;
   }
 
-  /** Call this after `savedRecords`. If records were lost, saves `amnesia`, so that the replica still abstains after a restart. */
+  /** Call this after `savedRecords`. The record `amnesia` makes the replica abstain even after a restart. */
   noteLoss(saved: SavedState, amnesia: R & { readonly kind: "amnesia" }): void {
     this.session = saved.session ?? this.session;
     if (saved.lost) {

@@ -34,7 +34,7 @@ export class ReplicatedState {
     return this.#epoch;
   }
 
-  /** Begins a new epoch after the batch at `seq`. If several replicas join in one batch, only one epoch begins. */
+  /** If several replicas join in one batch, only one epoch begins. */
   beginEpoch(seq: SeqNum): void {
     if (this.#epoch.start === seq) return;
     this.#epoch = { number: this.#epoch.number + 1, start: seq };

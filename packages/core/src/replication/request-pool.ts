@@ -134,7 +134,7 @@ export class RequestPool {
     return waiting !== undefined && !waiting.isPostponed && waiting.since <= this.#lateSince;
   }
 
-  /** Returns the request that has been ready the longest, and for how many whole status intervals. */
+  /** `intervals` counts only whole status intervals. */
   longestWaiting(): { readonly key: RequestKey; readonly intervals: number } | null {
     let longest: { readonly key: RequestKey; readonly since: number } | null = null;
     for (const [key, { isPostponed, since }] of this.#waiting)
@@ -190,7 +190,6 @@ export class RequestPool {
     this.#isCostly = true;
   }
 
-  /** Called when the leader changes, in protocols where only the leader keeps requests. */
   clear(): void {
     this.#waiting.clear();
     this.#quotas = new Quotas(this.#config);
@@ -233,7 +232,7 @@ interface Share {
 }
 
 /**
- * Limits the number and size of waiting requests. Direct requests have one share of the memory, and the requests that each replica relays
+ * Direct requests have one share of the memory, and the requests that each replica relays
  * have another. Otherwise, lying clients could fill the primary with direct requests. The primary would then drop the requests that backups
  * relay, and the backups would start a view change.
  */

@@ -2,7 +2,6 @@ import type { MachineStatus, MessageBase } from "../machine.js";
 import type { ReplicaBase } from "./replica-base.js";
 import { namesOf } from "./request-pool.js";
 
-/** The part of `Machine.inspect` that is the same in all protocols. A protocol overrides the empty fields that it can fill. */
 export function plainStatus(
   r: Pick<ReplicaBase<MessageBase>, "self" | "system" | "pool" | "lastExecuted" | "lostDisk">,
   view: number,

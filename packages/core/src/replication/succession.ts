@@ -58,7 +58,6 @@ export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }
   return `at least ${needed} replicas must stay, not ${stay.length}; make the change in several steps`;
 }
 
-/** Returns the operator's order, and any reason to refuse it. Null if the operations are no order. */
 export function orderIn(r: Executor, operations: readonly string[]): { text: string; refusal: string | null } | null {
   if (!isSuccession(operations)) return null;
   const [signature, text = ""] = splitOnce((operations[0] as string).slice(MARK.length));

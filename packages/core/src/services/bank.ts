@@ -5,7 +5,7 @@ import type { Store } from "../store/store.js";
 const USAGE = "open <account> <amount> | balance <account> | transfer <from> <to> <amount> | total";
 const PAGE = 1_000;
 
-/** Accounts that hold whole amounts. Transfers never change the total. */
+/** Transfers never change the total. */
 export const bank: Service = { name: "bank", usage: USAGE, execute };
 
 function execute(store: Store, operation: string): OperationResult {

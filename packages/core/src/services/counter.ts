@@ -2,7 +2,7 @@ import { refused, type Service, succeeded } from "../service.js";
 
 const KEY = "count";
 
-/** A single number. It shows whether any operation was executed twice. */
+/** The count shows whether any operation was executed twice. */
 export const counter: Service = {
   name: "counter",
   usage: "get | add <integer>",

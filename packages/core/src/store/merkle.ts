@@ -27,7 +27,7 @@ export function rootDigest(node: Snapshot, hash: Hash): Digest {
   return node.digest;
 }
 
-/** Computes missing digests until the budget is used up. Returns true once no digest is missing. */
+/** Returns true once no digest is missing. */
 export function digestSome(node: Snapshot, hash: Hash, budget: { left: number }): boolean {
   if (node === null || node.digest !== null) return true;
   if (budget.left <= 0) return false;
@@ -135,7 +135,6 @@ function readBranch(node: unknown): NodeContent {
   return { kind: "branch", depth, sample: prefixText(prefix), children };
 }
 
-/** Two bytes for each group of four nibbles, even if the last group is incomplete. */
 function prefixLength(depth: number): number {
   return 2 * ((depth + 3) >> 2);
 }

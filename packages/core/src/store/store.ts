@@ -22,7 +22,7 @@ export class StoreError extends Error {
 export const KEY_LENGTH_MAX = 250;
 export const VALUE_LENGTH_MAX = 65_536;
 
-/** A store for unordered reads. `onRead` is called with each key, or with null for a scan. */
+/** A store for unordered reads. `onRead` gets null for a scan. */
 export class ReadOnlyStore implements Store {
   readonly #inner: Store;
   readonly #onRead: (key: string | null) => void;
@@ -91,7 +91,7 @@ export class MerkleStore implements Store {
   #root: Snapshot;
   /** Nodes with this owner are changed in place (trie.ts). Each snapshot replaces the owner, which freezes the existing nodes. */
   #owner = {};
-  /** The values before each change, so that `attempt` can undo the changes. Null outside of `attempt`. */
+  /** The undo log of `attempt`. Null outside of `attempt`. */
   #before: { readonly key: string; readonly value: string | undefined }[] | null = null;
 
   constructor(root: Snapshot = null) {

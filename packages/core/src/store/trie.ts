@@ -138,7 +138,6 @@ export function trieDelete(node: Snapshot, key: string): Snapshot {
   return filled.length === 1 ? (filled[0] as TrieNode) : branch(node.depth, node.sample, slots, node.size - 1);
 }
 
-/** Returns up to `limit` entries with `from <= key < to`, sorted by key. */
 export function trieScan(root: Snapshot, from: string, to: string | null, limit: number): readonly Entry[] {
   const found: Entry[] = [];
 
@@ -194,7 +193,7 @@ function joined(a: Snapshot, b: TrieNode): TrieNode {
   return branch(depth, a.sample, slots, size);
 }
 
-/** Rebuilds a tree. `leaves` must be all its leaves, from left to right; this is not checked. */
+/** `leaves` must be all leaves of one tree, from left to right; this is not checked. */
 export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   const first = leaves[0];
   if (first === undefined || leaves.length === 1) return first ?? null;
@@ -225,7 +224,7 @@ function split(node: Leaf): TrieNode {
   return branch(depth, node.sample, slotsAt(node, depth));
 }
 
-/** Divides sorted keys among the slots of a branch at `depth`. `nodeOf` builds the child for one range of the keys. */
+/** Divides sorted keys among the slots of a branch at `depth`. */
 function slotsFor(keys: readonly string[], depth: number, nodeOf: (start: number, end: number) => Snapshot): Snapshot[] {
   const slots: Snapshot[] = new Array(SLOTS).fill(null);
   let start = 0;
@@ -266,7 +265,7 @@ function slotOf(key: string, depth: number): number {
   return 1 + ((key.charCodeAt(unit) >> (12 - 4 * (depth & 3))) & 15);
 }
 
-/** Returns how many leading nibbles two keys share, at most `max`. The caller knows that the first `known` are equal. */
+/** The first `known` nibbles must be equal. */
 function commonNibbles(a: string, b: string, max = 4 * a.length, known = 0): number {
   const units = Math.min(a.length, b.length, (max + 3) >> 2);
   for (let i = known >> 2; i < units; i++) {

@@ -33,7 +33,7 @@ const REPORTS = {
   /** The replica lost its records. Only earlier releases give `until` a value. */
   abstaining: kind({ until: orNull(seq) }, () => "does not vote until it has joined again"),
   "votes-again": kind({ seq }, ({ seq }) => `has joined again, and votes on numbers above ${seq}`),
-  /** A replica has joined again. Only votes of the new epoch decide numbers above `seq` (docs/adr/0024). */
+  /** A replica has joined again, or the cluster has ended. Only votes of the new epoch decide numbers above `seq` (docs/adr/0024). */
   "epoch-began": kind({ epoch: natural, seq }, ({ epoch, seq }) => `begins epoch ${epoch} after ${seq}`),
   ended: kind({ seq }, ({ seq }) => `has executed ${seq}, after which another cluster continues`),
   "state-installed": kind(

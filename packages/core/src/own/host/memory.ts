@@ -1,7 +1,7 @@
 import { distinct } from "../../collections.js";
 import { frozen } from "./values.js";
 
-/** The names and values of remembered fields. With `rememberEach`, a name starts with its sequence number, as in `7 digest`. */
+/** With `rememberEach`, a field's name starts with its sequence number, as in `7 digest`. */
 export type Entries = readonly (readonly [string, unknown])[];
 
 /** One remembered field. `saved` is its value on disk, or `UNSAVED`. */
@@ -16,7 +16,6 @@ const UNSAVED = Symbol("unsaved");
 const CELLS = Symbol("cells");
 type Remembered = Readonly<{ [CELLS]: readonly Cell[] }>;
 
-/** Implements `Replica.remember` and `rememberEach`. Notes each change, so that it can be saved or undone. */
 export class Memory {
   /** The values from disk that the protocol's code has not asked for yet. */
   readonly #earlier: Map<string, unknown>;

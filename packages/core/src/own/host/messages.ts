@@ -17,7 +17,7 @@ export type PackedCertificate = Struct<typeof certificate>;
 const epoch = integer(EPOCHS_MAX);
 
 const SHAPES = {
-  /** A message of the protocol itself. A new `epoch` begins when a replica that lost its disk joins again (docs/adr/0024). */
+  /** A message of the protocol itself. It counts only in its `epoch` (docs/adr/0024). */
   own: shape(21, {
     epoch,
     name: text(100),
@@ -26,7 +26,6 @@ const SHAPES = {
     batches: list(bytes(messageBytesMax), 1024),
     certificates: list(struct(certificate), 1024),
   }),
-  /** A replica reports its progress, and the other replicas send what it lacks. */
   status: shape(22, { executed: seq, stable: seq, isStuck: boolean }),
   "fetch-decisions": shape(23, { after: seq }),
   /** The sender is about to stop. */

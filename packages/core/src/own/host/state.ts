@@ -7,7 +7,6 @@ import { type Tally, talliesOf } from "./heard.js";
 import { codec, type HostMessage, type HostRecord, recordCodec, type Status } from "./messages.js";
 import type { Places } from "./values.js";
 
-/** A hosted protocol's window is this many batches larger than PBFT's. */
 const SPARE_BATCHES = 16;
 
 /** The message `because` proves the decision to other replicas. `epoch` is the epoch of the votes that made the decision. */

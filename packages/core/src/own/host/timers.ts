@@ -9,7 +9,7 @@ type Round = number | string | undefined;
 type Timer = { readonly round: Round; readonly isHurried: boolean; fired: boolean };
 type Asked = Readonly<{ ms: number; round: Round; isHurried: boolean }>;
 
-/** The timers of a protocol's code. A timer runs for as long as each run of `advance` calls `waited` with its name. */
+/** A timer runs for as long as each run of `advance` calls `waited` with its name. */
 export class Timers {
   readonly running = new Map<string, Timer>();
   readonly #r: HostState;

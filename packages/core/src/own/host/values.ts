@@ -84,7 +84,7 @@ export class Writer {
     return `${text}${text === "" ? "" : ","}${quoted(field)}:${written}`;
   }
 
-  /** Like `JSON.stringify`, but replaces batches and certificates while it writes. Replacing them in a copy first would be slower. */
+  /** Like `JSON.stringify`, but replaces batches and certificates as it writes, which is faster than making a copy. */
   value(field: string, value: unknown): string | undefined {
     const places = this.#places;
     if (places !== null && isMisplaced(places, field, value)) {
@@ -141,7 +141,7 @@ export function pack(message: Message, epoch: number, places: Places | null): Ow
   return { kind: "own", epoch, name: message.kind, body, batches: batches.map(({ bytes }) => bytes), certificates };
 }
 
-/** Applies `change` to each field. Copies `value` only if a field changes, because most values contain no batches or certificates. */
+/** Copies `value` only if a field changes, because most values contain no batches or certificates. */
 function withParts(value: object, change: (field: string, part: unknown) => unknown): object {
   let parts = value as Record<string, unknown>;
   for (const field of Object.keys(value)) {
@@ -168,7 +168,7 @@ export function fieldsOf(own: Own): Message | null {
 /** With much deeper nesting, the stack would overflow when the replica saves the message. */
 const NESTING_MAX = 256;
 
-/** Puts batches and certificates back into decoded JSON. Returns null if a part is missing or in the wrong field. */
+/** Puts batches and certificates back into decoded JSON. Returns null if a part is missing or misplaced. */
 export function unpack(
   body: unknown,
   batches: ReadonlyMap<unknown, Batch>,

@@ -34,7 +34,7 @@ function bytesOf(text: string, isPlain: IsPlain): Uint8Array {
   return encodedBytes(text, isPlain) ?? encoder.encode(text);
 }
 
-/** Decodes the base64 form. Returns null unless `text` is exactly what `textOf` would write for the decoded bytes. */
+/** Returns null unless `text` is exactly what `textOf` would write for the decoded bytes. */
 function encodedBytes(text: string, isPlain: IsPlain): Uint8Array | null {
   if (!text.startsWith(MARK)) return null;
   const bytes = fromBase64(text.slice(MARK.length));

@@ -138,7 +138,7 @@ function listed(deadline: number, key: string): string {
   return LIST + deadline.toString(36).padStart(DIGITS, "0") + key;
 }
 
-/** Scans the store, but skips the entries that hold deadlines. */
+/** Skips the entries that hold deadlines. */
 export function visibleFrom(store: Store, from: string, limit: number): readonly Entry[] {
   if (from > MARK) return store.scan(from, null, limit);
   const before = store.scan(from, MARK, limit);

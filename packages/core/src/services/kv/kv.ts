@@ -97,7 +97,7 @@ const ALL = [...BASIC, ...STRINGS, ...DEADLINES, ...ALL_KEYS, { usage: "multi <o
 const BY_NAME: ReadonlyMap<string, Operation> = new Map(ALL.map((each) => [splitOnce(each.usage)[0], each]));
 const usageOf = (operations: readonly Operation[]) => operations.map(({ usage }) => usage).join(" | ");
 
-/** A key-value store. A value is the rest of the line, so it can contain spaces. Keys and the arguments of `cas` can't. */
+/** A value is the rest of the line, so it can contain spaces. Keys and the arguments of `cas` can't. */
 export const kv: Service = { name: "kv", usage: usageOf(ALL), execute };
 
 /** Never reword an error: the linearizability checker compares the results in older histories with today's results. */

@@ -64,7 +64,6 @@ function adding(read: (text: string) => Decimal) {
   };
 }
 
-/** `add` accepts at most 60 characters, and at most two digits in the exponent. */
 function exactOf(text: string): Decimal {
   return text.length > 60 || /e[+-]?\d{3}/i.test(text) ? NO_FLOAT : decimalOf(text, "exact");
 }
@@ -77,7 +76,6 @@ function roundedOf(text: string): Decimal {
 const NUMBER = { lengthMax: 5119, exponentMax: 4931 } as const;
 const FLOAT = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i;
 
-/** Reads a number such as `-1.5` or `2e300`. */
 function decimalOf(text: string, mode: "exact" | "rounded"): Decimal {
   if (text.length > NUMBER.lengthMax) return NO_FLOAT;
   const [, sign, whole = "", fraction = "", exponent = "0"] = FLOAT.exec(text) ?? [];
