@@ -91,7 +91,6 @@ export const CLIENT_BEHAVIOURS: readonly BehaviourInfo[] = Object.entries(CLIENT
   return { name, group: "clients", summary, holds };
 });
 
-/** @throws RangeError if there is no client behaviour with this name */
 export function createClientBehaviour(name: string, context: ClientLiarContext): ClientBehaviour {
   const lie = new Map(Object.entries(CLIENT_LIES)).get(name);
   if (lie !== undefined) return lie.create(context);
@@ -124,7 +123,7 @@ function withTimestamps(context: ClientLiarContext, odd: (truth: Request) => num
   return altering(({ message }) => signRequest(context, { ...message, timestamp: odd(message) as Timestamp }));
 }
 
-/** Sends each replica its own `version` of a request. For the same request and replica, `version` must always return the same. */
+/** For the same request and replica, `version` must always return the same. */
 function sendingVersions(
   { replicas }: ClientLiarContext,
   version: (truth: Signed<Request>, to: ReplicaId) => Signed<Request>,
@@ -141,7 +140,7 @@ function sendingVersions(
 }
 
 const TIMER = "lie: requests";
-/** The pause between two useless requests. It is so short that every replica always has a useless request pending. */
+/** This pause is so short that every replica always has a useless request pending. */
 const TURN_MS = 240;
 /** The useless requests must end, because a replica might not catch up while the cluster is busy. */
 const REQUESTS_MAX = 400;

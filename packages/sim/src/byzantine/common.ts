@@ -212,7 +212,6 @@ function falseEnd(liar: Liar): Behaviour {
     if (message.kind === "end") return liar.split(to, truth, deceived, liar.sign(falsified(message as End)));
     return message.kind === "successor" ? liar.split(to, truth, deceived, liar.sign(weakened(message as Successor))) : null;
   });
-  /** Claims that the cluster has ended, although nobody has ordered that. */
   const invented = () => {
     const stay = liar.others.filter(() => random.chance(0.8));
     const order = JSON.stringify({ replicas: config.replicas, faults: config.faults, stay, about: "a lie" });

@@ -2,7 +2,7 @@ import { type Digest, encodeNode, getOrCreate, type MessageBase, type ReplicaId,
 import { LatestMap } from "../collections.js";
 import { type Behaviour, type Liar, replicaIds } from "./lie.js";
 
-/** The share of rounds with lies. With more lies, the protocol would not reach interesting states. */
+/** With lies in more rounds, the protocol would not reach interesting states. */
 const FAULTY_ROUNDS = 0.2;
 
 /** ByzzFuzz (Winter et al., OOPSLA '23): in a few rounds, some replicas get messages with one changed field. */
@@ -39,7 +39,7 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
     return { ...message, body: JSON.stringify(body) } as MessageBase;
   }
 
-  /** Puts a tiny state with a matching digest into the message. The state's only entry is a malformed row of the client table. */
+  /** The state has a matching digest, but its only entry is a malformed row of the client table. */
   function withOtherState(message: MessageBase): MessageBase {
     const row = random.pick(["", "{}", "[null]", '["x",0]', "[1,0.5]"]);
     const state = treeOf([[`c/${random.below(config.clients)}${random.pick(["", "/1", "/0000000000000001"])}`, row]]);
@@ -75,14 +75,13 @@ export function fuzz(liar: Liar, scope: "small" | "any"): Behaviour {
   }
 }
 
-/** Messages belong to the same round if they have the same kind, view and sequence number. */
 function roundOf(message: MessageBase): string {
   const fields = new Map(Object.entries(ownFields(message) ?? message));
   const first = (...names: readonly string[]) => names.map((name) => fields.get(name)).find((value) => value !== undefined) ?? "";
   return `${message.kind}/${first("view", "newView", "ballot", "term")}/${first("seq", "prevLogIndex", "index")}`;
 }
 
-/** A user's own protocol keeps a message's fields as JSON in `body`. Returns null for other messages. */
+/** A user's own protocol keeps a message's fields as JSON in `body`. */
 function ownFields(message: MessageBase): Record<string, unknown> | null {
   return message.kind === "own" && "body" in message ? JSON.parse(String(message.body)) : null;
 }

@@ -46,7 +46,7 @@ export class Liar<M extends MessageBase = MessageBase> {
   readonly random: Random;
   readonly quorums: QuorumSystem;
   readonly others: Ids;
-  /** `others`, in two halves. Most lies tell the first half the truth, and deceive the second half. */
+  /** Most lies tell the first half the truth, and deceive the second half. */
   readonly halves: readonly [Ids, Ids];
 
   constructor(protocol: Protocol<M>, context: LiarContext) {
@@ -81,7 +81,7 @@ export class Liar<M extends MessageBase = MessageBase> {
     return to.flatMap((replica) => this.send([replica], deceived.includes(replica) ? lie : truth));
   }
 
-  /** Returns the liar's own message in the effect. A message that the liar only relays doesn't count. */
+  /** A message that the liar only relays is not its own. */
   own(effect: Effect<M>): SignedOf<M> | null {
     return "signed" in effect && isFrom(this.config.self, effect.signed) ? effect.signed : null;
   }
@@ -103,7 +103,7 @@ export class Liar<M extends MessageBase = MessageBase> {
     return effect.kind === "broadcast" ? this.others : [];
   }
 
-  /** Replaces each message of the liar to other replicas. `replace` returns null to keep it. `toAll` is true for broadcasts. */
+  /** Replaces each message of the liar to other replicas. `replace` returns null to keep it. */
   replacing(replace: (signed: SignedOf<M>, to: Ids, toAll: boolean) => Effects<M> | null): Behaviour<M> {
     return (_input, honest) =>
       honest.flatMap((effect) => {
@@ -140,7 +140,7 @@ export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] |
   };
 }
 
-/** The returned function says whether a value is new. It remembers the latest `max` values. */
+/** The returned function is true for a value that is not among the latest `max`. */
 export function firstTimeCheck(max: number): (value: unknown) => boolean {
   const known = new LatestMap<string, true>(max);
   return (value) => {

@@ -7,7 +7,6 @@ let read = (_path: string): OwnLie => {
   throw new RangeError("a lie of your own needs the command line");
 };
 
-/** @throws RangeError if a module does not export a lie */
 export function lieOf(exported: unknown, path: string): OwnLie {
   if (typeof exported === "function") return exported as OwnLie;
   throw new RangeError(`${path} has no lie; write: export default (message, to, liar) => …, or let bft new lie write one`);

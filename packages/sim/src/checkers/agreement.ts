@@ -90,7 +90,7 @@ export function intersection(knowledge: Knowledge, first: readonly number[], sec
   return `${meet}: ${size} ${size === 1 ? "replica lies" : "replicas lie"}, but ${bound}.`;
 }
 
-/** The signers of the commits that reached `replica`. If they are no quorum, it used a forwarded certificate, so return all signers. */
+/** If no quorum of commits reached `replica`, it used a forwarded certificate. Then all signers count. */
 function committersFor(knowledge: Knowledge, { replica, view, seq, digest }: Executed): readonly number[] {
   const { quorum } = knowledge.clusterIn(view);
   const ballot = knowledge.votes.ballot("commit", view, seq, digest);

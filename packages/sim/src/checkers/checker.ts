@@ -64,7 +64,7 @@ export interface Checker {
   finish(at: number): Violation | null;
 }
 
-/** A violation as a checker reports it. By default, `at` is the time of the current event. */
+/** By default, `at` is the time of the current event. */
 export type Finding = Omit<Violation, "checker" | "at"> & { readonly at?: number };
 
 export function finding(replica: number, did: string, seq: number | null = null): Finding {

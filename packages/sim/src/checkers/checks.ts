@@ -38,7 +38,7 @@ export class Checks {
       for (const kind of checker.interests) getOrCreate(this.#byKind, kind, () => []).push(checker);
   }
 
-  /** Returns the first rule that this event breaks. Can still be called after a violation. */
+  /** Can still be called after a violation. */
   observe(event: TraceEvent): Violation | null {
     const { kind } = event;
     if (kind === "sent" || kind === "replied") return this.#onLeft(event);

@@ -17,7 +17,7 @@ export function evidence(knowledge: Knowledge): Checker {
     replica + WIRE_LIMITS.replicasMax * (losses + LOSSES_MAX * knowledge.startOf(replica));
   const lost = new Map<number, number>();
   const all = new EvidenceBook<string>(() => true);
-  /** This book has only view-changes, new-views and commits. In it, a replica that loses its disk becomes a new signer. */
+  /** In this book, a replica that loses its disk becomes a new signer. */
   const sinceDiskLoss = new EvidenceBook<string>(() => true);
 
   function judge(signer: number, statement: Statement, id: string, reply: Deposition<string>["reply"] = null): Finding | null {

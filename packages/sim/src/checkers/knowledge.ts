@@ -11,16 +11,15 @@ interface Cluster extends Size {
   readonly quorum: number;
   /** The last sequence number of the previous cluster. */
   readonly start: number;
-  /** The cluster's first epoch. An epoch is a range of views (core/src/replication/epochs.ts). */
+  /** The cluster's first epoch (core/src/replication/epochs.ts). */
   readonly epoch: number;
   readonly liars: Set<number>;
 }
 
-/** What all checkers need to know: the liars and every vote. Call `note` with each event before the checkers see it. */
+/** Call `note` with each event before the checkers see it. */
 export class Knowledge {
   readonly facts: ClusterFacts;
   readonly protocol;
-  /** If false, even one liar is too many. */
   readonly toleratesLies: boolean;
   readonly viewWord: string;
   readonly votes: Votes;
@@ -69,7 +68,7 @@ export class Knowledge {
     return this.#clusters.find(({ epoch }) => epoch <= epochOf(view)) ?? this.cluster;
   }
 
-  /** True if the cluster of `view` has ended. The trace can then lack the messages of replicas that were replaced. */
+  /** Once a cluster has ended, the trace can lack the messages of replicas that were replaced. */
   hasEnded(view: number): boolean {
     return this.clusterIn(view) !== this.cluster;
   }
@@ -167,8 +166,7 @@ export class Knowledge {
 }
 
 /**
- * Like `checkerOf`. But if there are too many liars, the checker keeps its first violation until the end of the run.
- * So the run continues, and other checkers can find a more serious violation.
+ * With too many liars, this checker holds its first violation back until the end of the run, so that other checkers can find a more serious one.
  */
 export function deferred(knowledge: Knowledge, ...rule: Parameters<typeof checkerOf>): Checker {
   const checker = checkerOf(...rule);

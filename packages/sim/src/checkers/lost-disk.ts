@@ -3,7 +3,7 @@ import { type Checker, checkerOf, finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 /**
- * A replica that lost its disk could contradict its forgotten votes. So it votes only in epochs, or ranges of views, that began
+ * A replica that lost its disk could contradict its forgotten votes. So it votes only in epochs that began
  * after the loss (docs/adr/0024). A replica that never lost its disk never abstains.
  */
 export function lostDisk(knowledge: Knowledge): Checker {

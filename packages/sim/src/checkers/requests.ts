@@ -60,7 +60,7 @@ export function validity(knowledge: Knowledge): Checker {
   );
 }
 
-/** Replicas execute the request with a given client and timestamp at most once, and at the same sequence number (§4.1). */
+/** A request is executed at most once, at the same sequence number on every replica (§4.1). */
 export function exactlyOnce(): Checker {
   /** Where each request was first executed, and the latest `executed` event that contains it. */
   const places = new RequestMap<{ readonly seq: number; readonly replica: number; last: Executed | null }>();
@@ -101,7 +101,7 @@ export function finalRefusals(): Checker {
   }
 
   return checkerOf("final-refusals", {
-    // Skip requests with several operations. Replicas refuse an order in such a request, but might accept the same order alone.
+    // Replicas refuse an order in a request with several operations, but might accept the same order alone.
     executed: (event) =>
       event.requests.map(({ operations: [order = "", more], results: [result] }) =>
         result && more === undefined ? judge(order, result, event) : null,
@@ -109,7 +109,7 @@ export function finalRefusals(): Checker {
   });
 }
 
-/** The results of a request according to a correct replica, or according to the client if there is no `replica`. */
+/** A claim without `replica` comes from the client. */
 type Claim = Pick<EventOf<"answered">, "client" | "timestamp" | "seq" | "results"> & { readonly replica?: number };
 
 interface Entry {

@@ -107,7 +107,7 @@ export function boundedMemory(knowledge: Knowledge, boundsOf: (facts: ClusterFac
   });
 }
 
-/** No replica stops because of an error. This rule also covers liars, because they run our code, too. */
+/** No replica stops because of an error. That includes liars, which run our code too. */
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     broke({ replica, error }) {

@@ -49,7 +49,7 @@ export function boundedWait({ facts }: Knowledge): Checker {
       "fell-back": (event) => ask(event, []),
       answered: ({ client, timestamp }) => void open.delete(`${client}/${timestamp}`),
       "view-change-started": ({ replica }) => void viewChanges.set(replica, (viewChanges.get(replica) ?? 0) + 1),
-      // Listen to these events only so that `observe` below checks the deadlines more often.
+      // These events only make `observe` check the deadlines more often.
       "client-behaves": () => null,
       executed: () => null,
     },
@@ -68,7 +68,7 @@ export function needlessViewChange(knowledge: Knowledge): Checker {
   const followers = new Map<number, Set<number>>();
   const views = new Map<number, number>();
 
-  /** True if a liar has led a view up to `until`. The liar might have left a replica so far behind that it needs another view change. */
+  /** A lying primary might have left a replica so far behind that it needs another view change. */
   const liarHasLed = (until: number) =>
     range(Math.min(until + 1, facts.replicas)).some((i) => knowledge.lies(knowledge.primaryOf(until - i)));
 

@@ -14,7 +14,7 @@ export function votesIn(statement: Statement): readonly VoteStatement[] {
   return proposed.map((each) => ({ kind: "pre-prepare", view: statement.view, ...each }));
 }
 
-/** An epoch is a range of views. The votes of one epoch decide nothing in another (docs/adr/0024). */
+/** The votes of one epoch decide nothing in another (docs/adr/0024). */
 export function isEarlier(view: number, other: number): boolean {
   return view < other && epochOf(view) === epochOf(other);
 }

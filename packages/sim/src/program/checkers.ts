@@ -10,7 +10,7 @@ type Who = number;
  * The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
  */
 export function tooEarly(knowledge: Knowledge): Checker {
-  /** What each replica can know: for each request, which replicas have heard of that request. */
+  /** What each replica can know about who has heard of each request. */
   const heard = new Map<number, Map<string, Who>>();
   /** What the sender of each message had heard. */
   const carried = new Map<string, ReadonlyMap<string, Who>>();

@@ -5,10 +5,10 @@ import { type Json, kindOf, type MessageLine, type RequestLine, type Said, sayin
 
 /** What the grader and the liars know about the programs of one run. */
 export class Journal {
-  /** The run's seed. Programs get seeds only if they declare what they tolerate. Otherwise, this is null. */
+  /** The run's seed, or null if the program doesn't declare what it tolerates. */
   readonly seed: number | null;
   readonly quorums: Protocol["quorums"];
-  /** Each line that a program read, with its answer. A repeated run must give the same answers. */
+  /** A repeated run must give the same answers. */
   readonly answers: Readonly<Record<"line" | "answer", string>>[] = [];
   /** How many other actions came before the latest `execute`, in answer to the same line. */
   actionsBefore = 0;
@@ -18,11 +18,9 @@ export class Journal {
   readonly lies = new Set<string>();
   /** True if a liar has withheld something from a correct replica, or if a correct replica has heard a lie. */
   isDeceived = false;
-  /** The ids of the liars' messages that each correct replica got. */
   readonly #fromLiars = new Map<number, Set<string>>();
   readonly #first = new Map<string, MessageLine>();
   readonly #requests = new Set<string>();
-  /** The requests that no replica has mentioned yet. */
   #unmentioned: RequestLine[] = [];
 
   constructor(seed: number | null, quorums: Protocol["quorums"]) {
@@ -30,7 +28,7 @@ export class Journal {
     this.quorums = quorums;
   }
 
-  /** Each start of each replica gets its own seed, from which the program can choose random timeouts. */
+  /** A program can choose random timeouts from this seed. */
   seedOf(replica: number, start: number): number | null {
     return this.seed === null ? null : new Random(this.seed, `program ${replica}, start ${start}`).below(2 ** 31);
   }

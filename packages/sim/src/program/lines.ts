@@ -41,7 +41,7 @@ function looksLikeLine(value: JsonObject): boolean {
   return isSigned(value) || value["op"] !== undefined || value["body"] !== undefined;
 }
 
-/** Writes JSON with sorted keys, because some languages change their order. Omits the `valid` that `withMarks` adds. */
+/** Sorts the keys, because some languages change their order. Omits the `valid` that `withMarks` adds. */
 export function canonical(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (!isObject(value)) return JSON.stringify(value);
@@ -58,7 +58,7 @@ function signedBytes(line: JsonObject): Uint8Array {
   return utf8.encode(canonical(said));
 }
 
-/** The signature that `line` has if its sender really wrote it. Null if `from` names no possible sender. */
+/** The signature that `line` has if its sender really wrote it. */
 export function signatureOf(line: JsonObject): string | null {
   const signer = signerOf(line["from"]);
   return signer && messageIdOf({ signature: simPorts(signer).sign(signedBytes(line)) });

@@ -47,9 +47,8 @@ export function programMachine(
   }
   return { step, inspect, reasonToDrop: () => null, state: () => store.snapshot() };
 
-  /** @throws ProgramError if the program breaks the rules */
   function step(input: Input<ProgramMessage>): readonly Effect<ProgramMessage>[] {
-    // Ignore a timer that the program never set. Such a timer belongs to the simulated lie of this replica.
+    // A timer that the program never set belongs to this replica's lie.
     if (input.kind === "timer-fired" && !timersEverSet.has(input.timer)) return [];
     effects = [];
     unread = [lineFor(input)];
@@ -71,7 +70,7 @@ export function programMachine(
     if (input.kind === "timer-fired") return text({ type: "timer", name: input.timer });
     const { signed } = input;
     if (signed.kind === "request") {
-      // A client that repeats an executed request has missed the reply, so resend the reply.
+      // A client that repeats an executed request has missed the reply.
       const reply = replies.get(idOf(signed.message));
       if (reply !== undefined) effects.push(reply);
       journal.hearRequest(requestLine(signed));

@@ -1,14 +1,14 @@
 import { type ClientId, distinct, isObject, range, type Timestamp } from "@bft/core";
 import type { Json, JsonObject } from "./lines.js";
 
-/** A running copy of a user's program. It reads one line, and answers with one line. */
+/** A running copy of a user's program. */
 export interface Program {
   /** @throws ProgramError that says what the program did instead of answering */
   ask(line: string): string;
   end(): void;
 }
 
-/** The program did something that it must not do. The message continues a sentence such as `replica 2 …`. */
+/** The message continues a sentence such as `replica 2 …`. */
 export class ProgramError extends Error {
   override readonly name = "ProgramError";
 }

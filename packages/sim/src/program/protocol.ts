@@ -54,7 +54,7 @@ export interface ProgramProtocol extends SimProtocol {
   readonly measured: Map<string, number>;
 }
 
-/** Makes a user's program work like a built-in protocol. An extra copy runs first, only to say what the program tolerates. */
+/** An extra copy of the program runs first, only to say what the program tolerates. */
 export function programProtocol(name: string, start: () => Program): ProgramProtocol {
   const running: Program[] = [];
   const { tolerates } = firstAnswer(start());

@@ -7,7 +7,6 @@ import { Random } from "../random.js";
 /** What a world can have in addition to a quiet network and correct replicas. */
 export interface Trouble {
   readonly faults?: number;
-  /** By default, 3f+1. */
   readonly replicas?: number;
   readonly clients?: number;
   /** This many requests come at random times before `endsAt`, unless `happens` contains requests. */
@@ -71,7 +70,7 @@ export function lying(replica: number, behaviour: string): Trouble {
   return { liars: [{ replica, behaviour }] };
 }
 
-/** A short demo run, in which the program answers clients, and continues after replica 0 has died. */
+/** A demo run, in which the program continues after replica 0 has died. */
 export function shortStory(protocol: string): Plan {
   const replicas = protocolNamed(protocol).replicasFor(1);
   const asks = [...at(10, ask(0, "set x 1")), ...at(150, ask(0, "get x"), ask(1, "set x 2")), ...at(350, ask(1, "get x"))];

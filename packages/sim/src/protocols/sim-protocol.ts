@@ -24,7 +24,7 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   readonly describeRecord?: (record: Uint8Array) => Readonly<Record<"action" | "value", string>>;
   /** Replaces the usual text of an event in traces. Null leaves the event out. */
   readonly textOf?: (happening: Happening) => string | null;
-  /** Returns false for a fault that can't affect this protocol. Random plans leave such faults out. */
+  /** Random plans leave out faults that can't affect this protocol. */
   readonly canHappen?: (action: Action) => boolean;
   readonly begin?: (plan: Plan) => void;
   /** Calls `repeat` to run the latest plan again, and says what the replicas did differently. Deterministic replicas don't need this. */

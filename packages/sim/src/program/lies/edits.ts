@@ -21,7 +21,7 @@ const OFTEN = 0.6;
 
 const GARBAGE: readonly Json[] = [null, -1, 1e15, "", "?", [], {}, true];
 
-/** Swaps the numbers 1 and 2. It also swaps them as strings, because programs can use numbers as the names of fields. */
+/** The strings are here because programs can use numbers as the names of fields. */
 const OTHER_NUMBER = new Map<Json, Json>([
   [1, 2],
   [2, 1],
@@ -115,7 +115,7 @@ export const EDITS = {
 /** `undefined` removes the field or the whole body. "%" catches programs that use a received text as a format string. */
 const NONSENSE: readonly (Json | undefined)[] = [null, [null], {}, "%", undefined];
 
-/** Returns copies with nonsense in place of the whole message or of one part. `seen` collects what was tried, so nothing repeats. */
+/** Each copy has nonsense in place of the whole message or of one part. `seen` prevents repetitions. */
 export function withNonsense(body: Json, seen: Set<string>): readonly (Json | undefined)[] {
   const kind = kindOf(body);
   const instead = seen.has(kind) ? [] : NONSENSE;
@@ -129,7 +129,7 @@ export function withNonsense(body: Json, seen: Set<string>): readonly (Json | un
   return [...instead, ...inside];
 }
 
-/** Returns one copy for each number outside signed lines, with that number replaced by `instead`. `undefined` removes it. */
+/** `undefined` removes the number. */
 export function withEachNumber(body: Json, instead: Json | undefined): readonly Json[] {
   const numbers = placesIn(body).filter(({ value, isSigned }) => typeof value === "number" && !isSigned);
   return numbers.map(({ path }) => changedAt(body, path, instead));
@@ -170,7 +170,7 @@ export function aboutAnother(body: Json, { requests }: Deceiver, everywhere: boo
   return one === undefined || other === undefined || other.sig === one.sig ? null : exchanged(body, one, other, everywhere);
 }
 
-/** Exchanges two requests, and whatever refers to them. Evidence stays as it is, unless `everywhere` is true. */
+/** Exchanges two requests, and whatever refers to them. Evidence changes only with `everywhere`. */
 function exchanged(body: Json, one: RequestLine, other: RequestLine, everywhere: boolean): Json {
   const names = new Map<Json, string>([
     [one.sig, other.sig],

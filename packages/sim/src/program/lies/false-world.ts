@@ -23,7 +23,6 @@ interface FalseWorld {
   readonly hearsEchoes?: true;
 }
 
-/** Returns what the liar says in place of the program's message. */
 type Rewrite = (body: Json, liar: Deceiver) => Json;
 
 const deceived = (summary: string, world: FalseWorld, rewrite: Rewrite = (body) => body) =>
@@ -85,7 +84,6 @@ export const FALSE_WORLDS = {
   ),
 };
 
-/** Each proof gets the real lines of the other replicas, and a forgery for another request. */
 function withForgery(body: Json, liar: Deceiver, arrange: (others: readonly Json[], forged: Json) => readonly Json[]): Json {
   return withLists(body, (lines) => {
     const others = lines.filter((line) => !liar.isOwn(line)).map((line) => liar.truth(line) ?? line);
@@ -156,7 +154,6 @@ function inFalseWorld(liar: Deceiver, world: FalseWorld, rewrite: Rewrite): Prog
   };
 }
 
-/** Marks every forged line as valid before the program reads it. */
 function gullible(ask: Program["ask"]): Program["ask"] {
   return (line) => ask(line.replaceAll('"valid":false', '"valid":true'));
 }

@@ -60,7 +60,7 @@ function filtered(value: Json, keeps: (part: Json) => boolean): Json {
   return isObject(value) ? Object.fromEntries(Object.entries(value).filter(([, part]) => keeps(part))) : value;
 }
 
-/** A place in a message: the names and indexes that lead to it. `isSigned` is true inside a line that somebody else signed. */
+/** `isSigned` is true inside a line that somebody else signed. */
 export type Place = Readonly<{ path: readonly string[]; value: Json; isSigned: boolean }>;
 
 export function placesIn(value: Json, path: Place["path"] = [], inside = false): readonly Place[] {
@@ -72,7 +72,7 @@ export function placesIn(value: Json, path: Place["path"] = [], inside = false):
   });
 }
 
-/** Returns a copy with `instead` at this place. Undefined removes the place. */
+/** If `instead` is undefined, the copy lacks this place. */
 export function changedAt(value: Json, [name, ...rest]: Place["path"], instead: Json | undefined): Json {
   if (name === undefined) return instead ?? null;
   if (Array.isArray(value)) {

@@ -56,7 +56,6 @@ export const FOUR_AGREE = [
   ]),
 ];
 
-/** Many messages arrive twice, and messages between the replicas in `near` and the rest are late. */
 function twoGroups(world: Script, near: readonly number[], duplicate: number, endsAt: number): void {
   world.has({ faults: near.length / 2, endsAt, network: { reorder: true, duplicate } });
   world.at(0, delay(near, without(world.all, ...near)));

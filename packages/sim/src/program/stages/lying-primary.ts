@@ -216,7 +216,7 @@ export const LYING_PRIMARY = [
   ]),
 ];
 
-/** The primary also proposes each request with a number that makes no sense. Then it falls silent, and the next view begins. */
+/** The primary also proposes each request with a number that makes no sense. Then it falls silent. */
 function wrongNumbers(world: Script, behaviour: string): void {
   world.has({ ...lying(0, behaviour), endsAt: 200 });
   world.at(150, lie(0, "silent"));
@@ -260,7 +260,7 @@ function twoVotes(world: Script, behaviour: string): void {
   world.at(15 + world.patience, MEND, part([2], world.all), lag([3], [1], LATER_MS));
 }
 
-/** The primary proposes two requests, one right after the other. Returns the time at which the backups vote for the first one. */
+/** Returns the time at which the backups vote for the first proposal. */
 function twoProposals(world: Script): number {
   world.at(50, ask(0, "set a 1"));
   world.at(54, ask(1, "set a 2"));

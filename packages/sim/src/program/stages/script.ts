@@ -8,7 +8,7 @@ import { type Conditions, judge } from "../judge.js";
 import type { ProgramProtocol } from "../protocol.js";
 import { type Trouble, worldOf } from "../worlds.js";
 
-/** A program gets the points if it passes in all worlds. A world is one simulated run. */
+/** A program gets the points if it passes in all worlds. */
 export interface StageTest extends Conditions {
   readonly title: string;
   readonly points: number;
@@ -143,7 +143,7 @@ export class Script {
     this.at(decided - 2.5 * STEP_MS, this.deafen(ids));
   }
 
-  /** Like `missPrepares`, but the replicas miss only the last round. */
+  /** The replicas in `ids` miss only the last round. */
   missCommits(decided: number, ids: readonly number[]): void {
     this.at(decided - 1.5 * STEP_MS, this.deafen(ids));
   }

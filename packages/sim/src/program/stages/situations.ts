@@ -26,7 +26,7 @@ export function secretDecision(world: Script, replica: number, deaf: readonly nu
 }
 
 /**
- * Only the primary executes a request, and then dies. `then` can replace that death with other faults.
+ * Only the primary executes a request, and by default dies.
  * The backups have voted for that request, but an older request is waiting too. The `deaf` replicas have heard nothing.
  */
 export function lastWords(world: Script, faults: number, deaf: readonly number[], then: Deeds = [kill(0)]): number {
@@ -80,7 +80,7 @@ export function twoStories(world: Script, faults: number, first: readonly number
   world.at(10, ask(0, "set a 1"), ask(1, "set a 2"));
 }
 
-/** f replicas are cut off, or dead, while the rest work. When the absent replicas are back, they must execute what they have missed. */
+/** f replicas are away for a while, and must then execute what they have missed. */
 export function absence(world: Script, faults: number, isDead: boolean): void {
   world.has({ faults, clients: 4, catchUp: true, requests: 24 });
   const away = world.all.slice(-faults);

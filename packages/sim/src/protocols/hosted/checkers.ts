@@ -165,7 +165,6 @@ export function agreements(knowledge: Knowledge): Checker {
  */
 export function locks(knowledge: Knowledge): Checker {
   if (!knowledge.knowsWhatCameBefore) return checkerOf("locks", {});
-  /** For each number, the latest precommit of each correct replica. */
   const precommits = slotMap<Map<number, Vote>>();
   const prevotes = new Tally();
   return deferred(knowledge, "locks", {

@@ -114,7 +114,7 @@ function requestingVotes(liar: CrashLiar, above: (view: number) => number): Beha
 }
 
 /**
- * Sends what `answersTo` returns instead of the honest answer. Null keeps the honest answer.
+ * `answersTo` returns null to keep the honest answer.
  * The liar never asks for votes, because an election would depose the leaders that it deceives.
  */
 function answering(liar: CrashLiar, answersTo: (message: MessageBase) => readonly MessageBase[] | null): Behaviour {

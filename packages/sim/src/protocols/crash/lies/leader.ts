@@ -112,11 +112,10 @@ function replacingCommands(liar: CrashLiar, replacing: (commands: readonly Comma
   });
 }
 
-/** Follows the views that the liar leads. It can answer clients from its own copy of the state, without other replicas. */
+/** Follows the views that the liar leads, and answers clients without the other replicas. */
 function leadershipOf(liar: CrashLiar) {
   const { messages } = liar;
   const execute = executing(liar);
-  /** The latest message that the liar sent as leader to each replica. */
   const latest = new LatestMap<ReplicaId, Effects[number]>(256);
   /** The latest ballot or term that the liar has led. */
   let view: View | null = null;
@@ -165,7 +164,7 @@ function leadershipOf(liar: CrashLiar) {
 
 const REQUESTS_MAX = 4096;
 
-/** The returned function executes a request on the liar's own copy of the state. It returns null for a repeated request. */
+/** Executes requests on the liar's own copy of the state. A repeated request gives null. */
 function executing({ context }: CrashLiar) {
   const model = modelOf(context.service);
   const isNew = firstTimeCheck(REQUESTS_MAX);
@@ -247,7 +246,6 @@ export const equivocate: CrashLies[string] = {
 
 /** Makes the "other order", which the deceived half gets, by swapping neighbouring commands. Each real command appears in it once. */
 export function otherValues(ports: Ports) {
-  /** The replacement of each value, by the value's place. */
   const others = new LatestMap<string, Value>(VALUES_MAX);
   /** A value with a single command, which waits to swap places with the next value. */
   let waiting: { readonly place: string; readonly value: Value } | null = null;
@@ -320,7 +318,7 @@ function otherResults(liar: CrashLiar, values: ReturnType<typeof otherValues>) {
         }
     },
     hasExecuted: (request: Command) => ranks.has(requestText(request)),
-    /** Of the two orders, chooses the one that executes the client's request earlier, and answers from that order. */
+    /** Answers from the order that executes the client's request earlier. */
     favour(reply: Reply): Reply {
       const other = others.get(requestText(reply));
       const isEarlier = other !== undefined && other.rank < (ranks.get(requestText(reply)) ?? 0);
@@ -329,7 +327,6 @@ function otherResults(liar: CrashLiar, values: ReturnType<typeof otherValues>) {
   };
 }
 
-/** Returns null for a request that another replica has relayed. */
 function clientRequest(input: CrashInput): Request | null {
   if (input.kind !== "message" || input.via.role !== "client" || input.signed.kind !== "request") return null;
   return input.signed.message as Request;

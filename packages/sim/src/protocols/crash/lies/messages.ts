@@ -24,7 +24,7 @@ export interface CrashMessages<M extends MessageBase = MessageBase> {
   /** Turns a leader's message into a heartbeat, if possible. */
   withoutValues(message: M): M | null;
   acknowledgements(message: M): readonly M[];
-  /** If the message asks for a vote, returns a vote that claims that the liar has never accepted anything. */
+  /** The vote claims that the liar has never accepted anything. */
   voteFor(message: M): M | null;
   /** A request for votes from a candidate with an empty log. Null if no higher view is left. */
   candidacyAbove(view: number, config: ReplicaConfig): M | null;
@@ -138,7 +138,6 @@ export class CrashLiar extends Liar {
   }
 }
 
-/** A value's place is its sequence number and its digest. */
 export function placeOf(seq: number, digest: string): string {
   return `${seq}/${digest}`;
 }

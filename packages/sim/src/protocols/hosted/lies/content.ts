@@ -78,7 +78,7 @@ const DECEITS: ContentLies = {
       const divide = twoFaced(liar);
       const leader = hasty(liar, speaker);
       const falsified: Deceit = (truth, toAll) => {
-        // The liar often withholds a message with a certificate, so that it can surprise the others with that certificate much later.
+        // The liar often withholds a certificate, to surprise the others with it much later.
         const hides = speaker.provesVotes(truth) && random.chance(0.7);
         const claim = speaker.isReport(truth) ? speaker.changed(truth, otherProof(random, speaker, truth)) : null;
         const said = speaker.supporting(truth) ?? claim;
@@ -289,7 +289,6 @@ function forgetful(liar: Liar, create: ContentLies[string]["create"]): Behaviour
   });
 }
 
-/** Takes each named field from `truth`. If `truth` lacks a field, uses the highest value that the liar has heard for it. */
 function presentNumbers(speaker: Speaker, truth: Said, names: readonly string[]) {
   return objectOf(names, (name) => truth[name] ?? speaker.highestOfField.get(name));
 }
@@ -305,7 +304,7 @@ function twoFaced(liar: Liar): Deceit {
 
 const forNothing = (said: Said) => withFields(said, fieldsWith(said, isHash), () => null);
 
-/** True for a message without hashes or proofs, such as one that only gives up on a view. */
+/** For example, a message that only gives up on a view. */
 function saysOnlyNumbers(said: Said): boolean {
   return !Object.values(said).some((value) => isHash(value) || (typeof value === "object" && value !== null));
 }

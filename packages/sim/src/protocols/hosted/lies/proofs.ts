@@ -13,7 +13,7 @@ export function forgetting(speaker: Speaker, truth: Said): Said {
   return mapFields(truth, forget) as Said;
 }
 
-/** Finds the latest certificate about the same batch as this message, and returns it as a field for the message. */
+/** The latest certificate about the message's batch, as a field for the message. */
 export function proofFor(speaker: Speaker, said: Said): Fields {
   const hashes = new Set<unknown>(Object.values(said).filter(isHash));
   const proof = speaker.certificates.findLast(
@@ -57,7 +57,7 @@ export function otherProof(random: Random, speaker: Speaker, said: Said): Fields
   return changes;
 }
 
-/** Makes a false list of proofs. For each number, the list has a random known certificate, or nothing. */
+/** For each number, the false list has a random known certificate, or nothing. */
 function otherProofs(random: Random, speaker: Speaker, said: Said, list: string): readonly unknown[] {
   const seq = speaker.word("seq");
   const entries = speaker.heardOf(said.kind).flatMap((each) => each[list]);

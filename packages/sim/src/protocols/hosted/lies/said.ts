@@ -10,7 +10,7 @@ export type Said = Fields & MessageBase;
 /** What to say to each replica instead of a message. Undefined stands for the truth. */
 export type Instead = (to: ReplicaId) => readonly Said[] | undefined;
 
-/** Chooses a lie for one message. It returns null to tell all replicas the truth. */
+/** Returns null to tell all replicas the truth. */
 export type Deceit = (truth: Said, toAll: boolean) => Instead | null;
 
 export function say(...said: readonly Said[]): Instead {
@@ -25,7 +25,7 @@ export class Certificate {
   readonly proof: PackedCertificate;
   /** The fields that all votes have in common. */
   readonly common: Fields;
-  /** The certificate's name and common fields. Two certificates have the same topic if they are about the same thing. */
+  /** Certificates about the same thing have the same topic. */
   readonly topic: string;
 
   constructor(proof: PackedCertificate, common: Fields) {

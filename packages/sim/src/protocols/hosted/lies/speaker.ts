@@ -28,7 +28,7 @@ export class Speaker extends Liar {
   /** The latest two leaders. */
   leaders: readonly number[] = [];
   readonly highestOfField = new Map<string, number>();
-  /** Known certificates, oldest first. Of several with the same name and common fields (the same `topic`), only the first is kept. */
+  /** The first known certificate of each `topic`, oldest first. */
   readonly certificates: Certificate[] = [];
   /** The votes from which the liar builds certificates, by `Certificate.topic` and signer. */
   readonly #ballots = new LatestMap<string, Map<number, Vote>>(128);
@@ -46,7 +46,7 @@ export class Speaker extends Liar {
   #isBehind = false;
   #questions = 0;
 
-  /** Returns the same speaker for all lies of one replica, so that a new lie knows what the replica has heard so far. */
+  /** All lies of one replica share a speaker, so that a new lie knows what the replica has heard. */
   static of(liar: Liar): Speaker {
     return getOrCreate(SPEAKERS, liar.config, () => new Speaker(liar.protocol, liar.context));
   }
@@ -76,7 +76,7 @@ export class Speaker extends Liar {
     return hasProofs && !this.provesVotes(said);
   }
 
-  /** True if the message has a certificate of votes for a proposal. Certificates of checkpoints or reports don't count. */
+  /** Only votes for a proposal count, not certificates of checkpoints or reports. */
   provesVotes(said: Said): boolean {
     const isOfVotes = (name: string) => this.#phases.some((phase) => phase === this.rules[name]?.of);
     return Object.values(said).some((value) => value instanceof Certificate && isOfVotes(value.proof.name));
@@ -104,7 +104,7 @@ export class Speaker extends Liar {
     };
   }
 
-  /** Asks another replica for its latest decisions. The liar needs them as models for false proofs, and to catch up (`#isBehind`). */
+  /** The liar needs the others' latest decisions as models for false proofs, and to catch up (`#isBehind`). */
   #ask(): Effects {
     const next = this.others[this.#questions++ % this.others.length] as ReplicaId;
     const question = { kind: "fetch-decisions", after: Math.max(0, (this.highestOfField.get(this.word("seq")) ?? 0) - 4) };
@@ -157,13 +157,13 @@ export class Speaker extends Liar {
     if (!isKnown) this.#addTo(this.certificates, certificate, CERTIFICATES_MAX);
   }
 
-  /** A full list drops a random item instead of the oldest one, so that some old items stay. */
+  /** A full list drops a random item, so that some old items stay. */
   #addTo<T>(list: T[], item: T, max: number): void {
     list.push(item);
     if (list.length > max) list.splice(this.random.below(max), 1);
   }
 
-  /** Collects a vote, and builds a certificate once enough votes match. The liar adds its own vote by signing a copy of the first one. */
+  /** The liar adds its own vote to each ballot by signing a copy of the first vote. */
   #count(said: Said, { signer, payload, signature }: Signed): void {
     const { ports, config } = this;
     for (const [place, { of, same }] of Object.entries(this.rules)) {
@@ -181,7 +181,7 @@ export class Speaker extends Liar {
   }
 
   /**
-   * Rebuilds a certificate from a random choice of the matching votes. Null if the liar knows too few.
+   * Rebuilds a certificate from a random choice of the matching votes.
    * This matters if each vote also carries its signer's lock: the new certificate might omit the highest lock.
    */
   recounted({ proof: { name }, common, topic }: Certificate): Certificate | null {
@@ -225,15 +225,15 @@ export class Speaker extends Liar {
     return lie;
   }
 
-  /** Replaces each true hash in `said` with the false hash that the liar has proposed instead. Null if there is nothing to replace. */
+  /** Replaces each true hash in `said` with the false hash that the liar has proposed instead. */
   supporting(said: Said): Said | null {
-    // A message with a batch answers a replica that has asked for the true proposal. So that message stays true.
+    // A message with a batch stays true, because it answers a replica that has asked for the true proposal.
     if ("batch" in said) return null;
     const names = fieldsWith(said, (value) => isHash(value) && this.#falsified.has(value));
     return names.length === 0 ? null : withFields(said, names, (name) => this.#falsified.get(String(said[name])));
   }
 
-  /** Turns a vote into one for the latest proposal, whatever the protocol's rules say. Null if that is impossible. */
+  /** Turns a vote into one for the latest proposal, whatever the protocol's rules say. */
   agreeing(said: Said): Said | null {
     const [view, seq] = [this.word("view"), this.word("seq")];
     const isAbout = (proposal: Said) => proposal[view] === said[view] && proposal[seq] === said[seq];

@@ -63,7 +63,7 @@ function notKept({ digest, view, signers }: Certificate, vote: VoteStatement, re
 
 /** A view-change includes each batch that its sender voted to commit, until a checkpoint or a later batch replaces it (§4.4). */
 export function carryOverInViewChanges(knowledge: Knowledge): Checker {
-  /** Each correct replica's commit with the highest view, by replica and sequence number. */
+  /** Each correct replica's commit with the highest view, by sequence number. */
   const commits = new Map<number, Map<number, VoteStatement>>();
   return checkerOf("carry-over", {
     "checkpoint-stable"({ replica, seq }) {

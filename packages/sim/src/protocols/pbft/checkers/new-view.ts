@@ -47,7 +47,7 @@ export function newView(knowledge: Knowledge): Checker {
   });
 }
 
-/** Returns the fault in a new-view, or null. The text continues the phrase "a new-view for view v". */
+/** The text continues the phrase "a new-view for view v". */
 function whyWrong(
   knowledge: Knowledge,
   { view, viewChanges, prePrepares }: Extract<Statement, { readonly kind: "new-view" }>,
@@ -69,7 +69,7 @@ function whyWrong(
       return `whose V contains a view-change that replica ${replica} never sent`;
   }
 
-  // O begins above the start of the epoch. If the trace does not show that start, O cannot be checked.
+  // O cannot be checked if the trace does not show the start of the epoch.
   if (start === null) return null;
   const prepared = viewChanges.flatMap((each) => each.prepared);
   const low = Math.max(start, ...viewChanges.map(({ stableSeq }) => stableSeq));

@@ -24,7 +24,7 @@ export function slowPrimary(knowledge: Knowledge): Checker {
     invoked: (event) => void invoked.set(requestText(event), event.at),
     "view-change-started": ({ replica }) => void viewChanges.set(replica, (viewChanges.get(replica) ?? 0) + 1),
     "state-installed"() {
-      // A replica that needed a state transfer was behind, and such a replica doesn't blame the primary. So the count starts again.
+      // This replica was behind, so it doesn't blame the primary.
       late = 0;
     },
     executed({ at, replica, seq, view, requests }) {
@@ -44,7 +44,7 @@ export function slowPrimary(knowledge: Knowledge): Checker {
       if (!isLate) return null;
       late += requests.length;
       largestBatch = Math.max(largestBatch, requests.length);
-      // This many late requests in a row are allowed. The limit includes `largestBatch`, because a backup judges only whole batches.
+      // The limit includes `largestBatch`, because a backup judges only whole batches.
       if (late <= 2 * (REQUESTS_JUDGED * 2 ** Math.max(0, ...viewChanges.values()) + largestBatch)) return null;
       const did = `is still the primary of view ${view}, although the last ${late} requests waited for it while it had nothing else to do`;
       return { ...finding(knowledge.primaryOf(view), did, seq), replicas: [] };

@@ -134,7 +134,6 @@ export class SecondBatches {
     return this.waiting !== null && !this.#isWaitingIn(batch);
   }
 
-  /** Reverses the order of the requests. If there is only one, replaces it with a waiting or an earlier request, or else repeats it. */
   of(batch: Batch): readonly Claimed<Request>[] {
     const { requests } = batch;
     const other = this.hasAnotherThan(batch) ? this.waiting : this.#earlier;

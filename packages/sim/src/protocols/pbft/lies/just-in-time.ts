@@ -44,7 +44,6 @@ export function backupTimers(timeoutMs: number) {
       getOrCreate(timers, backup, () => ({ requests: new Set<string>(), since: now })).requests.add(request);
     },
 
-    /** If a backup's timer runs for this request, the timer restarts for the next one. */
     served(request: string, now: number): void {
       for (const [backup, timer] of timers) {
         const [oldest] = timer.requests;
@@ -54,7 +53,7 @@ export function backupTimers(timeoutMs: number) {
       }
     },
 
-    /** Call this if a backup's timer has fired without a view change. The backup then starts its timer again. */
+    /** A backup restarts its timer if the timer fires without a view change. */
     restarted(backup: ReplicaId, now: number): void {
       const timer = timers.get(backup);
       if (timer !== undefined) timer.since = now;
@@ -82,7 +81,7 @@ function steeredPrimary(liar: PbftLiar, view: View, next: number) {
     proposals,
     acrossCheckpoint: () => interval - ((next - 1) % interval) + 1,
 
-    /** Only the replicas in `to` get the proposal. Does nothing if the window is full. */
+    /** Does nothing if the window is full. */
     order(requests: readonly Claimed<Request>[], to: readonly ReplicaId[]): PbftEffects {
       if (next > stable + 2 * interval) return [];
       const { digest, bytes } = makeBatch(requests, liar.ports);
@@ -92,7 +91,6 @@ function steeredPrimary(liar: PbftLiar, view: View, next: number) {
       return [...liar.send(to, proposal), ...liar.tell(liar.others, { kind: "commit", ...slot })];
     },
 
-    /** Votes for any checkpoint that another replica has voted for. */
     onCheckpoint(checkpoint: Checkpoint, from: ReplicaId): PbftEffects {
       const votes = getOrCreate(checkpointVotes, checkpoint.seq, () => new Set<number>());
       const isFirst = votes.size === 0;

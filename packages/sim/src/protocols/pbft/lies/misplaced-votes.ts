@@ -7,7 +7,7 @@ import type { Random } from "../../../random.js";
 import { equivocate } from "./equivocate.js";
 import { batchOf, type PbftLie } from "./tools.js";
 
-/** The liar keeps this many messages of each kind. That is enough for four replicas and twelve slots. */
+/** The limit for each kind of message: enough for four replicas and twelve slots. */
 const CLAIMS_MAX = 48;
 /** The kinds of messages in certificates and in V. */
 const CLAIMED: ReadonlySet<string> = new Set(["pre-prepare", "prepare", "commit", "checkpoint", "view-change"]);
@@ -34,7 +34,7 @@ class SeenVotes {
   }
 }
 
-/** Picks genuine votes of `size` replicas, of which at least one doesn't match the fields in `place`. Null if there are too few. */
+/** Picks genuine votes of `size` replicas, of which at least one doesn't match the fields in `place`. */
 export function misplaced<V extends MessageBase, F extends keyof V>(
   votes: readonly Claimed<V>[],
   place: Pick<V, F>,
@@ -77,7 +77,7 @@ export const misplacedVotes: PbftLie = {
     const { random, config, quorums } = liar;
     const { replicas, checkpointInterval } = config;
     const seen = new SeenVotes();
-    /** The first version that the liar sent of each node of the state tree. The liar keeps sending that version, even if it is outdated. */
+    /** The liar keeps sending its first version of each node of the state tree, even if it is outdated. */
     const nodes = new LatestMap<string, Uint8Array>(256);
     // Votes for other batches exist only if some replicas get another proposal.
     const propose = random.chance(0.5) ? equivocate.create(liar) : null;

@@ -30,7 +30,7 @@ export const REPLIES: PbftLies = {
     create(liar) {
       const states = new EarlierStates(liar.context.service);
       const staggered = staggering(liar);
-      /** The stale results of ordered reads. A repeated request must get the same results again. */
+      /** A repeated ordered read must get the same stale results again. */
       const staleResults = new LatestMap<string, readonly OperationResult[]>(256);
 
       return (input, honest) => {
@@ -85,7 +85,7 @@ function staggering(liar: PbftLiar) {
         return [];
       });
     }),
-    /** Sometimes lets one group catch up by one batch: `lower` if it is more than one batch behind, or else `middle`. */
+    /** Sometimes lets one group catch up by one batch. */
     catchUp(): PbftEffects {
       if (!liar.random.chance(STEP_CHANCE)) return [];
       const isTwoBehind = [...lower.values()].some((steps) => steps.length > 1);
@@ -109,12 +109,12 @@ export class EarlierStates {
     this.#model = modelOf(service);
   }
 
-  /** Executes a batch and returns the requests that wrote nothing. Ignores a batch that arrives out of order. */
+  /** Returns the requests that wrote nothing. Ignores a batch that arrives out of order. */
   execute(seq: SeqNum, requests: readonly ExecutedRequest[]): readonly ExecutedRequest[] {
     if (seq !== this.#seq + 1) return [];
     let state = this.#states.at(-1) ?? null;
     const reads = requests.filter(({ client, operations }) => {
-      // To recognize a read, run the request twice, once on a read-only store. A write fails there, so its two results differ.
+      // A write fails on a read-only store, so its two results differ.
       const asRead = this.#model.run(state, { client, operations, seq }, true);
       const done = this.#model.run(state, { client, operations, seq });
       state = done.state;

@@ -10,7 +10,7 @@ export type PbftLie = PbftLies[string];
 export type PbftEffects = Effects<PbftMessage>;
 export type PbftInput = Input<PbftMessage>;
 
-/** What to send instead of a message. Null tells the truth. */
+/** Null tells the truth. */
 type Instead = PbftMessage | readonly PbftMessage[] | null;
 type ByKind = { readonly [K in PbftMessage["kind"]]?: (truth: Extract<PbftMessage, { kind: K }>) => Instead };
 
@@ -41,7 +41,6 @@ export class PbftLiar extends Liar<PbftMessage> {
     });
   }
 
-  /** Never sends messages of these kinds. The other messages come from `lie`, or are true. */
   omitting(kinds: readonly PbftMessage["kind"][], lie: PbftBehaviour = (_input, honest) => honest): PbftBehaviour {
     return (input, honest) => lie(input, honest).filter((effect) => kinds.every((kind) => kind !== this.own(effect)?.kind));
   }
@@ -74,7 +73,7 @@ export class PbftLiar extends Liar<PbftMessage> {
     return { ...truth, stableSeq, prepared: truth.prepared.filter(({ prePrepare }) => prePrepare.message.seq > stableSeq) };
   }
 
-  /** Replaces the liar's own view-change in V. Null if V has none, or if `falsify` returns null. */
+  /** Replaces the liar's own view-change in V. */
   withFalseViewChange({ view, viewChanges }: NewView, falsify: (truth: ViewChange) => ViewChange | null): NewView | null {
     const own = viewChanges.find(({ signerId }) => signerId === (this.config.self as number));
     const lie = own === undefined ? null : falsify(own.message);

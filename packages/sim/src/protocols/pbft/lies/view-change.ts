@@ -189,7 +189,6 @@ function withoutPrepared(truth: ViewChange): ViewChange {
   return { ...truth, prepared: [] };
 }
 
-/** Whenever the liar broadcasts its status report, it also broadcasts a view-change for the view that `other` returns. */
 function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour {
   return (_input, honest) =>
     honest.flatMap((effect) => {
@@ -238,7 +237,6 @@ function ownProposals(liar: PbftLiar, truth: ViewChange): Proposals {
   return view < 0 ? [] : seqsIn(truth, 2).map((seq) => liar.proposal(view as View, seq, liar.nullDigest));
 }
 
-/** The prepared sequence numbers, or else the first `count` numbers after the stable checkpoint. */
 function seqsIn({ stableSeq, prepared }: ViewChange, count: number): readonly SeqNum[] {
   if (prepared.length > 0) return prepared.map(({ prePrepare }) => prePrepare.message.seq);
   return range(count, stableSeq + 1) as SeqNum[];
@@ -257,7 +255,7 @@ function withLaterCheckpoint(liar: PbftLiar, truth: ViewChange, signers: readonl
   return { ...lie, checkpoints: signers.map((signerId) => ({ ...own, signerId })) };
 }
 
-/** Sends an O that does not follow from V. `lie` returns null to tell the truth. */
+/** Sends an O that does not follow from V. */
 function withFalseOrder(liar: PbftLiar, lie: (truth: NewView) => NewView["prePrepares"] | null): PbftBehaviour {
   return liar.rewriting({
     "new-view"(truth) {
