@@ -1,6 +1,6 @@
 import type { OperationResult } from "@bft/core";
 
-/** Keeps only the latest entries. `dropped` is the highest key that the map has dropped. */
+/** `dropped` is the highest key that the map has dropped. */
 export class LatestMap<K extends number | string, V> extends Map<K, V> {
   dropped: K | null = null;
   readonly #max: number;

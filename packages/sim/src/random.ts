@@ -36,7 +36,7 @@ export class Random {
   }
 }
 
-/** Hashes the name of a stream with FNV-1a, so that the streams of one seed are independent. */
+/** Hashes the name of a stream with FNV-1a. */
 function mixed(seed: number, stream: string): number {
   let hash = seed ^ 0x811c9dc5;
   for (let i = 0; i < stream.length; i++) hash = Math.imul(hash ^ stream.charCodeAt(i), 0x01000193);

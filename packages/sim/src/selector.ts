@@ -114,7 +114,6 @@ function selectPart(one: Selector[number], moment: Moment, except: readonly numb
   };
   const all = [...statuses.keys()].filter((id) => isIn[set](id) && !except.includes(id));
   if (count === null) return accept(all);
-  // With a count, as in "one liar", choose only replicas that are up.
   const eligible = set === "down" ? all : all.filter(isUp);
   if (eligible.length < count)
     return refuse(`expected ${count} of "${set}", but there are only ${eligible.length} at the moment`);

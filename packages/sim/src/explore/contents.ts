@@ -5,7 +5,7 @@ import { mapFields, toHex } from "@bft/core";
 const PROOFS: ReadonlySet<string> = new Set(["prepares", "commits", "checkpoints", "viewChanges"]);
 
 /**
- * The returned function writes any value as text, so that equal contents have equal texts. Signatures and encoded bytes don't count.
+ * Writes values as text, so that equal contents have equal texts. Signatures and encoded bytes don't count.
  * @param merges true gives certificates the same text if they differ only in their signers
  */
 export function contentsOf({ plain, codec }: Protocol, merges = true): (value: unknown) => string {

@@ -71,7 +71,7 @@ export function graphOf(replicas: Replicas, correct: readonly number[]) {
     return causes.flatMap((cause) => ("content" in cause ? conditionOf(cause as Message, receiver) : []));
   }
 
-  /** The condition that `receiver` can get the message. A `receiver` of null stands for a liar, which hears everything. */
+  /** A `receiver` of null stands for a liar, which hears everything. */
   function conditionOf(message: Message, receiver: number | null): Condition {
     if (!correct.includes(message.signer)) return getOrCreate(ofLies, message, () => conditionOfLie(message));
     const receivers = sent.get(message);
@@ -84,7 +84,7 @@ export function graphOf(replicas: Replicas, correct: readonly number[]) {
     });
   }
 
-  /** A liar can send a message once it has all votes for the proofs in that message. Any of the message's `forms` will do. */
+  /** A liar can send a message once it has all votes for the proofs in one of the message's `forms`. */
   function conditionOfLie({ content }: Message): Condition {
     if (!content.isSent) return anyOf([[]]);
     const ofVotes = (votes: readonly Message[]) => votes.map((vote) => conditionOf(vote, null));

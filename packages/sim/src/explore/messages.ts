@@ -17,7 +17,7 @@ export interface Message extends Arrival, Topic {
 /** What a message says, whoever signs it. */
 export interface Content {
   readonly bySigner: readonly Message[];
-  /** The same content can be backed by different votes. For each such set of votes, this holds one message that a replica really sent. */
+  /** The same content can be backed by different votes. For each set of votes, this has one message that was really sent. */
   readonly forms: Map<string, { readonly signed: Signed; readonly proofs: readonly Proof[] }>;
   /** False if the content appears only inside other messages. */
   isSent: boolean;

@@ -13,7 +13,7 @@ const STEP_MS = 1;
 /** Any seed would do, because `planFor` sets everything that affects these runs. */
 const SEED = 1;
 
-/** A cluster in which messages arrive only if the script delivers them. Two clients submit one request each. */
+/** A cluster in which messages arrive only if the script delivers them. */
 export function planFor(pins: Pins, liars: readonly number[]): Plan {
   const clients = OPERATIONS.length;
   const oneAtATime = { requests: 0, batch: 1, pipeline: 1, reads: "ordered" } as const;
@@ -30,7 +30,6 @@ export function planFor(pins: Pins, liars: readonly number[]): Plan {
   };
 }
 
-/** Appends the actions that make `cause` happen at a correct replica, and returns them. */
 export function extend(script: Action[], plan: Plan, replica: number, cause: Cause): readonly Action[] {
   const added = deedsFor(plan, replica, cause).map((deed, i) => ({ at: (script.length + i + 1) * STEP_MS, ...deed }));
   script.push(...added);

@@ -11,7 +11,6 @@ import { simPorts } from "../world/keys.js";
 import { settingsOf } from "../world/sim-replica.js";
 import { World } from "../world/world.js";
 
-/** What can happen to a replica: a message arrives, a timer fires, or its process starts. */
 export type Cause = Input;
 export type Arrival = Extract<Cause, { readonly kind: "message" }>;
 
@@ -114,7 +113,6 @@ export function run({ machine, records, timers }: Live, cause: Cause): Effects {
   }
 }
 
-/** Returns the replica's own message in an effect, unless that message belongs to the `BACKGROUND`. */
 export function saidIn(replica: number, effect: Effects[number]): Words | null {
   if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
   const { signed } = effect;

@@ -95,7 +95,7 @@ export function replicasOf(plan: Plan, bound: Bound) {
     return live;
   }
 
-  /** Whether the protocol's own check of messages (`accepts`) refuses this lie. The answer is the same in every state. */
+  /** The protocol's own check of messages (`accepts`) gives the same answer in every state. */
   function isRefused(state: State, lie: Message): boolean {
     return getOrCreate(refused, `${state.replica} ${lie.id}`, () =>
       run(awake(state), lie).some((effect) => effect.kind === "dropped" && effect.reason === "refused"),
@@ -114,7 +114,7 @@ export function replicasOf(plan: Plan, bound: Bound) {
     // Many inputs have the same effects. Cache the step by its effects, so that the restarts in `stepAfter` run only once.
     const name = `${before.id} ${requests === processes.requests} ${effects.flatMap(nameOf)}`;
     const step = getOrCreate(byEffects, name, () => stepAfter(before, requests, live, history));
-    // If the replica proposes something, also try the requests in reverse order. In all other steps, their order doesn't matter.
+    // The order of the requests matters only if the replica proposes something.
     const proposes = requests === processes.requests && step?.said.some(({ message }) => message.isProposal) === true;
     const others = proposes ? attempt(before, causes, requests.toReversed()).steps : [];
     return { steps: step === null ? [] : distinct([step, ...others]), timers: null };
@@ -144,7 +144,7 @@ export function replicasOf(plan: Plan, bound: Bound) {
     return words.length > 0 && said.length === 0 ? null : said;
   }
 
-  /** Restarts the replica until a restart changes nothing. Null if the replica has left the bound without executing anything. */
+  /** Null if the replica has left the bound without executing anything. */
   function stepAfter(before: State, requests: readonly Cause[], live: Live, history: History): Step | null {
     const { replica } = before;
     const brokeIn = (effects: Effects) => effects.find((each) => each.kind === "broke")?.error ?? null;

@@ -62,14 +62,14 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
   }
   return found;
 
-  /** Shows the run to this state to all checkers, unless they have already seen a run that ends with the same step. */
+  /** The checkers see only one run to each step. */
   function checked(cluster: Cluster): Plan | null {
     if (checkedSteps.has(cluster.from?.step)) return null;
     checkedSteps.add(cluster.from?.step);
     const run = runTo(graph, cluster);
     const observe = replicas.checksFor(plan);
     for (const event of run.flatMap(eventsIn)) {
-      // Strip numbers and digests, so that findings that differ only in those count as one.
+      // Findings that differ only in numbers and digests count as one.
       const finding = observe(event)?.what.replaceAll(/\w*\d\w*/g, "");
       if (finding === undefined || refutations.get(finding) === REFUTATIONS_MAX) continue;
       const script = confirmed(cluster);
@@ -84,7 +84,7 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
     return [...causes.flatMap((cause) => replicas.lieIn(plan, step.before.replica, cause)), ...step.events];
   }
 
-  /** The simulator must confirm each finding, because the search ignores who signed a certificate. A run without restarts is preferred. */
+  /** The simulator must confirm each finding, because the search ignores who signed a certificate. */
   function confirmed(cluster: Cluster): Plan | null {
     return failing(cluster, false) ?? failing(cluster, true);
   }
@@ -98,7 +98,7 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
 
 /**
  * Yields the cluster's state after each possible step, breadth first. Two states count as one if each replica has the same `Role` (graph.ts) in both.
- * The exception is a state in which further messages have been sent, if those messages make more steps possible (`missing`).
+ * But the later state counts as new if it has further messages that make more steps possible (`missing`).
  */
 export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: number; isNew: boolean }> {
   const { unborn } = graph;
@@ -135,7 +135,6 @@ export function runTo(graph: Graph, { from }: Cluster): readonly Taken[] {
   return [...runTo(graph, from.cluster), { step: from.step, causes: graph.causesOf(from.step, from.cluster.said) }];
 }
 
-/** Two replicas have executed different batches, or one has stopped because of a bug. */
 function disagree(states: readonly State[]): boolean {
   const isPrefix = (a: State, b: State) => b.executed.startsWith(a.executed);
   return states.some((a) => a.broke !== null || states.some((b) => !isPrefix(a, b) && !isPrefix(b, a)));
@@ -161,7 +160,7 @@ export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>
   return null;
 }
 
-/** Each choice of liars. Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */
+/** Replicas that lead none of the views are interchangeable, if a view's number determines its leader. */
 function choicesOfLiars({ protocol, plan: { replicas }, bound }: Replicas): Progress["liars"] {
   const leaders = range(bound.views).map((view) => protocol.leaderOf(view, replicas));
   const choices = new Map<string, readonly number[]>();

@@ -28,7 +28,7 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
   const timersAfter = new Map<string, readonly string[] | null>();
   /** The results of the real code. Sequences that differ only in their signers can share one. */
   const outcomes = new Map<string, Outcome>();
-  /** For each topic (view, number and kind of vote), its number of messages at the last try. It is tried again if that number changes. */
+  /** How many messages each topic had at its last try. */
   const tried = new Map<string, number>();
   /** Sequences after which the replica asks a question but saves nothing. A restart forgets it, so the answer must come in that step. */
   const questions: (readonly Message[])[] = [];

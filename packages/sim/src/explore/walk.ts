@@ -144,13 +144,12 @@ function walked(processes: Processes, random: Random) {
 
   function wait(actor: Actor): void {
     if (actor.backIn > round) return;
-    // Forget what the actor has heard, so that those messages can arrive again.
     if (random.chance(0.3)) actor.heard.clear();
     for (const timer of [...actor.live.timers])
       if (random.chance(0.7) && actor.live.machine.inspect().view + 1 < habits.views) happens(actor, firingOf(timer));
   }
 
-  /** Returns whether the cause has an effect that other replicas can see. */
+  /** Returns whether the cause has a visible effect: a record, an execution or a new message. */
   function happens(actor: Actor, cause: Cause): boolean {
     const { live, id, lie } = actor;
     const before = live.records.length;
@@ -182,7 +181,7 @@ function walked(processes: Processes, random: Random) {
     return true;
   }
 
-  /** Cuts the actor off for some rounds, or forever. Often, the messages under way to all replicas are lost too. */
+  /** Often, the messages in transit to all replicas are lost too. */
   function cutOff(actor: Actor): void {
     actor.backIn = round + random.pick([2, 4, 8, Number.POSITIVE_INFINITY]);
     if (random.chance(0.7)) for (const each of actors) for (const sent of said) each.heard.add(sent);
@@ -201,7 +200,6 @@ export class Walks {
   readonly #replicas: readonly number[];
   readonly #clusters = new Map<string, Processes>();
 
-  /** @param liars by default, as many as the protocol tolerates */
   constructor(pins: Pins, liars?: number) {
     const { protocol, faults, heal } = planFor(pins, []);
     this.#pins = pins;

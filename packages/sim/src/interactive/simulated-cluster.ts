@@ -23,7 +23,6 @@ export class SimulatedCluster {
   readonly events: TraceEvent[] = [];
   readonly world: World;
   readonly #actions: Action[] = [];
-  /** The link faults that were ordered since the last `heal`. */
   readonly #impaired: Deed[] = [];
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */

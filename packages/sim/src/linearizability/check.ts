@@ -43,7 +43,7 @@ export function checkHistory(history: History, { service, initial = null, budget
   let unknown: Part | null = null;
   let steps = 0;
   for (const [i, part] of parts.entries()) {
-    // Each part gets an equal share of the remaining steps. Small parts come first, so large ones inherit their unused steps.
+    // Small parts come first, so large ones inherit their unused steps.
     const share = Math.floor((budget - steps) / (parts.length - i));
     const rest = { left: share };
     const found = decide(model, part.operations, facts, rest);

@@ -188,7 +188,7 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange | null 
   return { needs, uses, usesValuesOf, usesEverything, leaves };
 }
 
-/** Returns null if the operation is not valid in kv, or if only `bft gateway` needs it. */
+/** Null if the operation is not valid in kv, or if only `bft gateway` needs it. */
 function readKv(operation: string) {
   const [word, key = "", ...rest] = operation.split(" ");
   const [expected = "", next = ""] = rest;

@@ -27,7 +27,7 @@ export function answered(operation: HistoryOperation): operation is Answered {
 
 /**
  * Returns what honest clients saw. Times are positions in the trace, because many events happen in the same millisecond.
- * @param after a sequence number; the requests that the state at this number already reflects are left out
+ * @param after leaves out the requests that the state at this sequence number already reflects
  */
 export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const requests: HistoryOperation[] = [];
@@ -77,7 +77,6 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   return requests.filter((request) => !liars.has(request.client) && !(reflected.has(request) && request.invoked < firstLater));
 }
 
-/** The first error in the history, such as `returned: 3 is earlier than invoked, 5`. */
 export function flawOf(history: History): { readonly index: number; readonly what: string } | null {
   const seen = new Map<string, number>();
   for (const [index, operation] of history.entries()) {

@@ -3,12 +3,12 @@ import { type Fact, factName, isEffectless, type ServiceFacts, usesIn } from "./
 import { answered, type History, type HistoryOperation } from "./history.js";
 
 /**
- * Reduces a history to a minimal part without a valid order. Cuts off everything after the first violation, and then removes
+ * Cuts off everything after the first violation, and then removes
  * requests whose effects no remaining request can have seen. Neither step makes a correct history look wrong.
  */
 export function smallestOffending(history: History, facts: ServiceFacts, fails: (history: History) => boolean): History {
   const beginning = firstFailing();
-  // The last answer is often wrong by itself. For example, it can contain a value that no client wrote.
+  // The last answer is often wrong by itself, for example if no client wrote its value.
   const [, ...others] = beginning.toSorted((a, b) => (b.returned ?? -Infinity) - (a.returned ?? -Infinity));
   const alone = without(beginning, others, facts);
   let kept = fails(alone) ? alone : beginning;
@@ -18,7 +18,7 @@ export function smallestOffending(history: History, facts: ServiceFacts, fails: 
   }
   return kept;
 
-  /** The shortest prefix that fails. A binary search works, because every prefix of a correct history is correct. */
+  /** A binary search works, because every prefix of a correct history is correct. */
   function firstFailing(): History {
     const answers = ascending(history.filter(answered).map(({ returned }) => returned));
     let [low, high] = [0, answers.length - 1];

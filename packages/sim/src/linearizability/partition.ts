@@ -57,7 +57,7 @@ export function groupsBy(pending: History, facts: ServiceFacts): (request: Histo
   return (request) => keysOf(request)?.flatMap((key) => groupOf(key) ?? []) ?? null;
 }
 
-/** Union-find: the keys of each list belong to one group. The returned function names the group of a key. */
+/** Union-find: the keys of each list belong to one group. */
 function groupsOf(lists: readonly (readonly string[])[]) {
   const parents = new Map<string | undefined, string>();
   for (const keys of lists) for (const key of keys) parents.set(groupOf(key) ?? key, groupOf(keys[0]) ?? key);

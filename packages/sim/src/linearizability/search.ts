@@ -101,7 +101,6 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   }
   return { kind: "gave-up" };
 
-  /** Tries the step's next move or run. If none is left, the step is a dead end. */
   function advance(step: Step): void {
     const { state, unobserved, highest } = step;
     const move = step.moves[step.tried++];
@@ -117,7 +116,6 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     leave(step);
   }
 
-  /** Makes this move if its answer is correct, and if it reveals the effect of any pending request just before it. */
   function tryMove(step: Step, move: number): void {
     const state = apply(step.state, move);
     if (state === "illegal") return;
@@ -195,7 +193,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return found;
   }
 
-  /** The open requests, earliest answer first, and then the pending ones. A guess tries runs instead of pending requests. */
+  /** A guess tries runs instead of pending requests. */
   function moves(): readonly number[] {
     const ready = open().sort((a, b) => (returned[a] as number) - (returned[b] as number));
     const chosen = ready.filter((request) => !effectless[request]);

@@ -2,7 +2,7 @@ import { type Digest, getOrCreate, type Ports, type Principal } from "@bft/core"
 import { simPorts } from "../world/keys.js";
 import type { Scheduler } from "../world/scheduler.js";
 
-/** An array's `shift` gets slow if many items wait. This queue stays fast. */
+/** An array's `shift` gets slow if many items wait. */
 export class Queue<T> {
   #items: T[] = [];
   #first = 0;
@@ -46,7 +46,7 @@ export class Cores {
   }
 }
 
-/** A job calls `spend` with its processor time, and returns a function. After that time, the function carries out the job's effects. */
+/** A job calls `spend` with its processor time. After that time, the returned function carries out the job's effects. */
 type Job = () => () => void;
 
 export interface Hardware {

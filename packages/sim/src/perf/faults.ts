@@ -9,7 +9,7 @@ export type TimedFault = Readonly<{ atMs: number; text: string; fault: Fault<Sel
 
 const WITH_TIME = /^(.*\S)\s*@\s*(\S+)$/;
 
-/** Returns the milliseconds in a fault such as `kill primary @10s`. The fault must be valid. */
+/** The time of a valid fault such as `kill primary @10s`, in milliseconds. */
 export function timeOf(text: string): number {
   const at = parseDuration(WITH_TIME.exec(text.trim())?.[2] ?? "");
   return at.ok ? at.value : 0;
@@ -45,7 +45,7 @@ export function missingLies(protocol: string, { faults }: { readonly faults: rea
   });
 }
 
-/** Replaces the selectors in `fault` with the ids that they match now. If the fault starts or ends a lie, updates `liars`. */
+/** Also updates `liars`, if the fault starts or ends a lie. */
 export function faultAt(fault: Fault<Selector>, statuses: Statuses, liars: Set<number>): Parsed<Fault> {
   const moment = { statuses, primary: primaryIn(statuses), liars };
   const problems: string[] = [];

@@ -7,7 +7,7 @@ import { timeOf } from "./faults.js";
 import { faultsOf, type Setting } from "./setting.js";
 import { meanOf, slopeAtLeast, sumOf, warmUpOf } from "./statistics.js";
 
-/** What one run showed. Latencies count from the moment when a request was due. */
+/** Latencies count from the moment when a request was due. */
 export interface Figures {
   /** The first part of the run, which the other figures leave out. */
   readonly warmUpMs: number;
@@ -19,14 +19,13 @@ export interface Figures {
   readonly gapMs?: number;
   /** False if more and more requests had to wait. */
   readonly keptUp: boolean;
-  /** The share of time for which the busiest replica's processor worked. */
+  /** The share of time for which the busiest replica worked. */
   readonly busiest: number;
-  /** All replicas together used this much processor time per answered operation. */
+  /** The processor time of all replicas together, per answered operation. */
   readonly processorUs: number | null;
   /** The average megabits per second of the replica that sent the most. */
   readonly megabitsOut: number;
   readonly messages: number;
-  /** How often replicas lied, if the run has liars. */
   readonly lies?: number;
   /** The faults that happened, such as `kill 2 @3500ms`. `missed` counts planned faults that did not, because no replica matched. */
   readonly caused?: readonly string[];

@@ -41,7 +41,7 @@ export type PlotName = (typeof PLOTS)[number];
 const REPLICAS_MAX = 256;
 const CLIENTS = 256;
 
-/** Reads a number with a unit. `units` maps each unit to its factor. If `units` has the key "", the unit is optional. */
+/** `units` maps each unit to its factor. If `units` has the key "", the unit is optional. */
 function quantity(what: string, units: Readonly<Record<string, number>>, max: number) {
   return reads((value) => {
     if (Array.isArray(value)) return refuse("this field has one value for all runs; to compare several, write a file for each");
@@ -121,7 +121,6 @@ const EXPERIMENT = fields("the fields of an experiment: name, replicas, load", "
   ]),
 });
 
-/** Reads an experiment from an untrusted source. */
 export function parseExperiment(source: string, readFile: ReadFile) {
   const file = new YamlFile(source, "an experiment needs name, replicas and load");
   const found = file.problems.length > 0 ? null : file.read([], EXPERIMENT);

@@ -1,7 +1,6 @@
 import { accept, type Parsed, refuse } from "../faults.js";
 import { notOneOf } from "../scenario/parse/mistakes.js";
 
-/** The rows and columns are in the order of `names`. */
 export interface Latencies {
   readonly names: readonly string[];
   readonly roundTripMs: readonly (readonly number[])[];

@@ -103,7 +103,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     switch (effect.kind) {
       case "persist":
         log.carryOut({ kind: "append", records: [effect.record], sync: effect.sync });
-        // All records that arrive during a write go to the disk together in the next write (group commit).
+        // Records that arrive during a write share the next write (group commit).
         if (effect.sync && writeBegins < scheduler.now) writeBegins = Math.max(scheduler.now, writeBegins + diskMs);
         return;
       case "checkpoint-stable":
@@ -112,7 +112,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       case "send":
       case "broadcast": {
         const sent = behaviour === null ? effect.signed : asReceived(effect.signed, effect.signed.signer, protocol.codec);
-        // `asReceived` returns a string if the liar's message is malformed or falsely signed. Every receiver would refuse it.
+        // The liar's message is malformed or falsely signed, so every receiver would refuse it.
         if (typeof sent === "string") return;
         for (const id of effect.kind === "send" ? [effect.to] : others)
           world.send(computer, principal, { role: "replica", id }, sent, writeBegins + diskMs);
@@ -147,7 +147,7 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
       timers.clear();
       computer.forgetJobs();
     },
-    /** If `name` is null, the replica stops lying. @throws RangeError if there is no behaviour with this name */
+    /** @throws RangeError if there is no behaviour with this name */
     behave(name: string | null, accomplices: readonly number[]): void {
       const run = { protocol: protocol.name, seed };
       behaviour = name === null ? null : simulatedLiar(run, { name, accomplices }, machine, { config, ports, service });

@@ -26,7 +26,7 @@ export function settingOf({ service, latencies, faults, common }: Experiment, ru
 }
 
 /**
- * A part consists of all runs with the same protocol, size and seed. Different parts can run at the same time.
+ * Different parts can run at the same time.
  * The runs of one part follow each other, because the search for saturation chooses each load from earlier results.
  */
 export type Part = Pick<Setting, "protocol" | "replicas" | "seed">;

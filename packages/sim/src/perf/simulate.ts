@@ -20,12 +20,12 @@ interface Workload {
 }
 
 const PREPARED_AT_ONCE = 100;
-/** A fault such as `kill primary` might find no replica. It is then tried again after this time. */
+/** If a fault such as `kill primary` finds no replica, it is tried again after this time. */
 const RETRY_MS = 20;
 const WINDOW = 64;
 const CHECKPOINT_INTERVAL = 128;
 
-/** Measures one cluster in virtual time. The same setting always gives the same figures. */
+/** The same setting always gives the same figures. */
 export function measure(setting: Setting, workloadWith: (random: () => number) => Workload): Figures {
   const { replicas: n, load, seed, megabitsPerSecond, cores, roundTripMs } = setting;
   const protocol = protocolNamed(setting.protocol);

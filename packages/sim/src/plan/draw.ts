@@ -35,7 +35,7 @@ export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
   }
 }
 
-/** The option `like` imitates another seed. It always copies these options, because they depend on each other, as `f` and `liars` do. */
+/** The option `like` always copies these options from the other seed, because they depend on each other, as `f` and `liars` do. */
 const TOGETHER: ReadonlySet<OptionName> = new Set([
   "scene",
   "protocol",

@@ -30,7 +30,6 @@ export function factsOf(plan: Plan): ClusterFacts {
   };
 }
 
-/** True if the only faults are short link failures, with long pauses in between. */
 function onlyHiccups({ actions, settings }: Plan): boolean {
   const { viewChangeTimeoutMs, statusIntervalMs } = settings;
   const pauseMs = 2 * viewChangeTimeoutMs;

@@ -172,7 +172,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     window: [1, 2, 8, 16],
     // The short timeouts can be below the message delays. Views then change until the timeout has doubled often enough.
     "timeout-ms": contested ? [200, 50, 50] : [1_000, 1_000, 1_000, 200, 50],
-    // With 20 ms, clients soon send each request to all replicas. That tests how backups detect a primary that delays requests.
+    // With 20 ms, clients soon ask all replicas. That tests how backups detect a primary that delays requests.
     "retry-ms": [300, 300, 20],
     reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
     auth: [hasMacs(seed) ? "macs" : "signatures"],

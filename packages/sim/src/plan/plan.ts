@@ -48,7 +48,7 @@ export interface Heal {
   readonly withinMs: number;
   /** By default, each client submits one or a few more requests. `busy` clients always have an open request. */
   readonly clients?: "idle" | "busy";
-  /** Replicas outside the core that keep running, but receive nothing. All other replicas outside the core stop. */
+  /** Replicas outside the core that keep running, but receive nothing. The other correct replicas outside the core stop. */
   readonly deaf?: Ids;
   /** Further faults. Each happens once the core has recovered from the previous one, and has its own limit of `withinMs`. */
   readonly trials?: readonly Trial[];

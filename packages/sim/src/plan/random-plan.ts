@@ -11,7 +11,7 @@ import { HICCUP_SHARE, MISLAID, MOMENTS, PARTS } from "./plan.js";
 import { type Draft, withRoles } from "./roles.js";
 import { largestWork, nextWork } from "./workload.js";
 
-/** The time limit for the recovery. It is enough for timeouts that have doubled many times, and for slow catch-ups. */
+/** Long enough for timeouts that have doubled many times, and for slow catch-ups. */
 export const HEALED_WITHIN_MS = 240_000;
 /** The time limit is also at least this many message delays, which matters over slow links. */
 const HEALED_WITHIN_DELAYS = 200;
@@ -98,7 +98,7 @@ function healOf(draft: Draft): Heal {
     if (replica === null || !random.chance(0.4)) replica = random.pick(core);
     trials.push({ kind: random.pick(kinds), replica });
   }
-  // A final blackout checks that the disks still contain enough for all replicas to continue.
+  // A final blackout checks that the disks contain enough to continue.
   if (draft.mishaps > 0) trials.push({ kind: "blackout" });
   return { ...usual, ...(deaf.length > 0 && { deaf }), ...(trials.length > 0 && { trials }) };
 }
@@ -161,7 +161,7 @@ function troubles(draft: Draft): Action[] {
   const { seed, trouble, replicas, clients, wiped, struck } = draft;
   const all = range(replicas);
   const isAnybody = struck.length === replicas;
-  /** Calls `make` as often as the option `name` says. Without `struck` replicas, only clients can have troubles. */
+  /** Without `struck` replicas, only clients can have troubles. */
   const times = (name: OptionName, make: (random: Random, time: number, index: number) => Action[]): Action[] => {
     if (struck.length === 0 && !name.startsWith("client-")) return [];
     const random = new Random(seed, name);
@@ -236,7 +236,7 @@ function powerFailure(random: Random, time: number, all: Ids, later: () => numbe
 }
 
 /**
- * In a blackout, all replicas lose power at once. This function adds one of two tests to each blackout. In the first, a client writes just
+ * Adds one of two tests to each blackout (a power cut of all replicas). In the first, a client writes just
  * before it and reads just after it. In the second, links fail beforehand, so that the power fails during a view change.
  */
 function aroundBlackouts(draft: Draft, faults: readonly Action[]): Action[] {
@@ -296,7 +296,7 @@ function mishapsOf(draft: Draft, changes: readonly Action[]): Action[] {
 
 const TIMEOUTS_PER_HICCUP = 4;
 
-/** For a moment, some links lose messages. The pauses between these hiccups are long enough for retransmissions. */
+/** The pauses between hiccups are long enough for retransmissions. */
 function hiccups(draft: Draft, work: readonly Action[]): Action[] {
   const { seed, replicas, "timeout-ms": timeoutMs } = draft;
   const random = new Random(seed, "hiccups");
@@ -321,10 +321,10 @@ function ordersOf({ seed, changes, clients, trouble }: Draft): readonly Action[]
   return submitted.flatMap((operation, i) => at(times[i] ?? 0, ask(random.below(clients), operation)));
 }
 
-/** A cluster grows only up to this f, because larger clusters take too long to simulate. */
+/** Larger clusters take too long to simulate. */
 const FAULTS_MAX = 2;
 
-/** Draws changes of the members. Each new cluster still tolerates the liars and the replicas that lose their disk. */
+/** Each new cluster still tolerates the liars and the replicas that lose their disk. */
 function changesOf({ seed, changes, mishaps, protocol, f, replicas, trouble, faulty }: Draft): readonly Action[] {
   const random = new Random(seed, "changes");
   const { replicasFor } = protocolNamed(protocol);

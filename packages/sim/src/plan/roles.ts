@@ -8,7 +8,6 @@ import type { PlanOptions } from "./option-list.js";
 import { ANY } from "./options.js";
 import type { Ids, Plan } from "./plan.js";
 
-/** The seed, the options and the roles of a random plan. */
 export type Draft = ReturnType<typeof withRoles>;
 
 /**

@@ -3,7 +3,6 @@ import { Random } from "../random.js";
 
 /** Seeds come in blocks of this size. Steering a seed uses only results from at least two blocks earlier, so threads rarely wait. */
 const BLOCK = 64;
-/** A steered seed aims at the rarest of this many random situations. */
 const DRAWN = 8;
 
 /** Steers a search towards rare situations in which replicas drop messages. A steered seed copies options from a run that had one. */
@@ -16,7 +15,6 @@ export class Steering {
   readonly #reached = new Map<string, { readonly first: number; times: number }>();
   readonly #steered = new Set<number>();
 
-  /** @param steers if false, the situations are only collected */
   constructor(from: number, steers: boolean) {
     this.#from = from;
     this.#steers = steers;

@@ -14,9 +14,9 @@ const weighted = (weights: Readonly<Record<string, number>>) =>
   Object.entries(weights).flatMap(([name, weight]) => range(weight).map(() => name));
 
 const LIES = weighted({ versatile: 2, "ignore-locks": 3, "hide-locks": 2, equivocate: 1, "off-by-one": 1, relabel: 1 });
-/** These lies do the most harm in view changes. They are for protocols whose leader stays until something fails. */
+/** These lies do the most harm in the view changes of protocols with a stable leader. */
 const LIES_TO_NEXT_LEADERS = weighted({ "stale-certificates": 2, "wrong-requests": 1, "hasty-votes": 1, "run-ahead": 2 });
-/** Lies for the time after the faults. They can prevent progress if a protocol has a mistake. */
+/** After the faults end, these lies can stall a protocol that has a mistake. */
 const LAST_LIES = ["silent", "silent", "run-ahead", "hide-locks", "hide-locks"];
 const LAST_LIES_OF_LEADERS = ["run-ahead", "versatile", "ignore-client"];
 
@@ -40,7 +40,7 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   const random = new Random(seed, "views");
   const { replicasFor, quorums, clientRules } = protocolNamed(pins.protocol ?? "hotstuff");
   const f = pins.f ?? 1;
-  // If clients ask only the leader, the leader is stable: it stays until something fails. It is replaced only if a request waits too long.
+  // If clients ask only the leader, the leader is stable: it is replaced only if a request waits too long.
   const isStable = clientRules(quorums(replicasFor(f), f), "ordered").asks !== "all";
   // Clients often retry early, because a restarted replica or a stable leader's backup learns of requests only from retries.
   const early = isStable ? { share: 0.9, ms: 50 } : { share: 0.4, ms: 20 };

@@ -51,7 +51,7 @@ export function simulate(
     delivered,
     executed,
     answered: sum(clients, ({ answered }) => answered),
-    /** The highest view. It also comes from `executed` events, because some protocols don't report when they enter a view. */
+    /** The highest view. `executed` events count too, because some protocols don't report when they enter a view. */
     view,
     crashes: sum(replicas, ({ crashes }) => crashes),
     transfers: sum(replicas, ({ transfers }) => transfers),
@@ -105,7 +105,7 @@ export function reasonIn(situation: string): string {
   return situation.slice(0, situation.indexOf(":"));
 }
 
-/** The budget of the linearizability check. It is small, because the history of one run is short. */
+/** The linearizability check needs few steps, because the history of one run is short. */
 const STEPS_MAX = 500_000;
 
 export function historyCheck(plan: Plan) {

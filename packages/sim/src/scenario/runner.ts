@@ -266,7 +266,7 @@ async function changeProcesses(fault: ProcessFault, now: Situation, needsUp: boo
   return result("done", `${who} ${are(ids)} ${isDone}`);
 }
 
-/** Waits until the checkers find what is expected. A run without lies expects each named property to hold, and needs no evidence. */
+/** A run without lies expects each named property to hold, and needs no evidence. */
 async function askCheckers(expectations: Expectations, now: Situation): Promise<readonly Verdict[]> {
   const judges = PROPERTIES.flatMap((property) => {
     const wanted = now.withoutLies ? expectations[property] && "held" : expectations[property];

@@ -14,7 +14,6 @@ export type Step = {
 
 export type Action =
   | Submission
-  /** Gives names to replicas for the following steps. */
   | { readonly kind: "cast"; readonly roles: readonly { readonly role: string; readonly replicas: Selector }[] }
   | Fault<Selector>
   | { readonly kind: "replace"; readonly replicas: Selector }
@@ -73,7 +72,6 @@ export interface Stage {
   /** A replica that is down or paused has the status null. */
   look(): Promise<readonly (MachineStatus | null)[]>;
   wait(ms: number): Promise<void>;
-  /** Checks everything that replicas and clients have reported so far. */
   judge(): Promise<Judgement>;
   close(): Promise<void>;
 }

@@ -64,7 +64,7 @@ function* allPasses(best: Best, { checker, at }: Violation): Pass {
   yield* calmerNetwork(best);
   yield* plainerSettings(best);
   yield* plainerHeal(best);
-  // Skip these settings for liveness violations: they slow the cluster down, which could cause such a violation without any bug.
+  // These settings slow the cluster down, which could violate liveness without any bug.
   if (checker !== "liveness") yield* eachSetting(best, ONE_AT_A_TIME);
   yield* plainerActions(best);
   yield* shorterTime(best);
@@ -142,7 +142,7 @@ function* plainerHeal(best: Best): Pass {
   }
 }
 
-/** Moves actions earlier. Never shortens `heal.withinMs`, because even a cluster without a bug could then miss that limit. */
+/** Never shortens `heal.withinMs`, because even a cluster without a bug could then miss that limit. */
 function* shorterTime(best: Best): Pass {
   const { actions, heal } = best.plan;
   const last = actions.at(-1)?.at ?? 0;
@@ -198,7 +198,7 @@ function* fewerReplicas(best: Best): Pass {
     if (best.plan.replicas > replicasFor(best.plan.faults)) yield withoutProcesses(best.plan, [replica]);
 }
 
-/** Returns plans whose f is one lower. They differ in which replica is the next primary, and in how many liars remain. */
+/** The plans differ in which replica is the next primary, and in how many liars remain. */
 function* withoutOneFault(plan: Plan): Pass {
   const goes = Math.floor((plan.replicas - 1) / plan.faults);
   const liars = lyingReplicas(plan);
@@ -269,7 +269,7 @@ function renumberedIn<T extends object>(items: readonly T[], fields: readonly st
   });
 }
 
-/** Adds replicas to the set that must recover (`Heal.core`) until it is a quorum. Prefers honest replicas. */
+/** Adds replicas to `Heal.core` until it is a quorum, honest ones first. */
 function coreOf(plan: Plan): number[] {
   const { core } = plan.heal;
   const { quorums, toleratesLies } = protocolNamed(plan.protocol);

@@ -4,7 +4,7 @@ import { deedsOf } from "../plan/deeds.js";
 import { type Deed, type Heal, MISLAID, MOMENTS, PARTS, type Trial } from "../plan/plan.js";
 import { readIds, readNumber, readOperations, readWhole, Unreadable } from "./text.js";
 
-/** These templates write and read each action. `FIELDS` defines the words in braces. Old transcripts must stay valid. */
+/** These templates both write and read actions. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<Deed["kind"], "impair">, string>> = {
   submit: "client {client} {readOnly} {operations}",
   crash: "kill {replica}{effects}{torn}",
@@ -47,7 +47,6 @@ const word = field(/\S{1,100}/, String);
 const time = field(/\S+/, (text) => readNumber(text, "the time"));
 const ids = field(/none|\d[\d, ]*/, readIds, idList);
 const oneOf = (words: readonly string[]) => field(new RegExp(words.join("|")), String);
-/** A part of a sentence with one number. The part is left out if the number is `usual`. */
 function optional(pattern: RegExp, write: (count: number, plural: string) => string, usual?: 0): Field {
   const read = (text: string) => (text === "" ? usual : readWhole(text.replace(/\D/g, ""), "a count"));
   return { pattern, read, write: (count: number) => (count === usual ? "" : write(count, count === 1 ? "" : "s")) };

@@ -8,7 +8,7 @@ export function formatEvent(event: TraceEvent, text = happeningText(event)): str
   return `${time.padStart(9)} ms  ${actor(event).padEnd(10)}  ${text}`;
 }
 
-/** Formats events in the words of this protocol. The result is null for events that the protocol omits. */
+/** The result is null for events that the protocol omits. */
 export function formatterFor(protocol: string): (event: TraceEvent) => string | null {
   const { textOf = happeningText } = simProtocolNamed(protocol);
   return (event) => {
@@ -29,7 +29,6 @@ export function inWordsOf(protocol: string, line: string): string {
 
 const UNIMPORTANT = new Set(["delivered", "lost", "took", "relayed", "dropped", "timer-fired", "retained", "replied", "wrote"]);
 
-/** True for a replica's decision or vote, something that a client sees, or a fault. */
 export function isImportant(event: TraceEvent): boolean {
   return event.kind === "sent" ? event.statement.kind !== "other" : !UNIMPORTANT.has(event.kind);
 }

@@ -19,7 +19,7 @@ interface Format<T> {
   readonly read: (text: string, name: string) => T;
 }
 
-/** The limit for replicas and clients. It keeps an untrusted file from using up all memory. */
+/** This limit for replicas and clients keeps an untrusted file from using up all memory. */
 export const COUNT_MAX = 1000;
 
 const whole: Format<number> = { write: String, read: readWhole };

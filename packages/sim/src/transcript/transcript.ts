@@ -43,7 +43,7 @@ function verdictText(violated: string | null): string {
 
 export type TracedRun = Readonly<ReturnType<typeof tracedRun>>;
 
-/** Runs the plan, and keeps the important events up to the time of the violation. The run itself can go on much longer. */
+/** The trace ends at the time of the violation, although the run can go on much longer. */
 export function tracedRun(
   plan: Plan,
   simulate: (plan: Plan, onEvent: (event: TraceEvent) => void) => SimulationReport,
@@ -78,7 +78,7 @@ export type ParsedTranscript =
   | { readonly ok: true; readonly transcript: Transcript }
   | { readonly ok: false; readonly line: number; readonly error: string };
 
-/** Never throws. Ignores empty lines. Above the trace, also ignores lines that begin with #. */
+/** Never throws. Above the trace, lines that begin with # are comments. */
 export function parseTranscript(text: string): ParsedTranscript {
   const lines = new Lines(text);
   try {
@@ -151,7 +151,6 @@ function readSettings(lines: Lines): Head {
 
 function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan, "actions" | "heal"> {
   const processes = replicas + twins.length;
-  /** After a `grow` action, higher ids can exist. */
   let processesMax = processes;
   const actions: Action[] = [];
   for (;;) {

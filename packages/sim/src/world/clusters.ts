@@ -145,7 +145,7 @@ export function signatureFor(cluster: number): string {
 /** A simulated change of the code installs the same service again. Its migration fails on purpose if the store has fewer entries. */
 const ENTRIES_MIN = 3;
 
-/** Returns the plan's service, which also executes the operator's orders for the cluster with this number. */
+/** The plan's service, which also executes the operator's orders for this cluster. */
 export function operated(plan: Plan, cluster: number): Service {
   const service = serviceOf(plan);
   const next: Service = {
@@ -163,7 +163,6 @@ export function operated(plan: Plan, cluster: number): Service {
   return { ...service, builder };
 }
 
-/** The operation that orders this change, or null if nothing would change. */
 export function orderOf(change: Change, { number, replicas, faults }: Cluster, { replicasFor }: Protocol): string | null {
   const all = range(replicas);
   const sign = () => signatureFor(number);

@@ -22,7 +22,7 @@ export function signAs<M extends MessageBase>(signer: Principal, ports: Ports, m
   return { kind: message.kind, signer, message, payload, signature: ports.sign(payload), attachment: null };
 }
 
-/** Tells which messages carry a MAC instead of a signature. Null if all are signed. */
+/** Null if all messages are signed. */
 export type MacRule = ((payload: Uint8Array) => boolean) | null;
 
 /** Decodes and verifies a liar's message as a real receiver would. A string is the reason to reject the message. */

@@ -31,7 +31,7 @@ interface Link {
   impairment: LinkImpairment;
   /** The ids of all sent messages, if the plan has `once`. */
   readonly seen: Set<string>;
-  /** When the latest message arrives. To keep the order, the next message must not arrive before this time. */
+  /** To keep the order, the next message must not arrive before this time. */
   lastDue: number;
 }
 

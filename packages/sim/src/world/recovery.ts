@@ -12,7 +12,7 @@ const BUSY_MS = 100;
 /** If a replica is down, clients stay busy this long. By then, the others have discarded batches that it missed. */
 const BUSY_WITHOUT_ONE_MS = 4_000;
 
-/** Ends the faults, and runs the trials (`Heal` in plan/plan.ts). The core is the set of replicas that must recover. */
+/** Ends the faults, and runs the trials (`Heal` in plan/plan.ts). */
 export function recover(world: World): void {
   const { plan, network, replicas, clients } = world;
   const { deaf = [], trials = [] } = plan.heal;
@@ -29,12 +29,11 @@ export function recover(world: World): void {
   finishOn(world, null, () => tryOn(world, trials));
 }
 
-/** The first cluster's core. If the members change, nobody knows in advance who will form a quorum, so it has all correct replicas. */
+/** If the members change, nobody knows in advance who will form a quorum. So the core then has all correct replicas. */
 function firstCoreOf({ plan, hasChanges }: World): readonly number[] {
   return hasChanges ? without(range(plan.replicas), ...lyingReplicas(plan)) : plan.heal.core;
 }
 
-/** The members of the latest cluster that must recover: those of `firstCoreOf`, and all that have joined since. */
 function coreOf(world: World): readonly number[] {
   const { first, latest } = world.clusters;
   const core = firstCoreOf(world);

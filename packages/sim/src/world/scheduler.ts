@@ -78,7 +78,7 @@ export type Timers = ReturnType<typeof timersOf>;
 
 /** The named timers of one process, whose clock runs at `rate` times the true speed. Starting a running timer restarts it. */
 export function timersOf(scheduler: Scheduler, rate: number, onFired: (name: string) => void) {
-  /** The latest task of each running timer. A timer's earlier tasks stay in the scheduler, but do nothing. */
+  /** A timer's earlier tasks stay in the scheduler, but do nothing. */
   const running = new Map<string, Pick<Task, "due">>();
   const fire = (name: string) => {
     if (running.delete(name)) onFired(name);

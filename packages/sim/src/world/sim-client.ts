@@ -16,7 +16,6 @@ export class SimClient {
   lies = 0;
   /** The number of programs that have used this client's key so far. */
   program = 1;
-  /** The timestamps of the requests that must be executed in order. */
   readonly inOrder = new Set<number>();
   readonly #world: Surroundings;
   cluster: Cluster;

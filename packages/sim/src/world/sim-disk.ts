@@ -2,7 +2,7 @@ import type { Change, Disk, LogChange, Machine, NamedLog, ReplicaRecord, SavedSt
 import { DamageError, isInUse, NEVER_VOTED } from "@bft/core";
 import type { Part } from "../plan/plan.js";
 
-/** The cause of a crash. A power cut also destroys data that is not synced. */
+/** A power cut also destroys data that is not synced. */
 export type Loss = "process" | "power";
 
 type State = SavedState["state"];

@@ -26,7 +26,7 @@ import type { Sender, Surroundings } from "./surroundings.js";
 const RETAINED_EVERY_MS = 1_000;
 /** After this share of its inputs, a replica tests whether it could restart from its disk. */
 const RECOVERIES = 1 / 512;
-/** Longer logs are tested less often. Otherwise, the time for the tests would grow with the square of a run's length. */
+/** Longer logs are tested less often, or the tests would take quadratic time. */
 const LONG_LOG = 256;
 const BUSY_DISK_MS_MAX = 20;
 /** In this share of its crashes, a replica was about to stop anyway, and has begun to hand over its role as leader. */
@@ -106,7 +106,7 @@ export abstract class SimReplica {
     if (own !== undefined) this.behave(own.behaviour, accomplices);
   }
 
-  /** Called when the `machine` has ended its cluster, and the cluster `next` continues. */
+  /** Called when the `machine` has ended its cluster. */
   protected abstract moveTo(next: Cluster, machine: Machine, proof: Signed): void;
 
   get up(): boolean {
@@ -143,7 +143,6 @@ export abstract class SimReplica {
     this.take({ kind: "start" });
   }
 
-  /** Returns a function that does nothing after the next start or crash. */
   protected inThisLife<A extends unknown[]>(run: (...values: A) => void): (...values: A) => void {
     const life = this.life;
     return (...values) => (life === this.life ? run(...values) : undefined);
@@ -161,7 +160,7 @@ export abstract class SimReplica {
     });
   }
 
-  /** Calls `run`. If `crashAtDisk` interrupts it, the process ends. */
+  /** If `crashAtDisk` interrupts `run`, the process ends. */
   protected guard(run: () => void): void {
     try {
       run();
@@ -212,7 +211,7 @@ export abstract class SimReplica {
     this.#behaviour = this.#lie && simulatedLiar(world.plan, this.#lie, this.machine, { ...own, earlier });
   }
 
-  /** Handles an input after the earlier ones. For a message, `cluster` is the sender's cluster. */
+  /** For a message, `cluster` is the sender's cluster. */
   take(input: Input, cluster = this.cluster): void {
     if (this.#paused !== null) return void this.#paused.push([input, cluster]);
     const { scheduler } = this.world;
@@ -299,7 +298,7 @@ export abstract class SimReplica {
     this.guard(() => this.journal.flush());
   }
 
-  /** A machine that throws an error has a bug. The replica then stops, and the trace says why. */
+  /** A machine that throws has a bug, so the replica stops. */
   protected orBreak<T>(run: () => T): T | null {
     try {
       return run();

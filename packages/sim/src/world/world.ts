@@ -111,7 +111,7 @@ export class World implements Surroundings {
     });
   }
 
-  /** Runs the plan until someone calls `end`. Calls `heal` when the faults end. */
+  /** Runs the plan until someone calls `end`. */
   run(heal: () => void): void {
     try {
       this.begin();
@@ -246,7 +246,6 @@ export class World implements Surroundings {
     this.#tellFault(`replica ${replica}, the first to execute ${seq}, is isolated for ${ms} ms`);
   }
 
-  /** Nothing happens if the replica is correct, or if the payload is malformed. */
   #tellFrom(liar: SimMember | undefined, deed: Deed & { kind: "tell" }): void {
     const payload = fromHex(deed.payload);
     const attachment = deed.attachment === "" ? null : fromHex(deed.attachment);

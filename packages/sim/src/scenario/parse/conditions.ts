@@ -8,7 +8,7 @@ import { fields, listOf, oneOf, reads } from "./schemas.js";
 export const PHASES = ["nothing", "pre-prepared", "prepared", "committed", "executed"] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** The checkers judge these properties from all events so far. `safety` holds if no check fails. */
+/** `safety` holds if no check fails. */
 export const PROPERTIES = ["agreement", "validity", "linearizability", "safety"] as const;
 export type Property = (typeof PROPERTIES)[number];
 

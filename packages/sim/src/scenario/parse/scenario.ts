@@ -100,7 +100,7 @@ const SUBMIT_OPTIONS = {
   within: v.optional(timeSpan),
 };
 
-/** Returns a function that reads one step. Read the steps in order, because a step can use names that earlier steps defined. */
+/** Read the steps in order, because a step can use names that earlier steps defined. */
 function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, faults: number) {
   const selectors = selectorsFor(protocolNamed(protocol).replicasFor(faults), faults);
   const clients = new Set<string>();
@@ -205,7 +205,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
 
 /**
  * Translates the syntax of the first release: `lie: { replica: 2, behaviour: silent }`, `honest: 2`, `partition: [[0, 1], [2]]`,
- * `kill: [0, 1]` and `heal: all`. Leaves all other fields as they are.
+ * `kill: [0, 1]` and `heal: all`.
  */
 function inPresentWords([word, value]: readonly [string, unknown]): readonly [string, unknown] {
   if (word === "lie" && isObject(value)) {

@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { isAlias, isMap, LineCounter, type Node, parseDocument, visit, type YAMLMap } from "yaml";
 import { notOneOf } from "./mistakes.js";
 
-/** A mistake in a file, described for its author. Positions count from 1. */
+/** Positions count from 1. */
 export interface Problem {
   readonly line: number;
   readonly column: number;
@@ -27,7 +27,6 @@ export class YamlFile {
   readonly #document: ReturnType<typeof parseDocument>;
   readonly #problems: Map<string, Problem>;
 
-  /** @param needs the advice for an empty file */
   constructor(source: string, needs: string, problems = new Map<string, Problem>()) {
     this.#source = source;
     this.#problems = problems;

@@ -145,7 +145,7 @@ export function divergenceOf({ violations, events }: Judgement): Divergence | nu
   return visible ?? differ[0] ?? found[0] ?? null;
 }
 
-/** True if the executed operations differ. Two batches can differ only in a repeated request, which is not executed again. */
+/** Different batches can execute the same operations, because a repeated request is not executed again. */
 function isVisible({ sides }: Divergence): boolean {
   return new Set(sides.map(({ operations }) => JSON.stringify(operations))).size > 1;
 }

@@ -27,7 +27,7 @@ export class Situation {
   readonly roles = new Map<string, readonly number[]>();
   /** The replicas that lie or have lied. A run without lies also lists here the replicas that would have lied. */
   readonly liars = new Set<number>();
-  /** The ids whose replica was replaced by a new, honest one. They no longer count as liars in `select`. */
+  /** The ids whose replica was replaced by a new, honest one. */
   readonly #renewed = new Set<number>();
   /** The primary just before the latest fault or change of the members. */
   primaryBefore: Primary | null = null;
