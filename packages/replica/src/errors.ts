@@ -82,7 +82,7 @@ export function shellWord(word: string): string {
   return /^[\w.,:=/+@%-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Returns null if `work` throws. Use this only where the reason makes no difference. */
+/** Use this only where the reason for an error makes no difference. */
 export function orNull<T>(work: () => T): T | null {
   try {
     return work();

@@ -57,7 +57,7 @@ export function portBusy(port: string, error: unknown, next: string): ClusterErr
   return new ClusterError("port-busy", `port ${port} ${why}; ${next}`);
 }
 
-/** Waits until `server` listens. Errors after that are ignored, because they affect only new connections. */
+/** Errors after `server` listens are ignored, because they affect only new connections. */
 export async function listening(server: Server): Promise<void> {
   await once(server, "listening");
   server.on("error", () => undefined);
@@ -101,7 +101,7 @@ export async function connected(to: NetConnectOpts, signal?: AbortSignal): Promi
   return isUp ? socket : null;
 }
 
-/** The returned function compares in constant time, so its speed reveals nothing about `token`. */
+/** Compares in constant time, so that the speed reveals nothing about `token`. */
 export function tokenCheck(token: string): (sent: string | Uint8Array) => boolean {
   // `timingSafeEqual` needs inputs of the same length.
   const digestOf = (text: string | Uint8Array) => createHash("sha256").update(text).digest();

@@ -43,7 +43,7 @@ export class AdminClient {
     });
   }
 
-  /** `timeoutMs` also applies to each answer. @throws ClusterError with the reason why the replica does not answer */
+  /** `timeoutMs` also applies to each answer. */
   static async connect(dir: string, id: number, timeoutMs = ANSWER_MS): Promise<AdminClient> {
     if (isRemote(dir, id)) return connectOverNetwork(dir, id, timeoutMs);
     const socket = await connected({ path: new ClusterPaths(dir).adminSocket(id) }, AbortSignal.timeout(timeoutMs));
@@ -155,7 +155,7 @@ function noAnswer(dir: string, id: number, timeoutMs: number): ClusterError {
   return new ClusterError("no-answer", `replica ${id} ${sentences[state]}`);
 }
 
-/** Replaces control characters, because they could change what a terminal shows. */
+/** Control characters could change what a terminal shows. */
 function plainText(said: unknown): string {
   return String(said)
     .slice(0, 4_000)

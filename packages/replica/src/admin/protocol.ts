@@ -29,7 +29,7 @@ const text = v.nullable(v.string());
 const batch = v.looseObject({ seq: integer, requests: v.custom<ExecutedBatch["requests"]>(Array.isArray) });
 
 /**
- * Each request and each answer is one line of JSON. Answers are checked too, because a replica might lie or run another
+ * Answers are checked too, because a replica might lie or run another
  * release. A new request needs a handler in replica-process.ts. A value that is cheap to read belongs in status.ts instead.
  */
 export const REQUESTS = {
@@ -45,7 +45,7 @@ export const REQUESTS = {
   state: request({ seq: integer, save: v.boolean() }, { digest: text }),
   /** Deletes the file that `state` has saved. */
   "forget-state": request({}, {}),
-  /** Reads the clock from which the times in the replica's trace come. */
+  /** Reads the clock that the replica's trace uses. */
   clock: request({}, { clock: v.object({ boot: text, nowMs: v.pipe(v.number(), v.finite()) }) }),
   files: request({ place: placeSchema }, { files: listOf(offeredFileSchema) }),
   /** A part of a file, compressed (RFC 1951) and in base64. */

@@ -7,7 +7,7 @@ import * as v from "valibot";
  */
 
 const number = v.pipe(v.number(), v.finite());
-/** Refuses control characters, because they could change what a terminal shows. */
+/** Control characters could change what a terminal shows. */
 const word = v.pipe(v.string(), v.maxLength(1_000), v.regex(/^\P{Cc}*$/u, "expected no control characters"));
 const counts = v.record(word, number);
 const ids = listOf(number);

@@ -13,7 +13,6 @@ import { type ClientHome, homeInFile, homeInFolder } from "./home.js";
 import { NoQuorumError, noQuorum, whyTooLarge } from "./request-failures.js";
 
 const LINKS_TIMEOUT_MS = 300;
-/** After accepting a result, the client waits this long for the remaining answers, in case one of them is a lie. */
 const LINGER_MS = 100;
 const SUBMIT_TIMEOUT_MS = 10_000;
 const CLOSED = "the client was closed before enough replicas had answered";
@@ -43,7 +42,7 @@ export class ClusterClient {
   #fatal: unknown = null;
   #isClosed = false;
 
-  /** Borrows a client identity from `dir`. If a program on another machine uses that identity, tries the next one. */
+  /** Borrows a client identity from `dir` that no program on another machine uses. */
   static async open(dir: string, liar: LyingClient | null = null): Promise<ClusterClient> {
     const taken = new Set<number>();
     for (;;) {
@@ -203,8 +202,7 @@ export class ClusterClient {
   }
 
   /**
-   * Waits until a change of the members ends the cluster `clusterId`, and returns the next cluster. If this client has submitted the
-   * change, pass that request's timestamp as `ordered`, so that a timeout error can name the request.
+   * Waits until a change of the members ends the cluster `clusterId`. `ordered` is the timestamp of this client's request for the change, which a timeout error then names.
    */
   async nextCluster(clusterId: string, timeoutMs: number, ordered: Timestamp | null = null): Promise<ClusterConfig> {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);

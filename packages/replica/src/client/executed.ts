@@ -13,7 +13,7 @@ const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */
 const WAITING_MAX = 10_000;
 
-/** Yields each batch that the cluster executes from now on. The iterator throws ClusterError `missed` if it misses a batch. */
+/** Yields each batch that the cluster executes from now on. After a gap, the iterator throws ClusterError `missed`. */
 export async function followExecuted(
   dir: string,
   signal: AbortSignal,
@@ -109,7 +109,6 @@ export class AgreedOrder extends EventEmitter {
   readonly #begins = new Map<number, number>();
   readonly #reached = new Map<number, number>();
   readonly #waiting = new Map<number, ExecutedBatch[]>();
-  /** Null until a quorum of replicas has reported. */
   #next: number | null = null;
   isReplaced = false;
 
@@ -136,7 +135,7 @@ export class AgreedOrder extends EventEmitter {
   }
 
   /**
-   * Notes how far `replica` has executed. Also chooses `start`, after which `take` delivers batches, as soon as both conditions hold:
+   * Chooses `start`, after which `take` delivers batches, as soon as both conditions hold:
    * - A quorum must report everything after `start`, so that enough honest reports arrive for each batch.
    * - An honest replica must have executed `start`, so that no request from now on can be in an earlier batch.
    */

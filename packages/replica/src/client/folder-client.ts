@@ -7,7 +7,6 @@ import { withResolvers } from "../promises.js";
 import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
 import { NoQuorumError } from "./request-failures.js";
 
-/** While calls are open, the client checks this often whether the folder's cluster has been replaced. */
 const LOOK_EVERY_MS = 500;
 
 export class ReplacedError extends ClusterError {

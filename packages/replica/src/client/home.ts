@@ -12,7 +12,6 @@ import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../error
 import { type Lock, takeLock } from "../processes/lock.js";
 import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "../text.js";
 
-/** Where a client gets its identity from. */
 export interface ClientHome {
   readonly config: ClusterConfig;
   readonly id: number;
@@ -25,7 +24,7 @@ export interface ClientHome {
   release(): void;
 }
 
-/** Borrows a free identity. Skips the identities in `except`, which programs on other machines use. */
+/** `except` has the identities that programs on other machines use. */
 export async function homeInFolder(dir: string, lies: boolean, except: ReadonlySet<number>): Promise<ClientHome> {
   const config = await loadCluster(dir);
   const paths = new ClusterPaths(dir);
@@ -95,7 +94,7 @@ export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   return new Map(ids.map((id) => [textIfThere(paths.clientGiven(id)) ?? "", id]));
 }
 
-/** A name for `bft client add` must match this. It can't clash with the names of new replicas and revoked clients, which have spaces. */
+/** A name for `bft client add` has no spaces, so it can't clash with the names of new replicas and revoked clients. */
 export const PROGRAM_NAME = /^[\w.-]{1,64}$/;
 
 export function programsElsewhere(dir: string): ReadonlyMap<string, number> {
@@ -153,8 +152,7 @@ function readSecret(path: string): { readonly text: string; readonly isPublic: b
 }
 
 /**
- * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Such a file belongs to
- * root, is on a read-only file system, or is a link into a folder whose name begins with two dots.
+ * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Kubernetes links secrets into a folder whose name begins with two dots.
  */
 function isMounted(path: string, owner: number): boolean {
   if (owner === 0 && process.getuid?.() !== 0) return true;

@@ -82,7 +82,6 @@ export function whyTooFew(
   return { what, next: paused === undefined ? "wait and submit again" : `resume one with: bft resume ${paused}${at}` };
 }
 
-/** Returns, for example, `replicas 1 and 3 are down, replica 2 is busy`. */
 function statesOf(dir: string | null, unreachable: readonly number[]): string {
   const clauses: string[] = [];
   for (const [state, words] of Object.entries(WORDS)) {

@@ -68,7 +68,7 @@ const regionsSchema = v.pipe(
 );
 export type Regions = v.InferOutput<typeof regionsSchema>;
 
-/** `cluster.json` contains everything public about a cluster. */
+/** The content of `cluster.json`, which is public. */
 const clusterConfigSchema = settings({
   version: v.picklist(VERSIONS),
   /** Replicas refuse messages from other clusters. */
@@ -88,7 +88,7 @@ const clusterConfigSchema = settings({
   initial: v.nullish(hex32, null),
   /** The state that this cluster took over when the members changed (docs/adr/0077). Null if they have never changed. */
   start: v.nullish(settings({ seq: natural, stateDigest: hex32 }), null),
-  /** Each change of the members ends a cluster and begins another. These are the ids of the ended clusters, oldest first. */
+  /** The ids of the clusters that changes of the members have ended, oldest first. */
   earlier: v.optional(v.array(v.string()), []),
   faults: natural,
   replicas: v.pipe(
@@ -119,7 +119,7 @@ const clusterConfigSchema = settings({
   timeouts: settings({
     /** If a request takes longer, a backup asks for a new view (§4.4). The timeout doubles with each failed view (§4.5.2). */
     viewChangeMs: positive,
-    /** At this interval, each replica tells the others how far it has got, and they send whatever it lacks. */
+    /** At this interval, each replica tells the others what it lacks. */
     statusMs: positive,
     /** A client waits this long before it sends its request to all replicas (§4.1). */
     clientRetryMs: positive,
@@ -238,7 +238,7 @@ export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<Pr
   return new Keyring({ ...options, ...macs, scheme, self, seed });
 }
 
-/** The returned object really verifies signatures, even with `auth: none`. The keyring of such a cluster doesn't (`keyringOf`). */
+/** Unlike a keyring, the result verifies signatures even with `auth: none`. */
 export function publicKeysOf(config: ClusterConfig): PublicKeys {
   return new PublicKeys(publicOptions(config));
 }

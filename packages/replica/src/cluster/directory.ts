@@ -82,14 +82,14 @@ export function writeWithCopy(paths: ClusterPaths, file: string, text: string): 
   for (const path of [file, paths.copyOf(file)]) replaceFile(path, text, true);
 }
 
-/** Returns a clause that says how to repair `file`. `isWhole` says whether a copy of the file is intact. */
+/** Returns a clause that says how to repair `file`. */
 export function remedyOf(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string {
   const copy = intactCopy(dir, file, isWhole);
   if (copy !== null) return `restore its copy with: ${copy}`;
   return `it has no intact copy; ${withoutCopy(dir, file)}`;
 }
 
-/** Suggests `--fresh` only for a cluster on one machine. On several machines, `--fresh` could delete the only copy of a key. */
+/** Never suggests `--fresh` on several machines, where it could delete the only copy of a key. */
 function withoutCopy(dir: string, file: string): string {
   const paths = new ClusterPaths(dir);
   if (hasEnded(dir)) return `copy ${paths.dir} again from a backup, or from another machine of the cluster`;

@@ -67,7 +67,6 @@ export function keyAt(path: string): KeyInFile | undefined {
   }
 }
 
-/** The key that the cluster lists for replica `id`, if the folder has that key. */
 export function replicaKeyIn(paths: ClusterPaths, { replicas }: Pick<ClusterConfig, "replicas">, id: number) {
   return keysIn(paths, id).find(({ publicKey }) => toHex(publicKey) === replicas[id]?.publicKey);
 }
@@ -83,8 +82,7 @@ export function clientKeyIn(paths: ClusterPaths, { id, publicKey }: ClusterConfi
 }
 
 /**
- * Returns the key that will replace a revoked client's key. If an interrupted change of the members has left such a key, returns
- * that key, because the change can still take effect.
+ * Reuses a key that an interrupted change of the members has left, because that change can still take effect.
  */
 export function nextClientKeyIn(paths: ClusterPaths, id: number): PrincipalKey {
   const file = paths.nextClientKey(id);

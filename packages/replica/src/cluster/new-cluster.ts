@@ -37,7 +37,6 @@ import { builtModule, defaultExportOf } from "./own-module.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
 
-/** A cluster has at least this many client identities. Each connected client borrows one. */
 const CLIENTS = 32;
 
 export const FAULTS_MAX = 10;
@@ -88,7 +87,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
   const { config, keys } = withMembers(plan, faults, addresses);
-  // If the deletion or creation of a cluster was interrupted, the folder has keys but no configuration. Clean up then too.
+  // An interrupted deletion or creation of a cluster leaves keys without a configuration.
   if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
   await writeFolder(dir, { ...config, metrics }, keys, plan);
   return loadCluster(dir);

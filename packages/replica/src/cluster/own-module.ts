@@ -75,7 +75,6 @@ export function allowCode(dir: string): void {
   writeFileSync(listFile(), `${[...list, folder].join("\n")}\n`);
 }
 
-/** Refuses a file of another user, unless `allowCode` was called for `dir`. */
 export function readCode(dir: string, file: string): Buffer {
   using opened = openFile(file);
   // `file` can be a link, so check both the link's owner and the owner of the file that we have opened.

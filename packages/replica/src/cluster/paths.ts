@@ -58,7 +58,7 @@ export class ClusterPaths extends Folder {
 
   readonly replicaKey = (id: number): string => join(this.keys, `replica-${id}.json`);
   readonly replica = (id: number): string => join(this.dir, `replica-${id}`);
-  /** Each change of the members ends a cluster, which then gets such a folder. The oldest cluster has the number 1. */
+  /** The folder of a cluster that a change of the members has ended. The oldest has the number 1. */
   readonly earlier = (number: number): string => join(this.allEarlier, String(number));
   readonly nextReplicaKey = (id: number): string => join(this.keys, `next-replica-${id}.json`);
   /** Before it becomes a member, a new replica has a copy of a recent state, and a client file. */
@@ -100,7 +100,7 @@ export class ClusterPaths extends Folder {
   }
 }
 
-/** True if `dir` is one of the folders in `earlier`, so its cluster ended when the members changed. */
+/** True if `dir` is one of the folders in `earlier`. */
 export function hasEnded(dir: string): boolean {
   return existsSync(new ClusterPaths(dir).proofOfEnd);
 }
@@ -134,7 +134,6 @@ export function accessTo(dir: string, { encryption }: { readonly encryption: "tl
 const uid = process.getuid?.() ?? 0;
 const OWN_FOLDER = `bft-${uid}`;
 
-/** Creates the folder, and refuses it if other users could reach our sockets in it. */
 function checkedFolder(folder: string): string {
   ignoring(["EEXIST"], () => mkdirSync(folder, { mode: 0o700 }));
   // Don't follow links, because their owner could change the target at any time.

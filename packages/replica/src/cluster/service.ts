@@ -53,7 +53,7 @@ export function firstServiceOf(
   return new UserService({ code: code.toString(), defaultName: name, onEngineError });
 }
 
-/** The builder checks the operator's signatures, and loads upgraded code. Clusters of earlier releases can lack an operator. */
+/** Clusters of earlier releases can lack an operator. */
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
@@ -148,7 +148,7 @@ export function changedSource(dir: string, module: ServiceModule | null): string
   return changed === undefined ? null : resolve(dir, changed.path);
 }
 
-/** Reads the state with which the cluster began. A replica needs that state until its first checkpoint, and after a lost disk. */
+/** A replica needs the initial state until its first checkpoint, and after a lost disk. */
 export function initialState(dir: string, { initial }: Pick<ClusterConfig, "initial">): Snapshot {
   if (initial === null) return null;
   const { initialState: path } = new ClusterPaths(dir);

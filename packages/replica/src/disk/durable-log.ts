@@ -10,7 +10,7 @@ import { openFile, syncFolder } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 
-/** If the average sync is faster than this, the main thread syncs by itself, which is cheaper than using another thread. */
+/** If the average sync is faster than this, blocking is cheaper than using another thread. */
 const FAST_SYNC_MS = 2;
 /** The weight of the latest sync in the average. */
 const LATEST_SHARE = 1 / 8;

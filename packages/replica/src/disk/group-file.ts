@@ -2,7 +2,6 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { crc32 } from "node:zlib";
 import { clamp } from "@bft/core";
 
-/** The first group starts with these bytes. */
 const MAGIC = 0x6266_7432;
 /**
  * A group is a header and a list of records. The header has `MAGIC` or the mark (4 bytes), the length of the records (4), the
@@ -20,7 +19,7 @@ const MARK_AT = 14;
 const GROUP_BYTES_MAX = 2 ** 31 - 1;
 const PIECE_BYTES = 1 << 20;
 
-/** `durableBytes` is how much of the file is already durable. For the first group, pass the file's mark instead. */
+/** For the first group, pass the file's mark as `durableBytes`. */
 export function encodeGroup(records: readonly Uint8Array[], durableBytes: number, mark = MAGIC): Uint8Array {
   let length = HEADER_BYTES;
   for (const record of records) length += 4 + record.length;

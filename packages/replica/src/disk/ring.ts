@@ -15,7 +15,7 @@ export interface RingBounds {
   readonly segmentsMax: number;
 }
 
-/** Lists the segments in ascending order. If a segment exists both compressed and uncompressed, lists the compressed file. */
+/** If a segment exists both compressed and uncompressed, lists the compressed file. */
 export function ringSegments(folder: string): readonly RingSegment[] {
   const names = new Set(namesIn(folder));
   return [...names]
@@ -43,8 +43,7 @@ function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void
 }
 
 /**
- * If `error` says that the disk is full, deletes the oldest segment of the replica's trace or recording. Returns whether it has
- * deleted one. The latest segments stay, because deleting an open file frees nothing.
+ * If the disk is full, deletes the oldest segment of the replica's trace or recording, and returns whether there was one. The latest segments stay, because deleting an open file frees nothing.
  */
 export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (!isDiskFull(error)) return false;
@@ -59,7 +58,7 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
 
 const FLUSH_MS = 100;
 const CHUNK_BYTES = 128 << 10;
-/** If more bytes wait, the writer gives up. The state at the start of a recording alone can have 32 MiB. */
+/** The state at the start of a recording alone can have 32 MiB. */
 const WAITING_BYTES_MAX = 48 << 20;
 /** This limit keeps pauses short, because the replica does nothing else while it encodes items. */
 const ENCODED_TOGETHER_MAX = 64;

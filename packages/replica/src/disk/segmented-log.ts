@@ -103,7 +103,7 @@ export class SegmentedLog {
     });
   }
 
-  /** The caller must first sync all earlier records. Otherwise, a crash could lose those records but keep the new segment. */
+  /** Sync all earlier records first, or a crash could lose them but keep the new segment. */
   async begin(seq: number, records: readonly Uint8Array[]): Promise<void> {
     if (seq <= this.#seq) throw new RangeError(`checkpoint ${seq} cannot follow checkpoint ${this.#seq}`);
     const first = firstRecord({ seq: this.#seq, bytes: this.#segment.durableBytes });

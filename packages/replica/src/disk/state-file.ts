@@ -28,7 +28,6 @@ const BYTES_BETWEEN_SYNCS = 4 << 20;
 export interface WrittenState {
   readonly seq: number;
   readonly root: Snapshot;
-  /** The file begins with these records. */
   readonly head?: readonly Uint8Array[];
   readonly signal?: AbortSignal;
 }

@@ -22,10 +22,10 @@ import { readOwnState, writeState } from "./state-file.js";
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;
 
-/** At a checkpoint, the state is saved if the records since the last save have reached this fraction of the state's size. */
+/** The size of the records since the last save, as a fraction of the state's size. */
 const SAVE_AT_PART = 1 / 8;
 const SAVE_AT_CHECKPOINTS = 64;
-/** The state is also saved after this much time spent executing, because a restart has to repeat that work. */
+/** A restart has to repeat all execution since the last save. */
 const SAVE_AT_EXECUTED_MS = 2_000;
 
 export interface StorageOptions {
@@ -41,7 +41,6 @@ export interface StorageOptions {
   readonly earlierBytes?: number;
   /** True if the replica has forgotten its votes, and the log doesn't say so yet. */
   readonly lost: boolean;
-  /** Called once the log says that the votes are forgotten. */
   readonly onLossWritten?: () => void;
   readonly onSaved?: () => void;
 }
@@ -176,7 +175,7 @@ function useFetched(folder: string, seq: number): undefined {
   syncFolder(folder);
 }
 
-/** Cleans up after a crash. A fetched state becomes the saved state if the log has a segment for it, and is deleted otherwise. */
+/** After a crash, a fetched state counts only if the log has a segment for it. */
 function finishSaving(folder: string): void {
   const segments = segmentsIn(folder);
   for (const name of readdirSync(folder)) {

@@ -13,7 +13,6 @@ const BIG_DATA = 0x01;
 const SUB_ROOT = 40;
 const DEPTH_MAX = 64;
 
-/** Returns the entries of each named table, in order. */
 export function readTables(bytes: Buffer): ReadonlyMap<string, readonly (readonly [key: Buffer, value: Buffer])[]> {
   try {
     if (bytes.readUInt32LE(META.magic) !== MAGIC) throw new RangeError("not a database");

@@ -21,10 +21,10 @@ type Command = readonly [client: number, timestamp: number, operations: readonly
 /** Can get a batch twice, because each segment repeats some earlier records. */
 type Execute = (seq: number, batch: readonly Command[]) => void;
 
-/** Reads one record. `installed` is the sequence number of the latest state that the replica has fetched from others. */
+/** `installed` is the sequence number of the latest state that the replica has fetched from others. */
 type Read = (code: unknown, fields: readonly unknown[], installed: number) => void;
 
-/** `leaves` is the code of the records that contain parts of a fetched state. A record with the code `leaves + 1` completes that state. */
+/** Records with the code `leaves` contain parts of a fetched state, and a record with `leaves + 1` completes that state. */
 const LOGS = new Map([
   ["pbft", { leaves: 7, reader: pbftReader }],
   ["multipaxos", { leaves: 5, reader: paxosReader }],
@@ -69,7 +69,7 @@ function raftReader(execute: Execute): Read {
       const [index, term, value, writtenIn] = as(v.looseTuple([integer, integer, bytes, integer]), fields);
       const at = log.findIndex((entry) => entry.index >= index);
       if (index <= Math.max(executed, installed) || log[at]?.term === term) return;
-      // Segments repeat earlier records. Such a repeated record must not overwrite the newer entry that has replaced it.
+      // A record that a segment repeats must not overwrite the newer entry that has replaced it.
       if (writtenIn < (log.at(-1)?.writtenIn ?? 0)) return;
       if (at >= 0) log.length = at;
       log.push({ index, term, value, writtenIn });

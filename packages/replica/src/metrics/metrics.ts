@@ -15,7 +15,6 @@ export interface Observed extends ReplicaStatus {
 type Sample = readonly [...labels: (string | number)[], value: number | boolean];
 type Metric = readonly [help: string, found: number | boolean | readonly Sample[], ...labels: string[]];
 
-/** In the order of the metrics page. In Multi-Paxos and Raft, "view" means the ballot or term. */
 const metricsOf = ({ machine, links, loopLagSeconds: lag, ...status }: Observed): Readonly<Record<string, Metric>> => ({
   bft_info: [
     "Always 1; the labels name the protocol and the service",

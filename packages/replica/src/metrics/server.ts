@@ -38,7 +38,6 @@ interface Measured {
   readonly whyWaiting: () => string | null;
 }
 
-/** Serves `GET /metrics` and `GET /health`. */
 export async function serveMetrics(
   { host, port, token, remedy }: MetricsPlace,
   labels: MetricsLabels,

@@ -95,7 +95,7 @@ export function lookUpByPs(pid: number): FoundProcess | null {
   return state === "" || state.startsWith("Z") ? null : { started: started.join(" "), paused: state.startsWith("T") };
 }
 
-/** Returns null if a running process holds the lock. The lock file also gets the fields of `more`. */
+/** Returns null if a running process holds the lock. */
 export function takeLock(path: string, more: object = {}): Lock | null {
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   if (lockHolder(path) !== null) return null;
@@ -138,7 +138,7 @@ function take(path: string, own: string): boolean {
   }
 }
 
-/** Returns false if the file exists. No process ever sees an incomplete file. */
+/** No process ever sees an incomplete file. */
 function create(path: string, text: string): boolean {
   using unfinished = unfinishedFor(path);
   writeFileSync(unfinished.path, text, { mode: 0o600 });
@@ -207,7 +207,7 @@ function isProcessSocketOpen(path: string): boolean {
   });
 }
 
-/** Calls `use` with an alias of `path` in /proc, because socket paths can have only about 100 bytes. */
+/** Goes through /proc, because socket paths can have only about 100 bytes. */
 function throughFolder<T>(path: string, use: (short: string) => T): T {
   using folder = openFile(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
   return use(`/proc/self/fd/${folder.fd}/${basename(path)}`);

@@ -18,7 +18,6 @@ const phaseSchema = v.variant("kind", [
 const fileSchema = v.object({
   ...identitySchema.entries,
   phase: phaseSchema,
-  /** `EXECUTION_VERSION` of the replica's code. */
   execution: v.optional(natural, 1),
   node: v.optional(v.string()),
   engine: v.optional(v.string()),
@@ -39,7 +38,7 @@ export type ReplayProgress = Readonly<{ replayed: number; records: number }>;
 
 export type RunningReplica = NonNullable<ReturnType<typeof replicaProcess>>;
 
-/** Returns null if the replica doesn't run. If `elsewhere` is true, `pid` belongs to another container. */
+/** If `elsewhere` is true, `pid` belongs to another container. */
 export function replicaProcess(dir: string, id: number) {
   const file = read(dir, id);
   const found = file === null ? null : lookUpWriter(new ClusterPaths(dir).process(id), file);
@@ -74,7 +73,6 @@ export class OwnProcessFile {
     this.#self = lock.holder;
   }
 
-  /** While the caller reads the returned records, `process.json` shows the progress. */
   reporting(log: Iterable<Uint8Array>, count: number): Iterable<Uint8Array> {
     return { [Symbol.iterator]: () => this.#report(log, count) };
   }
@@ -112,7 +110,6 @@ export class OwnProcessFile {
   }
 }
 
-/** Throws if this replica could compute different results from the replicas that already run. */
 export function refuseOtherResults(dir: string, id: number, config: ClusterConfig): void {
   for (const other of config.replicas) {
     const running = other.id === id ? null : replicaProcess(dir, other.id);

@@ -103,7 +103,7 @@ export async function watchStart(options: StartOptions, signal: AbortSignal): Pr
   const { dir, id, onReplay, stalledAfterMs = STALLED_AFTER_MS } = options;
   let seen = "";
   let stalledMs = 0;
-  // Count polls instead of measuring time, so that the time while this process is suspended doesn't count.
+  // Count polls instead of time, because this process can be suspended.
   while (stalledMs < stalledAfterMs) {
     await setTimeout(LOOK_EVERY_MS, null, { signal }).catch(() => {
       throw new Error("the start was aborted");
@@ -132,7 +132,7 @@ export function killReplica(dir: string, id: number): Promise<boolean> {
   return signalAndWait(dir, id, "SIGKILL", KILL_TIMEOUT_MS);
 }
 
-/** Asks the replica to shut down, and kills it after a timeout. A leader hands over, unless the other replicas stop, too. */
+/** A leader hands over, unless the other replicas stop, too. */
 export async function stopReplica(dir: string, id: number, others: "go-on" | "stop-too" = "go-on"): Promise<boolean> {
   const running = replicaHere(dir, id);
   if (running === null) return false;

@@ -10,7 +10,7 @@ const ANSWER_TIMEOUT_MS = 2_000;
 
 /** A replica without a log asks the others whether it is new or has lost its disk (core/src/disk/first-start.ts). */
 export class FirstStart {
-  /** While this replica still asks, it gives this answer to other replicas that ask whether they are new. */
+  /** While this replica still asks, it gives this answer to others that ask too. */
   #answer: number = ASKS_TOO;
   /** The result of the latest attempt to ask each replica. */
   readonly links = new Map<number, LinkStatus>();

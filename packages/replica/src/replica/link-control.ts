@@ -27,7 +27,6 @@ export class LinkControl extends LinkFaults {
       this.set(id, changedFault(before ?? SOUND_LINK, id, change));
       return !sameFault(before, this.faultOf(id));
     });
-    // Report all links with the same fault in one event.
     const firstAlike = (id: ReplicaId) => changed.find((other) => sameFault(this.faultOf(other), this.faultOf(id)));
     for (const replicas of groupBy(changed, firstAlike).values())
       this.#report({ kind: "link-fault", replicas, fault: this.faultOf(replicas[0]) });

@@ -54,5 +54,5 @@ export interface ReplicaParts extends ProcessParts {
   readonly log: NamedLog | null;
 }
 
-/** Says how the next cluster begins after a change of the members. `proof` is the signed message that proves it (docs/adr/0077). */
+/** `proof` is the signed message that proves how the next cluster begins (docs/adr/0077). */
 export type Succeeded = Readonly<{ beginning: Beginning; proof: Uint8Array }>;

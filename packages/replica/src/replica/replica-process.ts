@@ -251,12 +251,12 @@ export class ReplicaProcess {
     return reached + 1 >= quorum ? null : `it reaches ${reached} of the ${links.length} other replicas, and needs ${quorum - 1}`;
   }
 
-  /** Returns the state for the next cluster. Call this after `succeeded` has resolved. */
+  /** Call this after `succeeded` has resolved. */
   heritage(): Heritage {
     return heritageOf(this.#machine);
   }
 
-  /** Keeps the subscriptions, link faults and lie of `before`, which ran this replica until the members changed. */
+  /** `before` ran this replica until the members changed. */
   takeOver(before: ReplicaProcess): void {
     this.#executed = before.#executed;
     this.#linkControl.copy(before.#linkControl);
@@ -294,7 +294,7 @@ export class ReplicaProcess {
     this.ended.resolve(this.#failure);
   }
 
-  /** Stops the replica after a bug or a disk failure, because it might break the protocol if it continued. */
+  /** After a bug or a disk failure, the replica might break the protocol if it continued. */
   #onFatal(error: unknown): void {
     this.#parts.text.fatal({ err: error }, "stopping because of an error");
     this.#failure = whyDown(error);

@@ -35,7 +35,7 @@ function endWithFolder(dir: string): void {
   const isLinked = () => fstatSync(folder).nlink > 0;
   // Some file systems always report 0 links.
   if (!isLinked()) return;
-  // Use SIGKILL. A clean shutdown would write files, perhaps into a new cluster's folder at the same path.
+  // A clean shutdown would write files, perhaps into a new cluster's folder at the same path.
   setInterval(() => {
     if (!isLinked()) process.kill(process.pid, "SIGKILL");
   }, FOLDER_MS).unref();
@@ -65,7 +65,6 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
   }
 }
 
-/** A replica that cannot read its log creates a new one. It gives up after this many unreadable logs. */
 const LOGS_MAX = 3;
 
 /** Called when others can reach the replica, and again after each change of the members. */
@@ -99,8 +98,7 @@ export async function openReplica(
 }
 
 /**
- * Runs one replica through all changes of the members, each of which begins a new cluster. `Identity` decides which role the
- * replica has in each cluster (core/src/disk/identity.ts).
+ * Runs one replica through all changes of the members. `Identity` decides the replica's role in each cluster (core/src/disk/identity.ts).
  */
 class RunningReplica {
   readonly #end = withResolvers<string | null>();
@@ -223,7 +221,7 @@ class RunningReplica {
     text.info("this replica is not a member of the cluster any more");
     this.hasLeft = true;
     removeKey(paths, id, old.replicas[id]?.publicKey);
-    // Delete the replica's logs. But on one machine, keep them if a new replica gets this id, because it takes over the same folder.
+    // On one machine, keep the logs if a new replica gets this id, because it takes over the same folder.
     if (isSpread(next) || next.replicas[id] === undefined) identity.vacate(clusterHere(next, id));
     this.#end.resolve(null);
   }

@@ -80,7 +80,7 @@ function backupIn(file: string, { dir, config, seq, digest }: WantedState): Back
   };
 }
 
-/** Copies the state of a running cluster to the file `to`. The copy comes from one replica, which might lie, so check it before use. */
+/** The copy comes from one replica, which might lie, so check it before use. */
 export async function copyState(dir: string, to: string): Promise<void> {
   await saveState(dir, (file) => {
     copyFileSync(file, to);
@@ -109,7 +109,7 @@ async function saveState<T>(dir: string, use: UseState<T>): Promise<T> {
   throw failures.at(-1) ?? new ClusterError("no-answer", busy);
 }
 
-/** Returns the digest of the state after `seq`, and the replicas that hold that state. `holders` is empty if they are too few. */
+/** `holders` is empty if too few replicas hold the same state after `seq`. */
 async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   const { liars } = rulesForClients(config);
   const holders = new Map<string, number[]>();
@@ -229,7 +229,7 @@ export async function restoreBackup(backup: Backup, options: RestoreOptions): Pr
   return createCluster({ ...kept, ...options, service: options.service ?? kept.service });
 }
 
-/** Returns the options for a new cluster with this data. The paths of the service's sources are relative to `dir`. */
+/** The paths of the service's sources are relative to `dir`. */
 export function continuing({ settings, serviceCode, protocolCode, state }: Backup, dir: string): Omit<NewClusterOptions, "dir"> {
   const { module, service: name } = settings;
   const sources = module?.sources.map(({ path, digest }) => ({ path: resolve(dir, path), digest })) ?? [];

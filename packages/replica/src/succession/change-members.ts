@@ -28,7 +28,7 @@ export type MemberChange = Readonly<
 >;
 
 /**
- * Splits `change` into steps. New replicas don't have the state yet, so the old ones must be a quorum after each step. A growing cluster
+ * New replicas don't have the state yet, so the old ones must be a quorum after each step. A growing cluster
  * therefore first adds replicas, and raises f only in the last step. A shrinking cluster lowers f by 1 per step, because a larger step
  * could leave too few of the old replicas (`whyNoSuccession`).
  */
@@ -108,7 +108,7 @@ async function placesHere(config: ClusterConfig, added: readonly number[]) {
   return added.map((id) => ({ host: LOOPBACK, port: config.replicas[id]?.port ?? ports[id - config.replicas.length] ?? 0 }));
 }
 
-/** An interrupted change might have left a key for replica `id`. That change can still take effect, so we must reuse the key. */
+/** We must reuse a key that an interrupted change has left, because that change can still take effect. */
 function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey | null {
   const paths = new ClusterPaths(dir);
   renameKeys(paths, config);
@@ -116,7 +116,6 @@ function unusedKey(dir: string, config: ClusterConfig, id: number): PrincipalKey
   return key === undefined || hasBeenMember(dir, config, key) ? null : key;
 }
 
-/** Writes the keys of the new replicas. A replica with a new id also gets its `record.json` and a copy of the state. */
 export async function prepareNewcomers(dir: string, config: ClusterConfig, { keys }: PlannedChange): Promise<void> {
   const paths = new ClusterPaths(dir);
   for (const key of keys) {
@@ -193,8 +192,7 @@ export async function orderChange(dir: string, config: ClusterConfig, plan: Plan
 const FOLLOW_TIMEOUT_MS = 10_000;
 
 /**
- * Returns the key of the new replica `id` from its host's `folder`. Returns null if the key is missing, or if the operator has revoked
- * the replica's client. Without that client, the replica could not say that it is ready.
+ * The key in the host's `folder` doesn't count if the operator has revoked the new replica's client, because the replica then can't say that it is ready.
  */
 export function newcomerIn(dir: string, folder: string, id: number): PrincipalKey | null {
   const path = new ClusterPaths(folder).nextReplicaKey(id);
@@ -202,7 +200,7 @@ export function newcomerIn(dir: string, folder: string, id: number): PrincipalKe
   return key !== null && clientFor(dir, key) !== undefined ? key : null;
 }
 
-/** Names a new replica's client. The name includes the key, because an earlier attempt to add a replica might have used the same id. */
+/** The client's name includes the key, because an earlier attempt to add a replica might have used the same id. */
 function clientOf({ principal, publicKey }: PrincipalKey): string {
   return `new replica ${principal.id} (${toHex(publicKey).slice(0, 8)})`;
 }

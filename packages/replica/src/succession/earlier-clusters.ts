@@ -29,8 +29,7 @@ import { nextCluster } from "./next-cluster.js";
 // recordings. Each folder has its own `cluster.json`, so each must be updated when the members change.
 
 /**
- * Each change of the members ends a cluster, and the next cluster continues with its state (docs/adr/0077). The folder
- * `earlier/N` keeps the ended cluster's `config`, and the signed `proof` of which cluster came next.
+ * A cluster that a change of the members has ended (docs/adr/0077). The signed `proof` says which cluster came next.
  */
 export interface EarlierCluster {
   readonly config: ClusterConfig;
@@ -66,13 +65,12 @@ export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig 
   return next;
 }
 
-/** Writes and returns the newest cluster that the proofs in `earlier/` lead to. That is `config` itself if it has not ended. */
+/** Writes and returns the newest cluster that the proofs in `earlier/` lead to. */
 export function latestCluster(dir: string, config: ClusterConfig): ClusterConfig {
   const next = clusterAfter(dir, config);
   return next === null ? config : latestCluster(dir, next);
 }
 
-/** Returns how the cluster after `config` begins, or null if `proof` is not valid. */
 export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginning | null {
   const decoded = successionCodec.decode(proof);
   if (!decoded.ok || decoded.message.kind !== "successor") return null;
@@ -144,7 +142,7 @@ export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "e
   });
 }
 
-/** The ended clusters in which this replica was a member. Compares keys, because another replica might have had the same id. */
+/** Compares keys, because another replica might have had the same id. */
 export function earlierClustersOf(dir: string, cluster: ClusterConfig, id: number): readonly EarlierCluster[] {
   const isMember = ({ config }: EarlierCluster) => config.replicas[id]?.publicKey === cluster.replicas[id]?.publicKey;
   return earlierClusters(dir, cluster).filter(isMember);
@@ -224,7 +222,6 @@ function moveRecords(paths: ClusterPaths, id: number, { suffix, clusters }: Move
   renameSync(paths.replica(id), to);
 }
 
-/** If `link` leads to `target`, makes it lead to the same name in the folder `to`. */
 function redirect(link: string, target: string, to: string): void {
   const linkTo = (path: string) => relative(dirname(link), path);
   if (linkAt(link) !== linkTo(target)) return;

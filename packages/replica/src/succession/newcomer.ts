@@ -24,7 +24,7 @@ export async function openNewcomer(paths: ClusterPaths, id: number, onAnswer: (c
   const client = existsSync(file) ? await ClusterClient.openFile(file) : await ClusterClient.open(paths.dir);
   await client.submit([NO_OPERATION]).then(
     () => onAnswer(client.config),
-    // If the replica has just become a member, its client is revoked and the no-op fails. Ignore the error in that case.
+    // If the replica has just become a member, its client is revoked and the no-op fails.
     (error) => {
       if (replicaKeyIn(paths, client.config, id) === undefined) throw whyNotReady(error, id, client);
     },

@@ -21,7 +21,6 @@ export interface NextMembers extends Pick<Succession, "faults" | "leader"> {
   readonly endedClients?: readonly number[];
 }
 
-/** Returns the signed operation that changes the members. */
 export function orderFor(paths: ClusterPaths, config: ClusterConfig, next: NextMembers): string {
   const sign = operatorSigning(paths, config);
   const { faults, leader, replicas } = next;
@@ -38,7 +37,7 @@ export function whoStays(old: readonly MemberAddress[], next: readonly MemberAdd
   return old.flatMap(({ publicKey }, id) => (next[id]?.publicKey === publicKey ? [id] : []));
 }
 
-/** Returns the cluster that follows `config`. Every replica and client computes the same result from the operator's order. */
+/** Every replica and client computes the same cluster from the operator's order. */
 export function nextCluster(config: ClusterConfig, { seq, stateDigest, order }: Beginning): ClusterConfig {
   const succession = readSuccession(order);
   const about = succession === null ? null : readJson(aboutSchema, succession.about);

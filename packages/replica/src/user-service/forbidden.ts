@@ -14,7 +14,7 @@ export const FORBIDDEN_IN_REALM: ReadonlyMap<string, string> = new Map([
   ...because(AT_ONCE, "Promise"),
 ]);
 
-/** A service may use these globals, which are all the others in Node 20. Globals that later versions add are not allowed. */
+/** These are all the other globals of Node 20. Those that later versions add are not allowed. */
 export const ALLOWED_IN_REALM: ReadonlySet<string> = new Set(
   `Object Function Array Number parseFloat parseInt Infinity NaN undefined Boolean String Symbol RegExp Error AggregateError EvalError
   RangeError ReferenceError SyntaxError TypeError URIError globalThis JSON Math ArrayBuffer DataView Uint8Array Int8Array Uint16Array

@@ -88,7 +88,7 @@ export class Realm {
   }
 
   /**
-   * Prepares one of our functions for the service, which must neither change the function nor reach our own globals through it.
+   * The service must neither change our function nor reach our own globals through it.
    */
   adopt<T extends object>(ours: T): T {
     return Object.freeze(Object.setPrototypeOf(ours, this.#global.Function.prototype) as T);

@@ -86,7 +86,7 @@ export class UserService implements Service {
     }
   }
 
-  /** Evaluates the module, and passes it to `use`. @throws OperationError, whose message is the same on every replica */
+  /** @throws OperationError, whose message is the same on every replica */
   #run<T>(steps: StepBudget, use: (module: Module) => T): T {
     this.#meter.begin(steps);
     this.#realm.forgetMatch();
