@@ -17,7 +17,7 @@ interface ClientHostOptions extends EndpointOptions<ClientHostMessage> {
   readonly onClosed?: (replica: ReplicaId, reason: CloseReason) => void;
 }
 
-/** Runs one client's machine. Dials every replica, and gets the replies on the same connections. */
+/** A client dials every replica, and gets the replies on the same connections. */
 export class ClientHost extends Endpoint<ClientHostMessage, ClientHostOptions> {
   constructor(options: ClientHostOptions) {
     super({ ...options, codec: withDecodeCache(options.codec) });

@@ -32,7 +32,6 @@ export const systemClock: Clock = {
   },
 };
 
-/** A timer is overdue if it is late by more than this, and by more than half of its delay. */
 const LATE_MS = 100;
 const GRACE_MS = 100;
 

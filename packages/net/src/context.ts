@@ -9,7 +9,7 @@ export const DEFAULT_LIMITS = {
   frameBytesMax: WIRE_LIMITS.messageBytesMax,
   /** For frames between a client and a replica. The limit is low, because a client keeps many replies in memory. */
   clientFrameBytesMax: 1 << 20,
-  /** Limits the frames that wait for one connected replica. A full queue drops its oldest frames. */
+  /** Limits the frames that wait for one connected replica. */
   queueBytesMax: 4 * WIRE_LIMITS.messageBytesMax,
   queueBytesWhileDownMax: 1 << 20,
   /** A client with a longer queue is disconnected. */
@@ -30,11 +30,10 @@ export const DEFAULT_LIMITS = {
   clientMessagesBurst: 2_000,
   replicaBytesPerSecond: 32 << 20,
   replicaBytesBurst: 8 << 20,
-  /** A connection is closed after this many refused messages. */
   badMessagesMax: 16,
   /** If more effects than this are waiting for the log, the host stops reading from its peers. */
   waitingEffectsMax: 8_192,
-  /** The delay before a lost link is dialled again. It doubles with each failure. */
+  /** The delay before we redial a lost link. It doubles with each failure. */
   reconnectMinMs: 50,
   reconnectMaxMs: 1_000,
 };

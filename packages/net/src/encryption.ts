@@ -8,7 +8,7 @@ import type { SecureContext, TLSSocket } from "node:tls";
  */
 export type Encryption = "tls" | "none";
 
-/** The module is loaded only when needed, because that takes 12 ms, and most clusters use no encryption. */
+/** Loading this module takes 12 ms, and most clusters use no encryption. */
 const tls = () => process.getBuiltinModule("node:tls");
 
 const BINDING_BYTES = 32;

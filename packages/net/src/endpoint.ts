@@ -77,7 +77,7 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
     return this.#closing !== null;
   }
 
-  /** Stops the host if `work` throws, because an exception is always a bug in our code, never a peer's fault. */
+  /** An exception stops the host, because it is always our bug, never a peer's fault. */
   protected guarded<T>(work: () => T): T | undefined {
     if (this.isClosed) return undefined;
     try {
@@ -126,7 +126,7 @@ export abstract class Endpoint<M extends MessageBase, Options extends EndpointOp
   }
 }
 
-/** Limits the entries of each map of counts. That is enough for a thousand clients with a dozen reasons each. */
+/** Enough for a thousand clients with a dozen reasons each. */
 const NAMES_MAX = 16_384;
 const OTHER = "other";
 

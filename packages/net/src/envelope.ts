@@ -30,7 +30,7 @@ export function principalOf(roleCode: number, id: number): Principal | null {
   return null;
 }
 
-/** Like `principalOf`, but also accepts the operator, who takes part in handshakes but signs no messages. */
+/** The operator takes part in handshakes, but signs no messages. */
 export function memberOf(roleCode: number, id: number): Member | null {
   return roleCode === ROLE_CODES.operator && id === OPERATOR.id ? OPERATOR : principalOf(roleCode, id);
 }
@@ -57,7 +57,7 @@ export function encodeEnvelopeFrame({ signer, signature, payload, attachment }: 
   return frame;
 }
 
-/** Returns a copy of the frame with the MAC for one receiver. If the message is signed, returns the frame itself. */
+/** Writes the MAC into a copy, because all receivers share `frame`. */
 export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: Uint8Array) => boolean): Uint8Array {
   const body = frame.subarray(FRAME_HEADER_BYTES);
   const length = new DataView(body.buffer, body.byteOffset).getUint32(LENGTH_AT);

@@ -39,7 +39,7 @@ export class FrameParser {
   }
 
   /**
-   * Returns the next body, or null if it hasn't arrived yet. The body can be a view of a pushed chunk, so copy what you keep.
+   * The returned body can be a view of a pushed chunk, so copy what you keep.
    * After `frame-too-large`, close the connection, because the following frame can't be found.
    */
   next(): Uint8Array | "frame-too-large" | null {

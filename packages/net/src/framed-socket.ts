@@ -36,7 +36,6 @@ const PING = 0xfe;
 const PONG = 0xff;
 const PONG_WITH_TIME_BYTES = 9;
 
-/** Several frames are joined into one write to the socket, up to this size. */
 const WRITE_BYTES_MAX = 256 << 10;
 
 /**
@@ -72,7 +71,7 @@ export class FramedSocket {
   readonly #onHeard = new Set<() => void>();
   #full = false;
 
-  /** `queue` has the frames to write, and can outlive the socket. */
+  /** `queue` can outlive the socket. */
   constructor(context: NetContext, socket: Socket, queue: FrameQueue, onClosed: (reason: CloseReason) => void) {
     this.#context = context;
     this.#socket = socket;
@@ -110,7 +109,7 @@ export class FramedSocket {
   };
 
   /**
-   * Runs the handshake. `onProven` must call `open`, `detach` or `refuse`. Set `looksUp` if the socket was given a host name, not an IP
+   * `onProven` must call `open`, `detach` or `refuse`. Set `looksUp` if the socket was given a host name, not an IP
    * address. The handshake's timeout then starts only after the DNS lookup, because a slow name server isn't the peer's fault.
    */
   authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
@@ -139,14 +138,14 @@ export class FramedSocket {
     }, limits.handshakeTimeoutMs);
   }
 
-  /** Closes the connection. First tells the peer the reason, if the peer can do something about it. */
+  /** Closes the connection, and tells the peer the reason if the peer can do something about it. */
   refuse(code: CloseReason): void {
     const frame = refusalFrame(code);
     if (frame !== null) this.writeNow(frame);
     this.close(code, frame !== null);
   }
 
-  /** Returns the socket, which the caller then owns. Frames that have already arrived after the handshake are lost. */
+  /** The caller owns the returned socket. Frames that have already arrived after the handshake are lost. */
   detach(): Socket {
     this.isClosed = true;
     this.#cancelTimeout();

@@ -28,7 +28,7 @@ export interface HostObserver<M extends MessageBase> extends EndpointObserver<M>
   readonly onLink?: (replica: ReplicaId, up: boolean) => void;
 }
 
-/** Remembers from which other replicas this replica has ever received a message (core/src/disk/first-start.ts). */
+/** The other replicas from which this one has ever received a message (core/src/disk/first-start.ts). */
 export interface Acquaintances {
   /** Called before this host handles its first message from `replica`. */
   note(replica: ReplicaId): void;
@@ -41,7 +41,7 @@ interface HostOptions<M extends MessageBase> extends EndpointOptions<M>, ServerO
   readonly log: DurableLog;
   readonly observer?: HostObserver<M>;
   readonly filter?: OutgoingFilter;
-  /** On several machines, lets this replica tell another replica whether that one is new or has lost its disk. */
+  /** On several machines, another replica asks us whether it is new or has lost its disk. */
   readonly acquaintances?: Acquaintances;
   /** If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts). */
   readonly faults?: number;
@@ -63,7 +63,6 @@ export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
   readonly #server: Server;
   readonly #outbox: Outbox<Out<M>>;
   readonly #heard = new Set<ReplicaId>();
-  /** Connections on which the other replica has already sent a `successor` message. */
   readonly #told = new WeakSet<FramedSocket>();
   #behaviour: Behaviour<M> | null = null;
   #liesTold = 0;

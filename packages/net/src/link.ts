@@ -133,7 +133,7 @@ export class Link {
   }
 }
 
-/** Dials a replica, and shakes hands. `onUp` must call `open`, `detach` or `close`. */
+/** `onUp` must call `open`, `detach` or `close`. */
 function connect(
   context: NetContext,
   { id, host, port }: PeerAddress,
@@ -162,7 +162,7 @@ export async function dialAsOperator(options: DialOptions): Promise<Socket | Pro
   return typeof answer === "string" ? answer : answer.connection.detach();
 }
 
-/** Asks the peer `options.replica` whether it has ever heard from us. core/src/disk/first-start.ts explains the returned number. */
+/** Asks a replica whether it has ever heard from us. core/src/disk/first-start.ts explains the returned number. */
 export async function askWhetherNew(options: DialOptions): Promise<number | Problem> {
   const answer = await shakeHands({ ...options, asks: true });
   if (typeof answer === "string") return answer;

@@ -20,7 +20,6 @@ export interface ServerOptions {
 }
 
 interface ServerEvents extends ServerOptions {
-  /** Returns the number for `ProvenDialler.welcome`. */
   readonly hint: (peer: Member, asks: boolean) => number;
   readonly onFrame: (peer: Principal, body: Uint8Array, connection: FramedSocket) => void;
   readonly onPeer: (peer: Principal) => void;
@@ -112,7 +111,7 @@ export class Server {
     });
     handshake.next();
     this.#pending.add(connection);
-    // If too many connections are pending, close the oldest. It rarely belongs to a correct peer, whose handshake takes milliseconds.
+    // Close the oldest, because it rarely belongs to a correct peer, whose handshake takes milliseconds.
     const [oldest] = this.#pending;
     if (this.#pending.size > limits.pendingConnectionsMax) oldest?.close("pending-connections-full");
   }

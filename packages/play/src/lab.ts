@@ -73,7 +73,7 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** The buttons that continue the story. At a question, there is one for each answer. */
+  /** The buttons that continue the story. */
   get moves(): readonly Move[] {
     const { lesson, player } = this;
     const { chapter, next } = lesson;
@@ -95,7 +95,6 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** Repeats the reader's orders with another cluster. */
   retell(change: Partial<Setup>): void {
     this.player.restart(change, this.player.orders);
     this.lesson.chapter = null;

@@ -26,7 +26,6 @@ export class Lesson {
     this.player.restart(chapter === null ? {} : { protocol: chapter.protocol, beside: chapter.beside, faults: 1 });
   }
 
-  /** Goes back one step. From the start of a chapter, goes to the end of the previous chapter. */
   back(): void {
     const { chapter } = this;
     const { done } = this.progress;
@@ -95,7 +94,7 @@ export class Lesson {
     this.#read = { run, t, page: clamp(this.page + by, 0, this.pages.length - 1) };
   }
 
-  /** `done` counts the steps taken. `isOnPath` is false if the reader has given an order that is not part of these steps. */
+  /** `isOnPath` is false if the reader has given an order that is not part of the `done` steps. */
   get progress(): { readonly done: number; readonly isOnPath: boolean } {
     const steps = this.chapter?.steps ?? [];
     const textOf = (faults: number, orders: readonly Order[]) => [`f=${faults}`, ...orders.map(orderText), ""].join("\n");

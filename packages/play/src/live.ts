@@ -70,7 +70,7 @@ export class Live extends PageState {
     const shown = ({ executed, replicas, groups }: LiveState) => JSON.stringify([executed, replicas, groups]);
     if (state !== null && shown(state) === shown(next)) return;
     const { facts, executed, replicas, groups } = next;
-    // Keep the previous chart only if the number of replicas is unchanged. Otherwise, it shows the wrong members.
+    // If the number of replicas has changed, the previous chart shows the wrong members.
     const old = state?.facts.replicas === facts.replicas ? state.chart : null;
     const latest = next.chart ?? old;
     this.state = { ...next, chart: latest };

@@ -30,7 +30,7 @@ export abstract class PageState {
     this.order({ kind: "partition", groups: [group] });
   }
 
-  /** If the reader has typed a name, returns the operation that books the seat for that person. Otherwise returns null. */
+  /** If the draft is a name, returns the operation that books the seat for that person. */
   bookingIn(_draft: string): string | null {
     return null;
   }

@@ -55,7 +55,7 @@ export class Playback {
     this.seen = Math.max(this.seen, this.t);
   }
 
-  /** `ms` is the real time since the last frame. Returns false if playback is paused or over. */
+  /** `ms` is the real time since the last frame. */
   tick(ms: number): boolean {
     if (!this.isPlaying || this.isAtRest) return false;
     const story = (Math.min(ms, 50) * PACE * this.speed) / this.#slowness();

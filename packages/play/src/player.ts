@@ -11,7 +11,6 @@ import { Simulation, START } from "./run/simulation.js";
 export class Player extends Playback {
   setup: Setup;
   orders: readonly TimedOrder[] = [];
-  /** One simulation, or two if `setup.beside` names a second protocol. Both get the same orders. */
   simulations: readonly Simulation[] = [];
   /** How the reader's orders turn out with each protocol. */
   endings: readonly Ending[] | null = null;

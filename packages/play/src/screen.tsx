@@ -80,7 +80,7 @@ function onKeyDown(event: KeyboardEvent): void {
   draw();
 }
 
-/** Returns false if the key does nothing. Presenters' remote controls send Page Down and Page Up. */
+/** Presenters' remote controls send Page Down and Page Up. */
 function control(key: string): boolean {
   const { playback } = page;
   if (key === "p") screen.project();

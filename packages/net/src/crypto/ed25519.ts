@@ -42,7 +42,7 @@ function decodePoint(bytes: Uint8Array): InstanceType<typeof Point> | null {
   }
 }
 
-/** Returns why a public key is invalid, or null. A valid key is the canonical encoding of a point of prime order. */
+/** Returns a reason unless the key is the canonical encoding of a point of prime order. */
 export function vetPublicKey(bytes: Uint8Array, sodium: Sodium | null = loadSodium()): string | null {
   if (bytes.length !== PUBLIC_KEY_BYTES) return `expected ${PUBLIC_KEY_BYTES} bytes, got ${bytes.length}`;
   // sodium takes 50 µs, but gives no reason for a refusal. The checks below give one, but take 1 ms.
@@ -142,7 +142,7 @@ function loadBinary(require: NodeJS.Require): void {
   require.cache[loader] = found;
 }
 
-/** The fastest implementation, or null if it can't be loaded. libsodium needs no further checks (scheme.ts has the rule). */
+/** The fastest implementation. libsodium needs no further checks (scheme.ts has the rule). */
 export function sodiumScheme(): SignatureScheme | null {
   const sodium = loadSodium();
   if (sodium === null) return null;

@@ -22,7 +22,7 @@ type SigningDomain = "bft message" | "bft handshake" | "bft operator";
 
 const vet = cachedByKey(vetPublicKey);
 
-/** The buffer of `toSign`. All keyrings share it, because a program can have a thousand clients. */
+/** All keyrings share this buffer, because a program can have a thousand clients. */
 const scratch = Buffer.alloc(1 << 16);
 
 interface PublicKeysOptions {
@@ -78,14 +78,14 @@ export class PublicKeys {
     return this.#keys[role].has(id);
   }
 
-  /** Never throws. Returns false if the cluster doesn't know the signer. */
+  /** Never throws. */
   verify(domain: SigningDomain, signer: Member, payload: Uint8Array, signature: Uint8Array): boolean {
     const publicKey = this.publicKey(signer);
     this.signatures.checked += 1;
     return publicKey !== null && this.scheme.verify(publicKey, this.toSign(domain, payload), signature);
   }
 
-  /** Puts the domain and the cluster id in front of `payload`. Use the result at once, because the next call overwrites it. */
+  /** Use the result at once, because the next call overwrites it. */
   protected toSign(domain: SigningDomain, payload: Uint8Array): Uint8Array {
     this.#prefixes[domain] ??= Buffer.concat([Buffer.from(domain), Uint8Array.of(PROTOCOL_VERSION), this.clusterId]);
     const prefix = this.#prefixes[domain];

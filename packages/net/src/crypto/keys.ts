@@ -6,7 +6,6 @@ import { SEED_BYTES, type SignatureScheme } from "./scheme.js";
 
 export type PrincipalKey = Readonly<{ principal: Member; seed: Uint8Array; publicKey: Uint8Array }>;
 
-/** A key file is missing, damaged, not writable, or open to other users. */
 export class KeyFileError extends Error {
   override readonly name = "KeyFileError";
 }

@@ -34,7 +34,7 @@ export type Macs = ReturnType<typeof macsWith>;
 
 function macsWith(own: Uint8Array, other: Uint8Array) {
   return {
-    /** Writes this connection's MAC into `placeholder`. A MAC that is already there stays, so that a liar can send a wrong one. */
+    /** A MAC that is already in `placeholder` stays, so that a liar can send a wrong one. */
     seal(placeholder: Uint8Array, payload: Uint8Array): void {
       if (placeholder.subarray(MAC_AT).every((byte) => byte === 0)) placeholder.set(macOf(own, payload), MAC_AT);
     },

@@ -20,7 +20,7 @@ export interface SignatureScheme {
   verify(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/** Returns a hash that replaces the signature of an unsigned message, because traces identify messages by their signatures. */
+/** This hash replaces the signature of an unsigned message, because traces identify messages by their signatures. */
 export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   const name = new Uint8Array(SIGNATURE_BYTES);
   name.set(hash("sha256", bytes, "buffer"));
@@ -28,7 +28,6 @@ export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   return name;
 }
 
-/** What a library derives from one seed. */
 type Signer = Readonly<{ publicKey: Uint8Array; sign(bytes: Uint8Array): Uint8Array }>;
 
 /** Some libraries don't check lengths. For example, sodium-native accepts a signature of 65 bytes. */
@@ -50,10 +49,10 @@ export function schemeOf(
   };
 }
 
-/** Limits the cache of `cachedByKey`, so that peers can't exhaust our memory. */
+/** Without this limit, peers could exhaust our memory. */
 const CACHED_MAX = 1024;
 
-/** Remembers what `make` derives from each key. `make` gets its own copy of the key. */
+/** `make` gets its own copy of the key. */
 export function cachedByKey<T>(make: (key: Buffer) => T): (key: Uint8Array) => T {
   const made = new Map<string, T>();
   return (key) => {

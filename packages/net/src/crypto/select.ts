@@ -3,7 +3,7 @@ import { nobleScheme, nodeScheme, sodiumScheme } from "./ed25519.js";
 import { nameFor, type SignatureScheme, schemeOf } from "./scheme.js";
 
 /**
- * `auto` is sodium, or node if sodium-native can't be used. Every implementation except `none` must first pass a self-test.
+ * Every implementation except `none` must first pass a self-test.
  * Otherwise, a library update could change the verification rule and split the cluster.
  * @throws TypeError if the implementation fails the self-test
  */

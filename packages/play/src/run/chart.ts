@@ -56,7 +56,7 @@ export interface ChartMessage {
   readonly to: number;
   /** The kind of message, in the protocol's own words. */
   readonly label: string;
-  /** Extra information, such as an operation, a result or the beginning of a digest. Null if there is none. */
+  /** Extra information, such as an operation, a result or the beginning of a digest. */
   readonly detail: string | null;
   /** The digest that the message proposes or votes for, or the result in a reply. Null for other messages. */
   readonly digest: string | null;
@@ -69,7 +69,7 @@ export interface ChartMessage {
   /** The known or likely reason why the message had no effect, or null. */
   readonly because: string | null;
   /**
-   * True if the sender is a replica known to lie, and this message is a lie. A message is a lie if it contradicts what the
+   * True if the sender is a replica known to lie, and this message contradicts what the
    * correct replicas agreed on, or another message from the same sender.
    */
   readonly lying: boolean;

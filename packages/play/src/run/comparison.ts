@@ -9,7 +9,7 @@ export interface Ending {
 
 const AFTER_MS = 12_000;
 
-/** Carries out the orders with each protocol. Yields after every simulated step, so that the page stays responsive. */
+/** Yields after every simulated step, so that the page stays responsive. */
 export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols: readonly string[]) {
   const endings: Ending[] = [];
   for (const protocol of protocols) {

@@ -16,9 +16,9 @@ export class Contents {
   readonly #names = new Map<string, string>([[EMPTY_DIGEST, ""]]);
   readonly #coloured: string[] = [];
 
-  /** Names `key` after its operations. A key is the digest of a batch, or identifies a request or an answer. */
+  /** A key is the digest of a batch, or identifies a request or an answer. */
   define(key: string, operations: readonly string[]): void {
-    // A liar can put the same request into a batch twice. The name is then `2×Alice`, for example.
+    // A liar can put the same request into a batch twice.
     const counted = [...groupBy(operations, nameOf)].map(([name, { length }]) => (length === 1 ? name : `${length}×${name}`));
     this.call(key, counted.join(", "), operations.some(isWrite));
   }
@@ -46,7 +46,7 @@ export class Contents {
   colourOf(key: string): Colour {
     const name = this.#names.get(key);
     if (name === "") return grey("faint");
-    // A key has no name if a liar made up the digest, for example. Such a key gets a colour of its own.
+    // A key has no name if, for example, a liar made up the digest.
     if (name === undefined && !this.#coloured.includes(key)) this.#coloured.push(key);
     const place = this.#coloured.indexOf(name ?? key);
     if (place < 0) return grey("muted");
@@ -54,7 +54,7 @@ export class Contents {
   }
 }
 
-/** False if the batch had no effect, for example because the seat was taken. */
+/** A booking has no effect if the seat was taken. */
 export function tookEffect({ operations, results }: Omit<Execution, "row">): boolean {
   return operations.some((operation, i) => isWrite(operation) && results[i]?.ok === true && results[i].value !== "no");
 }
@@ -71,7 +71,7 @@ export function nameOf(operation: string): string {
   return word === "get" ? `${key}?` : operation;
 }
 
-/** Returns the message's key in `Contents`. Null if the message names no batch, request or answer. */
+/** The message's key in `Contents`. */
 export function keyOf({ phase, id, detail, digest }: ChartMessage): string | null {
   if (phase === "request") return `request ${id}`;
   return phase === "reply" ? `answer ${detail}` : digest;

@@ -47,7 +47,7 @@ const ALIKE: readonly (readonly string[])[] = [
   ["collude", "equivocate"],
 ];
 
-/** Adapts the orders to `protocol`, which can have fewer replicas and different lies. */
+/** Another protocol can have fewer replicas and different lies. */
 export function translated(orders: readonly TimedOrder[], { protocol, faults }: Setup): readonly TimedOrder[] {
   const replicas = protocolNamed(protocol).replicasFor(faults);
   return orders.flatMap(({ at, order }) => {
@@ -95,7 +95,7 @@ export function linkText({ setup: { protocol, faults, seed }, orders, t }: Link)
   return fields.toString();
 }
 
-/** Links are untrusted. Returns null if any part is invalid. */
+/** Links are untrusted. */
 export function readLink(text: string, protocols: readonly string[]): Link | null {
   const fields = new URLSearchParams(text);
   const number = (name: string, max: number): number => {

@@ -105,7 +105,7 @@ function addStates(run: Run, chart: Chart, timeOf: Times): void {
     run.change(replica, {
       at,
       up: state.up !== false,
-      // A chart doesn't say which leader a replica follows, so take the last replica that acted as a leader.
+      // A chart doesn't say which leader a replica follows, so take the last one that led.
       leader: (led.findLast(({ sent }) => sent <= at) ?? first)?.from ?? null,
       election: state.viewChange === null ? null : [replica],
       lastExecuted: state.lastExecuted ?? 0,

@@ -24,7 +24,7 @@ export const BY_IMPORTANCE = [...RARE, ...USUAL];
  */
 export type Phase = (typeof BY_IMPORTANCE)[number];
 
-/** The phase of each kind of message. A message of another kind is drawn only if it helps a replica to catch up. */
+/** A message of any other kind is drawn only if it helps a replica to catch up. */
 export const PHASES: Readonly<Record<string, Phase>> = {
   request: "request",
   "pre-prepare": "propose",
@@ -73,7 +73,7 @@ export interface ReplicaState {
   readonly election: readonly number[] | null;
   readonly lastExecuted: number;
   readonly lie: string | null;
-  /** The replica's latest sequence number, and the votes that it has for that number. */
+  /** The replica's latest slot. */
   readonly slot: Pick<SlotStatus, "seq" | "digest" | "prepares" | "commits" | "contrary"> | null;
 }
 
@@ -111,7 +111,6 @@ export interface Burst {
   readonly at: number;
 }
 
-/** Keeps the first message of each sender, or to each receiver. */
 export function firstsBy(messages: readonly Message[], end: "from" | "to"): readonly Message[] {
   return [...groupBy(messages, (message) => message[end]).values()].map(([first]) => first);
 }
@@ -142,7 +141,7 @@ export class Run {
   disagreement: Disagreement | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
-  /** How clients were misled. True if their answers contradict each other, and false if these only differ from what was executed. */
+  /** True if the clients' answers contradict each other, and false if they only differ from what was executed. */
   isContradictory = false;
   /** By replica: when it will suspect its leader. `until` is null while no timer runs. */
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
@@ -221,7 +220,6 @@ export class Run {
     return all;
   }
 
-  /** The latest request of the client that gets this reply. */
   requestOf({ to }: Message, t: number): Request | undefined {
     return this.requests.findLast(({ client, at }) => clientAt(client) === to && at <= t);
   }

@@ -102,7 +102,7 @@ export class Simulation {
     this.#look();
   }
 
-  /** Runs until nothing more will happen, or the cluster is stuck. Returns the end of the playback. */
+  /** Returns the end of the playback. */
   playOut(): number {
     const end = this.#findEnd();
     this.#runTo(end);
@@ -133,7 +133,6 @@ export class Simulation {
     return cluster.now;
   }
 
-  /** Changes whenever a request is answered or executed, or a leader takes over. */
   get #progress(): string {
     const { run, cluster } = this;
     const answered = run.requests.filter(({ answer }) => answer !== null).length;
@@ -145,7 +144,7 @@ export class Simulation {
     return this.run.requests.every(({ answer }) => answer !== null);
   }
 
-  /** True if every request is answered, and wherever a quorum is connected, its replicas have a leader and the same `lastExecuted`. */
+  /** Wherever a quorum is connected, its replicas must have a leader and the same `lastExecuted`. */
   get #isSettled(): boolean {
     const { run } = this;
     const { now } = this.cluster;
@@ -170,7 +169,7 @@ export class Simulation {
     if (misleading.length === 0) return;
     run.isContradictory = misleading.some(({ checker }) => checker === "linearizability");
     if (run.misledAt !== Number.POSITIVE_INFINITY) return;
-    // Also try the times of executions. An answer may turn out wrong only later, when correct replicas execute the request.
+    // An answer may turn out wrong only later, when correct replicas execute the request.
     const answers = run.requests.flatMap(({ answer }) => answer ?? []);
     const times = ascending([...run.executions, ...answers].map(({ at }) => at));
     let [from, to] = [0, times.length - 1];
@@ -281,15 +280,14 @@ export class Simulation {
     const reply = message as unknown as { client: number; timestamp: number; results: readonly { value: string | null }[] };
     const value = reply.results.map((each) => each.value ?? "nothing").join(", ");
     const request = `request ${reply.client} ${reply.timestamp}`;
-    // Skip replies to requests from before `START`. Replicas repeat such replies after a restart.
+    // After a restart, replicas repeat their replies to requests from before `START`.
     if (!this.run.requests.some(({ says }) => says === request)) return null;
-    // A "yes" or "ok" has the request's colour.
     const says = value === "yes" || value === "ok" ? request : `answer ${value}`;
     this.run.contents.call(says, value);
     return { phase: "reply", seq: null, says, value, topic: `${says} ${request}` };
   }
 
-  /** The operations before `START` only set up the free seat, so they all get the name "free". */
+  /** The operations before `START` only set up the free seat. */
   #define(key: string, operations: readonly string[], at: number): void {
     if (at > START || operations.length === 0) this.run.contents.define(key, operations);
     else this.run.contents.call(key, "free");

@@ -21,7 +21,6 @@ const SOON_AFTER_MS = 400;
 /** The phases that repeat for each sequence number. */
 const STEPS: readonly Phase[] = ["propose", "prepare", "commit", "proof"];
 
-/** A request sent this long after the first attempt counts as a retry. */
 const REPEATED_AFTER_MS = 300;
 
 /** `isAtRest` means that nothing more will happen. */
@@ -41,7 +40,7 @@ export function turningPoints(run: Run): readonly number[] {
   return [...answers, ...harm, ...moments];
 }
 
-/** Returns the latest burst with messages in transit. Of bursts that begin together, only the most important counts. */
+/** Of bursts that begin together, only the most important counts. */
 function burstAt(run: Run, t: number): Burst | null {
   const sorted = run.bursts.toSorted((a, b) => a.at - b.at);
   const groups = runsOf(sorted, ([first], burst) => burst.at - first.at < TOGETHER_MS);
@@ -116,7 +115,6 @@ function burstText(run: Run, t: number, burst: Burst): string {
   }
 }
 
-/** Returns text such as `Replica 0 votes` or `Replicas 0 and 1 vote`. */
 function sendersDo(messages: readonly Message[], verb: string): string {
   const senders = distinct(messages.map(({ from }) => from));
   return `${capital(replicas(senders))} ${verb}${senders.length === 1 ? "s" : ""}`;

@@ -49,7 +49,6 @@ function answerTo({ requests }: Moment, operation: string): string | null {
 const isBooked = (end: Moment, name: string) => answerTo(end, bookingFor(name)) === "yes";
 const agrees = ({ disagreement }: Moment) => disagreement === null;
 
-/** Counts the people whose booking a correct replica has executed as number 1. */
 function owners({ run, t, executions }: Moment): number {
   const first = executions.filter(({ seq }) => run.numberOf(seq) === 1 && !run.unnumbered.has(seq));
   const correct = first.filter(({ replica }) => run.isHonest(replica, t));

@@ -17,7 +17,7 @@ export function harmAt(now: Moment): string | null {
   return disagreement !== null && shown(disagreement.at) > 0 ? disagreementText(run, disagreement) : null;
 }
 
-/** Sums up what has happened, or why there is no answer yet. Use this only if `harmAt` has nothing to say. */
+/** Use this only if `harmAt` has nothing to say. */
 export function outcomeAt(now: Moment): string {
   const { run, facts } = now;
   if (now.open.length > 0 || (run.isRecorded && endsUndecided(now))) return whyNoAnswer(now);
@@ -78,7 +78,7 @@ function bothText(owners: readonly string[]): string {
   return `${listed(owners)} were ${owners.length === 2 ? "both" : "all"} told that the seat is theirs`;
 }
 
-/** The people who were told that the seat is theirs. A write such as `set` cancels earlier bookings. */
+/** A write such as `set` cancels earlier bookings. */
 function ownersIn(requests: Answered): readonly string[] {
   const since = requests.findLastIndex(({ operation }) => passengerOf(operation) === null && !operation.startsWith("get ")) + 1;
   const booked = requests.slice(since).filter(({ answer }) => answer.value === "yes");

@@ -15,7 +15,6 @@ export interface CardProps extends Moment, ReplicaState {
   readonly onCard: (replica: number) => void;
 }
 
-/** The vertical positions of the two rows below a card's title and log. */
 const ROWS = [62, 88] as const;
 
 export function Card(props: CardProps) {
@@ -120,7 +119,7 @@ function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardPr
     const words = `The ${primary} says`;
     return [text(first, words), chip(first, digest, 18 + words.length * 6.6, `${run.numberOf(slot.seq)} `)];
   }
-  // The replica has executed the slot without a quorum of commits. So other replicas have sent it proof of the decision.
+  // Without a quorum of commits, a replica executes a slot only if others have proved the decision.
   if (slot !== null && digest !== null && slot.seq <= lastExecuted && slot.commits.length < facts.quorum)
     return isDense ? null : text(first, card.w < 230 ? "Others proved it" : "The others proved their votes");
   const rounds = phases.flatMap(({ name, shows }) => (shows === "prePrepared" ? [] : [{ name, by: slot?.[shows] ?? [] }]));
@@ -163,7 +162,7 @@ function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardPr
     return votes.findLast((vote) => vote.from === from && (vote.to === id || from === id))?.says ?? null;
   }
 
-  /** Draws the `votes` for `says`. The replicas in `others` voted for something else, so they are drawn apart. */
+  /** The replicas in `votes` voted for `says`, and those in `others` for something else. */
   function row(y: number, name: string, votes: Ids, says: string | null, others: Ids = [], isRing = false) {
     const need = facts.quorum;
     const isFull = votes.length >= need;

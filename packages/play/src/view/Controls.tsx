@@ -102,7 +102,6 @@ export function Tickets({ run, t, requests }: Moment) {
   );
 }
 
-/** Groups the replicas' first answers by content. The group that the client believed comes first, then the largest. */
 function answersTo(messages: readonly Message[], t: number, { client, at, answer }: Request): readonly (readonly Message[])[] {
   const isBelieved = ([first]: readonly Message[]) => answer !== null && first?.value === (answer.value ?? "nothing");
   const answers = messages.filter(

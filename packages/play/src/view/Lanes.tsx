@@ -6,7 +6,7 @@ import { draw } from "../screen.js";
 import { nameOr, phaseNames } from "../text/names.js";
 import { At, Text } from "./drawing.js";
 
-/** Pixels per millisecond of story time. A long run gets a smaller scale. */
+/** Pixels per millisecond of story time. */
 const [SCALE_MIN, SCALE_MAX] = [0.2, 0.75];
 
 /** A diagram like those in the papers, in which the reader can select a moment. */
@@ -34,7 +34,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
     draw();
   };
   const names = ["client", ...run.replicas.map((id) => `replica ${id}`)];
-  // Include 200 pixels left of the visible part, because a line that begins there can reach into it.
+  // A line that begins left of the visible part can reach into it.
   const [from, to] = [timeAt(shift - 200), timeAt(shift + width)];
   const isInView = (time: number) => time > from && time < to;
   const messages = run.messages.filter(({ sent, arrives }) => isInView(arrives) || isInView(sent));

@@ -146,7 +146,7 @@ function flightOf(message: Message, { run, t, place }: StageProps) {
   return { ...message, colour, u, edge, opacity, at, d };
 }
 
-/** A line and an arrowhead show the message's direction, even in a paused picture. */
+/** The trail shows the message's direction, even in a paused picture. */
 function trailOf({ colour, u, edge, opacity, at, d }: Flight, { isDense }: Layout) {
   const [tip, before] = [at(1 - edge * 0.9), at(1 - edge * 0.9 - 0.02)];
   const angle = (Math.atan2(tip.y - before.y, tip.x - before.x) * 180) / Math.PI;
@@ -199,7 +199,6 @@ function Replica(props: StageProps & CardProps) {
   const { r } = props.place;
   const lies = lie !== null;
   const leads = up && leader === id && election === null;
-  // The replica has the colour of its latest execution that had an effect.
   const last = props.executions.findLast((each) => each.replica === id && tookEffect(each));
   const { fill, ink } = last === undefined || run.unnumbered.has(last.seq) ? grey("muted") : run.contents.colourOf(last.digest);
   // A liar is drawn as two halves, in the colours of its first two conflicting claims.

@@ -12,7 +12,7 @@ const CLIENTS = 22;
 /** The height of a card with both rounds of votes, and with only the latest one. */
 const [CARD, SHORT_CARD] = [118, 90];
 
-/** `isDense` in the result means that there is little room: cards are small, and messages have no text. */
+/** If `isDense` is true, cards are small, and messages have no text. */
 export function layoutFor(replicas: number, w: number, h: number) {
   const isNarrow = w < NARROW;
   const isDense = replicas > 5 || w < TINY.w || (isNarrow && h < TINY.h);
@@ -72,7 +72,6 @@ export function hasRoomForCount(note: string, cardW: number): boolean {
   return countEnd + noteWidth <= cardW;
 }
 
-/** How many votes for another batch fit into the card, if the first one is at `x`. */
 export function contraryVotesIn(cardW: number, x: number, voteW: number): number {
   return clamp(Math.floor((cardW - x) / voteW), 1, 2);
 }

@@ -27,7 +27,7 @@ export interface CollectOptions {
   readonly onProgress?: (arrived: number, all: number) => void;
 }
 
-/** A replica whose files could not be copied completely. `why` is one clause. */
+/** `why` is one clause. */
 export type MissingPart = Readonly<{ replica: number; why: string }>;
 
 /**

@@ -80,7 +80,6 @@ export interface KeptProof extends Omit<Extract<ProofVerdict, { ok: true }>, "ok
 export class EvidenceFolder {
   readonly #folder: string;
   readonly #config: ClusterConfig;
-  /** The replicas against which the folder has the maximum number of proofs. */
   readonly #sufficient = new Set<number>();
 
   constructor(folder: string, config: ClusterConfig) {
@@ -88,7 +87,7 @@ export class EvidenceFolder {
     this.#config = config;
   }
 
-  /** Returns the proof's path. Returns null if there are enough proofs against the replica, or if messages are unsigned. */
+  /** Returns the proof's path, or null if there are enough proofs against the replica, or if messages are unsigned. */
   keep(proof: FoundProof): string | null {
     if (this.#config.auth === "none") return null;
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
@@ -160,7 +159,7 @@ function nameOf({ accused, rule, first, second }: FoundProof): string {
   return `replica-${accused}-${rule}-${sha256(Buffer.from(both.join())).slice(0, 12)}.json`;
 }
 
-/** A client remembers the replies to this many requests. That suffices, because contradictory replies arrive close together. */
+/** A client remembers only this many requests, because contradictory replies arrive close together. */
 const REQUESTS_MAX = 128;
 
 /** The returned function takes a client's verified messages. It keeps a proof if a replica contradicts its own reply. */

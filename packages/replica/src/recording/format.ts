@@ -18,7 +18,7 @@ const INPUT = { start: 0, "timer-fired": 1, message: 2 } as const;
 export interface RecordedInput {
   readonly at: number;
   readonly input: RawInput;
-  /** One mark for each effect. If the replica lied, these are the effects that it would have had without lying. */
+  /** One mark for each honest effect, even if the replica lied. */
   readonly marks: readonly EffectMark[];
 }
 
@@ -52,7 +52,7 @@ export function contentBytes(input: Input): number {
   return SIGNATURE_BYTES + input.signed.payload.length + (input.signed.attachment?.length ?? 0);
 }
 
-/** Writes the input to `buffer`, from position `start`. Returns the position after the item. */
+/** Returns the position after the item. `at` is the input's time. */
 export function encodeInput(buffer: Buffer, start: number, at: number, input: Input, effects: readonly Effect[]): number {
   let end = buffer.writeUInt8(ITEM.input, start + FRAME_BYTES);
   end = buffer.writeDoubleBE(at, end);

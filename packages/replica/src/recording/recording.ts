@@ -17,11 +17,11 @@ const headerSchema = v.object({
   clusterId: v.string(),
   replica: natural,
   protocol: v.string(),
-  /** Identifies the boot of the machine. Times from different boots can't be compared. */
+  /** Times from different boots can't be compared. */
   boot: v.nullable(v.string()),
   /** Identifies a run of the process by the number of its first segment. */
   life: natural,
-  /** The base is what the replica started with. It is in this segment, is in an earlier one, or was too large to record. */
+  /** Which segment has the run's `RecordedBase`. */
   base: v.picklist(["here", "earlier", "too-large"]),
   /** Number of this run's inputs in earlier segments. */
   inputsBefore: natural,
@@ -175,7 +175,6 @@ function* itemsOf({ config, saved: { state, records, lost, powerFailed, session 
   yield encodeItem(ITEM.baseEnd, new Uint8Array());
 }
 
-/** Returns null if the base is incomplete or damaged. */
 function readBase([first, ...items]: readonly Item[]): RecordedBase | null {
   const head = first?.kind === ITEM.base ? readJson(baseSchema, first.body.toString()) : null;
   if (head === null || items.pop()?.kind !== ITEM.baseEnd) return null;

@@ -130,7 +130,6 @@ export function inputOf(raw: RawInput, { codec }: Pick<Protocol, "codec">): Inpu
   return { kind: "message", via, signed: { kind: message.kind, signer, message, payload, signature, attachment } };
 }
 
-/** `recorded` has the kinds of the recorded effects. `divergence` describes the first effect that differs from them. */
 function step(machine: Machine, input: Input, marks: readonly EffectMark[]) {
   let effects: readonly Effect[] = [];
   let thrown: string | null = null;
@@ -155,7 +154,7 @@ function isSame(mark: EffectMark | undefined, effect: Effect | undefined): boole
 /** Selects one run of a replica, or all runs if `life` is null. The selection ends after the input with the number `upTo`. */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null; upTo?: number }>;
 
-/** Uses the replica's service, and also its key if that is on this machine. @throws ClusterError if either can't be used */
+/** @throws ClusterError if the replica's service or its local key can't be used */
 export function replayReplica(wish: ReplayWish, onLife?: ReplayWith["onLife"]) {
   const { dir, cluster, replica } = wish;
   const service = serviceOf(dir, cluster);
@@ -218,7 +217,7 @@ function portsWithoutKey({ cluster, replica }: ReplayWish): Ports {
   };
 }
 
-/** True if the effect contains a made-up signature. Its checksum then can't match the recording, so only its kind is compared. */
+/** With a made-up signature, an effect's checksum can't match the recording, so only its kind is compared. */
 function lacksSignature(effect: Effect): boolean {
   if (effect.kind === "persist") return hasMark(effect.record);
   if (effect.kind === "checkpoint-stable") return effect.records.some(hasMark);

@@ -6,9 +6,9 @@ import { orNull } from "../errors.js";
 import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
 
-/** Limit on the total size of the files in which a cluster's clients record their requests and answers. */
+/** Limits all histories of a cluster together. */
 const HISTORY_BYTES_MAX = 64 << 20;
-/** A client begins a new file only if its current file has reached this share of `HISTORY_BYTES_MAX`. */
+/** A client begins a new file only once its file has this share of `HISTORY_BYTES_MAX`. */
 const FILE_PART_MIN = 1 / 1024;
 /** Other processes write histories, too. So a process measures the folder again after it has used this share of the free space. */
 const FREE_PART = 1 / 16;
@@ -21,7 +21,7 @@ interface ClientHistoryOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly client: number;
-  /** The client's lie, or null if it is honest. A liar's history contains only the name of its lie. */
+  /** A liar's history contains only the name of its lie. */
   readonly behaviour: string | null;
   readonly bytesMax?: number;
 }
@@ -30,7 +30,7 @@ interface ClientHistoryOptions {
 const allowances = new Map<string, number>();
 
 /**
- * Records each request before it is sent. At the size limit, each history continues in a new file, old files are compressed,
+ * At the size limit, each history continues in a new file, old files are compressed,
  * and the oldest are deleted. If the disk fails, the client continues without a history.
  */
 export class ClientHistory {

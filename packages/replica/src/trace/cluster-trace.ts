@@ -17,7 +17,7 @@ import { TraceReader, type TraceSummary } from "./trace-reader.js";
  */
 export class ClusterTrace {
   readonly histories: ReadHistories;
-  /** Counts executed requests that the histories lack for no known reason. Only `events()` updates it, and `requestsElsewhere`. */
+  /** Counts executed requests that the histories lack for no known reason. Only `events()` updates this count and the next. */
   unknownRequests = 0;
   /** Counts executed requests from programs that connect with a client file. Such programs keep no history. */
   requestsElsewhere = 0;
@@ -52,7 +52,7 @@ export class ClusterTrace {
     this.hasOneClock = traces.every(({ boot, shiftMs }) => boot === traces[0]?.boot && shiftMs === 0);
     const boot = this.hasOneClock ? (traces[0]?.boot ?? null) : bootId();
     this.#isOfThisBoot = boot === bootId();
-    // Times from an earlier boot can't be compared with `end`. All events of that boot happened before `end`, so omit none.
+    // Times from an earlier boot can't be compared with `end`, but that whole boot came before `end`.
     const until = this.#isOfThisBoot ? end : Number.POSITIVE_INFINITY;
     const options = { folder: paths.history, clusterId, boot, until, before };
     const from = window.kind === "judged" ? judgedFrom(traces, faults, historiesSince(options)) : beginningOf(traces);
@@ -65,7 +65,7 @@ export class ClusterTrace {
     return this.summaries().flatMap(({ lied, replica }) => (lied || this.#omitted.includes(replica) ? [replica] : []));
   }
 
-  /** True if every client's history is complete, and at most `cutMax` traces have lost their beginning. */
+  /** At most `cutMax` traces may have lost their beginning. */
   isWhole(cutMax = 0): boolean {
     const { ended, earlier, damage, since } = this.histories;
     const areComplete = !ended && since === null && earlier.size === 0 && damage.length === 0;
@@ -85,14 +85,14 @@ export class ClusterTrace {
     return { seq: (first ?? cut[0])?.firstSeq ?? 1, at };
   }
 
-  /** The traces that have lost their beginning. The one that begins latest comes first. */
+  /** The traces that have lost their beginning, latest first. */
   cutTraces(): readonly TraceSummary[] {
     return this.summaries()
       .filter(({ since, traced, fromTheBeginning }) => since !== null && traced && !fromTheBeginning)
       .sort((a, b) => (b.since ?? 0) - (a.since ?? 0));
   }
 
-  /** Looks through the states that correct replicas have kept. Returns the oldest one that includes batch `seq`. */
+  /** The oldest state that a correct replica has kept and that includes batch `seq`. */
   stateAfter(seq: number): KeptState | null {
     const { start, replicas } = this.#cluster;
     const correct = replicas.filter(({ id }) => !this.liars.includes(id));
@@ -173,7 +173,7 @@ function judgedFrom(traces: readonly TracePlace[], faults: number, histories: nu
 
 type Counts = Pick<ClusterTrace, "unknownRequests" | "requestsElsewhere">;
 
-/** Adds an `invoked` event just before the first execution of each request that no history contains, and counts these requests. */
+/** Adds an `invoked` event just before the first execution of each request that no history contains. */
 export function* withUnknown(
   events: Iterable<TraceEvent>,
   histories: ReadHistories,

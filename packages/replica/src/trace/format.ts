@@ -70,7 +70,7 @@ export function firstTimeIn(text: string): number | null {
   return at === undefined ? null : Number(at);
 }
 
-/** Returns null if `value` isn't an event from `author`. Doesn't check the items of lists in the event. */
+/** Doesn't check the items of lists in the event. */
 export function eventOf(value: unknown, author: Readonly<Record<string, number>> = {}): TraceEvent | null {
   if (!isTraceEvent(value)) return null;
   for (const role in author) if (value[role as keyof TraceEvent] !== author[role]) return null;

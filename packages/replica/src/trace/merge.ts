@@ -88,7 +88,6 @@ class Process {
     return this.#sends.has(name);
   }
 
-  /** The process must have a `head`. */
   take(): TraceEvent {
     const event = this.#read.shift() as TraceEvent;
     for (const name of sentBy(event)) if (this.#sends.get(name) === event) this.#sends.delete(name);

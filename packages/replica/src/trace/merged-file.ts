@@ -27,7 +27,7 @@ interface MergedTrace {
   events(onDamage: (what: string) => void): Generator<TraceEvent>;
 }
 
-/** Reads an untrusted file. `problem` says why the file is not a trace. */
+/** The file is untrusted. */
 export function readMerged(path: string): MergedTrace | { readonly problem: string } {
   try {
     const [first] = linesOf(path);
@@ -54,7 +54,7 @@ function* eventsOf(path: string, onDamage: (what: string) => void): Generator<Tr
   }
 }
 
-/** Skips empty lines, and stops at a line that is longer than any event. */
+/** Stops at a line that is longer than any event. */
 function* linesOf(path: string): Generator<{ readonly number: number; readonly text: string }> {
   using file = openFile(path);
   const piece = Buffer.alloc(PIECE_BYTES);

@@ -62,7 +62,7 @@ async function* piecesOf(path: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Moves the lines that don't match `omitted` to the front of the buffer, and returns that part. */
+/** Overwrites `lines`. */
 function without(omitted: RegExp, lines: Buffer): Buffer {
   let kept = 0;
   for (let at = 0; at < lines.length; ) {
@@ -99,7 +99,7 @@ export function textOf(path: string): string | null {
   return isPacked(path) ? null : textOf(path + PACKED);
 }
 
-/** Returns the text of the first `length` bytes, or "" if the file has just been deleted. */
+/** Returns "" if the file has just been deleted. */
 export function beginningOf(path: string, length: number): string {
   if (!existsSync(path)) return isPacked(path) ? "" : beginningOf(path + PACKED, length);
   using file = openFile(path);

@@ -42,7 +42,6 @@ export class ReplicaTrace {
     this.#timer = setInterval(() => this.#recordCounters(), RETAINED_MS).unref();
   }
 
-  /** Wraps the log, to find out which records are durable. */
   watchLog(log: DurableLog): DurableLog {
     return {
       append: (entries) =>
@@ -102,7 +101,7 @@ export class ReplicaTrace {
     });
   }
 
-  /** Counts a dropped message. Returns true if the trace gets an event for it. */
+  /** Counts the drop, even if the trace gets no event for it. */
   #recordsDrop(from: string, message: string, reason: string): boolean {
     if (message === STATUS) return false;
     this.#dropped.set(reason, (this.#dropped.get(reason) ?? 0) + 1);

@@ -9,9 +9,8 @@ import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
 
-/** The newest segments stay unpacked, up to this total size. */
 const UNPACKED_BYTES_MAX = 24 << 20;
-/** After each segment, the packer rests this many times as long as it has worked. This saves processor time. */
+/** To save processor time, the packer rests this many times as long as it has worked. */
 const REST = 10;
 /** If the kept states together exceed this limit, every second state is deleted. */
 export const STATES_BYTES_MAX = 32 << 20;
@@ -19,7 +18,7 @@ const BETWEEN_STATES_MS = 300_000;
 
 export type KeptState = Readonly<{ seq: number; root: Snapshot }>;
 
-/** Packs old segments. They lose the events that no checker needs, and shrink to a tenth. Never fails. */
+/** Packed segments lose the events that no checker needs, and shrink to a tenth. Never fails. */
 export async function packSegments(folder: string, signal?: AbortSignal, unpackedBytesMax = UNPACKED_BYTES_MAX): Promise<void> {
   try {
     await removeUnfinished(folder);
@@ -38,8 +37,8 @@ export async function packSegments(folder: string, signal?: AbortSignal, unpacke
 }
 
 /**
- * Keeps the replica's state every few minutes. When old segments are gone, `bft check` needs a state from which to judge answers.
- * The copy is a hard link to `path`. The link's name has the number of the segment that begins now.
+ * When old segments are gone, `bft check` needs a state from which to judge answers.
+ * The name of the kept state has the number of the segment that begins now.
  */
 export function keepState(folder: string, path: string): void {
   const segments = ringSegments(folder);
@@ -54,7 +53,6 @@ export function keepState(folder: string, path: string): void {
   linkSync(path, nextState(folder));
 }
 
-/** Keeps the state with which the cluster began, unless it is large. */
 export async function keepBeginning(folder: string, state: KeptState): Promise<void> {
   if (isLonger(state.root, STATES_BYTES_MAX / 4) || keptState(folder, state.seq)?.seq === state.seq) return;
   await writeState(nextState(folder), state);
@@ -65,7 +63,6 @@ function nextState(folder: string): string {
   return join(folder, `state-${Math.max(...numbers) + 1}`);
 }
 
-/** Returns the oldest undamaged state that includes everything up to `seq`. */
 export function keptState(folder: string, seq: number): KeptState | null {
   for (const { path } of statesIn(folder)) {
     const state = orNull(() => readState(path));

@@ -41,7 +41,7 @@ export interface TracePlace {
 }
 
 /**
- * Returns `all` segments of one cluster, the `present` ones from `boot`, and whether none is missing.
+ * `isWhole` means that none of the cluster's segments is missing.
  * The folder can also contain segments from before and after a change of the members (docs/adr/0077).
  */
 export function segmentsOf({ folder, clusterId, boot, shiftMs }: TracePlace, includesPacked: boolean) {

@@ -42,7 +42,7 @@ export class TraceReader {
       fromTheBeginning: !isCut && isWhole && isTraced,
       /** False if one of the replica's processes ran with `--trace off`. */
       traced: segments.every(({ header }) => header?.traced !== false),
-      /** Set if the user's code ran on another JavaScript engine than ours, which can give other results. Names the latest such engine. */
+      /** The latest JavaScript engine other than ours that ran the user's code. Its results can differ from ours. */
       otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
       lastExecuted: 0,
       lied: all.some(({ header }) => header?.standing.lied === true),

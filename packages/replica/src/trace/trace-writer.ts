@@ -64,7 +64,7 @@ export class TraceWriter extends RingWriter {
     this.#write(traceNow(), event);
   }
 
-  /** Calls `tell` a little later, and adds the event that it returns. `bytes` is the memory that `tell` holds until then. */
+  /** `bytes` is the memory that `tell` holds until it is called. */
   addLater(bytes: number, tell: () => ReplicaHappening | null): void {
     const at = traceNow();
     this.later(bytes, () => {
@@ -89,7 +89,7 @@ export class TraceWriter extends RingWriter {
 const UTF8_BYTES_MAX = 3;
 
 /**
- * The latest header says whether the replica lied before that header. Each lie after it has a `behaves` event.
+ * The latest header tells of earlier lies, and each later lie has a `behaves` event.
  * Text inside a client's operation can't match the pattern, because JSON escapes its quotes.
  */
 function everLied(folder: string, clusters: readonly string[]): boolean {
