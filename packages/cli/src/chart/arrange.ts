@@ -6,7 +6,6 @@ import { type EventOf, requestIn, requestKey, type Scope, topicOf } from "./sele
 
 export type Placed = { readonly event: TraceEvent; readonly row: number };
 
-/** The events of a chart, after they have got their rows. */
 export type Arranged = Pick<Scope, "seqs" | "requests"> &
   Pick<Collected, "events" | "before" | "batches"> &
   ReturnType<typeof arrange>;
@@ -34,7 +33,7 @@ export function arrange(events: readonly TraceEvent[], seqs: ReadonlySet<number>
   const bands: Band[] = [];
   const placed: Placed[] = [];
   const rowOfSending = new Map<string, number>();
-  /** By `Round`: its stage, which is the highest rank among its events that already have a row. */
+  /** The stage of a `Round` is the highest rank among its events that already have a row. */
   const stages = new Map<number, number>();
   const stageOf = (rank: number) => Math.max(rank, stages.get(roundOf(rank)) ?? 0);
   for (let row = 0; ; row++) {
@@ -113,7 +112,7 @@ export function processOf(event: TraceEvent): string {
   return event.kind === "delivered" ? event.to : "the world";
 }
 
-/** Names the sent messages, for `Item.needs`. Only some arrivals name the sender, so a copy gets a name with it and one without. */
+/** Only some arrivals name the sender. So for `Item.needs`, each copy gets one name with the sender and one without. */
 function sentNames(event: TraceEvent): readonly string[] {
   if (event.kind === "sent" || event.kind === "relayed")
     return event.to.flatMap((to) => [`${event.id} to ${to}`, `${event.id} from replica ${event.replica} to ${to}`]);

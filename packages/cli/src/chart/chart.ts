@@ -50,7 +50,6 @@ export function fateText(message: ChartMessage): string {
   return `${outcome === "late" ? "too late" : OUTCOMES[outcome].name}${because === null ? "" : `, ${because}`}`;
 }
 
-/** For each row, whether the process is up. */
 export function uptimeOf({ rows, states }: Chart, { role, id }: Lane): readonly boolean[] {
   const isUp = rows.map(() => true);
   for (const { row, replica, state } of states)

@@ -4,7 +4,7 @@ import { operationsText } from "../cluster/operation-text.js";
 import { isOfView } from "./chart.js";
 import { type EventOf, type Replay, requestIn, type Scope, topicOf } from "./selection.js";
 
-/** Whether an event belongs in the chart. A `between` event is held back, and is added when a later event belongs. */
+/** A `between` event is held back until a later event belongs in the chart. */
 type Belongs = boolean | "between";
 
 export const EVENTS_MAX = 20_000;
@@ -16,7 +16,6 @@ const NEAR = 100;
 export function collect({ requests, seqs, view }: Scope, replicas: number, replay: Replay) {
   const events: TraceEvent[] = [];
   const chartedIds = new Set<string>();
-  /** The view-change messages in the chart, by id and sender. */
   const viewMessages = new Set<string>();
   /** For each link, the highest slot that a `chosen` or `accepted` message has covered. */
   const reportedUpTo = new Map<string, number>();
@@ -49,7 +48,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     before ??= statesNow();
     between.push(event);
     if (between.length <= BETWEEN_MAX) return;
-    // Drop crashes and starts last, because a lane would then show the wrong state.
+    // Drop crashes and starts last, because without them a lane shows the wrong state.
     const oldest = between.findIndex(({ kind }) => kind !== "crashed" && kind !== "started");
     between.splice(Math.max(0, oldest), 1);
   }
@@ -69,7 +68,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     before = null;
   }
 
-  /** Returns the events in `between`, except for arrivals whose sending is not in the chart. */
+  /** Omits arrivals whose sending is not in the chart. */
   function kept(): readonly TraceEvent[] {
     for (const event of between)
       if (event.kind === "sent" || event.kind === "relayed") viewMessages.add(`${event.id} replica ${event.replica}`);

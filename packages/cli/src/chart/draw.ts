@@ -28,7 +28,7 @@ export function drawChart(facts: ChartFacts, selection: Selection, replay: Repla
   return { ok: true, chart: { ...chart, notes: notesOf(scope, collected, chart.messages) } } as const;
 }
 
-/** Builds a chart from events that already have rows. Entries in `own` replace those in `MARKS`. */
+/** Entries in `own` replace those in `MARKS`. */
 export function chartOfRows(
   { protocol, replicas, faults }: ChartFacts,
   title: string,
@@ -95,7 +95,7 @@ function lanesOf({ requests, events, before, placed }: Arranged): readonly Lane[
   return [...ascending(clients).map((id) => lane("client", id)), ...before.map((_, id) => lane("replica", id))];
 }
 
-/** True if the traces should show the message's arrival, but don't. Clients never record the arrival of a reply. */
+/** A reply never counts as missing, because clients do not record its arrival. */
 function isMissing({ fate, phase }: ChartMessage): boolean {
   return fate === "unknown" && phase !== "reply";
 }

@@ -13,7 +13,6 @@ export const MARGIN = 10;
 const LETTER = 6.6;
 export const SMALL_LETTER = 5.7;
 export const BOLD_LETTER = 6.3;
-/** A role such as `lies: equivocate` is cut after this many letters. */
 export const ROLE_LETTERS = 22;
 /** A narrower column has no room for two symbols side by side. */
 const COLUMN_MIN = 16;

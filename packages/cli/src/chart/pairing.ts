@@ -10,7 +10,7 @@ export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessa
 
 type About = Pick<Transmission, "id" | "phase" | "view" | "seq" | "detail" | "digest" | "request"> & { readonly label?: string };
 
-/** Finds out when each message arrived, and what happened to it. `lanes` has the index of each lane, by name. */
+/** Finds out when each message arrived, and what happened to it. */
 export function pairMessages(
   { placed, seqs: charted, requests }: Arranged,
   protocol: string,
@@ -129,7 +129,7 @@ export function pairMessages(
     return (copies.get(`${id} ${lanes.get(to)}`) ?? []).filter(({ sentRow }) => sentRow < row);
   }
 
-  /** Returns the first copy that is still under way. `from` is the sender's lane, if known. */
+  /** Returns the first copy that is still under way. `from` is the sender's lane. */
   function nextCopy(id: string, to: string, row: number, from?: number): Transmission | undefined {
     return copiesBefore(row, id, to).find((each) => each.fate === "unknown" && (from === undefined || each.from === from));
   }
@@ -141,7 +141,7 @@ export function pairMessages(
   }
 }
 
-/** Describes a message from a user's program. The first word of the message becomes the label. */
+/** Describes a message from a user's program. */
 export function inOwnWords(id: string, statement: Statement): About & { readonly label: string } {
   const [label = "", ...words] = (statement.kind === "other" ? statement.message : statement.kind).split(" ");
   return { id, label, phase: phaseOf(label) ?? "other", view: null, seq: null, detail: words.join(" ") || null, digest: null };
@@ -151,7 +151,6 @@ export function resultsText(results: readonly OperationResult[]): string {
   return results.map(({ ok, value }) => (ok ? (value ?? "no value") : `refused: ${value ?? ""}`)).join("; ");
 }
 
-/** Returns null if charts omit this kind of message between replicas. */
 function phaseOf(message: string): Phase | null {
   return PHASES.find((phase) => phase === message && phase !== "request" && phase !== "reply") ?? null;
 }

@@ -23,7 +23,6 @@ export function requestKey({ client, timestamp }: { readonly client: number; rea
   return `client ${client}#${timestamp}`;
 }
 
-/** Returns the key of the request that this event submits, receives or answers. Null for other events. */
 export function requestIn(event: TraceEvent): string | null {
   if (event.kind === "took") return event.timestamp === null ? null : `${event.signer}#${event.timestamp}`;
   return "timestamp" in event ? requestKey(event) : null;

@@ -17,7 +17,6 @@ interface Slot {
 
 const SLOTS_LISTED = 8;
 
-/** `topics` has the content of each message, by id. */
 export function trackStates({ seqs, before, placed }: Arranged, topics: ReadonlyMap<string, Topic>) {
   const snapshotsAfterRow: (readonly ReplicaSnapshot[])[] = [];
   const changes: StateChange[] = [];
@@ -44,7 +43,7 @@ export function trackStates({ seqs, before, placed }: Arranged, topics: Readonly
     for (const seq of topic.seqs) if (seqs.has(seq)) count(slotAt(replica, seq, topic.view), sender, replica, topic);
   }
 
-  /** Returns the replica's slot. A higher `view` discards the slot's votes, unless the replica has executed the slot. */
+  /** A higher `view` discards the slot's votes, unless the replica has executed the slot. */
   function slotAt(replica: number, seq: number, view: number): Slot {
     const known = slots[replica]?.get(seq);
     if (known !== undefined && (view <= known.view || known.phase === "executed")) return known;

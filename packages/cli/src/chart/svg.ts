@@ -32,7 +32,7 @@ import {
   type Strip,
 } from "./layout.js";
 
-/** Draws from left to right, as in the paper's figures. A long chart wraps into strips. Text has the same printed size at any width. */
+/** Draws from left to right, as in the paper's figures. Text has the same printed size at any width. */
 export function chartSvg(chart: Chart, widthMm: number = PAGE_MM): string {
   const layout = layoutOf(chart, widthMm);
   const { width } = layout;

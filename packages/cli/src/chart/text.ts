@@ -21,7 +21,7 @@ const LONG_NAME = 10;
 const NOTES_MIN = 24;
 const NOTES = 36;
 
-/** Draws the chart from top to bottom. If the lanes do not fit into `columns`, lists the events instead. */
+/** Time runs from top to bottom. */
 export function chartLines(chart: Chart, columns: number): Line[] {
   const width = laneWidth(chart.lanes.length, columns - MARGIN);
   const isDrawn = width >= LANE_MIN;
@@ -166,7 +166,6 @@ function listedMarks({ lanes }: Chart, marks: Group<Mark>): Span {
   return span(truthy([names, text]).join(": "), kind === "crashed" ? "bad" : "plain");
 }
 
-/** Returns text such as `r0 → r1, r2 (lost, its link is cut)`. */
 function listedMessages({ lanes }: Chart, messages: Group<ChartMessage>): Span {
   const names = (ids: readonly number[]) =>
     distinct(ids)

@@ -14,20 +14,18 @@ export interface TraceSource {
   readonly header: MergedHeader;
   /** Returns events in causal order. Can omit what the selection does not need. Null selects everything. */
   read(selection: Selection | null): Iterable<TraceEvent>;
-  /** For error messages: why the latest `read` stopped early, with one entry for each damaged trace. */
+  /** Why the latest `read` stopped early, with one entry for each damaged trace. */
   damage(): readonly string[];
-  /** For error messages: how to turn tracing on. Null unless it is off. */
+  /** How to turn tracing on, if it is off. */
   readonly silence: string | null;
 }
 
-/** To chart the last slots, read this many bytes from the end of each trace, plus `SLOT_BYTES` per slot. */
 const END_BYTES = 1 << 20;
 const SLOT_BYTES = 128 << 10;
 const VIEWS_NAMED = 8;
-/** How long to wait for traces from other machines. It is short, because the next chart can show the events that came too late. */
+/** The wait for traces from other machines is short, because the next chart can show the events that came too late. */
 const COLLECT_MS = 3_000;
 
-/** @throws CliError if the traces do not contain the selection */
 export async function chartOf(cluster: Cluster, selection: Selection): Promise<Chart> {
   const missing = await collectFiles(cluster, { wanted: ["events"], timeoutMs: COLLECT_MS });
   const source = clusterSource(selection.kind === "seq" ? await clusterAt(cluster, selection.seq) : cluster);

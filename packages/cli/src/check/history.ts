@@ -32,7 +32,7 @@ export function checkClients(
   try {
     if (!order.explains(history, service, before)) checked = searched(checked, history, service, before.root);
   } catch (error) {
-    // The saved state might have been copied from another machine, and so might be malformed.
+    // A state that was copied from another machine might be malformed.
     if (before.seq === 0) throw error;
     return orUnknown(checked, `the kept state after sequence number ${before.seq} cannot be used (${reasonOf(error)})`);
   }
@@ -43,7 +43,7 @@ export function checkClients(
   return isProven ? found : doubted(found, ONE_STATE);
 }
 
-/** The state before the first request of the order. A string says why that state is unknown. */
+/** Returns the reason as a string if the state is unknown. */
 function stateBefore({ first }: ExecutedOrder, trace: Records, { dir, config }: Cluster): Beginning | string {
   const { earlier, since } = trace.histories;
   const start = config.start?.seq ?? 0;

@@ -9,7 +9,7 @@ export interface CheckLine {
   readonly verdict: CheckVerdict;
   /** What was examined, for example `5 requests from 2 clients`. */
   readonly looked: string;
-  /** What was violated, or what is missing. Null if the rule holds. */
+  /** What was violated, or what is missing. */
   readonly why: string | null;
   readonly replicas: readonly number[];
   readonly seq: number | null;
@@ -40,7 +40,7 @@ export function orUnknown(checked: CheckLine, why: string | null): CheckLine {
   return why === null || checked.verdict === "violated" ? checked : { ...checked, verdict: "unknown", why };
 }
 
-/** Changes the verdict `violated` to `unknown`. `but` names a possible harmless cause. */
+/** `but` names a possible harmless cause of the violation. */
 export function doubted(checked: CheckLine, but: string): CheckLine {
   if (checked.verdict !== "violated") return checked;
   return { ...checked, verdict: "unknown", why: `${checked.why?.replace(/\.$/, "")}; but ${but}` };

@@ -10,7 +10,7 @@ import { counted, idsOf, replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted, line, orUnknown, violated } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
 
-/** Passes each event of the trace to the checkers and to `observe`. @param isShort stop at the first violation */
+/** @param isShort stop at the first violation */
 export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: (event: TraceEvent) => void, isShort = false) {
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
@@ -43,7 +43,7 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
     violations: truthy(found),
     unreadable,
     isClean: unreadable === null && !found.some(Boolean),
-    /** The clients' requests and answers, or null if the trace could not be read to its end. */
+    /** The clients' requests and answers. */
     history: unreadable === null ? [...timeless, ...history] : null,
     order,
   };
@@ -193,7 +193,7 @@ function rulesOf(tally: TraceTally, protocol: ProtocolName): Readonly<Record<str
   };
 }
 
-/** Returns a line for each rule that is broken or in `rulesOf`. @param silent the replicas whose newest records are missing */
+/** @param silent the replicas whose newest records are missing */
 export function ruleLines(
   tally: TraceTally,
   violations: readonly Violation[],

@@ -21,7 +21,7 @@ export function runningReplicas(cluster: Cluster): number[] {
   return idsOf(cluster.config.replicas).filter((id) => !isHere(cluster, id) || replicaProcess(cluster.dir, id) !== null);
 }
 
-/** Returns the replicas that are in `now` but not in `before`. A replaced replica counts, because it has a new key. */
+/** A replaced replica counts as new, because it has a new key. */
 export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] {
   return idsOf(now.replicas.filter(({ id, publicKey }) => before.replicas[id]?.publicKey !== publicKey));
 }
@@ -79,7 +79,7 @@ export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> 
   return found;
 }
 
-/** Returns the cluster that used `seq`. Sequence numbers continue from a cluster to its successor. */
+/** Sequence numbers continue from a cluster to its successor. */
 export async function clusterAt(cluster: Cluster, seq: number): Promise<Cluster> {
   const clusters = await clustersIn(cluster);
   return clusters.find(({ config }) => seq > (config.start?.seq ?? 0)) ?? cluster;

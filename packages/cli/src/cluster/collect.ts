@@ -3,7 +3,7 @@ import { collect, hasEnded, type MissingPart, type Wanted } from "@bft/replica";
 import { printable, replicasNamed } from "../terminal/text.js";
 import { type Cluster, clustersIn } from "./cluster.js";
 
-/** Copying stops after this time. The next command then copies the rest. */
+/** Copying stops after this time. The next command copies the rest. */
 const COLLECT_MS_MAX = 120_000;
 const REPORT_EVERY_MS = 1_000;
 

@@ -40,7 +40,7 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
         const replica = { id, pid, address: `${host}:${port}`, metrics: metricsUrl(config, id), recovers };
         started.push(replica);
         report?.onStarted(replica);
-        // Failures are held back until the first replica is up. If none comes up, the user gets one error instead of one per replica.
+        // Failures are held back until the first replica is up, so that the user gets only one error if none comes up.
         if (started.length === 1) for (const { why } of failed) report?.onFailed(why);
       } catch (error) {
         if (signal?.aborted) return;

@@ -5,7 +5,7 @@ import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./s
 import type { DashboardState, DrawnChart } from "./state.js";
 
 const REDRAW_MS = 1000;
-/** The pause between two drawings is this many times as long as a drawing takes. So drawing uses at most a tenth of a core. */
+/** The pause after each drawing limits charts to a tenth of a core. */
 const PAUSE_FACTOR = 10;
 /** Messages about a slot can reach the traces this long after its execution. */
 const GROWS_MS = 4000;
@@ -49,7 +49,6 @@ export const ChartPage = section<Height>((state, { rows }) => {
   );
 });
 
-/** If the chart is too long, leaves out its empty rows. */
 function fitting(lines: readonly Line[], rows: number): readonly Line[] {
   return lines.length <= rows ? lines : lines.filter((line) => /[^\s│]/.test(lineText(line)));
 }

@@ -60,11 +60,11 @@ export type ChartRequest = ChartCommand & { readonly dir: string };
 
 export type ChartAnswer = DrawnChart["result"];
 
-/** Far more than a chart normally needs. If a huge trace exceeds this limit, only the thread ends, and the dashboard continues. */
+/** Far more than a chart normally needs. If a huge trace needs more, only the thread ends. */
 const MEGABYTES_MAX = 1024;
 const IDLE_MS = 15_000;
 
-/** Draws charts in a thread. Call `draw` again only after the previous chart is ready. */
+/** Call `draw` again only after the previous chart is ready. */
 export function chartDrawer({ dir }: Cluster) {
   let thread: Worker | null = null;
   let idle: NodeJS.Timeout | undefined;

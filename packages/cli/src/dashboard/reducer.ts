@@ -71,7 +71,7 @@ function navigated(state: DashboardState, press: Press): DashboardState {
   return press.end ? select(state, cluster.replicas.length - 1) : state;
 }
 
-/** Escape opens `cameFrom`. On the replica page and the chart, that is the page from which the user came. Elsewhere, it is the overview. */
+/** On the replica page and the chart, Escape goes back to the page from which the user came. Elsewhere, it opens the overview. */
 function openPage(state: DashboardState, page: Page): DashboardState {
   if (page === state.page) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
@@ -157,7 +157,7 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
       shown = store.state;
       redraw();
     },
-    /** Drawing is expensive. So this draws only if `newsIn` has changed, and at least `pauseMs` have passed since the last frame. */
+    /** Skips frames without news, because drawing is expensive. `pauseMs` is the least time between two frames. */
     flushNews(pauseMs = 0): void {
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));

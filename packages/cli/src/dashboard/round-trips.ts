@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { getOrCreate } from "@bft/core";
 import { jsonOf } from "@bft/replica";
 
-/** Read at most this much of each history at once. The newest lines are enough to compute a median. */
+/** The newest lines of a history are enough to compute a median. */
 const READ_BYTES_MAX = 64 << 10;
 const HISTORY = /^client-\d+\.jsonl$/;
 const WAITING_MAX = 2000;

@@ -19,7 +19,7 @@ import { TICK_MS, watchCluster } from "./watcher.js";
 
 const SLOW_FRAME_MS = 20;
 
-/** Splits `input` into keys, because fast typing arrives as a single string. */
+/** Fast typing arrives as a single string. */
 export function pressesOf(input: string, key: Key): readonly Press[] {
   // The input after Ctrl+Z was meant for the shell.
   const [typed = "", ...others] = input.split("\u001a");

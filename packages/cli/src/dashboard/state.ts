@@ -45,7 +45,7 @@ export type Mode = Readonly<
   | { kind: "watch" | "help" }
   /** `recalled` is the text's index in the history, or null for a new text. */
   | { kind: "typing"; text: string; cursor: number; recalled: number | null }
-  /** The user is choosing a lie. `chosen` is an index into the filtered menu. */
+  /** `chosen` is an index into the filtered menu. */
   | { kind: "behaviours"; replica: number; chosen: number; filter: string }
 >;
 
@@ -54,7 +54,7 @@ export type DashboardAction = Readonly<
   | { kind: "key"; press: Press; atMs: number }
   | { kind: "resize"; size: Size }
   | { kind: "chart"; drawn: DrawnChart }
-  /** A command on the replica has started, or has ended if `doing` is null. */
+  /** `doing` is null when the command on the replica has ended. */
   | { kind: "busy"; replica: number; doing: string | null }
 >;
 

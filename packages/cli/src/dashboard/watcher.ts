@@ -27,7 +27,7 @@ export function watchCluster(given: Cluster, report: (action: WatchAction) => vo
     if (!stopped) report(action);
   };
 
-  /** Looks at the replicas' processes, and connects to those that run. If `all` is false, it skips replicas that have just reported. */
+  /** If `all` is false, skips the replicas that have just reported. */
   function check(all = true): void {
     if (stopped) return;
     void follow();
@@ -46,7 +46,7 @@ export function watchCluster(given: Cluster, report: (action: WatchAction) => vo
       if (seen.process === "running") running.add(id);
       else running.delete(id);
       onAction(seen);
-      // Close the connection. A status that is still on its way would otherwise mark the replica as running again.
+      // Otherwise, a status that is still on its way would mark the replica as running again.
       if (seen.process === "down") admins.get(id)?.close();
       if (seen.process === "running" && !admins.has(id)) void connect(id);
     }

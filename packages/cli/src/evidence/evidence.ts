@@ -45,7 +45,6 @@ async function readConfig(file: string): Promise<ClusterConfig> {
   throw new CliError("bad-cluster", message, 2);
 }
 
-/** Returns null if the file is larger than any proof or configuration can be. */
 function readBounded(file: string): string | null {
   try {
     return statSync(file).size > PROOF_BYTES_MAX ? null : decodeText(readFileSync(file));
@@ -87,7 +86,7 @@ export function evidenceLines(report: EvidenceReport, protocol: string, columns:
   const inOrder = proofs.toSorted((a, b) => a.accused - b.accused || a.foundAtMs - b.foundAtMs);
   return [
     [span(`convicted: ${replicasNamed(accused)}`, "lying"), span(`, with ${counted(proofs.length, "proof")} in ${looked}`)],
-    // Show one proof per liar and rule. Further proofs only show the same lie in other slots.
+    // Further proofs for the same liar and rule only show the same lie in other slots.
     ...[...groupBy(inOrder, (proof) => `${proof.accused} ${proof.rule}`).values()].flatMap(([proof, ...others]) => [
       [],
       [span(`replica ${proof.accused}`, "lying"), span(`  ${RULES[proof.rule]}`)],

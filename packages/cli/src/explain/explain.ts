@@ -21,7 +21,7 @@ import { upcoming } from "./upcoming.js";
 const UNANSWERED_MS_MAX = 1_000;
 const COLLECT_MS = 15_000;
 
-/** Also searches the earlier clusters, which ended when the members changed. If `asked` is null, `subjectNow` chooses what to explain. */
+/** Also searches the clusters that ended when the members changed. */
 export async function explainIn(cluster: Cluster, asked: Subject | null, onStep: (doing: string) => void): Promise<Explanation> {
   if (asked === null) {
     refuseIfEnded(cluster.dir);
@@ -95,7 +95,6 @@ function unproven({ auth, protocol }: Situation["config"]): string | null {
 
 /** Nothing in the cluster can change these outcomes. So the explanation omits the cluster's faults and next steps. */
 const FINAL: ExplainKind[] = ["executed", "collected", "unused", "fast-read", "refused-by-service", "unanswered", "unknown"];
-/** For these outcomes, the chart would be empty. */
 const WITHOUT_CHART: ExplainKind[] = ["not-proposed", "unused", "beyond-window", "not-shown"];
 
 /** `bft explain --json` prints this object. Fields can be added, but existing ones never change. */

@@ -93,7 +93,7 @@ export function refusalsOf({ refusals, heard, protocol }: Situation): readonly R
 
 export function blockerOf(s: Situation): Judgement | null {
   const { voters, core, quorum, replicas, sections } = s;
-  // Replicas on other machines might form a quorum although they do not answer this program. In that case, report no blocker.
+  // Replicas on other machines might form a quorum although they do not answer this program.
   const areHidden = replicas.some(({ process }) => process === "elsewhere");
   if (areHidden && core.length === 0 && quorumOutlook(s).certainty !== "impossible") return null;
   if (voters.length < quorum) {

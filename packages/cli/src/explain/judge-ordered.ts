@@ -92,7 +92,7 @@ export function judgeByTraces(s: Situation): Judgement | null {
   return { kind: "behind", text, section: s.sections.execution };
 }
 
-/** Judges an executed request that the service refused, or whose client might lack the answer. Otherwise returns null. */
+/** Judges an executed request that the service refused, or whose client might lack the answer. */
 export function judgeAnswer(s: Situation, seq: number): Judgement | null {
   const { trace, sections, words, heard } = s;
   const section = sections.client;
@@ -143,7 +143,7 @@ export function judgeInFlight(s: Situation, seq: number): Judgement | null {
   return best.slot.prePrepared ? waitsForVotes(s, best) : waitsForProposal(s, best);
 }
 
-/** Returns the replica whose slot has progressed most. In Raft and Multi-Paxos, it prefers the leader, which counts the votes. */
+/** In Raft and Multi-Paxos, prefers the leader, because it counts the votes. */
 function furthest({ toleratesLies }: Situation, holders: readonly Holder[]): Holder | undefined {
   const ranks: readonly ((holder: Holder) => number)[] = [
     ({ slot }) => Number(slot.committed),

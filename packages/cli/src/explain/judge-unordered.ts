@@ -115,7 +115,7 @@ export function judgeRequest(s: Situation, request: RequestName): Judgement {
   return { kind: "lost", text, section, causes: [blockerOf(s), problem, { text: keeps, section }] };
 }
 
-/** True if a replica refused the request itself, and would refuse it again if the client resent it. */
+/** True if the replica would refuse the request again. */
 function isLasting({ message, kind }: Refusal): boolean {
   return message === "request" && (kind === "bound" || kind === "fault");
 }

@@ -6,7 +6,6 @@ import type { Explanation, ReplicaProgress } from "./explain.js";
 import { KINDS, type Point, type Refusal } from "./situation.js";
 import type { Upcoming } from "./upcoming.js";
 
-/** The text shows at most this many causes, refusals and next steps. The JSON output has no limit. */
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;
 const INDENT = 2;
@@ -105,7 +104,7 @@ function idsText(ids: readonly number[]): string {
 }
 
 function refusalTexts(refusals: readonly Refusal[]) {
-  // Hide duplicates, because it is normal that a replica refuses a message that it already has.
+  // It is normal for a replica to refuse a message that it already has.
   const useful = refusals.filter(({ kind }) => kind !== "repeat");
   const groups = [...groupBy(useful, ({ from, message, reason }) => `${from} ${message} ${reason}`).values()];
   return groups.slice(0, SHOWN_MAX).map((group) => {

@@ -83,7 +83,7 @@ export function reasonText(protocol: ProtocolName, reason: string): string | nul
 
 export function wordsOfReason(protocol: ProtocolName, reason: string): ReasonWords {
   const tables: readonly ReasonTable<string>[] = [protocolNamed(protocol).explanations.reasons, NET_REASONS];
-  // `reason` can be any text, for example from an edited trace. `hasOwn` keeps `constructor` from matching an inherited field.
+  // In an edited trace, `reason` can be any text, even `constructor`.
   const table = tables.find((each) => Object.hasOwn(each, reason));
   return table?.[reason] ?? { kind: "bound", words: reason, section: null };
 }

@@ -42,7 +42,6 @@ export function situationOf(config: ClusterConfig, model: ClusterModel, subject:
     viewText: (number: number) => `${words.view} ${viewName(number)}`,
     slotWords: explanations.slot,
     sections: explanations.sections,
-    /** The honest replicas that answer. If there are none, the lying ones. */
     heard,
     machines: machinesOf(heard),
     voters: replicas.filter(votes),

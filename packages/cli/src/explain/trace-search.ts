@@ -19,7 +19,7 @@ const NOT_TRACED =
   "this cluster records no traces, so this shows only what the replicas report now; to record traces: bft up --trace full";
 const DELETED = "the oldest part of the traces has been deleted";
 
-/** Searches the traces for the request or sequence number in `subject`. `seq` is its number, if that is known. Never throws. */
+/** `seq` is the subject's sequence number, if known. Never throws. */
 export function readTrace(cluster: Cluster, subject: Subject, seq: number | null): TraceFacts {
   try {
     // Replicas work on at most two checkpoint intervals at once (§4.3). So all messages about `seq` are within this distance of it.
@@ -44,7 +44,7 @@ function readWindow({ dir, config }: Cluster, subject: Subject, seq: number | nu
     isLate = count % EVENTS_PER_CHECK === 0 && performance.now() > deadline;
     if (isLate) break;
   }
-  // If a client has stopped writing its history, an answered request could look unanswered. In that case, ignore all histories.
+  // Ignore the histories if one has ended, because an answered request could look unanswered.
   if (!trace.histories.ended) for (const event of trace.histories.events) search.observeClient(event);
   const facts = search.facts(isLate ? "the traces are so long that only their beginning was read" : gapIn(trace, count));
   // If tracing is off, any traces are from an earlier run, so they do not show the replicas' progress.
@@ -61,7 +61,7 @@ function gapIn(trace: ClusterTrace, events: number): string | null {
   return `${why}, so this might not show everything`;
 }
 
-/** The search remembers this many refused messages, because it might learn only later that one of them is about the subject. */
+/** The search might learn only later that a refused message is about the subject. */
 const DROPPED_KEPT = 50_000;
 
 type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;

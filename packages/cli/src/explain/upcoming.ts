@@ -79,7 +79,7 @@ function leading({ slot }: Explanations): Describe {
     `leader ${names.replace(/^replica /, "")} tells the others what is ${slot.decided}, and resends what they are missing`;
 }
 
-/** Describes how a replica gives up on its leader (§4.4 in PBFT). Returns null for other timers. */
+/** Describes how a replica gives up on its leader (§4.4 in PBFT). */
 function givingUp(timer: string, { view, viewChange, transfer, waiting }: MachineStatus, replicas: number): Describe | null {
   const unless = "unless a leader sends something first";
   if (timer === "silence") return (names, many) => `${names} ${many ? "begin" : "begins"} phase 1 of a higher ballot, ${unless}`;

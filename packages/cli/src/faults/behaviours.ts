@@ -47,7 +47,7 @@ export function behaviourLines(behaviours: Behaviours, columns: number, protocol
   return groups.flatMap(([group, lies]) => [[], [span(group, "strong")], ...lies.flatMap(linesOf)]).slice(1);
 }
 
-/** Labels the property that a lie attacks. Raft and Multi-Paxos do not survive lying replicas, but all protocols survive lying clients. */
+/** Raft and Multi-Paxos do not survive lying replicas, but all protocols survive lying clients. */
 function holdsWord(protocol: ProtocolName, { group }: BehaviourInfo): "must hold" | "breaks" {
   return protocolNamed(protocol).toleratesLies || group === "clients" ? "must hold" : "breaks";
 }

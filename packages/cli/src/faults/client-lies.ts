@@ -15,7 +15,7 @@ const LINGER_MS = 100;
 
 export type ClientLies = Awaited<ReturnType<typeof runLyingClient>>;
 
-/** Submits `count` requests. The lie decides which messages the client really sends. */
+/** The lie decides which messages the client really sends. */
 export async function runLyingClient(cluster: Cluster, behaviour: string, count: number) {
   const monitor = monitorClient(rulesForClients(cluster.config).answers);
   const before = await lookAt(cluster);

@@ -131,7 +131,6 @@ export async function resume(cluster: Cluster, id: number): Promise<void> {
   if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
 }
 
-/** Throws if the replica is down. */
 function isPaused(cluster: Cluster, id: number): boolean {
   const running = replicaProcess(cluster.dir, id);
   if (running === null) throw notRunning(cluster, id);

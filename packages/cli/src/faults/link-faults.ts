@@ -136,7 +136,7 @@ export function linkLines(links: Links, fault: LinkFault | null, flag: string): 
   return [[span(`${which}: `), span(faultWords(fault), "warn")], [span(undo)]];
 }
 
-/** Says which replicas a change has missed, and returns the exit code. */
+/** Returns the exit code. */
 export function concluded(output: Output, result: LinkChangeResult, dir: string, isRepair: boolean): number {
   output.warn(...unreachedNotes(result, dirFlag(dir), isRepair));
   return result.done ? 0 : 1;
@@ -147,7 +147,6 @@ export function healLines({ told, notTold }: LinkChangeResult): readonly Line[] 
   return notTold.every(({ state }) => state === "down") ? [[span("no replica is running, so there are no link faults")]] : [];
 }
 
-/** `isRepair` is true if the change removes faults. */
 export function unreachedNotes({ notTold, done }: LinkChangeResult, flag: string, isRepair: boolean): readonly string[] {
   const missed = notTold.filter(({ state }) => !isRepair || state !== "down");
   const byState = missed.toSorted((a, b) => a.state.localeCompare(b.state));

@@ -52,7 +52,6 @@ export const PLOT_STYLE: NonNullable<TopLevelSpec["config"]> = {
   legend: { labelFontSize: FONT, labelColor: INK, orient: "top", direction: "horizontal", symbolType: "stroke", offset: 5 },
 };
 
-/** Returns the channels that give each series its colour and dashes. Both channels also get the properties in `others`. */
 export function seriesLooks(series: readonly string[], others: object = {}) {
   const channel = (look: "colour" | "dashes") => {
     const range = series.map((_, index) => LOOKS[index % LOOKS.length]?.[look]);
@@ -92,7 +91,6 @@ export function titled(title: string, notes: readonly string[], width: number): 
 interface View {
   readonly title: string | null;
   readonly data: object;
-  /** `x` is the panel's horizontal axis. */
   readonly layers: (x: object) => readonly object[];
 }
 
@@ -115,7 +113,7 @@ export function stacked(views: readonly View[], x: object, width: number): objec
 
 const LABEL_HEIGHT = 9.5;
 
-/** Shows faults in a plot over time. Each fault is a dashed line, with its name above the first panel. */
+/** Each fault is a dashed line, with its name above the first panel. */
 export function faultsOverTime(faults: readonly Marked[], end: number, width: number) {
   const time = { type: "quantitative", scale: { domain: [0, end], nice: false } };
   const data = { name: "faults" };

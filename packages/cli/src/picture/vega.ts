@@ -29,7 +29,6 @@ export type PlotFormat = (typeof PLOT_FORMATS)[number];
 /** A plot that is saved as SVG and as PNG is drawn only once. */
 const drawn = new WeakMap<TopLevelSpec, string>();
 
-/** The JSON form of a plot is its specification. */
 export async function plotFile(specification: TopLevelSpec, format: PlotFormat, widthMm: number) {
   if (format === "json") return `${JSON.stringify(specification, null, 2)}\n`;
   const svg = drawn.get(specification) ?? (await svgOf(specification, widthMm));

@@ -85,7 +85,7 @@ export async function startLiveServer(given: Cluster, port: number) {
     }
   }
 
-  /** After the timeout, the client goes on resending the request. So if the cluster recovers, it still executes the request. */
+  /** After the timeout, the client goes on resending the request, so a cluster that recovers still executes it. */
   async function submit(operation: string): Promise<string> {
     const { results } = await (await client.open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;
@@ -125,7 +125,6 @@ function executedBy({ status }: Observation): number {
   return status?.machine.lastExecuted ?? 0;
 }
 
-/** True if the chart shows the execution of `last` at every honest replica that reports having executed it. */
 export function isComplete({ executions }: Pick<Chart, "executions">, last: number, replicas: readonly Observation[]): boolean {
   const expected = replicas.filter((replica) => isHonest(replica) && executedBy(replica) >= last);
   return expected.every(({ id }) => executions.some(({ replica, seq }) => replica === id && seq === last));

@@ -23,7 +23,7 @@ function lifeIn(request: ReplayWish) {
   return { life, recorded, sinceStartMs: (at: number) => Math.round((at - (began ?? at)) * 1000) / 1000 };
 }
 
-/** Returns the JSON of `bft replay --list`. If `from` is null, lists the latest inputs. */
+/** Returns the JSON of `bft replay --list`. */
 export function listInputs(request: ReplayWish, from: number | null, count: number) {
   const identity = identityOf(request);
   const { replica, protocol } = identity;

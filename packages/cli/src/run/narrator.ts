@@ -7,7 +7,7 @@ import { span, type Tone } from "../terminal/line.js";
 import { clockTime } from "../terminal/text.js";
 
 const LOOK_EVERY_MS = 1000;
-/** These events are not reported, because there can be thousands per second. */
+/** There can be thousands of these events per second. */
 const FREQUENT: readonly string[] = ["executed", "checkpoint-stable"] satisfies ReplicaEvent["event"]["kind"][];
 
 type Narrated = Pick<ReplicaProcess, "cluster" | "listensAt" | "peers" | "links" | "whyWaiting">;

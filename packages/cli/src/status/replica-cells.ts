@@ -40,7 +40,6 @@ type ReplicaColumn = ColumnOf<Observation>;
 
 const none = span("–", "dim");
 
-/** If `live` is true, the columns contain rates instead of totals. */
 export function replicaColumns({ replicas, facts }: ClusterModel, room: number, live: boolean): readonly ReplicaColumn[] {
   const words = wordsOf(facts.protocol);
   const trusting = trustsLeader(facts.protocol);

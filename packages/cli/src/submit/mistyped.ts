@@ -5,7 +5,7 @@ import { misuse } from "../command-line/errors.js";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
-/** An error lists only the service's first operations. The remaining ones of the key-value store are meant for the gateway. */
+/** An error lists only the first operations, because the key-value store's others are meant for the gateway. */
 const NAMED_MAX = 5;
 
 /** How many arguments each operation needs. */

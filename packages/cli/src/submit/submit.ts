@@ -25,7 +25,6 @@ export async function submitAll(
   const failing = new AbortController();
   const { signal: failed } = failing;
   const fail = (error: unknown) => failing.abort(error);
-  /** Oldest first. Outcomes are reported in this order. */
   const underWay: Promise<void>[] = [];
   const report = async (outcome: Promise<SubmitOutcome>, before: Promise<void> | undefined) => {
     // The error is handled below, after the outcomes of the earlier requests.

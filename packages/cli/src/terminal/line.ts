@@ -23,7 +23,7 @@ export function lineWidth(line: Line): number {
   return sum(line, (part) => widthOf(part.text));
 }
 
-/** Merges adjacent spans that look alike, so the terminal gets fewer colour codes. */
+/** Fewer spans mean fewer colour codes for the terminal. */
 export function merged(line: Line): Line {
   const spans: Span[] = [];
   for (const { text, tone } of line) {
@@ -49,7 +49,7 @@ export function fitLine(line: Line, columns: number): Line {
   return kept;
 }
 
-/** Wraps text after a label. Later rows are indented by the label's width plus `more` columns. */
+/** Rows after the first are indented by the label's width plus `more` columns. */
 export function paragraph(text: string, columns: number, tone: Tone = "plain", label = span(""), more = 0): readonly Line[] {
   const indent = widthOf(label.text) + more;
   return wrapped(printable(text), Math.max(20, columns - indent)).map((row, index) => [
@@ -65,7 +65,7 @@ export function wantsColour(stream: { readonly isTTY?: boolean | undefined }, en
   return stream.isTTY === true && env["TERM"] !== "dumb";
 }
 
-/** The kind `text` has no formatting at all. The kind `plain` has formatting such as bold, but no colours. */
+/** `text` has no formatting. `plain` has formatting such as bold, but no colours. */
 export function painter(kind: "text" | "plain" | "colour", ascii = false) {
   return (line: Line): string => {
     const text = line.map((part) => (kind === "text" ? asIs : styles[part.tone][kind])(printable(part.text))).join("");

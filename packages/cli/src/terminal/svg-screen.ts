@@ -2,7 +2,7 @@ import { type Attributes, round, svgImage, tag, title, xmlText } from "../pictur
 import { BACKGROUND, FOREGROUND, type Line, lineWidth, styles } from "./line.js";
 import { widthOf } from "./text.js";
 
-/** The size of one cell of the screen, in pixels. */
+/** In pixels. */
 const CELL = { width: 8.4, height: 17, baseline: 13 } as const;
 const MARGIN = 12;
 const TITLE_BAR = 28;

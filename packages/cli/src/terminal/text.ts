@@ -83,7 +83,6 @@ export function replicasNamed(replicas: Replicas): string {
   return `${replicas.length === 1 ? "replica" : "replicas"} ${listed(names)}`;
 }
 
-/** Returns text such as `replica 3 is` or `replicas 1 and 2 are`. */
 export function replicasThat(replicas: Replicas, one: string, many: string): string {
   return `${replicasNamed(replicas)} ${replicas.length === 1 ? one : many}`;
 }

@@ -7,7 +7,7 @@ import { absenceOf, type ClusterModel, isHonest, lastExecutedBy, type Observatio
 export const both = (words: string): Said => ({ one: words, many: words });
 export const being = (words: string): Said => ({ one: `is ${words}`, many: `are ${words}` });
 
-/** Puts `absenceOf` into words. Returns null for a replica that only abstains, because that replica still executes requests. */
+/** A replica that only abstains is not absent, because it still executes requests. */
 export function whyAbsent(replica: Observation): Said | null {
   const absence = absenceOf(replica);
   if (absence === null || absence === "abstaining") return null;
@@ -35,7 +35,6 @@ export function absences(
   return groups.map((group) => `${name(idsOf(group))} ${group.length === 1 ? group[0].one : group[0].many}`);
 }
 
-/** Says why the replica does not answer. Returns null if nothing more than its state is known. */
 export function absenceDetail({ id, process, replay, whyDown, whyUnknown }: Observation, replicas: readonly Observation[]) {
   if (replay !== null) return replayText(id, replay);
   if (whyDown !== null) return `replica ${id} is down: ${whyDown}`;
@@ -51,10 +50,10 @@ export function replayText(id: number, { replayed, records }: ReplayProgress): s
   return `replica ${id} is replaying its log: ${exact(replayed)} of ${exact(records)} records`;
 }
 
-/** `needed` is the number of voters that are missing. Returns the command that helps most, or null if no command helps. */
+/** Returns the command that helps most if `needed` voters are missing. */
 export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
   const remedy = (purpose: string, command: string) => ({ purpose, command: `bft ${command}${dirFlag(facts.dir)}` });
-  // On several machines, only the folder of its own host shows a replica as down. There, `bft up` and `bft restart` don't work.
+  // On several machines, a replica shows as down only on its own host, where `bft up` and `bft restart` don't work.
   const start = (command: string) => (facts.isSpread ? "run" : command);
   const down = replicas.filter(({ process }) => process === "down");
   if (down.length === replicas.length) return remedy("start the cluster with", start("up"));
@@ -63,7 +62,7 @@ export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
     return remedy(`bring ${sound.length === 1 ? "one" : sound.length} back with`, start(`restart ${sound.join()}`));
   const paused = replicas.find(({ process }) => process === "paused");
   if (paused) return remedy("resume one with", `resume ${paused.id}`);
-  // If fewer than a quorum still have their disks, the others can never rejoin. All that the user can do is to save the data.
+  // If fewer than a quorum still have their disks, the others can never rejoin. The user can only save the data.
   const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
   const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
   if (withDisks.length < facts.quorum && furthest !== undefined)

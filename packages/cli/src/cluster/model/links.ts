@@ -36,7 +36,7 @@ export function isIsolated(id: number, replicas: readonly Observation[]): boolea
   return replica !== undefined && replicas.every((other) => other === replica || areCut(replica, other));
 }
 
-/** Shown for the other replicas if the command runs on a replica's machine, which lacks the operator's key. */
+/** A replica's machine lacks the operator's key, so it shows this for the other replicas. */
 export const ONLY_OPERATOR = "only the operator can ask it";
 
 export function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {

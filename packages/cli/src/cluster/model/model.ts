@@ -66,7 +66,7 @@ export type ExecutedRange = Readonly<Record<"from" | "to" | "view" | "operations
 export interface Feed {
   readonly entries: readonly FeedEntry[];
   readonly executedTo: number;
-  /** The first operation of each recent batch. The dashboard shows that operation as the batch's name. */
+  /** The dashboard names each recent batch by its first operation. */
   readonly firsts: readonly { readonly seq: number; readonly operation: string }[];
 }
 
@@ -118,7 +118,7 @@ export function lastExecutedBy({ status }: Observation): number {
   return status?.machine.lastExecuted ?? 0;
 }
 
-/** Says why nobody can count on the replica's vote. Returns null if the replica answers, is honest and votes. */
+/** Says why nobody can count on the replica's vote. */
 export function absenceOf(replica: Observation) {
   const { process, status, answers, busy } = replica;
   if (process === "down" || process === "paused") return process;
@@ -161,7 +161,7 @@ export function rateOf({ samples }: Observation, counter: "messages" | "operatio
   return ((last[counter] - first[counter]) * 1000) / (last.atMs - first.atMs);
 }
 
-/** Operations per second. This is the median of all honest replicas, so a single outlier has no effect. */
+/** Operations per second. The median ignores a single outlier. */
 export function throughput(replicas: readonly Observation[]): number | null {
   return median(replicas.filter(isHonest).flatMap((replica) => rateOf(replica, "operations") ?? []));
 }

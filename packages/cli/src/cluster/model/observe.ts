@@ -12,7 +12,7 @@ type Observed =
   | { kind: "round-trips"; tookMs: readonly number[] }
   /** The replica did not report its status, or its connection ended. */
   | { kind: "lost"; id: number }
-  /** The replica on another machine does not answer. The feed says so only if `isNews` is true. */
+  /** A replica on another machine does not answer. */
   | { kind: "unreached"; id: number; why: string; isNews: boolean }
   /** The members changed after sequence number `seq`. */
   | { kind: "members"; facts: ClusterModel["facts"]; seq: number; added: readonly number[] }
@@ -25,7 +25,7 @@ const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
 /** Statuses within this time count as one sample, because many arrive at once when this program resumes after Ctrl-Z. */
 const TOGETHER_MS = 100;
-/** The model keeps this many slots per replica. That is more than a status contains, so that users can look at older slots. */
+/** The model keeps more slots per replica than a status contains, so that users can look at older ones. */
 const REMEMBERED_MAX = 256;
 const MOMENTS_MAX = 180;
 const ROUND_TRIPS_MAX = 1000;
@@ -133,7 +133,7 @@ function onProcess(model: ClusterModel, before: Observation, { kind: _, id, atMs
   if (process === "down") return note(`is down${prefixed(": ", whyDown)}`, "bad");
   if (process === "starting") return note("is starting");
   if (before.process === "paused") return note("continues");
-  // If this program sees the replica for the first time, add no note. The replica might have been up for a long time.
+  // A replica that is seen for the first time gets no note, because it might have started long ago.
   return before.process === "down" || before.process === "starting" ? note("is up") : next;
 }
 
@@ -154,7 +154,7 @@ export function withRoundTrips(past: Past, roundTripsMs: readonly number[]): Pas
   return { ...past, roundTrips: [...past.roundTrips, ...roundTripsMs].slice(-ROUND_TRIPS_MAX) };
 }
 
-/** Adds the current second to `moments`. Seconds in which this program was suspended are left out. */
+/** `moments` omits the seconds in which this program was suspended. */
 export function withTime(past: Past, operations: number | null, atMs: number): Past {
   const second = Math.floor(atMs / 1000);
   const last = past.moments.at(-1)?.second;

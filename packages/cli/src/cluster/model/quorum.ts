@@ -21,8 +21,8 @@ export function quorumOutlook(model: ClusterModel) {
   const connected = connectedGroup(model, isSound);
   const possible = replicas.filter(mightVote);
   const unreached = possible.filter((replica) => isUnreached(replica, replicas));
-  // By definition, an unreached replica has no connection to any honest replica that answers, so such a pair cannot exchange votes.
-  // Two unreached replicas do not count as apart, because they might still reach each other.
+  // An unreached replica has no connection to any honest replica that answers.
+  // But two unreached replicas might still reach each other.
   const areApart = (a: Observation, b: Observation) =>
     (unreached.includes(a) && isHonest(b)) || (unreached.includes(b) && isHonest(a));
   // A decision needs a replica that receives a quorum of votes, including its own.
@@ -67,7 +67,7 @@ function connectedGroup({ replicas, facts }: ClusterModel, works: typeof isSound
   return voters.filter((voter) => group.includes(voter));
 }
 
-/** Finds the largest group without a broken link. The search is exact. */
+/** The search is exact. */
 function largestGroup(voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
   const counts = voters.map((voter) => broken.get(voter)?.filter((other) => voters.includes(other)).length ?? 0);
   const single = voters[counts.indexOf(1)];

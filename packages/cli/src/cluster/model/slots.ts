@@ -88,7 +88,7 @@ export function stepsOf(protocol: string) {
   return [...wordsOf(protocol).phases, { name: "executed", shows: "executed" } as const];
 }
 
-/** Returns the replicas that have voted for the slot or executed it, depending on `step`. `of` is the 3 in `2 of 3`. */
+/** In the result, `of` is the 3 in `2 of 3`. */
 export function tallyOf(
   { slot, executedBy }: SlotView,
   step: "prepares" | "commits" | "executed",
@@ -191,7 +191,7 @@ function splitAt(replicas: readonly Observation[], seq: number): ReadonlyMap<num
   const primary = primaryIn(usual.view, status, replicas.length);
   const convicted = convictionsOf(replicas);
   const isProven = (id: number | null) => id !== null && convicted.has(id);
-  // Uses `hasLied` and not `isLying`, because the replica might have lied in this slot and become honest since.
+  // `isLying` would miss a replica that lied in this slot and has become honest since.
   const liedHere = (id: number) => {
     if (id === primary) return true;
     const own = slotIn(replicas[id], seq);

@@ -109,7 +109,7 @@ function doubt(model: ClusterModel, { connected, possible, unreached }: QuorumOu
     return unknown(`UNKNOWN: this folder shows only ${replicasNamed(own)}`, "the operator's folder shows the whole cluster");
   if (replicas.every(({ process }) => process === "elsewhere"))
     return unknown("UNKNOWN: no replica answers here", "they might still serve others");
-  // The verdict names the replicas whose votes are in doubt. It leaves out unreached replicas if the others could form a quorum.
+  // The verdict omits unreached replicas if the others could form a quorum.
   const reached = without(possible, ...unreached);
   const doubtful = (reached.length >= facts.quorum ? reached : possible).filter((replica) => !votes(replica));
   let needs = doubtful.length === 0 ? "faulty links" : replicasNamed(doubtful);
@@ -131,7 +131,7 @@ function slowestReplay(replicas: readonly Observation[]): string | null {
   return last?.replay ? replayText(last.id, last.replay) : null;
 }
 
-/** Explains why requests must wait although the honest replicas in `connected` are a quorum, or returns null. */
+/** Explains why requests must wait although the honest replicas in `connected` are a quorum. */
 function waiting(model: ClusterModel, connected: readonly Reporter[]): Judgement | null {
   const { replicas, facts } = model;
   const words = wordsOf(facts.protocol);

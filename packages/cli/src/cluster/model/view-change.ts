@@ -26,7 +26,7 @@ export function viewChangeOf({ replicas, facts }: ClusterModel) {
   const present = currentView(replicas) ?? 0;
   const reports = honest.flatMap(viewsWanted).filter(({ replica, view }) => {
     if (trustsLeader(facts.protocol)) return true;
-    // What other replicas say about this one can be out of date. So if it answers, its own status must show that it wants `view`.
+    // Reports about another replica can be out of date. So if that replica answers, only its own status counts.
     const own = honest.find(({ id }) => id === replica);
     return own === undefined ? view > present : own.viewChange?.view === view;
   });

@@ -13,7 +13,6 @@ import { progressLines } from "./progress.js";
 
 const SLOTS_MAX = 16;
 const OPERATION_MIN = 10;
-/** The `request` column is dropped if the `operation` column would be narrower than this. */
 const OPERATION = 18;
 
 export const Overview = section<Height>(({ cluster }, { rows }) => {

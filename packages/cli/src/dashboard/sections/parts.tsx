@@ -27,7 +27,7 @@ export function section<P extends object>(draw: (state: DashboardState, props: P
 
 export const Paint = createContext(painter("colour"));
 
-/** Draws one row. The painter escapes control characters, because the texts can come from replicas, clients and traces. */
+/** The painter escapes control characters, because the texts can come from replicas, clients and traces. */
 export const Texts = memo(function Texts({ of }: { readonly of: Line }) {
   // Without any text, the row would have no height.
   return <Text wrap="truncate-end">{use(Paint)(merged(of)) || " "}</Text>;
@@ -91,7 +91,7 @@ export function voteTone(votes: readonly number[], areEnough: boolean): Tone {
   return areEnough ? "good" : votes.length > 0 ? "warn" : "dim";
 }
 
-/** Returns the first row to show of a scrolled list, so that row `chosen` is in the middle of the `shown` rows. */
+/** Scrolls a list so that row `chosen` is in the middle. */
 export function firstShown(total: number, shown: number, chosen: number): number {
   return clamp(chosen - Math.floor(shown / 2), 0, total - shown);
 }

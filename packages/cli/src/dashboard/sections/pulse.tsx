@@ -42,7 +42,7 @@ function checkpoint({ replicas, facts }: ClusterModel): Line {
   return [span(`  checkpoint ${seq} `, "dim"), ...bar(executed - from, seq - from, 16), state];
 }
 
-/** Each column shows the mean of a period. Periods begin at fixed times, so a column's height does not change as the graph moves. */
+/** Periods begin at fixed times, so a column's height does not change as the graph moves. */
 function means({ past, nowMs }: ClusterModel, width: number, measure: "operations" | "roundTripMs"): number[] {
   const seconds = Math.max(1, Math.ceil(SECONDS / width));
   const last = Math.floor((past.moments.at(-1)?.second ?? Math.floor(nowMs / 1000)) / seconds);
@@ -54,7 +54,6 @@ function means({ past, nowMs }: ClusterModel, width: number, measure: "operation
   return values.map((of) => (of.length === 0 ? 0 : sum(of, (value) => value) / of.length));
 }
 
-/** The room for a label such as `500 ms`. */
 const SCALE = 7;
 
 function graph(values: readonly number[], rows: number, tone: Tone, text: (value: number) => string) {
