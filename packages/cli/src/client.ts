@@ -218,7 +218,7 @@ function orAborted<T>(ended: AbortSignal, work: Promise<T>, why: () => Error): P
   });
 }
 
-/** Checks the type at run time, because callers in plain JavaScript can pass anything. */
+/** Callers in plain JavaScript can pass anything. */
 function checkedOperation(operation: unknown): string {
   if (typeof operation === "string") return operation;
   const advice = Array.isArray(operation) ? "; for several operations, use submitAll" : ', such as "set x 1"';

@@ -4,7 +4,7 @@ import { workloadOf } from "./bench/workload.js";
 import { allowOwnModules, allowService } from "./command-line/own-code.js";
 import type { Measured, Task } from "./experiment/pool.js";
 
-/** A worker thread of `bft experiment`. It does each run that it receives, and sends back the figures. */
+/** A worker thread of `bft experiment`. */
 allowOwnModules();
 let isReady: Promise<void> | null = null;
 

@@ -40,7 +40,7 @@ function faultOf(process: number): (typeof REASONS)[number] {
   return (notes?.size ?? 0) > LIMITS.notesBytes ? "notes" : "";
 }
 
-/** Checks the memory of the programs that bft is not waiting for, and ends those that use too much. */
+/** Enforces the memory limit for the programs that bft is not waiting for. */
 function endHoarders(): void {
   const asked = Number(Atomics.load(places, PLACES.process));
   // Each program has a file that is named after its process id.

@@ -21,7 +21,7 @@ export function checkFaults(faults: readonly TimedFault[], cluster: Cluster, dur
     if (atMs >= durationMs)
       throw misuse(`--fault "${text}" comes too late, because the measurement lasts only ${durationMs / 1000} s`);
     if (fault.kind === "byzantine" && fault.behaviour !== null) behaviourNamed(config.protocol, fault.behaviour);
-    // Check only ids, because it is not known yet which replica a word such as `primary` will mean.
+    // Check only ids, because a word such as `primary` does not name a replica yet.
     const named = withIds(fault, (selector) => selector.flatMap((each) => (each.kind === "id" ? [each.id] : [])));
     if (named.kind === "pause" || named.kind === "resume" || named.kind === "restart")
       for (const id of named.replicas) refuseElsewhere(cluster, id, named.kind);

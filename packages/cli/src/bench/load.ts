@@ -31,7 +31,7 @@ export async function closedLoop(options: LoadOptions): Promise<void> {
 }
 
 /**
- * Open loop: requests become due at a fixed rate. Returns the number of due requests that were never sent.
+ * Returns the number of due requests that were never sent.
  * Latency includes the wait for a free submitter. Otherwise, an outage would seem to delay only the requests that were already sent.
  */
 export async function openLoop(options: LoadOptions, ratePerSecond: number, sleep: (ms: number) => Promise<void>) {

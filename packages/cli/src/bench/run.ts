@@ -131,7 +131,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   const windowFull = await looks;
 
   const figures = measurement.figures(elapsedMs);
-  // If the members have changed, the replicas' counters began at 0 again, so they can't be compared with those in `before`.
+  // A change of the members resets the replicas' counters.
   const counted = before.facts.clusterId === after.facts.clusterId ? statusesIn(before) : [];
   const costs = clusterFigures(counted, statusesIn(after), figures.operations, ownMs);
   const { protocol, replicas, faults, service, durability, reads, trace, auth, crypto } = cluster.config;

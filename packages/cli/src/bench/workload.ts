@@ -65,7 +65,7 @@ export function workloadFor(plan: WorkloadPlan, service: BenchService | readonly
   };
 }
 
-/** Returns a function that draws numbers from 0 to `count` - 1. The number k has weight 1 / (k + 1)^0.99. */
+/** Each number k from 0 to `count` - 1 has the weight 1 / (k + 1)^0.99. */
 function zipf(count: number, random: () => number): () => number {
   const sums = new Float64Array(count);
   let sum = 0;

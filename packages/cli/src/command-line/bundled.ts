@@ -1,6 +1,6 @@
 import { fileURLToPath } from "node:url";
 
-/** Returns the path of a file in the bundle. This code runs from `bundle/chunks`, or in tests from `dist/command-line`. */
+/** This code runs from `bundle/chunks`, or in tests from `dist/command-line`. */
 export function bundled(name: string): string {
   return fileURLToPath(new URL(`../../bundle/${name}`, import.meta.url));
 }

@@ -59,7 +59,7 @@ function unknownCommand(words: readonly string[], { argv, commands }: CommandLin
   const inTopic = commands.flatMap((name) => (name.startsWith(`${word}:`) ? name.slice(word.length + 1) : []));
   if (inTopic.length > 0) return noCommand(`${word} ${words[1]}`, ownWord(second, inTopic, COMMANDS), `bft ${word}`);
   const forOne = /^\d/.test(second) ? synonym(word, commands, COMMANDS_FOR_REPLICAS) : null;
-  // `bft down` takes no arguments. So for `bft down now`, oclif looks for a command `down now`, and reports that it does not exist.
+  // `bft down` takes no arguments, so oclif mistakes `bft down now` for an unknown command.
   if (commands.includes(word)) {
     const meant = /^\d+$/.test(second) ? prefixed("; did you mean ", FLAGS_FOR_NUMBERS[word] ?? null) : "";
     return `unexpected argument "${words[1]}"${forOne === null ? meant : `; for one replica: bft ${forOne} ${second}`}${see}`;

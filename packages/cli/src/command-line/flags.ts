@@ -8,7 +8,6 @@ import { misuse } from "./errors.js";
 type Setting = "helpValue" | "helpGroup" | "hidden" | "exclusive" | "dependsOn" | "aliases";
 type Other<Default = undefined> = Partial<Pick<Interfaces.OptionFlag<string>, Setting>> & { readonly default?: Default };
 
-/** A flag with a default always has a value. */
 type Flag<Value, Default> = Default extends undefined ? Interfaces.OptionFlag<Value | undefined> : Interfaces.OptionFlag<Value>;
 
 export function textFlag<D extends string | undefined = undefined>(summary: string, helpValue: string, other: Other<D> = {}) {
@@ -48,7 +47,7 @@ export function durationFlag<D extends string | undefined = undefined>(summary: 
   return flag({ summary, helpValue: "<time>", ...defaults, ...other }) as Flag<number, D>;
 }
 
-/** Defines a kind of flag. `read` returns null if the text is not what is `expected`. */
+/** `read` returns null if the text is not what is `expected`. */
 function flagKind<Value>(helpValue: string, expected: string, read: (text: string) => Value | null) {
   const flag = Flags.custom<unknown>({
     async parse(text, _, { name }) {

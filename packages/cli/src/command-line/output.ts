@@ -20,7 +20,7 @@ export class Output {
     process.stdout.write(`${texts.join("\n")}\n`);
   }
 
-  /** Prints one value per line. It escapes control characters only if the output is a terminal. */
+  /** Escapes control characters only if the output is a terminal. */
   values(values: readonly string[]): void {
     const shown = process.stdout.isTTY ? values.map(printable) : values;
     if (!this.json) process.stdout.write(`${shown.join("\n")}\n`);
@@ -83,7 +83,7 @@ export function saveFile(file: string, flag: string, content: string | Uint8Arra
   writingTo(file, flag, () => writeFileSync(file, content));
 }
 
-/** Lines are written in pieces of this size, because a million separate writes are slow. */
+/** Lines are written in pieces, because a million separate writes are slow. */
 const PIECE_CHARACTERS = 1 << 16;
 
 export class LineWriter {

@@ -11,7 +11,7 @@ const openQuote = new RegExp(`(?:^|=)${QUOTE}`, "u");
 const quotes = new RegExp(`(?<=^|[\\s=])${QUOTE}|${QUOTE}(?=\\s|$)`, "u");
 const oddSpace = new RegExp(SPACE, "u");
 
-/** Refuses lookalikes of dashes, quotes and spaces. Skips arguments with a normal space, which the user has quoted on purpose. */
+/** Skips arguments with a normal space, which the user has quoted on purpose. */
 export function refusePastedSigns(argv: readonly string[]): void {
   const end = argv.indexOf("--");
   const words = argv.slice(0, end < 0 ? argv.length : end).filter((word) => !word.includes(" "));

@@ -64,7 +64,7 @@ export default command({
     const [first] = grades;
     if (flags.classroom && first !== undefined) {
       reportToClassroom(first);
-      // Exit with 0. After a failed step, GitHub would skip the step that reads the report.
+      // After a failed step, GitHub would skip the step that reads the report.
       return 0;
     }
     return grades.every(({ results }) => results.every(({ failed }) => failed === null)) ? 0 : 1;

@@ -61,7 +61,7 @@ export default command({
     const service = kept === null || flags.service !== undefined ? await serviceToReplicate(flags.service ?? "kv") : kept.service;
     // Never keep `--auth none` from a backup, because any machine could then speak for all others.
     const auth = kept?.auth === "none" ? "signatures" : kept?.auth;
-    // If the data comes from a backup, the hosts probably still have the folders of the old cluster. So use other names.
+    // With --backup, the hosts probably still have the old cluster's folders. So use other names.
     const suffixOf = (clusterId: string) => (kept === null ? "" : `-${clusterId.slice(0, 6)}`);
     const config = await createHostFolders({
       ...flags,

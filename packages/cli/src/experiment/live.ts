@@ -20,11 +20,11 @@ const REPLICAS_MAX = 31;
 /** Real processes are slow right after their start. */
 const WARM_UP_MS = 3_000;
 const GRACE_MS = 500;
-/** Clients must not give up during an outage, so this is longer than any outage in a run. */
+/** This is longer than any outage in a run, so that clients never give up. */
 const ANSWER_TIMEOUT_MS = 60_000;
 const AROUND_MS = 5_500;
 
-/** Measures with real processes. Only one cluster runs at a time, because two would compete for this machine. */
+/** Only one cluster runs at a time, because two would compete for this machine. */
 export async function measureAllLive(store: Store, output: Output, stopped: () => boolean) {
   const { experiment } = store;
   const { common, protocols } = experiment;

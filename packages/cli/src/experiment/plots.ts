@@ -110,7 +110,7 @@ function dotPlot(name: string, experiment: Experiment, { simulated, live }: Rows
   return stacked(views, x, width);
 }
 
-/** If two lines differ by at most this share, one covers the other. The plot then gets a note that they are nearly equal. */
+/** If two lines differ by at most this share, one covers the other. */
 const HIDDEN = 0.03;
 
 function hiddenLines(panels: readonly Panel[], series: readonly string[]): readonly string[] {

@@ -57,7 +57,7 @@ type Done = Work & { readonly tookMs: number };
 /** The time to simulate n replicas grows like n ** EXPONENT. Twice as many replicas send two to four times as many messages. */
 const EXPONENT = 1.5;
 
-/** Estimates how long `parts` will take, from the finished runs of each protocol. Returns NaN if a protocol has no such run. */
+/** Extrapolates from the finished runs of each protocol. Returns NaN if a protocol has none. */
 export function timeLeft(parts: readonly (readonly Work[])[], done: readonly Done[], threads: number): number {
   const amount = ({ virtualMs, replicas }: Work) => virtualMs * replicas ** EXPONENT;
   const times = parts.map((runs) => {
@@ -98,7 +98,7 @@ async function simulateAll(store: Store, parts: readonly Part[], pool: Pool, out
   await pool.share(smallest, doNext);
   const { runs, ms } = estimate();
   if (ms >= LONG_MS) output.hint(`about ${counted(runs, "run")}, which take about ${timeSpan(ms)}`);
-  // Start with the largest clusters. Otherwise, one thread might still simulate a large cluster long after the others are done.
+  // Start with the largest clusters, so that no thread ends long after the others.
   await pool.share(bySize, async (part, runner) => {
     while (await doNext(part, runner));
   });

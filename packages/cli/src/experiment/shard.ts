@@ -1,7 +1,7 @@
 import { Flags } from "@oclif/core";
 import { misuse } from "../command-line/errors.js";
 
-/** One of several equal shares of the work. `index` counts from 1. */
+/** `index` counts from 1. */
 export type Shard = Readonly<{ index: number; of: number }>;
 
 const SHARDS_MAX = 100_000;

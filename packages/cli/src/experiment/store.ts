@@ -24,7 +24,7 @@ interface Sources {
   readonly source: string;
   /** The content of the files that the experiment names, such as a table of latencies. */
   readonly files: Readonly<Record<string, string>>;
-  /** The SHA-256 digest of each of the user's modules. A digest also covers the files that the module imports. */
+  /** The SHA-256 digest of each of the user's modules, together with its imports. */
   readonly modules: Readonly<Record<string, string>>;
 }
 

@@ -89,7 +89,7 @@ export function comparedRows(faults: string, cluster: Cluster, experiment: Exper
 }
 
 export function warningsAbout({ load }: Experiment, rows: readonly Row[]): readonly string[] {
-  // The search for the highest load also tries loads that are far too high. Such a run can get no answers, and needs no warning.
+  // The search for the highest load tries loads that are far too high, so runs without answers are normal there.
   const needsAnswers = ({ caused }: Figures) => load.kind !== "saturation" || caused !== undefined;
   const warnings: Readonly<Record<string, (figures: Figures) => boolean>> = {
     "RUNS had no answers": (figures) => figures.latencyMs === null && needsAnswers(figures),

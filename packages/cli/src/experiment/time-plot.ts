@@ -61,7 +61,7 @@ function topOf(panels: readonly (readonly number[])[]): number {
   return clamp(Math.max(...panels.flat()), 1, PEAK * Math.max(...usual));
 }
 
-/** A peak that ends after this share of the time axis gets its label on the left, because there is no room on the right. */
+/** A peak that ends after this share of the time axis has no room for a label on its right. */
 const LATE = 0.8;
 
 function peaksIn(line: ReturnType<typeof timeline>, top: number, lastSecond: number) {

@@ -14,7 +14,7 @@ interface Sweep {
 }
 
 /**
- * Decides when the gateway must send a sweep, which is an operation that removes expired keys. Only the kv service has such keys.
+ * Decides when the gateway must send a sweep: an operation that removes expired keys. Only the kv service has such keys.
  * @param now returns milliseconds since 1970, or null while the time is unknown; no key expires then
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null) {
@@ -31,7 +31,6 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
     clearTimeout(timer);
     if (next === NEVER || unanswered.length > 0) return;
     const leftMs = () => next - (now() ?? 0);
-    // If the timer fires before the deadline, start it again.
     const look = () => (leftMs() > 0 ? startTimer() : send());
     timer = setTimeout(look, clamp(leftMs(), 0, TIMER_MAX_MS)).unref();
   }
@@ -45,7 +44,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
     /** True if a sweep that was sent at or after `since` left no expired keys. `since` is from `performance.now()`. */
     wasClean: (since: number) => since <= cleanAt,
     /**
-     * Returns an operation that removes the expired keys. Call `learn` with its result, or with undefined if there is no answer.
+     * Call `learn` with the operation's result, or with undefined if there is no answer.
      * `learn` returns whether any keys might have been removed.
      */
     sweep() {
@@ -62,7 +61,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
           const first = isUnknown ? sweep.now : Number(/\d+$/.exec(text)?.[0] ?? NEVER);
           if (result?.ok === false) word = "purge";
           if (first > sweep.now) cleanAt = sweep.askedAt;
-          // The cluster answers in order. So forget this sweep, and also all sweeps that were sent before it.
+          // The cluster answers in order. So forget this sweep and all earlier ones.
           unanswered = unanswered.slice(unanswered.indexOf(sweep) + 1);
           const last = unanswered.at(-1)?.now ?? Number.NEGATIVE_INFINITY;
           next = Math.max(Math.min(sweep.earliest, first), last + 1);

@@ -71,7 +71,7 @@ export type Submitting = Pick<ClusterClient, "submit" | "check">;
 interface RequestsOptions {
   readonly limits: Pick<ClusterConfig["limits"], "batchOperationsMax" | "batchBytesMax">;
   readonly isKv: boolean;
-  /** Returns the cluster's time, or null while it is unknown. */
+  /** The cluster's time, or null while it is unknown. */
   readonly now: () => number | null;
 }
 
@@ -178,7 +178,7 @@ export class Requests {
       if (!isAnswering && this.#onTheWay > 0) return;
       const mustAsk = !isAnswering && next?.operations.some(canWrite);
       const sweeps = isDue || (next !== undefined && this.#expiry.isOld());
-      // If the next call needs its own request, for example because of an idempotency key, the sweep must go ahead separately.
+      // If the next call needs its own request, the sweep must go ahead separately.
       const isFull = next?.shares === false;
       if (mustAsk || (sweeps && isFull && !this.#expiry.wasClean(next.queuedAt))) {
         if (!this.#expiry.isAsking()) void this.#request([], true);
@@ -224,7 +224,7 @@ export class Requests {
       const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
       if (error instanceof ReplacedError) this.#report(error);
       else for (const unit of units) this.#fail(unit, "no-quorum", what);
-      // Pause before the next request. If the client can't send anything at the moment, retrying at once would be a busy loop.
+      // If the client can't send anything at the moment, retrying at once would be a busy loop.
       await sleep(LOOK_EVERY_MS, null, { ref: false });
     }
     this.#onTheWay -= 1;

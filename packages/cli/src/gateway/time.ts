@@ -7,7 +7,7 @@ const ASK_EVERY_MS = 1000;
 const ANSWER_MS = 500;
 /** At its start, the gateway waits this long for the times of replicas that don't answer. */
 const PATIENCE_MS = 2000;
-/** The clock is adjusted only if it is off by more than this. Smaller differences come from network delays. */
+/** Differences up to this size come from network delays, so the clock ignores them. */
 const EXACT_MS = 20;
 
 /** Returns a clock with the time on which the replicas agree. The machine's own clock might be fast, and expire locks too early. */

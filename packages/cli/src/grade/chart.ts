@@ -113,7 +113,7 @@ function behaviourOf(id: number, { liars, twins, actions }: Plan): string | null
   return last?.behaviour ?? (twins.includes(id) ? "runs twice" : null);
 }
 
-/** A page with a short recorded run, because a browser cannot run the program itself. */
+/** The page shows a recorded run, because a browser cannot run the program itself. */
 export function programPage(protocol: ProgramProtocol): string {
   const plan = shortStory(protocol.core.name);
   const events: TraceEvent[] = [];

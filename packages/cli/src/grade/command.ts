@@ -26,7 +26,7 @@ const BUILDS: Readonly<Record<string, string>> = {
   ".rs": "rustc -o replica",
 };
 
-/** Returns the shell command that runs this file. @throws CliError if it cannot be run */
+/** Returns the shell command that runs this file. */
 export function commandFor(file: string): string {
   const program = shellWord(path.resolve(file));
   const { name, ext } = path.parse(file);

@@ -19,7 +19,6 @@ export interface TestResult {
 
 export type Grading = Readonly<{ protocol: ProgramProtocol; programs: Programs; choice: Choice }>;
 
-/** A program that tolerates only crashes gets no tests with liars. */
 export function ungraded(
   { stage: onlyStage, test: onlyTest, world }: Choice,
   because: string,
@@ -30,7 +29,7 @@ export function ungraded(
       const [stage, test] = [index + 1, place + 1];
       const isChosen = onlyStage === null ? points > 0 : onlyStage === stage;
       if (!isChosen || (onlyTest ?? test) !== test || (hasLiars && !toleratesLies)) return [];
-      // A test gives no points if the user runs only a part of it, with --world.
+      // With --world, only a part of the test runs, so the test gives no points.
       const maximum = world === null ? points : 0;
       return [{ stage, test, title, points: 0, maximum, failed: { world: null, because } }];
     }),

@@ -9,7 +9,6 @@ export function testLines(result: TestResult, program: string, { world, seed }: 
   const score = maximum === 0 ? "" : `${`${points}/${maximum}`.padStart(5)} points`;
   if (failed === null) return [[span("  ✓  ", "good"), span(`${score}  ${title}`)]];
   const indent = span(" ".repeat(score === "" ? 7 : 19));
-  // If the program passed every world but did too little, there is no failed world. Then suggest world 1.
   const again = `bft grade ${program} --stage ${stage} --test ${test} --world ${failed.world ?? 1}${seed === 1 ? "" : ` --seed ${seed}`}`;
   return [
     [failed.isUnfinished ? span("  …  ", "dim") : span("  ✗  ", "bad"), span(`${score}  ${title}`)],

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
-/** Returns the end of what a program has written to stderr, which usually has an exception's message and stack trace. */
+/** The end of a program's stderr, which usually has an exception's message and stack trace. */
 export function lastNotesIn(file: string): string {
   const text = bytesIn(file, Math.max(0, sizeOf(file) - END_BYTES)).toString();
   return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);

@@ -25,7 +25,7 @@ const CLEANER = 'cat >/dev/null; cd "$1" && for each in [0-9]*; do kill -9 "-$ea
 const STARTER = 'exec 2>"$1/$$" && eval "$2"';
 const SEVERAL = /^\w+=|[;&|<>()`\n]/;
 
-/** Runs copies of users' programs. Call `end` when none is needed any more. */
+/** Runs copies of users' programs. Call `end` afterwards. */
 export class Programs {
   /** Gets each line that a replica writes to stderr. */
   onPrint: ((replica: number, text: string) => void) | null = null;
@@ -160,7 +160,7 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
     }
   }
 
-  /** Fails if the program has printed an extra line, because that line would be mistaken for the next answer. */
+  /** An extra line would be mistaken for the next answer. */
   function refuseUnasked(): void {
     const count = ignoring(["EAGAIN"], () => readSync(pipe.peek, buffer)) ?? 0;
     if (count > 0) fail(`printed a line that nobody asked for: ${shown(buffer.toString("utf8", 0, count))}`);
@@ -192,10 +192,9 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
   }
 }
 
-/** On a busy machine, grading can take up to this many times its budget. */
 const SLOWNESS_MAX = 4;
 
-/** The returned function says whether the time is used up. On a busy machine, the budget grows, so that a correct program keeps its points. */
+/** The returned function says whether the time is up. On a busy machine, the budget grows, so that a correct program keeps its points. */
 export function budgetOf(ms: number): () => boolean {
   const [began, before] = [Date.now(), processorTimes()];
   /** The factor by which waiting for a processor has slowed bft down. */
@@ -213,7 +212,7 @@ function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
   return { ran, waited };
 }
 
-/** One call of `mkfifo` makes this many pipes, because starting that program is slow. */
+/** Starting `mkfifo` is slow, so one call makes many pipes. */
 const MADE_AT_ONCE = 64;
 
 /** Unlike Node's pipes to child processes, these can be read and written synchronously. `peek` reads without waiting. */

@@ -60,7 +60,6 @@ export function classroomLine(grade: Grade): string {
   return `result=${Buffer.from(JSON.stringify(result)).toString("base64")}\n`;
 }
 
-/** @throws CliError if $GITHUB_OUTPUT cannot be written */
 export function reportToClassroom(grade: Grade): void {
   const file = process.env["GITHUB_OUTPUT"];
   if (file === undefined) process.stdout.write(classroomLine(grade));

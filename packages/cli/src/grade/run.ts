@@ -25,7 +25,7 @@ export async function runGrade(
   output: Output,
 ): Promise<readonly Grade[]> {
   const programs = new Programs();
-  /** Null if several programs are graded, because each one then gets only a line of summary. */
+  /** If there are several programs, each gets only a line of summary. */
   const details = subjects.length === 1 ? output : null;
   const columns = Math.min(outputWidth(COLUMNS), COLUMNS);
   const grades: Grade[] = [];

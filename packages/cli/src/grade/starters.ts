@@ -1,4 +1,3 @@
-/** Programs that read, answer, and do nothing else yet. */
 export const STARTERS = {
   python: `#!/usr/bin/env python3
 """A replica that does nothing yet. Next: docs/course/1-one-replica.md"""

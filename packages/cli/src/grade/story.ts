@@ -38,7 +38,7 @@ export function storyOf({ protocol, programs, choice }: Grading, result: TestRes
   return { lines, chart, failure };
 }
 
-/** The search for a smaller world tries only a few runs, because each run starts several programs. */
+/** Shrinking tries only a few runs, because each run starts several programs. */
 const RUNS_MAX = 60;
 const SHRINK_MS_MAX = 15_000;
 
@@ -75,7 +75,6 @@ export function heardBefore(
   });
 }
 
-/** Shows the last `max` items, and counts the earlier ones. */
 function latest<T>(title: string, items: readonly T[], max: number, noun: string, linesOf: (item: T) => readonly Line[]) {
   const earlier = items.length > max ? [[span(`          … ${counted(items.length - max, `earlier ${noun}`)}`, "dim")]] : [];
   return [[], [span(title, "strong")], ...earlier, ...items.slice(-max).flatMap(linesOf)];

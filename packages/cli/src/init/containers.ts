@@ -14,7 +14,7 @@ const STATE = "/var/lib/bft";
 const HEALTH_PORT = 9464;
 const RUN = ["bft", "run", "--dir", STATE, "--metrics", `${HEALTH_PORT}`];
 
-/** The health check uses Node.js, because the image has no curl. */
+/** The image has no curl. */
 const HEALTH = [
   "node",
   "-e",

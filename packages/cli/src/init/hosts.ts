@@ -26,7 +26,7 @@ export function hostsOf(list: string, port: number): readonly ReplicaHost[] {
   return withFolders(addresses);
 }
 
-/** Names each replica's folder after its host. If that name is taken, for example by a second replica there, the port is added. */
+/** Names each replica's folder after its host, and adds the port if that name is taken. */
 function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   // Colons have a meaning for `scp` and Docker, and leading dashes look like flags.
   const nameOf = ({ host }: Address) => host.replaceAll(/[^\w.-]/g, "-").replace(/^-+/, "");
@@ -41,7 +41,7 @@ function withFolders(addresses: readonly Address[]): readonly ReplicaHost[] {
   return folders;
 }
 
-/** The commands that start a host's replica. The folder `to` must not exist on the host yet, or `scp` creates a subfolder in it. */
+/** The folder `to` must not exist on the host yet, or `scp` creates a subfolder in it. */
 export function startCommands(host: string, folder: string, to = "bft"): readonly string[] {
   if (isLoopback(host)) return [`bft run --dir ${shellWord(folder)}`];
   return [`scp -r ${shellWord(folder)} ${isIPv6(host) ? `[${host}]` : host}:${to}`, `ssh -t ${host} bft run --dir ${to}`];

@@ -29,7 +29,7 @@ import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts, sizeAfter } from "./hosts.js";
 import { caughtUp, type Notes, presentIn } from "./present.js";
 
-/** The time limit for copying the files of leaving replicas. It is short, or a liar could delay its replacement by sending slowly. */
+/** This limit is short, or a liar could delay its replacement by sending its files slowly. */
 const COLLECT_MS_MAX = 30_000;
 
 export async function changeMembers(cluster: Cluster, change: MemberChange, output: Output, hosts?: string): Promise<void> {
@@ -57,7 +57,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
   if (client === undefined) throw misuse(`no program has the name "${name}"; list them with: bft client list${dirFlag(dir)}`);
   return changeAlone(cluster, async (present) => {
     const { config } = present;
-    // Refuse if a replica runs a release of bft without `refusesForGood`. Such a replica would still serve the revoked client.
+    // A replica whose release lacks `refusesForGood` would still serve the revoked client.
     const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present, "refusesForGood"));
     const next = await orderChange(dir, config, { ...plan, endedClients: [client] });
     if (isSpread(config)) adoptInHostFolders(dir, next);
@@ -139,7 +139,7 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
   const hosts = change.kind === "replace" ? ready : ready.filter(({ id }) => id >= first && id < count);
   const leaving = idsOf(config.replicas).filter((id) => id >= count || hosts.some((host) => host.id === id));
   const [present] = await Promise.all([
-    // Refuse if a replica runs a release of bft without `refusesForGood`. Such a replica would still accept the clients' old keys.
+    // A replica whose release lacks `refusesForGood` would still accept the clients' old keys.
     presentIn(cluster, "refusesForGood", leaving),
     // Copy the files of the leaving replicas now, because nobody can ask for them after the change.
     collectParts(cluster, { wanted: ["trace", "recording", "evidence"], replicas: leaving, timeoutMs: COLLECT_MS_MAX }),

@@ -32,7 +32,7 @@ export interface NewHost extends ReplicaHost {
 
 /**
  * Writes a folder for each new replica, which somebody must copy to its host. Resolves when all new replicas have a copy of the data.
- * If the user interrupts the command and runs it again, it reuses the folders that it has written.
+ * Reuses the folders of an interrupted command.
  */
 export async function readyHosts(
   cluster: Cluster,
@@ -116,7 +116,6 @@ export function placeFor({ dir, config }: Cluster, change: MemberChange, host: R
   return { folder, key: null, renamed };
 }
 
-/** Writes a unit for systemd if the other hosts have one. Returns its path. */
 export function addUnit({ replicas }: ClusterConfig, host: Omit<NewHost, "key">): string | null {
   return toolsIn(path.dirname(host.folder)).includes("systemd") ? writeUnit(replicas, host.id, host) : null;
 }

@@ -17,7 +17,7 @@ type Ability = "canChangeMembers" | "refusesForGood";
 
 type Seen = { readonly id: number; readonly status: Pick<ReplicaStatus, Ability> | null };
 
-/** Refuses if a replica's release lacks `ability`. Skips the `leaving` replicas, or a liar could prevent its own replacement. */
+/** Skips the `leaving` replicas, or a liar could prevent its own replacement. */
 export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving: readonly number[]): void {
   const old = replicas.find(({ id, status }) => status !== null && status[ability] !== true && !leaving.includes(id));
   if (old === undefined) return;
@@ -35,7 +35,7 @@ export async function presentIn(
     const { replicas } = await lookAt(cluster);
     refuseIfOld(replicas, ability, leaving);
     const up = idsOf(replicas.filter(({ status }) => status !== null));
-    // If at most f replicas answer, look again. Replicas are silent for a moment after a change of the members.
+    // Replicas are silent for a moment after a change of the members.
     if (up.length > cluster.config.faults || looks === LOOKS_MAX) return { leader: currentPrimary(replicas)?.id ?? null, up };
     await setTimeout(LOOK_EVERY_MS);
   }
@@ -49,7 +49,7 @@ export function haveData(now: ClusterConfig, before: ClusterConfig, executed: re
   return without.length <= now.faults && !without.some(({ id }) => added.includes(id) && executed[id] !== null);
 }
 
-/** Waits until enough replicas have the data for the next step of a change. `before` is the cluster before the first step. */
+/** Waits between two steps of a change. `before` is the cluster before the first step. */
 export async function caughtUp(cluster: Cluster, before: ClusterConfig, output: Notes): Promise<void> {
   const start = cluster.config.start?.seq ?? 0;
   let said = "";

@@ -2,7 +2,6 @@ interface Example {
   readonly text: string;
   /** Code comes with a test, which can use `assert` and `test`. */
   readonly test?: string;
-  /** Commands to try out the example. */
   readonly next: string[];
 }
 

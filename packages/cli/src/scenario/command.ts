@@ -56,7 +56,7 @@ export interface PlayOptions extends Pick<Context, "signals"> {
   readonly onOutcome?: (outcome: Outcome, stage: Stage) => Promise<void>;
 }
 
-/** Plays a scenario on each protocol in turn. Returns null if the user interrupted it. */
+/** Returns null if the user interrupted the scenario. */
 export async function playScenario(options: PlayOptions): Promise<readonly Outcome[] | null> {
   const { scenario, protocol: asked, withoutLies, stageFor, onStage, onEntry, onOutcome } = options;
   const supported = scenario.plays.map(({ protocol }) => protocol);

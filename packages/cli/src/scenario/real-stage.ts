@@ -113,7 +113,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   };
 }
 
-/** Judges the events up to `until`, a time from `traceNow`. */
+/** `until` is a time from `traceNow`. */
 function judgeTraces(cluster: Cluster, until: number) {
   const trace = new ClusterTrace(cluster.dir, cluster.config, until);
   const events: TraceEvent[] = [];

@@ -9,12 +9,12 @@ export interface SeedTask {
   readonly seed: number;
   /** The earlier seed from which this one copies most options, or null. */
   readonly like: number | null;
-  /** A seed that fails runs twice, to find out whether a user's program is deterministic. This forces the second run. */
+  /** Runs the seed twice even if it passes, to find out whether a user's program is deterministic. */
   readonly isRepeated: boolean;
 }
 
 export interface SeedOutcome extends SimulationReport, Omit<SeedTask, "isRepeated"> {
-  /** What a user's program did differently when the seed ran again. The first seed runs twice even if it passes. */
+  /** What a user's program did differently when the seed ran again. */
   readonly different: string | null;
 }
 

@@ -52,7 +52,7 @@ export interface HuntEnd extends HuntCounts {
   readonly missing: string | null;
 }
 
-/** Replicas have many reasons to refuse a message. `never` lists the reasons that no run of the search has reached. */
+/** `never` lists the reasons for which no replica refused a message in any run. */
 export function coverageOf(situations: ReadonlySet<string>, protocol: string) {
   const seen = new Set([...situations].map(reasonIn));
   const reasons = Object.keys(protocolNamed(protocol).explanations.reasons);

@@ -18,7 +18,6 @@ export class ResultsFolder {
     });
   }
 
-  /** @throws CliError if the file cannot be written */
   write(name: string, text: string): string {
     const file = path.join(this.path, name);
     saveFile(file, "--out", text);

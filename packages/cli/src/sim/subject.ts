@@ -17,7 +17,7 @@ export type PinFlags = { readonly [Name in (typeof SHORT)[number]]?: string | un
 /** The pinned options with their values as text, for worker threads and suggested commands. */
 export type PinTexts = Readonly<Record<string, string>>;
 
-/** In the order of `PLAN_OPTIONS`. @throws CliError if an option does not exist or is given twice */
+/** In the order of `PLAN_OPTIONS`. */
 export function pinTextsOf(flags: PinFlags): PinTexts {
   const texts = new Map<string, string>();
   const short = SHORT.flatMap((name) => (flags[name] === undefined ? [] : `${name}=${flags[name]}`));
@@ -30,7 +30,7 @@ export function pinTextsOf(flags: PinFlags): PinTexts {
   return Object.fromEntries([...texts].sort(([a], [b]) => NAMES.indexOf(a) - NAMES.indexOf(b)));
 }
 
-/** Also loads a user's own service, and starts a protocol that is a program. @throws CliError if a value is invalid */
+/** Also loads a user's own service, and starts a protocol that is a program. */
 export async function pinsOf(texts: PinTexts): Promise<Pins> {
   allowOwnModules();
   const { service, protocol = DEFAULT_PROTOCOL } = texts;
@@ -62,7 +62,6 @@ const FILE_BYTES_MAX = 64 * 1024 * 1024;
 
 const COMPLETE = "a transcript already contains its seed and all options; omit either the file or the other flags";
 
-/** The run to replay or shrink: a seed's plan or a transcript. @throws CliError */
 export async function subjectOf(file: string | undefined, { seed, ...flags }: PinFlags & { seed?: number | undefined }) {
   const texts = pinTextsOf(flags);
   if (file === undefined) {

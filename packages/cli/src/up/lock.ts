@@ -54,7 +54,6 @@ export function requestDown(dir: string): void {
   writeFileSync(downMark(dir), "", { mode: 0o600 });
 }
 
-/** Calls `onAsked` when the user next runs `bft down`. */
 export function watchDown(dir: string, onAsked: () => void) {
   rmSync(downMark(dir), { force: true });
   const isAsked = () => existsSync(downMark(dir));

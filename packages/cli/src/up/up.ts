@@ -140,7 +140,7 @@ async function stayWith({ cluster, output }: Start, showsDashboard: boolean, unt
   return printFeed(cluster, output, until);
 }
 
-/** If the user sends a second signal while the replicas are stopping, this kills them. */
+/** A second signal kills the replicas that are still stopping. */
 async function stop({ cluster, isDownAsked, output }: Start, signals: Signals): Promise<void> {
   const byDown = isDownAsked();
   const stopping = stopAll(cluster);
@@ -201,7 +201,7 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
   return { config, created: true };
 }
 
-/** Refuses a cluster on several machines. Even --fresh must not delete its folder, which might hold the only copy of a key. */
+/** Even --fresh must not delete the folder, because it might hold the only copy of a key. */
 function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
   const isOperators = existsSync(new ClusterPaths(dir).operatorKey);
@@ -211,7 +211,7 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   throw new CliError("several-machines", `the cluster in ${dir} runs on several machines; ${next}`);
 }
 
-/** Refuses a folder with replicas' data but without cluster.json, because a new cluster would ignore that data. */
+/** If the folder has replicas' data but no cluster.json, a new cluster would ignore that data. */
 function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
   // When bft deletes a cluster, it begins with the folder of the spare cluster.json. If that folder is gone, the data is only a leftover.

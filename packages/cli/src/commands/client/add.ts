@@ -16,7 +16,7 @@ export default folderCommand({
     const { name } = args;
     if (!PROGRAM_NAME.test(name)) throw misuse(`"${name}" is not a name; use up to 64 letters, digits, dots and hyphens`);
     const { id, text } = await clientFile(flags.dir, name);
-    // If the user redirects the secret key to a file, the shell usually lets all users read that file. Restrict it to its owner.
+    // If the user redirects the secret key to a file, the shell usually lets all users read that file.
     if (fstatSync(process.stdout.fd).isFile()) fchmodSync(process.stdout.fd, 0o600);
     process.stdout.write(flags.json ? `${JSON.stringify(JSON.parse(text))}\n` : text);
     output.hint(`${name} is client ${id}; list all such clients with: bft client list${dirFlag(flags.dir)}`);

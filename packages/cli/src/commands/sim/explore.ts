@@ -13,7 +13,7 @@ import { explaining, pinsOf, pinTextsOf } from "../../sim/subject.js";
 import { type Line, span } from "../../terminal/line.js";
 import { compact, counted, timeSpan } from "../../terminal/text.js";
 
-/** The last line of the output. docs/explore.md says why the search can merge these cases. */
+/** docs/explore.md says why the search can merge these cases. */
 const MERGED =
   "merged: messages that nobody can tell apart, orders of votes that make no difference, and states that can do no more than earlier ones";
 

@@ -12,7 +12,6 @@ import { explaining, subjectOf } from "../../sim/subject.js";
 import type { Signals } from "../../terminal/signals.js";
 import { counted } from "../../terminal/text.js";
 
-/** A transcript leaves out the trace if it has more lines than this. */
 const TRACE_LINES_MAX = 400;
 
 export default command({
@@ -39,7 +38,7 @@ export default command({
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);
-    // Catch signals before printing anything. If the user presses Ctrl-C after the first line, a transcript must still be saved.
+    // Catch signals before printing anything, so that Ctrl-C after the first line still saves a transcript.
     const caught = signals();
     output.note(`${name}: `, ...verdictLine(violation));
     const { plan, runs, minimal, interrupted } = await search(whole, violation, flags.runs, caught).finally(caught.dispose);

@@ -34,7 +34,7 @@ interface HttpOptions {
   readonly openapi: object;
 }
 
-/** The methods for each path. HEAD works wherever GET does (RFC 9110, §9.1), and OPTIONS everywhere. */
+/** HEAD works wherever GET does (RFC 9110, §9.1), and OPTIONS everywhere. */
 const METHODS: Readonly<Record<string, "GET" | "POST">> = { "/operations": "POST", "/health": "GET", "/openapi.json": "GET" };
 const ALLOWED = { GET: "GET, HEAD, OPTIONS", POST: "POST, OPTIONS", "*": "GET, HEAD, POST, OPTIONS" };
 
@@ -91,7 +91,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
   async function answer(request: IncomingMessage, accept: (() => void) | null): Promise<Reply> {
     const { path, host } = targetOf(request);
     const { origin, authorization } = request.headers;
-    // If a token is needed, the Host header is not checked. So programs can use any name for this machine, such as a proxy's.
+    // With a token, programs can use any name for this machine, such as a proxy's.
     const foreign = isToken === null ? whyForeign(host, origin) : null;
     if (foreign !== null) throw new Refusal(403, "foreign", foreign);
     if (isToken !== null && !isToken(bearerOf(authorization))) {

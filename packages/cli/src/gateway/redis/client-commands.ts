@@ -95,7 +95,7 @@ function kill(session: Session, args: Args) {
   return replying(isOld ? OK : count, endsOwn);
 }
 
-/** Returns one line of CLIENT LIST. Fields about Redis's internals, such as its buffers, have fixed values. */
+/** One line of CLIENT LIST. Fields about Redis's internals, such as its buffers, have fixed values. */
 function lineOf(peer: Peer): string {
   const { session, socket, since, heardAt, receivedBytes } = peer;
   const secondsFrom = (time: number) => Math.floor((performance.now() - time) / 1000);

@@ -56,7 +56,7 @@ export interface OperationStep {
   readonly deadline: number;
 }
 
-/** Executes an operation on the cluster, and returns its value. @throws ReplyError if it is rejected or not answered */
+/** @throws ReplyError if the cluster rejects the operation or does not answer */
 export type Ask = (operation: string, deadline?: number) => Promise<string | null>;
 
 export function replying(reply: Reply, isLast = false) {

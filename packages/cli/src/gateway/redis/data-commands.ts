@@ -124,7 +124,7 @@ function countOf(word: string): Command {
 
 const pageOf = (text: string | null): KeysPage => JSON.parse(text ?? '{"keys":[],"next":null}') as KeysPage;
 
-/** Calls `add` with each page of keys. `add` returns the reply for all pages so far. */
+/** `add` gets each page of keys, and returns the reply for all pages so far. */
 function allKeys(isQueued: boolean, add: (keys: readonly string[]) => Reply): Step {
   const firstPage = `keys ${PAGE_KEYS}`;
   if (isQueued)

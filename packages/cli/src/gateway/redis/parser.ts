@@ -21,7 +21,7 @@ export class ProtocolError extends Error {
 export type Words = readonly Buffer[] | "too-large";
 
 export class CommandParser {
-  /** The data that has not been parsed yet. It stays in pieces, because joining them on each arrival would copy it again and again. */
+  /** Unparsed data stays in pieces, because joining them on each arrival would copy it again and again. */
   #pieces: readonly Buffer[] = [];
   bytes = 0;
   #hasBegun = false;
@@ -41,7 +41,7 @@ export class CommandParser {
     return this.#commands.next().value ?? null;
   }
 
-  /** Yields each command. All generators of this class yield null when they need more bytes. */
+  /** All generators of this class yield null when they need more bytes. */
   *#read(): Generator<Words | null, undefined> {
     for (;;) {
       const line = yield* this.#line();

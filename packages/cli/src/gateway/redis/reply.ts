@@ -1,4 +1,4 @@
-/** A reply in the Redis protocol. Strings and bytes are sent as bulk strings. */
+/** Strings and bytes are sent as bulk strings. */
 export type Reply =
   | null
   | number

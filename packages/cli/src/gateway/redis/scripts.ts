@@ -6,7 +6,7 @@ import { type Args, asciiOf, deadlineOf, type ExpiryOption, integerOf, keyOf, lo
 /** A lock is a key whose value is its owner's token. */
 type Lock = Readonly<Record<"key" | "token", string>>;
 
-/** What a script does with a lock. `times` are the script's arguments after the token. */
+/** `times` are the script's arguments after the token. */
 type Use = (lock: Lock, times: Args, now: Now) => OperationStep;
 
 function ifOwner({ key, token }: Lock, operation: string, deadline?: number): OperationStep {
@@ -44,7 +44,7 @@ const KNOWN: ReadonlyMap<string, Use> = new Map([
   ["e950836ed1e694540c503ef9972b8de518044d3b", releaseOrExplain],
 ]);
 
-/** Most other libraries send a script that compares the token, then deletes the key or sets its expiry. This matches such scripts. */
+/** Most other libraries send a script that compares the token, then deletes the key or sets its expiry. */
 const COMPARED =
   /^if ?\(? ?redis\.call\( ?'get' ?, ?KEYS\[1\] ?\) ?== ?ARGV\[1\] ?\)? ?then return redis\.call\( ?'(del|expire|pexpire)' ?, ?KEYS\[1\] ?(, ?ARGV\[2\] ?)?\) ?;? ?(?:else return 0 ?;? ?end|end ?;? ?return 0) ?;?$/i;
 
@@ -55,7 +55,7 @@ function recognised(script: string): Use | null {
   return uses[word.toLowerCase()] ?? null;
 }
 
-/** The gateway remembers this many scripts. A program sends its script again if the gateway has forgotten it. */
+/** A program sends its script again if the gateway has forgotten it. */
 const LOADED_MAX = 1000;
 
 /** Services can't run Lua, but libraries release locks with Lua scripts. So the gateway recognizes the usual scripts. */

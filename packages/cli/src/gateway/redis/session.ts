@@ -156,7 +156,7 @@ export class Session {
       throw new ReplyError(`ERR there is no database ${this.database}, only database 0; send SELECT 0 to use it`);
   }
 
-  /** Call this once for each command, after `step`. Returns true if the program wants no reply to it. */
+  /** True if the program wants no reply to the command. Call this once after each `step`. */
   takesSilence(): boolean {
     if (this.unwantedReplies === 0) return false;
     this.unwantedReplies -= 1;

@@ -5,7 +5,7 @@ export type Args = readonly Buffer[];
 export type Word = Buffer | undefined;
 
 const EMPTY = Buffer.alloc(0);
-/** The kv service accepts deadlines up to the year 287396. The gateway shortens later deadlines to that limit. */
+/** The kv service accepts deadlines up to the year 287396. */
 const DEADLINE_MAX = BigInt(Number.MAX_SAFE_INTEGER - 1);
 
 export const asciiOf = (word: Word): string => (word ?? EMPTY).toString("latin1");
