@@ -65,7 +65,7 @@ export * from "./recording/replay.js";
 export * from "./succession/backup.js";
 export * from "./succession/change-members.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./succession/earlier-clusters.js";
-export { decodeText, jsonOf, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
+export { decodeText, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
 export { ClusterTrace } from "./trace/cluster-trace.js";
 export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";
 export type { TraceWindow } from "./trace/segments.js";

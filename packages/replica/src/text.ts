@@ -14,7 +14,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { ascending } from "@bft/core";
+import { ascending, jsonIn } from "@bft/core";
 import * as v from "valibot";
 import { ignoring, orNull } from "./errors.js";
 
@@ -95,21 +95,13 @@ export class LineDecoder {
 
 export const natural = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
-export function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
 export function readAs<Schema extends v.GenericSchema>(schema: Schema, value: unknown): v.InferOutput<Schema> | null {
   const read = v.safeParse(schema, value);
   return read.success ? read.output : null;
 }
 
 export function readJson<Schema extends v.GenericSchema>(schema: Schema, text: string): v.InferOutput<Schema> | null {
-  return readAs(schema, jsonOf(text));
+  return readAs(schema, jsonIn(text));
 }
 
 export function namesIn(folder: string): readonly string[] {

@@ -1,8 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { median } from "@bft/core";
-import { jsonOf } from "@bft/replica";
+import { jsonIn, median } from "@bft/core";
 import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
@@ -44,7 +43,7 @@ async function speedOf(command: string): Promise<number> {
   const child = spawn(`${command} --json`, { shell: true, stdio: ["ignore", "pipe", "pipe"] });
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
   const last = stdout.trim().split("\n").at(-1) ?? "";
-  const speed = Number(Object(jsonOf(last)).clients?.operationsPerSecond);
+  const speed = Number(Object(jsonIn(last)).clients?.operationsPerSecond);
   if (speed > 0) return speed;
   const why = last || stderr.trim().split("\n").at(-1) || "it printed nothing";
   throw new CliError("no-figure", `${command} reported no throughput: ${why.slice(0, 300)}`);

@@ -1,7 +1,6 @@
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { getOrCreate } from "@bft/core";
-import { jsonOf } from "@bft/replica";
+import { getOrCreate, jsonIn } from "@bft/core";
 
 /** The newest lines of a history are enough to compute a median. */
 const READ_BYTES_MAX = 64 << 10;
@@ -45,7 +44,7 @@ export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
 }
 
 function answered(waiting: Map<number, number>, line: string): readonly number[] {
-  const { at, kind, timestamp, from } = Object(jsonOf(line)) as Readonly<Record<string, unknown>>;
+  const { at, kind, timestamp, from } = Object(jsonIn(line)) as Readonly<Record<string, unknown>>;
   if (typeof at !== "number" || typeof timestamp !== "number") return [];
   if (kind === "invoked") waiting.set(timestamp, at);
   // If a fast read gets too few matching answers, the client submits it again. Measure from the first attempt.

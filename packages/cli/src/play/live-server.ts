@@ -9,7 +9,7 @@ import { chartOf } from "../chart/trace.js";
 import type { Cluster } from "../cluster/cluster.js";
 import { followedCluster } from "../cluster/followed-cluster.js";
 import { areCut } from "../cluster/model/links.js";
-import { isHonest, type Observation } from "../cluster/model/model.js";
+import { isHonest, lastExecutedBy, type Observation } from "../cluster/model/model.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { makeFault } from "../faults/faults.js";
 import { bodyOf } from "../gateway/http/body.js";
@@ -98,7 +98,7 @@ const SEQS_SHOWN = 3;
 async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
   const { protocol, faults } = cluster.config;
   const { replicas } = await lookAt(cluster);
-  const executed = Math.max(0, ...replicas.map(executedBy));
+  const executed = Math.max(0, ...replicas.map(lastExecutedBy));
   const latest = executed > seen && executed > 0 ? await latestChart(cluster) : null;
   // After a change of the members, the latest chart can still show the old members.
   const isOld = latest !== null && latest.replicas !== replicas.length;
@@ -113,7 +113,7 @@ async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
       up: replica.answers,
       leader: replica.status?.machine.primary ?? null,
       election: replica.status?.machine.viewChange?.votes ?? null,
-      lastExecuted: executedBy(replica),
+      lastExecuted: lastExecutedBy(replica),
       lie: replica.status?.behaviour ?? null,
     })),
     groups: groupsOf(replicas),
@@ -121,12 +121,8 @@ async function liveState(cluster: Cluster, seen: number): Promise<LiveState> {
   };
 }
 
-function executedBy({ status }: Observation): number {
-  return status?.machine.lastExecuted ?? 0;
-}
-
 export function isComplete({ executions }: Pick<Chart, "executions">, last: number, replicas: readonly Observation[]): boolean {
-  const expected = replicas.filter((replica) => isHonest(replica) && executedBy(replica) >= last);
+  const expected = replicas.filter((replica) => isHonest(replica) && lastExecutedBy(replica) >= last);
   return expected.every(({ id }) => executions.some(({ replica, seq }) => replica === id && seq === last));
 }
 

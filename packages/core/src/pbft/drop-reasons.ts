@@ -14,7 +14,7 @@ export const DROP_REASONS = {
   ...shared("§4.1", "not-from-the-client", "unknown-client", "not-for-a-replica"),
   // Replicas pass on new-views. So a primary that lost its disk can receive its own new-view.
   "own-message": timing("this replica signed it itself; the others return it if this replica has lost its disk", "§4.4"),
-  relayed: fault("its signer did not deliver it, and only requests and new-views can be relayed", "§4"),
+  relayed: fault("its signer did not deliver it, and only requests, new-views and conflicting pre-prepares can be relayed", "§4"),
   ...shared("§4.1", "request-too-large", "request-already-executed", "request-too-old"),
   ...shared("§4.1", "cluster-ended", "request-known", "client-window-full"),
   "state-behind": timing(

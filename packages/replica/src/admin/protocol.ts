@@ -1,8 +1,9 @@
 import type { Socket } from "node:net";
+import { jsonIn } from "@bft/core";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "../collection/offered-files.js";
 import { reasonOf } from "../errors.js";
-import { jsonOf, readAs } from "../text.js";
+import { readAs } from "../text.js";
 import { type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
 
 const LINE_BYTES_MAX = 16 << 20;
@@ -71,7 +72,7 @@ export function readJsonLines(socket: Socket, onLine: (value: unknown) => void):
     rest = lines.pop() ?? "";
     if (rest.length > LINE_BYTES_MAX) return void socket.destroy();
     for (const line of lines) {
-      const value = jsonOf(line);
+      const value = jsonIn(line);
       if (value === undefined) return void socket.destroy();
       onLine(value);
     }

@@ -1,5 +1,5 @@
 import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { clientId, clientPrincipal, isOwnModule, range, without } from "@bft/core";
+import { clientId, clientPrincipal, isOwnModule, jsonIn, range, without } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { type Keyring, parseKeyFile } from "@bft/net";
 import * as v from "valibot";
@@ -10,7 +10,7 @@ import { ClusterPaths } from "../cluster/paths.js";
 import { serviceInUse } from "../cluster/service.js";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { type Lock, takeLock } from "../processes/lock.js";
-import { decodeText, jsonOf, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "../text.js";
+import { decodeText, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "../text.js";
 
 export interface ClientHome {
   readonly config: ClusterConfig;
@@ -109,7 +109,7 @@ export async function clientFile(dir: string, name: string): Promise<{ readonly 
     throw new ClusterError("refused", `${dir} has no client's key; use this command in the operator's folder`);
   const id = clientsElsewhere(dir).get(name) ?? giveAway(paths, config.clients.length, name);
   const protocol = isOwnModule(config.protocol) ? readCode(dir, paths.protocol).toString() : null;
-  const key = jsonOf(readFileSync(paths.clientKey(id), "utf8"));
+  const key = jsonIn(readFileSync(paths.clientKey(id), "utf8"));
   const { usage } = serviceInUse(dir, config);
   const file: v.InferInput<typeof clientFileSchema> = { version: 1, name, id, cluster: config, key, usage, protocol };
   return { id, text: `${JSON.stringify(file, null, 2)}\n` };

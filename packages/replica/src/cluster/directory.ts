@@ -1,12 +1,12 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename } from "node:path";
-import { isOwnModule, objectOf, range, truthy } from "@bft/core";
+import { isOwnModule, jsonIn, objectOf, range, truthy } from "@bft/core";
 import { addProtocol, type OwnProtocol } from "@bft/core/protocols";
 import { OPERATOR } from "@bft/net";
 import * as v from "valibot";
 import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { freePorts, givenPorts } from "../ports.js";
-import { decodeText, jsonOf, jsonProblem, makeFolder, namesIn, numbersIn, readAs, replaceFile, TextError } from "../text.js";
+import { decodeText, jsonProblem, makeFolder, namesIn, numbersIn, readAs, replaceFile, TextError } from "../text.js";
 import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSIONS } from "./config.js";
 import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
 import { defaultExportOf, readCode } from "./own-module.js";
@@ -28,14 +28,14 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
     if (clusterExists(dir) && systemCode(error) === "ENOENT") {
       const remedy = existsSync(new ClusterPaths(paths.converted).config)
         ? `its conversion to this release was interrupted; to continue: bft up${dirFlag(dir)}`
-        : remedyOf(dir, paths.config, (copy) => jsonOf(copy.toString()) !== undefined);
+        : remedyOf(dir, paths.config, (copy) => jsonIn(copy.toString()) !== undefined);
       throw new ClusterError("cluster-damaged", `${paths.config} is missing; ${remedy}`);
     }
     if (systemCode(error) === "ENOENT" || systemCode(error) === "ENOTDIR")
       throw new ClusterError("no-cluster", `there is no cluster in ${dir}; start one with: bft up${dirFlag(dir)}`);
     throw new ClusterError("cluster-damaged", `the cluster cannot be read; ${reasonOf(error)}`, { cause: error });
   }
-  const json = jsonOf(text);
+  const json = jsonIn(text);
   const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
   if (!VERSIONS.includes(version)) {
     const earlier = `an earlier release of bft; to convert it, start it with: bft up${dirFlag(dir)}`;
@@ -49,7 +49,7 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
 
   function damaged(problem: string): ClusterError {
     const copy = intactCopy(dir, paths.config, (bytes) => {
-      const copied = jsonOf(bytes.toString());
+      const copied = jsonIn(bytes.toString());
       loadOwnProtocol(paths, copied);
       return !("problem" in parseClusterConfig(copied));
     });

@@ -1,22 +1,10 @@
 import { existsSync, rmSync } from "node:fs";
 import { open, rename } from "node:fs/promises";
 import { dirname } from "node:path";
-import {
-  DamageError,
-  type Digest,
-  decodeNode,
-  type Entry,
-  encodeLeaf,
-  type Leaf,
-  leavesOf,
-  type Snapshot,
-  StoredLeaf,
-  sizeOf,
-  treeOfLeaves,
-  trieAppend,
-} from "@bft/core";
+import type { Digest, Entry, Leaf, Snapshot } from "@bft/core";
+import { DamageError, decodeNode, encodeLeaf, jsonIn, leavesOf, StoredLeaf, sizeOf, treeOfLeaves, trieAppend } from "@bft/core";
 import * as v from "valibot";
-import { jsonOf, natural, readAs } from "../text.js";
+import { natural, readAs } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 
 /** Encoding a group blocks the replica for about a millisecond. */
@@ -127,7 +115,7 @@ export function readState(path: string, heads = 0, isTrusted = false) {
       continue;
     }
     const [first, ...encoded] = records;
-    const content = jsonOf(String(first));
+    const content = jsonIn(String(first));
     const about = readAs(leavesSchema, content)?.leaves;
     if (Array.isArray(content)) root = withEntries(root, content);
     else if (about?.length !== encoded.length) last = readAs(endSchema, content);

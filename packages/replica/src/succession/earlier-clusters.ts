@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
-import { type Beginning, provenBeginning, range, replicaId, replicaPrincipal, successionCodec, toHex } from "@bft/core";
+import { type Beginning, jsonIn, provenBeginning, range, replicaId, replicaPrincipal, successionCodec, toHex } from "@bft/core";
 import { type EndedCluster, encodeEnvelopeFrame, type PrincipalKey, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.js";
@@ -10,7 +10,6 @@ import { ClusterPaths } from "../cluster/paths.js";
 import { ClusterError, ignoring } from "../errors.js";
 import { takeLock } from "../processes/lock.js";
 import {
-  jsonOf,
   linkAt,
   makeFolder,
   namesIn,
@@ -126,7 +125,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   syncFolder(dirname(folder));
 }
 
-const isWhole = (copy: Buffer) => !("problem" in parseClusterConfig(jsonOf(copy.toString())));
+const isWhole = (copy: Buffer) => !("problem" in parseClusterConfig(jsonIn(copy.toString())));
 
 export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "earlier">): readonly EarlierCluster[] {
   const paths = new ClusterPaths(dir);
@@ -135,7 +134,7 @@ export function earlierClusters(dir: string, { earlier }: Pick<ClusterConfig, "e
     // A host's folder lacks the clusters that ended before its replica joined.
     if (!existsSync(folder)) return [];
     const { config: file, proofOfEnd } = new ClusterPaths(folder);
-    const config = parseClusterConfig(jsonOf(textIfThere(file) ?? ""));
+    const config = parseClusterConfig(jsonIn(textIfThere(file) ?? ""));
     if ("problem" in config || config.clusterId !== clusterId)
       throw new ClusterError("cluster-damaged", `${file} is missing or damaged; ${remedyOf(folder, file, isWhole)}`);
     return [{ config, proof: new Uint8Array(readFileSync(proofOfEnd)) }];

@@ -1,7 +1,7 @@
 import { basename, join } from "node:path";
-import { requestText, type TraceEvent } from "@bft/core";
+import { jsonIn, requestText, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import { jsonOf, namesIn } from "../text.js";
+import { namesIn } from "../text.js";
 import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderOf } from "./format.js";
 import { beginningOf, textOf } from "./packing.js";
 import type { TraceReaderOptions } from "./trace-reader.js";
@@ -104,7 +104,7 @@ function sectionsIn(path: string): readonly Section[] {
     if (header !== null) sections.push({ header, events: [], ended: null, damage: null });
     const section = sections.at(-1);
     if (header !== null || section === undefined || section.ended !== null || section.damage !== null) continue;
-    const value = jsonOf(line);
+    const value = jsonIn(line);
     const event = eventOf(value, { client: section.header.client });
     if (event !== null) section.events.push(event);
     else if (v.is(endedSchema, value)) section.ended = value.ended;

@@ -1,7 +1,7 @@
 import { readSync } from "node:fs";
-import type { TraceEvent } from "@bft/core";
+import { jsonIn, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
-import { jsonOf, LineDecoder, natural, openFile, readJson, TextError } from "../text.js";
+import { LineDecoder, natural, openFile, readJson, TextError } from "../text.js";
 import { eventOf, TRACE_VERSION } from "./format.js";
 
 /** The first line of a merged trace, from a real or a simulated cluster (docs/trace-format.md). */
@@ -44,7 +44,7 @@ function* eventsOf(path: string, onDamage: (what: string) => void): Generator<Tr
   try {
     lines.next();
     for (const { number, text } of lines) {
-      const event = eventOf(jsonOf(text));
+      const event = eventOf(jsonIn(text));
       if (event === null) return onDamage(`line ${number} is not an event`);
       yield event;
     }

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
+import { jsonIn } from "@bft/core";
 import { type RingSegment, ringSegments } from "../disk/ring.js";
 import { orNull } from "../errors.js";
-import { jsonOf } from "../text.js";
 import { eventOf, firstTimeIn, headerIn, type SegmentHeader } from "./format.js";
 import { beginningOf, isPacked } from "./packing.js";
 
@@ -57,7 +57,7 @@ export function segmentsOf({ folder, clusterId, boot, shiftMs }: TracePlace, inc
 
 function positionIn(text: string, header: SegmentHeader | null): Position | null {
   if (header === null || !header.begins) return header?.standing ?? null;
-  const events = text.split("\n").map((line) => eventOf(jsonOf(line), { replica: header.replica }));
+  const events = text.split("\n").map((line) => eventOf(jsonIn(line), { replica: header.replica }));
   return events.find((event) => event?.kind === "started") ?? null;
 }
 

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
-import type { TraceEvent } from "@bft/core";
+import { jsonIn, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
 import { ENGINE } from "../processes/process-file.js";
-import { jsonOf, textIfThere } from "../text.js";
+import { textIfThere } from "../text.js";
 import { droppedSchema, eventOf, type SegmentHeader, TRACE_BOUNDS, UNJUDGED } from "./format.js";
 import { isPacked, textOf } from "./packing.js";
 import { linesIn, type Segment, segmentsIn, segmentsOf, type TracePlace, type TraceWindow } from "./segments.js";
@@ -76,7 +76,7 @@ export class TraceReader {
     const isJudged = this.#window.kind === "judged";
     for (const [index, line] of lines.entries()) {
       if (isJudged && UNJUDGED.test(line)) continue;
-      const value = jsonOf(line);
+      const value = jsonIn(line);
       const read = eventOf(value, { replica });
       const event = read === null || shiftMs === 0 ? read : { ...read, at: read.at + shiftMs };
       if (event !== null) {
