@@ -34,6 +34,26 @@ function checkEnglish() {
   return { code: output.length === 0 ? 0 : 1, output: output.join("\n") };
 }
 
+const COMMENT_WIDTH = 120;
+
+/** The formatter doesn't wrap comments. */
+function checkComments() {
+  const files = packageNames.flatMap((name) =>
+    filesIn(inRoot("packages", name, "src")).map((file) => path.join("packages", name, "src", file)),
+  );
+  const isTooWide = (/** @type {string} */ line) => line.length > COMMENT_WIDTH && /^ *(?:\/\/|\/?\*+) (?!biome-)/.test(line);
+  const output = files
+    .filter((file) => /\.tsx?$/.test(file))
+    .flatMap((file) =>
+      readFileSync(inRoot(file), "utf8")
+        .split("\n")
+        .flatMap((line, index) =>
+          isTooWide(line) ? [`${file}:${index + 1}: wrap this comment at ${COMMENT_WIDTH} columns`] : [],
+        ),
+    );
+  return { code: output.length === 0 ? 0 : 1, output: output.join("\n") };
+}
+
 /** @type {Record<string, () => Promise<import("./lib/child.mjs").Outcome>>} */
 const checks = {
   "lint and format": () =>
@@ -41,6 +61,7 @@ const checks = {
   // The cache keeps what Knip has read in files that have not changed.
   "unused code": () => runTool("knip/bin/knip.js", ["--no-progress", "--no-config-hints", "--cache"], { capture: true }),
   english: async () => checkEnglish(),
+  "the width of comments": async () => checkComments(),
   "the address of the repository": async () => {
     const wrong = wrongAddresses().map(({ file }) => `${file} has another address than package.json`);
     return { code: wrong.length, output: wrong.join("\n") };

@@ -42,8 +42,8 @@ export interface Result {
 /** A request that the cluster executed. */
 export interface ExecutedRequest {
   /**
-   * The request's position in the sequence of executed batches. Requests from the same batch share a position, but are still
-   * returned in the order of their execution.
+   * The request's position in the sequence of executed batches.
+   * Requests from the same batch share a position, but are still returned in the order of their execution.
    */
   readonly seq: number;
   readonly operations: readonly string[];
@@ -106,7 +106,8 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
         if (leftMs <= 0) throw new ClusterError("window-full", `earlier calls had no answer within ${callMs / 1000} s`, false);
         const answer = client.submit(operations, { timeoutMs: leftMs, linger: false, readOnly });
         const outcome = await orAborted(end, answer, () => ended(!readOnly)).catch((error: unknown) => {
-          // Requests of aborted calls can still be open, so the client can be at its limit despite the semaphore. Try again soon.
+          // Requests of aborted calls can still be open, so the client can be at its limit despite the semaphore.
+          // Try again soon.
           if (error instanceof ReplicaError && error.code === "window-full") return null;
           return rethrow(error, readOnly);
         });
@@ -148,7 +149,9 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
   };
 }
 
-/** True for the requests that bft itself sends for a backup or a change of the members. The service does not see them. */
+/**
+ * True for the requests that bft itself sends for a backup or a change of the members. The service does not see them.
+ */
 function isOfBft(operations: readonly string[]): boolean {
   return isSuccession(operations) || operations.every((operation) => operation === NO_OPERATION);
 }
@@ -161,18 +164,20 @@ export interface Cluster {
    */
   submit(operation: string, options?: CallOptions): Promise<string | null>;
 
-  /** Submits several operations, and returns one result for each. They are executed in order, with no others in between. */
+  /**
+   * Submits several operations, and returns one result for each. They are executed in order, with no others in between.
+   */
   submitAll(operations: readonly string[], options?: CallOptions): Promise<readonly Result[]>;
 
   /**
-   * Executes a read-only operation. If the cluster has fast reads, it can answer without first agreeing on the operation's
-   * position among the other requests. The result is always up to date.
+   * Executes a read-only operation. If the cluster has fast reads, it can answer without first agreeing on the
+   * operation's position among the other requests. The result is always up to date.
    */
   read(operation: string, options?: CallOptions): Promise<string | null>;
 
   /**
-   * Returns every request that the cluster executes from now on, in order. `signal` ends the iteration. If a request was missed,
-   * the iteration throws a ClusterError with the code `missed`.
+   * Returns every request that the cluster executes from now on, in order. `signal` ends the iteration.
+   * If a request was missed, the iteration throws a ClusterError with the code `missed`.
    */
   executed(options?: CallOptions): Promise<AsyncIterable<ExecutedRequest>>;
 

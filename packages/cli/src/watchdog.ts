@@ -4,8 +4,8 @@ import { workerData } from "node:worker_threads";
 import { LIMITS, PLACES, REASONS } from "./grade/limits.js";
 
 /**
- * A worker thread of `bft grade`. The main thread is blocked while it waits for a program. So this thread ends programs that take too
- * long, need too much memory, or write too much to stderr.
+ * A worker thread of `bft grade`. The main thread is blocked while it waits for a program.
+ * So this thread ends programs that take too long, need too much memory, or write too much to stderr.
  */
 const { shared, folder } = workerData as { readonly shared: SharedArrayBuffer; readonly folder: string };
 const places = new BigInt64Array(shared);

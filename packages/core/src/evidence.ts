@@ -32,7 +32,10 @@ type Contradiction = Readonly<{ rule: Rule; view: number | null; seq: number | n
 
 export type Finding<Tag> = Readonly<{ accused: number; first: Tag; second: Tag }> & Contradiction;
 
-/** A subject is a question, such as "the prepare for view 2 and number 7". A correct replica signs only one value for it. */
+/**
+ * A subject is a question, such as "the prepare for view 2 and number 7".
+ * A correct replica signs only one value for it.
+ */
 type Commitment = Contradiction & Readonly<{ subject: string; value: unknown }>;
 
 function commitment(rule: Rule, view: number | null, seq: number | null, value: unknown, subject = `${view} ${seq}`): Commitment {
@@ -59,7 +62,8 @@ function commitmentsIn({ statement, payload, reply }: Deposition<unknown>): read
     case "accept":
       return statement.values.map(({ seq, digest }) => commitment("two-proposals", statement.view, seq, digest));
     default:
-      // Other messages prove no lie. For example, a lying Raft leader can make a correct replica acknowledge two entries in one slot.
+      // Other messages prove no lie.
+      // For example, a lying Raft leader can make a correct replica acknowledge two entries in one slot.
       return [];
   }
 }
@@ -68,7 +72,10 @@ function equal(a: unknown, b: unknown): boolean {
   return a instanceof Uint8Array && b instanceof Uint8Array ? bytesEqual(a, b) : JSON.stringify(a) === JSON.stringify(b);
 }
 
-/** Finds a view-change that omits a prepared batch (§4.4). A commit from the same replica proves that the batch was prepared. */
+/**
+ * Finds a view-change that omits a prepared batch (§4.4).
+ * A commit from the same replica proves that the batch was prepared.
+ */
 function hiddenCertificate(a: Statement, b: Statement): Contradiction | null {
   if (a.kind === "view-change") return b.kind === "commit" ? hiddenCertificate(b, a) : null;
   if (a.kind !== "commit" || b.kind !== "view-change") return null;
@@ -86,7 +93,10 @@ const KEPT_PART = 0.9;
 const VIEW_CHANGES_MAX = 100;
 
 class Signer<Tag> {
-  /** The first message about each subject. Its signature is unchecked: if it turns out to be forged, a genuine message replaces it. */
+  /**
+   * The first message about each subject.
+   * Its signature is unchecked: if it turns out to be forged, a genuine message replaces it.
+   */
   readonly messages = new Map<string, Deposition<Tag>>();
   readonly viewChanges: Deposition<Tag>[] = [];
   highestWanted = 0;

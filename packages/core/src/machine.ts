@@ -47,7 +47,9 @@ export interface Codec<M extends MessageBase = MessageBase> {
   decode(payload: Uint8Array): Decoded<M>;
 }
 
-/** What a machine needs from its host. `sign` and `verify` add a domain tag, the protocol version and the cluster id. */
+/**
+ * What a machine needs from its host. `sign` and `verify` add a domain tag, the protocol version and the cluster id.
+ */
 export interface Ports {
   hash(bytes: Uint8Array): Digest;
   /** The same payload always gets the same 64 bytes (Ed25519). */
@@ -68,7 +70,10 @@ export const HAND_OVER_TIMER = "hand-over";
 
 /** The host carries out the effects in order. Some only inform people, traces and checkers. */
 export type Effect<M extends MessageBase = MessageBase> = Readonly<
-  /** The host writes the record before it sends any later message. `sync` can be false if a quorum already has the record's data. */
+  /**
+   * The host writes the record before it sends any later message.
+   * `sync` can be false if a quorum already has the record's data.
+   */
   | { kind: "persist"; record: Uint8Array; sync: boolean }
   | { kind: "send"; to: ReplicaId; signed: SignedOf<M> }
   | { kind: "broadcast"; signed: SignedOf<M> }
@@ -92,8 +97,8 @@ export interface SavedCheckpoint {
   readonly state: Snapshot;
   readonly records: readonly Uint8Array[];
   /**
-   * True if the earlier records don't lead to this state. The state must then be durable before any later message is sent. Raft's snapshots
-   * don't set this flag.
+   * True if the earlier records don't lead to this state.
+   * The state must then be durable before any later message is sent. Raft's snapshots don't set this flag.
    */
   readonly isFetched?: boolean;
 }
@@ -110,7 +115,10 @@ export interface Machine<M extends MessageBase = MessageBase> {
   inspect(): MachineStatus;
   /** The replicated state. The service's keys begin with `s/`. */
   state(): Snapshot;
-  /** Everything that decides what the machine does next, except clocks and limits. `bft sim explore` compares machines by it. */
+  /**
+   * Everything that decides what the machine does next, except clocks and limits.
+   * `bft sim explore` compares machines by it.
+   */
   memory?(): unknown;
 }
 
@@ -143,7 +151,10 @@ export interface MachineStatus {
   readonly retained: Retained;
 }
 
-/** The progress of one sequence number (§4.2). If there is only one round of votes, `prepares` is empty or equal to `commits`. */
+/**
+ * The progress of one sequence number (§4.2).
+ * If there is only one round of votes, `prepares` is empty or equal to `commits`.
+ */
 export interface SlotStatus {
   readonly seq: number;
   /** The view of the votes below. For a committed batch, this is the view in which it committed. */

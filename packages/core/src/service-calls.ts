@@ -16,7 +16,10 @@ import { changeCode, isCodeOperation, type ServiceHost, serviceNow } from "./ser
 import { PrefixStore, type Store } from "./store/store.js";
 import { arrayIn, isWireText, quotedLength } from "./wire/text.js";
 
-/** Limits the results of one request. A leaf of the state tree can hold the results of 16 requests, and must fit into a message. */
+/**
+ * Limits the results of one request.
+ * A leaf of the state tree can hold the results of 16 requests, and must fit into a message.
+ */
 const RESULTS_BYTES_MAX = 262_144;
 
 const TOO_MANY_STEPS = `the operations of this request used more than ${grouped(REQUEST_STEPS_MAX)} steps; submit fewer operations per request`;
@@ -73,10 +76,15 @@ function checked(result: OperationResult, bytesMax: number): OperationResult {
   return bytes > bytesMax ? refused(`the result has ${bytes} bytes, but this request has only ${bytesMax} bytes left`) : result;
 }
 
-/** Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys. */
+/**
+ * Marks the first operation of a request that has an idempotency key. The state stores the results for the latest keys.
+ */
 const MARK = "\0once ";
 
-/** This operation is ordered, but fails for lack of an idempotency key. `bft backup` copies the data at its sequence number. */
+/**
+ * This operation is ordered, but fails for lack of an idempotency key.
+ * `bft backup` copies the data at its sequence number.
+ */
 export const NO_OPERATION = MARK;
 
 /** After this many keys, each new key replaces the oldest one. */

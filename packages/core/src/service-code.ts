@@ -6,12 +6,16 @@ import { type MerkleStore, PrefixStore, type Store } from "./store/store.js";
 import { jsonIn, splitOnce } from "./wire/text.js";
 
 /**
- * The operator can change the service's code while the cluster runs. The code travels in ordinary requests and becomes part of
- * the replicated state. So every replica switches to it after the same request, even a replica that recovers or joins later.
+ * The operator can change the service's code while the cluster runs.
+ * The code travels in ordinary requests and becomes part of the replicated state.
+ * So every replica switches to it after the same request, even a replica that recovers or joins later.
  */
 const MARK = "\0code ";
 
-/** A piece fits into a request and into a leaf of the state tree. It never splits a surrogate pair, which the store would refuse. */
+/**
+ * A piece fits into a request and into a leaf of the state tree.
+ * It never splits a surrogate pair, which the store would refuse.
+ */
 const PIECE = /.{1,8192}/gsu;
 const PIECES_MAX = 2_000;
 
@@ -29,8 +33,9 @@ type Command =
  */
 const NOW = "now";
 /**
- * If the new code fails to start and an empty piece with this index is present, the version number is used up (a final refusal). Otherwise,
- * somebody could replay the signed commands later, and start the code after all. Earlier releases don't know this rule.
+ * If the new code fails to start and an empty piece with this index is present, the version number is used up (a final
+ * refusal). Otherwise, somebody could replay the signed commands later, and start the code after all.
+ * Earlier releases don't know this rule.
  */
 const FINAL = "final";
 /** After the first final refusal, this key holds `<latest used version number> <count of refusals>`. */
@@ -47,7 +52,9 @@ export function isCodeOperation(operation: string): boolean {
   return operation.startsWith(MARK);
 }
 
-/** Returns the operations that replace version `before`. Each needs a request of its own. `sign` signs as the operator. */
+/**
+ * Returns the operations that replace version `before`. Each needs a request of its own. `sign` signs as the operator.
+ */
 export function codeOperations(
   before: number,
   code: string,
@@ -93,7 +100,10 @@ export function serviceNow({ service, store: tree }: ServiceHost): Service {
   return builder.serviceOf(now, () => (isSigned(now) ? provenCode(builder, tree, now) : codeNamed(builder, tree, now)));
 }
 
-/** Earlier releases omitted the signature. Replicas still run unsigned code, but refuse it if one replica alone vouches for the state. */
+/**
+ * Earlier releases omitted the signature.
+ * Replicas still run unsigned code, but refuse it if one replica alone vouches for the state.
+ */
 function isSigned(name: string): boolean {
   return name.split(" ").length > 3;
 }

@@ -4,7 +4,10 @@ import type { OperationResult } from "./machine.js";
 import type { Store } from "./store/store.js";
 import { isWireText } from "./wire/text.js";
 
-/** For an ordered request, all correct replicas pass the same values to the service. For an unordered read, `seq` can differ. */
+/**
+ * For an ordered request, all correct replicas pass the same values to the service.
+ * For an unordered read, `seq` can differ.
+ */
 export type RequestContext = Readonly<{ client: ClientId; seq: SeqNum }>;
 
 export interface OperationContext extends RequestContext {
@@ -12,7 +15,10 @@ export interface OperationContext extends RequestContext {
   readonly steps: StepBudget;
 }
 
-/** A deterministic state machine that keeps all its state in `store`. If an operation fails or throws, its changes are undone. */
+/**
+ * A deterministic state machine that keeps all its state in `store`.
+ * If an operation fails or throws, its changes are undone.
+ */
 export interface Service {
   readonly name: string;
   readonly usage: string;
@@ -35,7 +41,9 @@ export const ENGINE_ERROR = /^(?:Type|Range|Reference|Syntax|URI|Eval)Error$/;
 export const succeeded = (value: string | null): OperationResult => ({ ok: true, value });
 export const refused = (reason: string): OperationResult => ({ ok: false, value: reason });
 
-/** About 2 to 50 ms of work. The limit counts steps, because a time limit would stop each replica at a different point. */
+/**
+ * About 2 to 50 ms of work. The limit counts steps, because a time limit would stop each replica at a different point.
+ */
 export const REQUEST_STEPS_MAX = 1_000_000;
 /** The cost of each call to the store, and the extra cost of each entry that a scan returns. */
 export const STORE_CALL_STEPS = 100;
@@ -118,7 +126,10 @@ function chargingStore(store: Store, steps: StepBudget): Store {
 export interface ServiceBuilder {
   /** The answer must be the same on every replica. */
   isFromOperator(command: string, signature: string): boolean;
-  /** Like `isFromOperator`, but an order that was signed for an earlier cluster does not count (replication/succession.ts). */
+  /**
+   * Like `isFromOperator`, but an order that was signed for an earlier cluster does not count
+   * (replication/succession.ts).
+   */
   isOrderForNow(order: string, signature: string): boolean;
   digestOf(code: string): string;
   /** Calls `code` only if `version` is not cached. @throws Error with the same message on every replica */

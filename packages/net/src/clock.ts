@@ -36,8 +36,9 @@ const LATE_MS = 100;
 const GRACE_MS = 100;
 
 /**
- * When a suspended process resumes, its timers are overdue, but it hasn't read its sockets yet. The replica must not blame others
- * for its own pause. So an overdue timer waits for `GRACE_MS`, and messages that have already arrived can still cancel it.
+ * When a suspended process resumes, its timers are overdue, but it hasn't read its sockets yet.
+ * The replica must not blame others for its own pause.
+ * So an overdue timer waits for `GRACE_MS`, and messages that have already arrived can still cancel it.
  */
 export class NamedTimers {
   readonly #clock: Clock;

@@ -20,9 +20,15 @@ export const DEFAULT_LIMITS = {
   /** A connection is pending until its peer has authenticated. */
   pendingConnectionsMax: 64,
   handshakeTimeoutMs: 2_000,
-  /** If a second program connects as the same client, the first must answer a ping within this time, or loses its connection. */
+  /**
+   * If a second program connects as the same client, the first must answer a ping within this time, or loses its
+   * connection.
+   */
   aliveWithinMs: 1_000,
-  /** Between machines, a link pings its replica, because TCP takes minutes to notice that a machine has lost its power or address. */
+  /**
+   * Between machines, a link pings its replica, because TCP takes minutes to notice that a machine has lost its power
+   * or address.
+   */
   linkCheckMs: 2_000,
   linkAnswerMs: 3_000,
   /** If a peer exceeds these rates, we pause reading from it. */
@@ -40,7 +46,10 @@ export const DEFAULT_LIMITS = {
 
 export type NetLimits = Readonly<typeof DEFAULT_LIMITS>;
 
-/** The returned function takes `count` tokens and returns 0. If there are too few, it returns the milliseconds to wait instead. */
+/**
+ * The returned function takes `count` tokens and returns 0.
+ * If there are too few, it returns the milliseconds to wait instead.
+ */
 export function tokenBucket(clock: Clock, perSecond: number, burst: number): (count?: number) => number {
   let tokens = burst;
   let filledAt = clock.now();

@@ -2,9 +2,10 @@ import { connect, type Socket } from "node:net";
 import type { SecureContext, TLSSocket } from "node:tls";
 
 /**
- * Connections between machines use TLS 1.3 (docs/adr/0074). The certificates prove nothing: each replica makes a new one when it starts.
- * Instead, both sides sign the connection's id (`bindingOf`) in the handshake. A man in the middle needs two connections, so the two sides
- * would sign different ids.
+ * Connections between machines use TLS 1.3 (docs/adr/0074).
+ * The certificates prove nothing: each replica makes a new one when it starts.
+ * Instead, both sides sign the connection's id (`bindingOf`) in the handshake.
+ * A man in the middle needs two connections, so the two sides would sign different ids.
  */
 export type Encryption = "tls" | "none";
 

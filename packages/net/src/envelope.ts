@@ -68,7 +68,9 @@ export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: U
   return sealed;
 }
 
-/** Never throws. The attachment is a view of `body`. The other fields are copies, so they don't keep `body` in memory. */
+/**
+ * Never throws. The attachment is a view of `body`. The other fields are copies, so they don't keep `body` in memory.
+ */
 export function decodeEnvelope(body: Uint8Array): Envelope | EnvelopeRefusalCode {
   if (body.length < ENVELOPE_OVERHEAD_BYTES) return "envelope-truncated";
   const view = new DataView(body.buffer, body.byteOffset, body.byteLength);

@@ -8,7 +8,9 @@ const EMPTY = new Uint8Array(0);
 export class FrameParser {
   /** A new value applies from the next frame on. */
   frameBytesMax: number;
-  /** The unread bytes are between `#start` and `#end`. Earlier bytes stay unchanged, because returned frames use them. */
+  /**
+   * The unread bytes are between `#start` and `#end`. Earlier bytes stay unchanged, because returned frames use them.
+   */
   #buffer: Uint8Array = EMPTY;
   #start = 0;
   #end = 0;

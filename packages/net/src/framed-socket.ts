@@ -29,8 +29,8 @@ export function isRefusal(reason: CloseReason): boolean {
 }
 
 /**
- * A ping and its answer, the pong, have one byte. Since `VERSION_WITH_TIME`, a pong has eight more bytes: the sender's time in
- * milliseconds since 1970. Frames with messages are always longer.
+ * A ping and its answer, the pong, have one byte. Since `VERSION_WITH_TIME`, a pong has eight more bytes: the sender's
+ * time in milliseconds since 1970. Frames with messages are always longer.
  */
 const PING = 0xfe;
 const PONG = 0xff;
@@ -39,8 +39,8 @@ const PONG_WITH_TIME_BYTES = 9;
 const WRITE_BYTES_MAX = 256 << 10;
 
 /**
- * Frames that are sent in one turn of the event loop share a write. Each turn handles only a few received frames and then pauses
- * the socket, so TCP slows down a peer that floods us.
+ * Frames that are sent in one turn of the event loop share a write.
+ * Each turn handles only a few received frames and then pauses the socket, so TCP slows down a peer that floods us.
  */
 export class FramedSocket {
   badMessages = 0;
@@ -102,15 +102,16 @@ export class FramedSocket {
     return bindingOf(this.#socket);
   }
 
-  /** The MAC is added only on writing, because a queued frame might leave over the next connection, which has other keys. */
+  /** The MAC is added only on writing, because a queued frame might leave over a later connection with other keys. */
   readonly #seal = (frame: Uint8Array): Uint8Array => {
     const { carriesMac } = this.#context.keyring;
     return this.macs === null || carriesMac === null ? frame : sealFrame(frame, this.macs, carriesMac);
   };
 
   /**
-   * `onProven` must call `open`, `detach` or `refuse`. Set `looksUp` if the socket was given a host name, not an IP
-   * address. The handshake's timeout then starts only after the DNS lookup, because a slow name server isn't the peer's fault.
+   * `onProven` must call `open`, `detach` or `refuse`.
+   * Set `looksUp` if the socket was given a host name, not an IP address.
+   * The handshake's timeout then starts only after the DNS lookup, because a slow name server isn't the peer's fault.
    */
   authenticate<Proven extends Agreed>(handshake: Handshake<Proven>, onProven: (proven: Proven) => void, looksUp = false): void {
     if (looksUp) this.#socket.once("lookup", () => this.#startTimeout());
@@ -154,13 +155,19 @@ export class FramedSocket {
     return this.#socket.resume();
   }
 
-  /** True if the peer has sent something recently, or answers a ping. Also true after `hold`, because we couldn't see an answer. */
+  /**
+   * True if the peer has sent something recently, or answers a ping.
+   * Also true after `hold`, because we couldn't see an answer.
+   */
   async isAlive(withinMs: number): Promise<boolean> {
     if (this.isClosed) return false;
     return this.#held || this.#context.clock.now() - this.#heardAt < withinMs || this.answers(withinMs);
   }
 
-  /** Pings the peer, and returns whether any bytes arrive in time. False after `hold`, because we couldn't see an answer. */
+  /**
+   * Pings the peer, and returns whether any bytes arrive in time.
+   * False after `hold`, because we couldn't see an answer.
+   */
   answers(withinMs: number): Promise<boolean> {
     const { clock } = this.#context;
     if (this.isClosed || this.#held) return Promise.resolve(false);
@@ -289,7 +296,8 @@ export class FramedSocket {
     if (body[0] === PING) {
       const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
       if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
-      // Skip the pong if the socket is full, or a peer that never reads could fill our memory with pongs. The peer doesn't need this pong:
+      // Skip the pong if the socket is full, or a peer that never reads could fill our memory with pongs.
+      // The peer doesn't need this pong:
       // it accepts any bytes from us as a sign of life.
       if (!this.#socket.writableNeedDrain) this.writeNow(pong);
     } else if (body.length === PONG_WITH_TIME_BYTES) {

@@ -14,8 +14,8 @@ export const HANDSHAKE_FRAME_BYTES_MAX = 128;
 const HELLO_FORMAT = 3;
 
 /**
- * Both sides use the highest common version for their messages. If you change a message, increase `highest`, and send the old
- * form over connections with a lower version.
+ * Both sides use the highest common version for their messages.
+ * If you change a message, increase `highest`, and send the old form over connections with a lower version.
  */
 const WIRE_VERSIONS = { lowest: 3, highest: 4 } as const;
 export const VERSION_WITH_TIME = 4;
@@ -36,7 +36,10 @@ const HINT_BYTES = 8;
 const BY_DIALLER = Uint8Array.of(0);
 const BY_ACCEPTOR = Uint8Array.of(1);
 
-/** The refusals that the acceptor tells the dialler, so that a person learns what to change. The index is sent, so add new ones last. */
+/**
+ * The refusals that the acceptor tells the dialler, so that a person learns what to change.
+ * The index is sent, so add new ones last.
+ */
 const TOLD = [
   "handshake-version",
   "handshake-cluster",
@@ -58,12 +61,13 @@ export interface Self {
   /** Random, and the same for all connections of a process. */
   readonly session: Uint8Array;
   /**
-   * Combines `EXECUTION_VERSION` and, if a user's code runs, the major version of Node.js. Replicas with different numbers refuse each
-   * other, because their results could differ.
+   * Combines `EXECUTION_VERSION` and, if a user's code runs, the major version of Node.js.
+   * Replicas with different numbers refuse each other, because their results could differ.
    */
   readonly execution: number;
   /**
-   * Identifies what runs the user's code, such as `Unicode 15.1`. Replicas that name different engines refuse each other.
+   * Identifies what runs the user's code, such as `Unicode 15.1`.
+   * Replicas that name different engines refuse each other.
    * The name is empty without such code, and in earlier releases.
    */
   readonly engine: string;
@@ -89,7 +93,10 @@ export interface ProvenDialler extends Agreed {
   readonly keyring: Keyring;
   readonly session: Uint8Array;
   readonly asks: boolean;
-  /** Ends the handshake. `hint` tells a client our view, and tells a replica whether it can be new (core/src/disk/first-start.ts). */
+  /**
+   * Ends the handshake.
+   * `hint` tells a client our view, and tells a replica whether it can be new (core/src/disk/first-start.ts).
+   */
   readonly welcome: (hint: number) => void;
 }
 
@@ -136,7 +143,10 @@ export function* dialling(self: Self, to: ReplicaId, channel: Channel): Handshak
   return { version, hint: Number(hint), macs };
 }
 
-/** The caller must call `welcome` on the result, or refuse the peer. `keyrings` has each cluster that the dialler can name. */
+/**
+ * The caller must call `welcome` on the result, or refuse the peer.
+ * `keyrings` has each cluster that the dialler can name.
+ */
 export function* accepting(keyrings: readonly Keyring[], self: Self, channel: Channel): Handshake<ProvenDialler> {
   const hello = Buffer.from(yield);
   if (hello.length < 2 || hello[0] !== KIND.hello) return "handshake-malformed";

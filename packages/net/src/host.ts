@@ -32,7 +32,10 @@ export interface HostObserver<M extends MessageBase> extends EndpointObserver<M>
 export interface Acquaintances {
   /** Called before this host handles its first message from `replica`. */
   note(replica: ReplicaId): void;
-  /** The answer to whether `replica` is new. `asks` is true if it has connected only to ask. Older releases never set `asks`. */
+  /**
+   * The answer to whether `replica` is new. `asks` is true if it has connected only to ask.
+   * Older releases never set `asks`.
+   */
   answerTo(replica: ReplicaId, asks: boolean): number;
 }
 
@@ -43,7 +46,9 @@ interface HostOptions<M extends MessageBase> extends EndpointOptions<M>, ServerO
   readonly filter?: OutgoingFilter;
   /** On several machines, another replica asks us whether it is new or has lost its disk. */
   readonly acquaintances?: Acquaintances;
-  /** If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts). */
+  /**
+   * If set, the replicas agree on a time, and tolerate this many wrong clocks (core/src/replication/agreed-time.ts).
+   */
   readonly faults?: number;
 }
 
@@ -89,7 +94,10 @@ export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
     this.#server.hold();
   }
 
-  /** Messages wait until `start`. A null `host` means all addresses, and port 0 means any free port. @throws ListenError */
+  /**
+   * Messages wait until `start`. A null `host` means all addresses, and port 0 means any free port.
+   * @throws ListenError
+   */
   listen(host: string | null, port: number): Promise<number> {
     return this.#server.listen(host, port);
   }
@@ -116,7 +124,10 @@ export class Host<M extends MessageBase> extends Endpoint<M, HostOptions<M>> {
     if (agreed !== null) correctTime(agreed - own);
   }
 
-  /** On a connection that we have dialled, the other replica may send only one message: the proof that the cluster has ended. */
+  /**
+   * On a connection that we have dialled, the other replica may send only one message: the proof that the cluster has
+   * ended.
+   */
   #onAnswer(from: ReplicaId, body: Uint8Array, connection: FramedSocket): void {
     const envelope = decodeEnvelope(body);
     if (typeof envelope === "string" || this.#told.has(connection)) return connection.close("link-unexpected-frame");

@@ -23,7 +23,9 @@ const REORDER_MS_MAX = 50;
 export interface LinkFaultsOptions {
   readonly clock?: Clock;
   readonly random?: () => number;
-  /** Limits the delayed frames of one link; further frames are lost. The default is about one second of heavy traffic. */
+  /**
+   * Limits the delayed frames of one link; further frames are lost. The default is about one second of heavy traffic.
+   */
   readonly limits?: { readonly framesMax: number; readonly bytesMax: number };
 }
 
@@ -44,7 +46,10 @@ export class LinkFaults {
     else if (!this.#closed) link.send(frame.length, deliver);
   };
 
-  /** Repairing a link delivers its held frames, and cutting it discards them. @throws RangeError if a field is out of range */
+  /**
+   * Repairing a link delivers its held frames, and cutting it discards them.
+   * @throws RangeError if a field is out of range
+   */
   set(to: ReplicaId, fault: LinkFault | null): void {
     const { cut, ...impairment } = fault ?? SOUND_LINK;
     for (const [name, value] of Object.entries(impairment)) {

@@ -28,7 +28,10 @@ export interface LinkEvents {
   readonly onClosed?: (reason: CloseReason) => void;
 }
 
-/** Our connection to one replica. A full queue drops its oldest frames, because the protocols recover from lost messages. */
+/**
+ * Our connection to one replica.
+ * A full queue drops its oldest frames, because the protocols recover from lost messages.
+ */
 export class Link {
   readonly #context: NetContext;
   readonly #peer: PeerAddress;

@@ -1,6 +1,9 @@
 import type { LogEntry } from "@bft/core";
 
-/** A promise while the work is running. Undefined if it is already done, because waiting for a promise would slow down a fast disk. */
+/**
+ * A promise while the work is running.
+ * Undefined if it is already done, because waiting for a promise would slow down a fast disk.
+ */
 export type Work = Promise<void> | undefined;
 
 export function afterwards(work: Work, next: () => void): Work {
@@ -10,11 +13,15 @@ export function afterwards(work: Work, next: () => void): Work {
 }
 
 export interface DurableLog {
-  /** The work is done once `entries` are durable. The host never starts two appends at a time, and stops if one fails. */
+  /**
+   * The work is done once `entries` are durable. The host never starts two appends at a time, and stops if one fails.
+   */
   append(entries: readonly LogEntry[]): Work;
 }
 
-/** Group commit: each append writes all waiting records. Messages leave in order, once all earlier records are durable. */
+/**
+ * Group commit: each append writes all waiting records. Messages leave in order, once all earlier records are durable.
+ */
 export class Outbox<Out> {
   readonly #log: DurableLog;
   readonly #release: (outs: readonly Out[]) => void;
@@ -62,8 +69,8 @@ export class Outbox<Out> {
   }
 
   /**
-   * Writes the waiting records, but sends nothing more. The replica might take its state into a new cluster, and must be able to
-   * compute that state from this log after a restart.
+   * Writes the waiting records, but sends nothing more. The replica might take its state into a new cluster, and must
+   * be able to compute that state from this log after a restart.
    */
   async close(): Promise<void> {
     this.#closed = true;

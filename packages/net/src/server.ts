@@ -31,7 +31,10 @@ export class ListenError extends Error {
   override readonly name = "ListenError";
 }
 
-/** Accepts one connection from each replica and client. We only read from a replica's connection. On a client's, we also reply. */
+/**
+ * Accepts one connection from each replica and client. We only read from a replica's connection.
+ * On a client's, we also reply.
+ */
 export class Server {
   readonly #context: NetContext;
   readonly #events: ServerEvents;
@@ -116,12 +119,15 @@ export class Server {
     if (this.#pending.size > limits.pendingConnectionsMax) oldest?.close("pending-connections-full");
   }
 
-  /** True if another process is connected under the same name. A process that reconnects replaces its old connection. */
+  /**
+   * True if another process is connected under the same name. A process that reconnects replaces its old connection.
+   */
   async #isTaken(peer: Principal, session: Uint8Array): Promise<boolean> {
     const { aliveWithinMs } = this.#context.limits;
     const old = this.#peers.get(principalName(peer));
     if (old === undefined || bytesEqual(old.session, session)) return false;
-    // A replica might just have restarted, so recent traffic doesn't prove that its old process is alive. Only an answer to a ping does.
+    // A replica might just have restarted, so recent traffic doesn't prove that its old process is alive.
+    // Only an answer to a ping does.
     return peer.role === "client" ? old.connection.isAlive(aliveWithinMs) : old.connection.answers(aliveWithinMs);
   }
 

@@ -9,7 +9,9 @@ import { screen } from "./screen.js";
 import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
 import { bookingFor, passengersOf } from "./text/names.js";
 
-/** `bft play --protocol` and `--behaviour` write the user's own modules into the page. The keys are the modules' paths. */
+/**
+ * `bft play --protocol` and `--behaviour` write the user's own modules into the page. The keys are the modules' paths.
+ */
 interface OwnModules {
   readonly protocols?: Readonly<Record<string, OwnProtocol>>;
   readonly lies?: Readonly<Record<string, unknown>>;
@@ -112,7 +114,9 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
-  /** A presenter's remote control has only Page Down and Page Up. At a question, Page Down continues without a guess. */
+  /**
+   * A presenter's remote control has only Page Down and Page Up. At a question, Page Down continues without a guess.
+   */
   override press(key: string): boolean {
     const { lesson, moves } = this;
     if (lesson.chapter === null || !/^Page(Down|Up)$/.test(key)) return super.press(key);

@@ -117,7 +117,9 @@ interface Busy {
   readonly story: number;
 }
 
-/** Converts simulated time to story time and back. Story time shortens long waits, but not the time that messages take. */
+/**
+ * Converts simulated time to story time and back. Story time shortens long waits, but not the time that messages take.
+ */
 export class StoryClock {
   /** The periods when messages are in transit. The first period begins at the start, and can be empty. */
   readonly #busy: [Busy, ...Busy[]];

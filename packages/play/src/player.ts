@@ -5,7 +5,8 @@ import { type Link, type Setup, type TimedOrder, translated } from "./run/orders
 import { Simulation, START } from "./run/simulation.js";
 
 /**
- * After each order of the reader, such as `kill 0`, the simulated cluster runs until nothing more happens, and the page plays the result.
+ * After each order of the reader, such as `kill 0`, the simulated cluster runs until nothing more happens, and the page
+ * plays the result.
  * An order in the middle of the playback discards the rest of the run.
  */
 export class Player extends Playback {
@@ -38,7 +39,8 @@ export class Player extends Playback {
   act(orders: readonly Order[], pauseMs = 0): void {
     const { t } = this;
     if (!this.isAtRest) this.#begin(this.orders.filter(({ at }) => at <= t));
-    // If an order and a timer were due together, a replay could swap them. Most timers fire at whole milliseconds, so add half of one.
+    // If an order and a timer were due together, a replay could swap them.
+    // Most timers fire at whole milliseconds, so add half of one.
     const first = Math.floor(Math.max(t, ...this.simulations.map(({ cluster }) => cluster.now)) + 0.5) + 0.5;
     this.#obey(orders.map((order, index) => ({ at: first + index * pauseMs, order })));
     this.#playFrom(first);

@@ -16,10 +16,16 @@ export function addressText({ host, port }: { readonly host: string; readonly po
   return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 }
 
-/** Systems give the ports above this range to outgoing connections. A process that dials such a port could connect to itself. */
+/**
+ * Systems give the ports above this range to outgoing connections.
+ * A process that dials such a port could connect to itself.
+ */
 const FREE_PORTS = { first: 15_000, count: 17_000 } as const;
 
-/** If possible, this many ports on each side stay free. A free port next to a used one might belong to a stopped replica. */
+/**
+ * If possible, this many ports on each side stay free.
+ * A free port next to a used one might belong to a stopped replica.
+ */
 const DISTANCE = 16;
 
 type PortFlag = "--port" | "--metrics";

@@ -25,7 +25,9 @@ export class TextError extends Error {
 
 const LINE_FEED = 0x0a;
 
-/** Decodes UTF-8, or UTF-16 with a byte-order mark. Throws TextError for other encodings, which cannot be told apart. */
+/**
+ * Decodes UTF-8, or UTF-16 with a byte-order mark. Throws TextError for other encodings, which cannot be told apart.
+ */
 export function decodeText(bytes: Buffer, linesBefore = 0): string {
   const utf16 = linesBefore === 0 ? utf16Of(bytes) : null;
   if (utf16 !== null) return withLineFeeds(new TextDecoder(utf16).decode(bytes));
@@ -136,7 +138,8 @@ export function makeFolder(path: string): void {
   try {
     chmodSync(path, 0o700);
   } catch (error) {
-    // If we own the folder, `chmod` fails only on a file system that ignores permissions. `refuseOpenFolder` reports that case.
+    // If we own the folder, `chmod` fails only on a file system that ignores permissions.
+    // `refuseOpenFolder` reports that case.
     if (statSync(path).uid !== process.getuid?.()) throw error;
   }
 }
@@ -147,13 +150,18 @@ export function syncFolder(path: string): void {
   fsyncSync(folder.fd);
 }
 
-/** A temporary file or folder, which is deleted unless it was renamed. The name is random, because containers share process ids. */
+/**
+ * A temporary file or folder, which is deleted unless it was renamed.
+ * The name is random, because containers share process ids.
+ */
 export function unfinishedFor(final: string): { readonly path: string } & Disposable {
   const path = `${final}.new-${randomBytes(8).toString("hex")}`;
   return { path, [Symbol.dispose]: () => void orNull(() => rmSync(path, { recursive: true, force: true })) };
 }
 
-/** Readers see either the old file or the whole new one. Several processes can replace the same file at the same time. */
+/**
+ * Readers see either the old file or the whole new one. Several processes can replace the same file at the same time.
+ */
 export function replaceFile(path: string, text: string, flush = false): void {
   using unfinished = unfinishedFor(path);
   writeFileSync(unfinished.path, text, { mode: 0o600, flush });

@@ -151,7 +151,10 @@ function shown(text: string): string {
   return quoted(text.slice(0, 40));
 }
 
-/** `parseFault` reads this text back. A link from or to no replicas is written with `none`, which only `IDS_OR_NONE` can read. */
+/**
+ * `parseFault` reads this text back.
+ * A link from or to no replicas is written with `none`, which only `IDS_OR_NONE` can read.
+ */
 export function faultText(fault: Fault): string {
   const oneWay = "oneWay" in fault && fault.oneWay ? " --one-way" : "";
   switch (fault.kind) {

@@ -2,7 +2,10 @@ import { ascending, type MachineStatus } from "@bft/core";
 import { accept, type Fault, type Parsed, parseEach, refuse } from "./faults.js";
 import { notOneOf } from "./scenario/parse/mistakes.js";
 
-/** Names replicas in scenarios, experiments and `bft bench --fault`. A word such as `primary` is resolved only when it is used. */
+/**
+ * Names replicas in scenarios, experiments and `bft bench --fault`.
+ * A word such as `primary` is resolved only when it is used.
+ */
 export type Selector = readonly (
   | { readonly kind: "id"; readonly id: number }
   | { readonly kind: "role"; readonly role: string }
@@ -18,7 +21,10 @@ const COUNTED = `(?:(one|another|first|last|f|f\\+1|\\d{1,3}) )?(${NOUNS.join("|
 
 /** Reads `2`, `primary`, `one backup`, a role, or several of these, separated by commas. */
 export function selectorsFor(replicas: number, faults: number) {
-  /** Names that earlier steps of a scenario defined. They must be identifiers, because they go into a regular expression. */
+  /**
+   * Names that earlier steps of a scenario defined.
+   * They must be identifiers, because they go into a regular expression.
+   */
   const roles: string[] = [];
   const present = { replicas, faults };
 
@@ -81,7 +87,9 @@ export interface Moment {
   readonly statuses: Statuses;
   readonly primary: Primary | null;
   readonly liars: ReadonlySet<number>;
-  /** The replicas that are not `correct`; by default, the `liars`. A scenario that is played without its lies has none. */
+  /**
+   * The replicas that are not `correct`; by default, the `liars`. A scenario that is played without its lies has none.
+   */
   readonly incorrect?: ReadonlySet<number>;
   readonly roles?: ReadonlyMap<string, readonly number[]>;
 }

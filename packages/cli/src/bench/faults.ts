@@ -48,7 +48,8 @@ export function faultInjector(cluster: Cluster) {
   async function carryOut(fault: Fault): Promise<void> {
     if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
     if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1) {
-      // Handle each replica separately. If the fault fails at one replica, `undo` must still know which others to repair.
+      // Handle each replica separately.
+      // If the fault fails at one replica, `undo` must still know which others to repair.
       await Promise.all(fault.replicas.map((id) => carryOut({ ...fault, replicas: [id] })));
       return;
     }

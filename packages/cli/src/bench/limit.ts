@@ -15,7 +15,9 @@ export interface LimitFacts {
   readonly clientCores: number;
   /** The largest share of time that any replica spent waiting for the disk. */
   readonly disk: number;
-  /** The share of samples in which the primary had used all sequence numbers up to its high water mark H (PBFT §4.3). */
+  /**
+   * The share of samples in which the primary had used all sequence numbers up to its high water mark H (PBFT §4.3).
+   */
   readonly window: number;
   readonly operations: number;
 }
@@ -34,7 +36,8 @@ export function limitOf(facts: LimitFacts) {
   if (operations === 0) return found("nothing-answered", "No request was answered. See: bft status.");
   if (offered !== null && offered.got >= 0.97 * offered.wanted)
     return found("rate", "Limited by --rate: the cluster kept up with it. Try a higher rate.");
-  // Judge the clients by their processor time. Node's event loop utilization would also count the time spent waiting for a core.
+  // Judge the clients by their processor time.
+  // Node's event loop utilization would also count the time spent waiting for a core.
   if (clientCores >= FULL) {
     const used = `their process used ${percent(clientCores)} of a core, so the replicas might be faster than this`;
     return found("client", `Limited by the clients: ${used}.`);

@@ -32,7 +32,8 @@ export async function closedLoop(options: LoadOptions): Promise<void> {
 
 /**
  * Returns the number of due requests that were never sent.
- * Latency includes the wait for a free submitter. Otherwise, an outage would seem to delay only the requests that were already sent.
+ * Latency includes the wait for a free submitter.
+ * Otherwise, an outage would seem to delay only the requests that were already sent.
  */
 export async function openLoop(options: LoadOptions, ratePerSecond: number, sleep: (ms: number) => Promise<void>) {
   const { submitters, ended, now } = options;
@@ -96,7 +97,8 @@ export async function withClients<Result>(
 export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
   return ({ operations, readOnly }) =>
     client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
-      // The caller submits its next request at once. Without this pause, a client that keeps failing would cause a busy loop.
+      // The caller submits its next request at once.
+      // Without this pause, a client that keeps failing would cause a busy loop.
       await setTimeout(pauseMs);
       throw error;
     });

@@ -20,7 +20,9 @@ const ANSWER_TIMEOUT_MS = 10_000;
 /** At the end, open requests get this long to finish. Their answers are not measured. */
 const END_GRACE_MS = 1_000;
 const SAMPLE_MS = 500;
-/** An outage of this length ends the benchmark. During a shorter one, someone might be restarting the replicas by hand. */
+/**
+ * An outage of this length ends the benchmark. During a shorter one, someone might be restarting the replicas by hand.
+ */
 const OUTAGE_MS = 3_000;
 
 export type BenchReport = Readonly<Awaited<ReturnType<typeof runBench>>>;
@@ -182,7 +184,9 @@ function statusesIn({ replicas }: ClusterModel): readonly ReplicaStatus[] {
   return replicas.filter(votes).flatMap(({ status }) => status ?? []);
 }
 
-/** Returns the time since an `earlier` result: `all` and `idle` for all cores together, and `ownMs` for this process. */
+/**
+ * Returns the time since an `earlier` result: `all` and `idle` for all cores together, and `ownMs` for this process.
+ */
 function processorTimes(earlier = { all: 0, idle: 0, ownMs: 0 }) {
   const times = cpus().map((core) => core.times);
   const own = process.cpuUsage();

@@ -14,7 +14,9 @@ interface Item {
   readonly event: TraceEvent;
   /** Sorts the events as the papers do: by view, then by slot, then by phase. */
   readonly rank: number;
-  /** Counts up before and after each group of faults. A lower era gets its rows first, so no event moves past a fault. */
+  /**
+   * Counts up before and after each group of faults. A lower era gets its rows first, so no event moves past a fault.
+   */
   readonly era: number;
   /** The event shares a row with the previous event of its process. */
   readonly attached: boolean;

@@ -9,7 +9,10 @@ type Belongs = boolean | "between";
 
 export const EVENTS_MAX = 20_000;
 const BETWEEN_MAX = 200;
-/** A liar can propose another slot's batch. To name that batch, the chart remembers the batches within this distance of its last slot. */
+/**
+ * A liar can propose another slot's batch.
+ * To name that batch, the chart remembers the batches within this distance of its last slot.
+ */
 const NEAR = 100;
 
 /** Collects a chart's events in bounded memory, during the second pass over the trace. */
@@ -53,15 +56,19 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     between.splice(Math.max(0, oldest), 1);
   }
 
-  /** The states with which the chart begins. If a crash is in `between`, the chart may show it later, so that replica begins as up. */
+  /**
+   * The states with which the chart begins.
+   * If a crash is in `between`, the chart may show it later, so that replica begins as up.
+   */
   function statesNow(): readonly ReplicaSnapshot[] {
     const crashes = new Set(between.flatMap((event) => (event.kind === "crashed" ? [event.replica as number] : [])));
     return snapshots.map((snapshot, id) => (crashes.has(id) ? { ...snapshot, up: true } : snapshot));
   }
 
   /**
-   * Empties `between` when a batch is executed before the view change. The cluster still worked, so those events are hardly the cause.
-   * A crash stays if the batch was proposed before the crash, because such a batch can finish without the crashed leader.
+   * Empties `between` when a batch is executed before the view change.
+   * The cluster still worked, so those events are hardly the cause.
+   * A crash stays if the batch was proposed before the crash, because it can finish without the crashed leader.
    */
   function forget(executed: number): void {
     between = between.filter((event) => executed <= (proposedAtCrash.get(event) ?? -1));
@@ -163,7 +170,10 @@ export type Collected = ReturnType<typeof collect>;
 
 /** A chart shows only the first copy of a message from each sender to each receiver. */
 class RepeatFilter {
-  /** By message and receiver: how many more `dropped` events to show. Allows one per copy from a replica, and one for a client's copy. */
+  /**
+   * By message and receiver: how many more `dropped` events to show.
+   * Allows one per copy from a replica, and one for a client's copy.
+   */
   readonly #dropsLeft = new Map<string, number>();
   readonly #seen = new Set<string>();
   /** Messages whose latest arrival is not in the chart, by id and replica. */

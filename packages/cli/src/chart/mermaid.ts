@@ -35,7 +35,10 @@ function arrow(message: ChartMessage): string {
   return `L${from}${OUTCOMES[outcome].mermaid}L${to}: ${escaped(words.filter((each) => each !== null).join(" "))}`;
 }
 
-/** In Mermaid, `;` ends a statement, `#` begins a character code, `<` can begin markup, and the word `end` closes a block. */
+/**
+ * In Mermaid, `;` ends a statement, `#` begins a character code, `<` can begin markup, and the word `end` closes a
+ * block.
+ */
 function escaped(text: string): string {
   return printable(text)
     .replace(/[^\p{L}\p{N} .,()/_'-]/gu, (sign) => [...sign].map((each) => `#${each.codePointAt(0)};`).join(""))

@@ -56,7 +56,8 @@ export function pairMessages(
       const { id, replica, via, signer, message, view, seq } = event;
       const to = `replica ${replica}`;
       const from = lanes.get(via);
-      // `dropped` has to guess which sender's copy was dropped. If it chose the copy that arrives now, that copy was taken after all.
+      // `dropped` has to guess which sender's copy was dropped.
+      // If it chose the copy that arrives now, that copy was taken after all.
       const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
       const sent = nextCopy(id, to, row, from) ?? guessed();
       if (sent !== undefined) return arrive(sent, row, "taken");
@@ -100,7 +101,9 @@ export function pairMessages(
   for (const { event, row } of placed) handlers[event.kind]?.(event as never, row);
   return { messages, topics };
 
-  /** A client does not record where it sends a request. So the chart adds the message only when a replica receives it. */
+  /**
+   * A client does not record where it sends a request. So the chart adds the message only when a replica receives it.
+   */
   function addRequest(id: string, request: string, from: string, to: string, row: number) {
     const rowBefore = Math.max(0, row - 1);
     const detail = operationsText(requests.get(request)?.operations ?? []) || null;

@@ -12,7 +12,9 @@ export const SLOTS_MAX = 100;
 /** A chart draws this many requests of each slot, and only counts the rest. */
 const REQUESTS_DRAWN = 3;
 const VIEWS_KEPT = 1000;
-/** In HotStuff, empty batches follow each request. Keep this many extra slots, so that the latest request is among them. */
+/**
+ * In HotStuff, empty batches follow each request. Keep this many extra slots, so that the latest request is among them.
+ */
 const EMPTY_MAX = 8;
 
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;

@@ -17,7 +17,9 @@ const LANE_MIN = 5;
 const LANE_MAX = 14;
 /** A narrower lane gets a short name, such as `r0`. */
 const LONG_NAME = 10;
-/** Notes stand to the right of the lanes. This is enough for the most frequent ones, such as `lost, replica 1 is down`. */
+/**
+ * Notes stand to the right of the lanes. This is enough for the most frequent ones, such as `lost, replica 1 is down`.
+ */
 const NOTES_MIN = 24;
 const NOTES = 36;
 
@@ -36,7 +38,10 @@ export function chartLines(chart: Chart, columns: number): Line[] {
   return all.map((line) => fitLine(escaped(line), columns));
 }
 
-/** Leaves `NOTES` columns for notes, or as few as `NOTES_MIN` if long lane names need the room. `LANE_MIN` overrides both. */
+/**
+ * Leaves `NOTES` columns for notes, or as few as `NOTES_MIN` if long lane names need the room.
+ * `LANE_MIN` overrides both.
+ */
 function laneWidth(lanes: number, room: number): number {
   const widest = Math.max(LONG_NAME, Math.floor((room - NOTES) / lanes));
   const width = Math.min(LANE_MAX, widest, Math.floor((room - NOTES_MIN) / lanes));
@@ -74,7 +79,10 @@ function centreOf(lane: number, width: number): number {
   return lane * width + Math.floor((width - 1) / 2);
 }
 
-/** The first line of a phase shows the phase's name. Later lines name only a message from another phase, such as a late vote. */
+/**
+ * The first line of a phase shows the phase's name.
+ * Later lines name only a message from another phase, such as a late vote.
+ */
 function label(item: TextItem, phase: string, begins: boolean): Span {
   if (begins) return span(phase.padEnd(MARGIN), "strong");
   const other = item.kind === "messages" && item.group[0].label !== phase ? item.group[0].label : "";

@@ -63,7 +63,10 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
   }
 }
 
-/** The replicas of a cluster that has ended no longer answer. But a quorum signed the last state's digest (docs/adr/0077). */
+/**
+ * The replicas of a cluster that has ended no longer answer.
+ * But a quorum signed the last state's digest (docs/adr/0077).
+ */
 async function endLines(cluster: Cluster): Promise<readonly CheckLine[]> {
   const { dir, config } = cluster;
   const { protocol, replicas, faults, auth } = config;

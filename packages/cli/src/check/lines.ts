@@ -22,7 +22,10 @@ export interface CheckReport {
   /** Replicas that lied at some point. They are not judged. */
   readonly liars: readonly number[];
   readonly checks: readonly CheckLine[];
-  /** Null unless older traces are gone. The check then begins at `seq`. `time` is null if the machine has restarted since. */
+  /**
+   * Null unless older traces are gone. The check then begins at `seq`.
+   * `time` is null if the machine has restarted since.
+   */
   readonly since: { readonly seq: number; readonly time: string | null } | null;
   /** The time before the last change of the members, which the check did not judge. */
   readonly before: Before | null;

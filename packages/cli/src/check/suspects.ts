@@ -3,8 +3,10 @@ import { idsOf, replicasNamed } from "../terminal/text.js";
 import { type CheckLine, doubted } from "./lines.js";
 
 /**
- * Returns all groups of replicas whose machines could be lying, smallest first. At most f replicas can lie, including the `faulty` ones.
- * A lying machine can forge its trace. So a violation is certain only if it remains when any one group's traces are left out.
+ * Returns all groups of replicas whose machines could be lying, smallest first.
+ * At most f replicas can lie, including the `faulty` ones.
+ * A lying machine can forge its trace.
+ * So a violation is certain only if it remains when any one group's traces are left out.
  */
 export function suspectsIn(replicas: number, faults: number, faulty: readonly number[]) {
   const groups: number[][] = [[]];

@@ -15,7 +15,9 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   const checks = new Checks(factsOf(trace, config));
   const found: (Violation | null)[] = [];
   const history: TraceEvent[] = [];
-  /** Requests that only the replicas' traces show. Their true times are unknown, so they count as the oldest requests. */
+  /**
+   * Requests that only the replicas' traces show. Their true times are unknown, so they count as the oldest requests.
+   */
   const timeless: TraceEvent[] = [];
   const recorded = trace.hasOneClock ? null : new Set(trace.histories.events);
   const order = new ExecutedOrder();
@@ -49,7 +51,10 @@ export function judgeTrace(trace: ClusterTrace, config: ClusterConfig, observe: 
   };
 }
 
-/** A lying machine can forge its trace. So on several machines, a batch counts only once more than f replicas have reported it. */
+/**
+ * A lying machine can forge its trace.
+ * So on several machines, a batch counts only once more than f replicas have reported it.
+ */
 function isConfirmed(
   { replica, seq, requests }: Extract<TraceEvent, { readonly kind: "executed" }>,
   config: ClusterConfig,

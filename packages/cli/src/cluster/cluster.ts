@@ -67,7 +67,10 @@ export function refuseIfEnded(dir: string): void {
   throw new CliError("ended", `the cluster in ${dir} has ended, and another one continues in ${now}; ${reading}`);
 }
 
-/** Returns the current cluster and its predecessors, latest first. Skips predecessors whose folder is not on this machine. */
+/**
+ * Returns the current cluster and its predecessors, latest first.
+ * Skips predecessors whose folder is not on this machine.
+ */
 export async function clustersIn(cluster: Cluster): Promise<readonly Cluster[]> {
   const dir = folderNow(cluster.dir);
   const config = dir === cluster.dir ? cluster.config : await loadCluster(dir);

@@ -13,7 +13,8 @@ import type { Cluster } from "./cluster.js";
 
 /** Keeps the configuration up to date for a command that keeps running while the members change (docs/adr/0077). */
 export function followedCluster({ dir, config }: Cluster) {
-  // cluster.json might have changed since the caller read it. No version is empty, so the first `refresh` always reads the file.
+  // cluster.json might have changed since the caller read it.
+  // No version is empty, so the first `refresh` always reads the file.
   let version = "";
   let present = config;
   return {
@@ -21,7 +22,10 @@ export function followedCluster({ dir, config }: Cluster) {
     get config(): ClusterConfig {
       return present;
     },
-    /** If the file now describes a successor of the cluster, switches to it and returns the old configuration. Otherwise returns null. */
+    /**
+     * If the file now describes a successor of the cluster, switches to it and returns the old configuration.
+     * Otherwise returns null.
+     */
     async refresh(): Promise<ClusterConfig | null> {
       const now = configVersion(dir);
       if (now === null || now === version) return null;
@@ -42,7 +46,9 @@ export type FollowedCluster = ReturnType<typeof followedCluster>;
 const ANSWER_TIMEOUT_MS = 800;
 const CHANGE_TIMEOUT_MS = 5_000;
 
-/** Updates the configuration in `dir` if somebody has changed the members from another copy of the operator's folder. */
+/**
+ * Updates the configuration in `dir` if somebody has changed the members from another copy of the operator's folder.
+ */
 export async function followed(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   if (!isSpread(config) || !existsSync(new ClusterPaths(dir).operatorKey) || !(await hasEndedElsewhere(dir, config)))
     return config;

@@ -106,7 +106,9 @@ export function replayNotes(output: Output): (id: number, progress: ReplayProgre
   };
 }
 
-/** Stops all replicas, even new ones that have not joined the cluster yet. Returns the ids of those that were running. */
+/**
+ * Stops all replicas, even new ones that have not joined the cluster yet. Returns the ids of those that were running.
+ */
 export async function stopAll({ dir }: Pick<Cluster, "dir">): Promise<number[]> {
   const ids = replicasIn(dir);
   const ran = await Promise.all(ids.map((id) => stopReplica(dir, id, "stop-too")));

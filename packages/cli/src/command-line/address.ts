@@ -9,7 +9,10 @@ export interface Address {
 
 const NAME = /^(?=.{1,253}$)[a-z0-9_](?:[\w-]*[a-z0-9_])?(?:\.[a-z0-9_](?:[\w-]*[a-z0-9_])?)*$/i;
 
-/** Reads `name`, `name:port`, an IP address, `10.0.0.1:port` or `[fd00::1]:port`. If `port` is null, the text must have a port. */
+/**
+ * Reads `name`, `name:port`, an IP address, `10.0.0.1:port` or `[fd00::1]:port`.
+ * If `port` is null, the text must have a port.
+ */
 export function addressOf(text: string, port: number | null, what: string): Address {
   const [, inBrackets, plain, digits] = /^(?:\[(.+)\]|([^:]*))(?::(\d+))?$/.exec(text) ?? [];
   const host = (inBrackets ?? plain ?? text).toLowerCase();

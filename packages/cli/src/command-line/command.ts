@@ -20,7 +20,10 @@ export interface Context {
   readonly argv: readonly string[];
   readonly output: Output;
   readonly version: string;
-  /** From the first call until the command ends, signals no longer end the process. The command must then stop by itself. */
+  /**
+   * From the first call until the command ends, signals no longer end the process.
+   * The command must then stop by itself.
+   */
   readonly signals: () => Signals;
   readonly oclif: Command;
 }
@@ -42,7 +45,8 @@ interface Definition<F extends FlagInput, A extends ArgInput, More> {
 }
 
 /**
- * Each file in commands/ exports one command; `status.ts` is an example. Shared or long code goes into another folder, such as status/.
+ * Each file in commands/ exports one command; `status.ts` is an example.
+ * Shared or long code goes into another folder, such as status/.
  * To get the status of all replicas, call `lookAt`. To ask a single replica, call `AdminClient.use`.
  */
 export function command<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, unknown>): Command.Class {

@@ -4,7 +4,10 @@ import { type Line, painter, type Span, span, wantsColour } from "../terminal/li
 import { printable, rowsFor, wantsAscii } from "../terminal/text.js";
 import { CliError, reasonOf } from "./errors.js";
 
-/** Writes the answer to stdout, and notes to stderr. `object` writes only with `--json`; `lines` and `values` write only without it. */
+/**
+ * Writes the answer to stdout, and notes to stderr.
+ * `object` writes only with `--json`; `lines` and `values` write only without it.
+ */
 export class Output {
   readonly json: boolean;
   readonly #onStdout = painterFor(process.stdout);

@@ -63,7 +63,8 @@ export default folderCommand({
       const where = running.elsewhere ? "in another container" : `as process ${running.pid}`;
       throw new CliError("already-running", `replica ${id} is already running from ${dir}, ${where}`);
     }
-    // In a container, this is process 1, which ignores signals that have no handler. So install the handlers before the slow start.
+    // In a container, this is process 1, which ignores signals that have no handler.
+    // So install the handlers before the slow start.
     const stopped = new Promise<NodeJS.Signals>((resolve) => {
       for (const signal of ["SIGTERM", "SIGINT"] as const) process.on(signal, resolve);
     });
@@ -123,8 +124,8 @@ function hasLeft(paths: ClusterPaths, { earlier }: ClusterConfig): boolean {
 }
 
 /**
- * If the folder of an old replica still exists, `scp` and `cp` put the folder of its replacement inside it. The old replica must
- * not start instead of the new one.
+ * If the folder of an old replica still exists, `scp` and `cp` put the folder of its replacement inside it.
+ * The old replica must not start instead of the new one.
  */
 function refuseIfOtherInside(dir: string): void {
   const keysIn = (folder: string) => replicaKeyFiles(folder).map(({ file }) => readFileSync(file, "utf8"));

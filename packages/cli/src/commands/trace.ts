@@ -75,7 +75,8 @@ export default folderCommand({
       const selection: Selection = seq === undefined ? one : { kind: "seq", seq };
       const chart = await chartFrom(source, selection, cluster);
       await writeChart(chart, format, file, flags.width, output);
-      // Only suggest the flag. A trace file can name any module, so loading that module unasked could run a stranger's code.
+      // Only suggest the flag.
+      // A trace file can name any module, so loading that module unasked could run a stranger's code.
       if (isOwnModule(chart.protocol) && !isProtocol(chart.protocol))
         output.hint(`for the names that the protocol uses, add: --protocol ${shellWord(chart.protocol)}`);
     }

@@ -71,7 +71,10 @@ function navigated(state: DashboardState, press: Press): DashboardState {
   return press.end ? select(state, cluster.replicas.length - 1) : state;
 }
 
-/** On the replica page and the chart, Escape goes back to the page from which the user came. Elsewhere, it opens the overview. */
+/**
+ * On the replica page and the chart, Escape goes back to the page from which the user came.
+ * Elsewhere, it opens the overview.
+ */
 function openPage(state: DashboardState, page: Page): DashboardState {
   if (page === state.page) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
@@ -79,7 +82,10 @@ function openPage(state: DashboardState, page: Page): DashboardState {
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };
 }
 
-/** Gives the chart a wrong width, so that `wantedChart` asks for a new one. The old chart stays on the screen until then. */
+/**
+ * Gives the chart a wrong width, so that `wantedChart` asks for a new one.
+ * The old chart stays on the screen until then.
+ */
 function redrawn(state: DashboardState): DashboardState {
   return { ...state, chart: state.chart && { ...state.chart, columns: 0 } };
 }

@@ -8,8 +8,8 @@ const HISTORY = /^client-\d+\.jsonl$/;
 const WAITING_MAX = 2000;
 
 /**
- * Follows the histories of the clients on this machine (docs/history-format.md). Each call of the returned function gives the
- * milliseconds that newly answered requests took. It skips what it cannot read.
+ * Follows the histories of the clients on this machine (docs/history-format.md). Each call of the returned function
+ * gives the milliseconds that newly answered requests took. It skips what it cannot read.
  */
 export function roundTripsIn(folder: string): () => Promise<readonly number[]> {
   /** `waiting` maps the timestamp of each unanswered request to the time of its submission. */

@@ -43,7 +43,8 @@ function useJobControl() {
     process.stdin.setRawMode(false);
     drawn.current = suspendTerminal(async () => {
       stop();
-      // Wait until the process has stopped and continued. If the timer fires first, `setImmediate` lets Node.js handle the signals.
+      // Wait until the process has stopped and continued.
+      // If the timer fires first, `setImmediate` lets Node.js handle the signals.
       await setTimeout(50);
       await setImmediate();
       // What was typed meanwhile was not meant for the dashboard.
@@ -60,7 +61,10 @@ function useJobControl() {
   return { redraw, stop: () => void lend(() => process.kill(0, "SIGTSTP")) };
 }
 
-/** This component reads keys, and Ink draws a frame whenever it renders such a component. So only its child reads the state. */
+/**
+ * This component reads keys, and Ink draws a frame whenever it renders such a component.
+ * So only its child reads the state.
+ */
 export function Dashboard({ store }: { readonly store: DashboardStore }) {
   const { redraw, stop } = useJobControl();
   useInput((input, key) => {

@@ -10,7 +10,10 @@ import { roundTripsIn } from "./round-trips.js";
 /** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
 export const TICK_MS = 500;
 const CONNECT_TIMEOUT_MS = 1000;
-/** A machine that loses its power never closes its connections. So the dashboard closes a connection that is silent for this long. */
+/**
+ * A machine that loses its power never closes its connections.
+ * So the dashboard closes a connection that is silent for this long.
+ */
 const SILENT_MS = 3000;
 
 export function watchCluster(given: Cluster, report: (action: WatchAction) => void) {
@@ -100,7 +103,8 @@ export function watchCluster(given: Cluster, report: (action: WatchAction) => vo
   const timer = setInterval(() => {
     const sinceMs = Date.now() - tickedAtMs;
     tickedAtMs += sinceMs;
-    // A long gap means that this program was suspended and has unread statuses. Skip this tick, or the replicas would seem silent.
+    // A long gap means that this program was suspended and has unread statuses.
+    // Skip this tick, or the replicas would seem silent.
     if (sinceMs > 3 * TICK_MS) return;
     check(false);
     if (ticks++ % 2 === 0) void measure();

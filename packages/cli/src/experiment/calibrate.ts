@@ -13,7 +13,10 @@ import { span } from "../terminal/line.js";
 
 const BATCH = 20;
 
-/** Returns the microseconds per call. Takes the fastest series of calls, because other programs can only slow a call down. */
+/**
+ * Returns the microseconds per call.
+ * Takes the fastest series of calls, because other programs can only slow a call down.
+ */
 function fastest(run: () => unknown): number {
   let best = Number.POSITIVE_INFINITY;
   for (const end = performance.now() + 300; performance.now() < end; ) {
@@ -60,7 +63,7 @@ export function costsFrom(crypto: ReturnType<typeof cryptography>, loads: readon
 
 type Load = { readonly messages: number; readonly restUs: number };
 
-/** With fewer than 4 clients, replicas would spend most of their time on waking up. 32 is the default limit of a cluster. */
+/** With fewer than 4 clients, replicas spend most of their time on waking up. 32 is a cluster's default limit. */
 const CLIENTS = [4, 32];
 
 const PLAN: Omit<BenchPlan, "clients"> = {

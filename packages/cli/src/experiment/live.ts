@@ -37,7 +37,8 @@ export async function measureAllLive(store: Store, output: Output, stopped: () =
   const why = `bft up has exactly as many as a protocol needs, up to ${REPLICAS_MAX}`;
   if (skipped.length > 0) output.hint(`not measured with real processes: ${skipped.join(", ")}; ${why}`);
   const parts = partsOf(experiment).filter(({ protocol, replicas }) => isPossible(protocol, replicas));
-  // Finish one seed for all protocols and sizes before the next, so that other programs on this machine disturb them all alike.
+  // Finish one seed for all protocols and sizes before the next, so that other programs on this machine disturb them
+  // all alike.
   parts.sort((a, b) => a.seed - b.seed);
   const left = parts.flatMap((part) => store.runsLeft(part));
   const durationMs = sum(left, (run) => AROUND_MS + settingOf(experiment, run).durationMs);

@@ -174,7 +174,8 @@ function panelsOf(measure: string, along: string, experiment: Experiment, rows: 
   const compared = (plan: string) => (limit: Limit) => pointOf(comparedRows(plan, limit, experiment, rows));
   const quiet = compared(experiment.faults[0].name);
   const when = experiment.faults.length === 1 ? "" : ", without faults";
-  // Hollow dots mark overloaded runs. The highest throughput often comes from such a run but is still valid, so set `keptUp`.
+  // Hollow dots mark overloaded runs.
+  // The highest throughput often comes from such a run but is still valid, so set `keptUp`.
   if (measure === "throughput" || measure === "messages")
     return [panel(null, measure, ({ highest }) => ({ ...highest, keptUp: true }))];
   if (measure === "longest gap")
@@ -202,10 +203,15 @@ function dotsAt(x: Dot["x"], value: Estimate | null | undefined, point: Point | 
   return [{ x, y, low: Math.max(0, y - margin), high: y + margin, ...line, ...(!point.keptUp && { isOverloaded: true }) }];
 }
 
-/** Under overload, latency grows without limit. So the plot caps it at this factor times the highest latency without overload. */
+/**
+ * Under overload, latency grows without limit.
+ * So the plot caps it at this factor times the highest latency without overload.
+ */
 const ABOVE = 1.3;
 
-/** Returns one line of dots for each cluster: all loads that it keeps up with, and the lowest load that overloads it. */
+/**
+ * Returns one line of dots for each cluster: all loads that it keeps up with, and the lowest load that overloads it.
+ */
 function curve(experiment: Experiment, rows: readonly Row[]): readonly Dot[] {
   const points = pointsOf(rows).filter((point) => point.faults === experiment.faults[0].name);
   const highest = Math.max(...points.flatMap(({ keptUp, latency }) => (keptUp && latency !== null ? latency.mean : [])));

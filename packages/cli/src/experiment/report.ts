@@ -47,7 +47,10 @@ interface Table {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** If the experiment searches for the highest load, the table shows the runs at half of that load. Otherwise, it shows all loads. */
+/**
+ * If the experiment searches for the highest load, the table shows the runs at half of that load.
+ * Otherwise, it shows all loads.
+ */
 export function tableOf(experiment: Experiment, rows: readonly Row[]): Table {
   const cluster = (of: Cluster) => [titleOf(of.protocol), String(of.replicas), toleratedBy(of)];
   const timeText = (estimate: Estimate | null) => (estimate === null ? "no answers" : `${rounded(estimate)} ms`);

@@ -54,7 +54,10 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
 type Work = Pick<Run, "protocol" | "replicas"> & { readonly virtualMs: number };
 type Done = Work & { readonly tookMs: number };
 
-/** The time to simulate n replicas grows like n ** EXPONENT. Twice as many replicas send two to four times as many messages. */
+/**
+ * The time to simulate n replicas grows like n ** EXPONENT.
+ * Twice as many replicas send two to four times as many messages.
+ */
 const EXPONENT = 1.5;
 
 /** Extrapolates from the finished runs of each protocol. Returns NaN if a protocol has none. */

@@ -18,7 +18,9 @@ import type { Row } from "./summary.js";
 const MANIFEST = "manifest.json";
 const RUN_FILE = /^[0-9a-f]{20}\.json$/;
 
-/** Everything that determines an experiment's results. `manifest.json` contains it, so that others can repeat the runs. */
+/**
+ * Everything that determines an experiment's results. `manifest.json` contains it, so that others can repeat the runs.
+ */
 interface Sources {
   readonly version: string;
   readonly source: string;
@@ -84,7 +86,10 @@ function modulesOf({ protocols, service, faults }: Experiment): Readonly<Record<
   return objectOf(distinct(names).sort(), (name) => sha256(Buffer.from(builtModule(name))));
 }
 
-/** The search for the highest load has no fixed number of runs. To estimate it, assume this limit in requests per second. */
+/**
+ * The search for the highest load has no fixed number of runs.
+ * To estimate it, assume this limit in requests per second.
+ */
 const TYPICAL_RATE = 2_000;
 
 export type Store = ReturnType<typeof storeIn>;

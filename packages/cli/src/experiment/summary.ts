@@ -34,7 +34,8 @@ export function pointOf(rows: readonly Row[]) {
     gap: average((figures) => figures.gapMs),
     /** The messages per answered operation. */
     messages: average(({ messages, timeline }) => (sumOf(timeline) > 0 && messages > 0 ? messages / sumOf(timeline) : undefined)),
-    // Clients that wait for answers can't overload a cluster. A run with a fault counts as keeping up, as the fault raises latencies too.
+    // Clients that wait for answers can't overload a cluster.
+    // A run with a fault counts as keeping up, as the fault raises latencies too.
     keptUp: "outstanding" in first.run.load || rows.every(({ figures }) => figures.keptUp || figures.caused !== undefined),
   };
 }
@@ -42,7 +43,8 @@ export function pointOf(rows: readonly Row[]) {
 export function pointsOf(rows: readonly Row[]): readonly Point[] {
   const groups = groupBy(rows, ({ run: { seed: _, ...same } }) => JSON.stringify(same));
   const points = [...groups.values()].flatMap((group) => pointOf(group) ?? []);
-  // Only runs without faults can reveal an overload. If they do, mark the runs with faults at the same cluster and load too.
+  // Only runs without faults can reveal an overload.
+  // If they do, mark the runs with faults at the same cluster and load too.
   const burdenOf = ({ protocol, replicas, load }: Point) => JSON.stringify([protocol, replicas, load]);
   const tooMuch = new Set(points.filter(({ keptUp }) => !keptUp).map(burdenOf));
   return points.map((point) => ({ ...point, keptUp: !tooMuch.has(burdenOf(point)) }));
@@ -50,7 +52,10 @@ export function pointsOf(rows: readonly Row[]): readonly Point[] {
 
 export type Limit = ReturnType<typeof limitsOf>[number];
 
-/** `halfOf` accepts runs with up to this share of the highest throughput. It exceeds 0.5, as the highest load is not fully answered. */
+/**
+ * `halfOf` accepts runs with up to this share of the highest throughput.
+ * It exceeds 0.5, as the highest load is not fully answered.
+ */
 const HALF_MAX = 0.65;
 
 function halfOf(rows: readonly Row[]): Row | undefined {
@@ -60,7 +65,10 @@ function halfOf(rows: readonly Row[]): Row | undefined {
   return slower.sort((a, b) => fromHalf(a) - fromHalf(b))[0];
 }
 
-/** For each protocol and size, `highest` is the average of each seed's fastest run. `half` is the average at about half that speed. */
+/**
+ * For each protocol and size, `highest` is the average of each seed's fastest run.
+ * `half` is the average at about half that speed.
+ */
 export function limitsOf({ faults }: Experiment, rows: readonly Row[]) {
   const sound = rows.filter(({ run }) => run.faults === faults[0].name);
   const clusters = groupBy(sound, ({ run }) => clusterKey(run));
@@ -80,7 +88,10 @@ export type Cluster = Pick<Point, "protocol" | "replicas">;
 
 export const clusterKey = ({ protocol, replicas }: Cluster): string => `${protocol} ${replicas}`;
 
-/** Returns one run per seed with these faults. Its load is the lowest that the experiment names, or half of the highest found. */
+/**
+ * Returns one run per seed with these faults.
+ * Its load is the lowest that the experiment names, or half of the highest found.
+ */
 export function comparedRows(faults: string, cluster: Cluster, experiment: Experiment, rows: readonly Row[]): readonly Row[] {
   const own = rows.filter(({ run }) => run.faults === faults && clusterKey(run) === clusterKey(cluster));
   const [lowest] = namedLoads(experiment);

@@ -53,7 +53,10 @@ export function overTime(experiment: Experiment, rows: readonly Row[], width: nu
   return { datasets: { faults: placed }, ...stacked(views, x, width) };
 }
 
-/** The axis ends at this multiple of the usual throughput. Otherwise, the peak after an outage would make the rest look flat. */
+/**
+ * The axis ends at this multiple of the usual throughput.
+ * Otherwise, the peak after an outage would make the rest look flat.
+ */
 const PEAK = 2.5;
 
 function topOf(panels: readonly (readonly number[])[]): number {

@@ -78,7 +78,10 @@ export function adviceFor(s: Situation, kind: ExplainKind): string | null {
 
 const WEIGHTS = { fault: 3, bound: 2, timing: 1, repeat: 0 } as const;
 
-/** Returns the refused messages about the explained request. If there are none, returns all refusals that show a faulty sender. */
+/**
+ * Returns the refused messages about the explained request.
+ * If there are none, returns all refusals that show a faulty sender.
+ */
 export function refusalsOf({ refusals, heard, protocol }: Situation): readonly Refusal[] {
   const totals = heard.flatMap(({ id, status }) =>
     Object.entries(status.againstPeers).flatMap(([from, reasons]) =>

@@ -22,7 +22,8 @@ const DELETED = "the oldest part of the traces has been deleted";
 /** `seq` is the subject's sequence number, if known. Never throws. */
 export function readTrace(cluster: Cluster, subject: Subject, seq: number | null): TraceFacts {
   try {
-    // Replicas work on at most two checkpoint intervals at once (§4.3). So all messages about `seq` are within this distance of it.
+    // Replicas work on at most two checkpoint intervals at once (§4.3).
+    // So all messages about `seq` are within this distance of it.
     const ahead = 2 * cluster.config.limits.checkpointInterval;
     if (seq !== null) return readWindow(cluster, subject, seq, { kind: "seq", seq, ahead });
     const recent = readWindow(cluster, subject, null, { kind: "end", bytes: END_BYTES });
@@ -140,7 +141,10 @@ export function searchFor(subject: Subject, seq: number | null) {
       const alike = groupBy(refusals, (refusal) => JSON.stringify(refusal));
       return {
         gap,
-        /** Null until a replica has executed the subject. Before that, a liar could claim any sequence number for a request. */
+        /**
+         * Null until a replica has executed the subject.
+         * Before that, a liar could claim any sequence number for a request.
+         */
         seq: views.size > 0 ? found : null,
         requests,
         executed: [...views].map(([replica, view]) => ({ replica, view })),

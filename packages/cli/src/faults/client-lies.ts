@@ -35,7 +35,8 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
     cluster.config.service === "kv" ? `set liar-${client.id}-${number} ${number}` : `liar ${client.id} ${number}`;
   for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
     const all = range(Math.min(REQUESTS_AT_ONCE, count - from), from).map((number) => answered(client, operation(number)));
-    // The lie might replace these requests by others, so `all` might only time out. Continue as soon as the sent requests are answered.
+    // The lie might replace these requests by others, so `all` might only time out.
+    // Continue as soon as the sent requests are answered.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
   }
   await setTimeout(LINGER_MS);

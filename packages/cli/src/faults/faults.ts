@@ -29,7 +29,8 @@ import { heal, impair, linksBetween, partition, planPartition } from "./link-fau
 const POLL_MS = 50;
 
 /**
- * Replaces words such as `primary` in `fault` by ids. If no replica has that role now, it tries again until `isOver` returns true.
+ * Replaces words such as `primary` in `fault` by ids.
+ * If no replica has that role now, it tries again until `isOver` returns true.
  * If the fault starts or ends a lie, it adds the replicas to `liars`, or removes them.
  */
 export async function whenPossible(

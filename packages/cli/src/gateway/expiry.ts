@@ -1,6 +1,9 @@
 import { clamp, type OperationResult } from "@bft/core";
 
-/** A key's deadline is the time when it expires. Other clients can set deadlines too, so ask for the earliest one this often. */
+/**
+ * A key's deadline is the time when it expires.
+ * Other clients can set deadlines too, so ask for the earliest one this often.
+ */
 const ASK_EVERY_MS = 100;
 /** Timers run for at most about 25 days. */
 export const TIMER_MAX_MS = 2 ** 31 - 1;
@@ -9,18 +12,26 @@ const NEVER = Number.POSITIVE_INFINITY;
 interface Sweep {
   readonly now: number;
   readonly askedAt: number;
-  /** The earliest deadline that this gateway's requests have set since `askedAt`. The sweep's result does not include those. */
+  /**
+   * The earliest deadline that this gateway's requests have set since `askedAt`.
+   * The sweep's result does not include those.
+   */
   earliest: number;
 }
 
 /**
- * Decides when the gateway must send a sweep: an operation that removes expired keys. Only the kv service has such keys.
+ * Decides when the gateway must send a sweep: an operation that removes expired keys.
+ * Only the kv service has such keys.
  * @param now returns milliseconds since 1970, or null while the time is unknown; no key expires then
  */
 export function expiryOf(isKv: boolean, send: () => void, now: () => number | null) {
-  /** Replicas of an older version of bft don't know `sweep`. They get `purge`, which removes at most 500 keys at a time. */
+  /**
+   * Replicas of an older version of bft don't know `sweep`. They get `purge`, which removes at most 500 keys at a time.
+   */
   let word: "sweep" | "purge" = "sweep";
-  /** No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already. */
+  /**
+   * No key expires before this time, as far as we know. It starts at 0, because the cluster might have keys already.
+   */
   let next = isKv ? 0 : NEVER;
   let unanswered: readonly Sweep[] = [];
   let askedAt = isKv ? Number.NEGATIVE_INFINITY : NEVER;

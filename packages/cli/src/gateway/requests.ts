@@ -8,7 +8,10 @@ import { expiryOf } from "./expiry.js";
 
 /** While this many requests are unanswered, new operations wait, so that they can share the next request. */
 const SHARED_MAX = 2;
-/** A call that needs its own request waits while this many requests are unanswered. The cluster would accept 64 from one client. */
+/**
+ * A call that needs its own request waits while this many requests are unanswered.
+ * The cluster would accept 64 from one client.
+ */
 const REQUESTS_MAX = 32;
 const WAITING_MAX = 10_000;
 const WAITING_BYTES_MAX = 64 << 20;
@@ -17,7 +20,10 @@ const GIVE_UP_MS = 600_000;
 const LOOK_EVERY_MS = 50;
 /** If the cluster's last answer is older than this, the cluster might be down. Writes then wait for a new answer. */
 const RECENT_MS = 50;
-/** A program that hangs up this long after its last data has given up. One that hangs up at once, like `nc -N`, still wants answers. */
+/**
+ * A program that hangs up this long after its last data has given up.
+ * One that hangs up at once, like `nc -N`, still wants answers.
+ */
 export const GAVE_UP_MS = 100;
 const SWEEP_BYTES = 100;
 
@@ -76,8 +82,8 @@ interface RequestsOptions {
 }
 
 /**
- * All programs share one client, and its requests are executed in order. So if an operation times out and a later read is
- * answered, the operation either has taken effect or never will.
+ * All programs share one client, and its requests are executed in order.
+ * So if an operation times out and a later read is answered, the operation either has taken effect or never will.
  *
  * Many programs repeat a command if its answer is late, and the command could then take effect twice.
  * So while the cluster doesn't answer, operations wait in the gateway, which can still drop them.
@@ -231,7 +237,10 @@ export class Requests {
     this.#send();
   }
 
-  /** Tells all waiting programs that the cluster was replaced. If none waits, tells the next caller, which might rely on old data. */
+  /**
+   * Tells all waiting programs that the cluster was replaced.
+   * If none waits, tells the next caller, which might rely on old data.
+   */
   #report(replaced: ReplacedError): void {
     if (this.#open.size > 0) this.#cluster = replaced.clusterId;
     for (const each of this.#open) this.#fail(each, "replaced", replaced.what);

@@ -10,7 +10,10 @@ const PATIENCE_MS = 2000;
 /** Differences up to this size come from network delays, so the clock ignores them. */
 const EXACT_MS = 20;
 
-/** Returns a clock with the time on which the replicas agree. The machine's own clock might be fast, and expire locks too early. */
+/**
+ * Returns a clock with the time on which the replicas agree.
+ * The machine's own clock might be fast, and expire locks too early.
+ */
 export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "config">) {
   /** How far the agreed time is ahead of `performance.now()`. Null until enough replicas have reported their time. */
   let aheadMs = null as number | null;
@@ -20,7 +23,8 @@ export async function clusterTime(client: Pick<ClusterClient, "timesAhead" | "co
     const said = (await client.timesAhead(ANSWER_MS)).filter((each) => each !== null);
     // Replicas of an older version of bft report no time. Use this machine's clock for them.
     const times = said.map((each) => (each === "earlier-release" ? Date.now() - performance.now() : each));
-    // `agreedTime` needs 2f+1 times, but Raft and Multi-Paxos must work with fewer replicas. So after the initial wait, pass f = 0.
+    // `agreedTime` needs 2f+1 times, but Raft and Multi-Paxos must work with fewer replicas.
+    // So after the initial wait, pass f = 0.
     const isEnough = !isPatient && aheadMs === null && times.length >= quorumOf(config);
     const agreed = agreedTime(times, isEnough ? 0 : config.faults);
     if (agreed !== null && Math.abs(agreed - (aheadMs ?? Number.POSITIVE_INFINITY)) > EXACT_MS) aheadMs = agreed;

@@ -57,7 +57,8 @@ function inRows(events: readonly TraceEvent[]) {
     const copy = underWay.indexOf(copyIn(event));
     if (copy >= 0) underWay.splice(copy, 1);
     if (isInGap || event.kind === "lost") {
-      // These events get no row of their own. The chart still needs crashes, starts, and the ends of drawn messages and requests.
+      // These events get no row of their own.
+      // The chart still needs crashes, starts, and the ends of drawn messages and requests.
       const ends = copy >= 0 || (event.kind === "answered" && asked.has(requestKey(event)));
       if (ends || event.kind === "crashed" || event.kind === "started") placed.push({ event, row: rows.length - 1 });
     } else if (event.kind !== "took" || copy >= 0 || asked.has(`${event.via}#${event.timestamp}`)) {
@@ -89,7 +90,10 @@ function withRetries(events: readonly TraceEvent[], retryMs: number): TraceEvent
   });
 }
 
-/** Some programs have a timer that ticks constantly. If it fires this often without causing a message, those ticks are not drawn. */
+/**
+ * Some programs have a timer that ticks constantly.
+ * If it fires this often without causing a message, those ticks are not drawn.
+ */
 const TICKS_MIN = 10;
 
 function withoutTicks(events: readonly TraceEvent[]): readonly TraceEvent[] {

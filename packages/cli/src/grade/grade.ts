@@ -13,7 +13,10 @@ export interface TestResult {
   readonly title: string;
   readonly points: number;
   readonly maximum: number;
-  /** `world` is the first one that failed. It is null if the program passed every world but did too little, or if time ran out. */
+  /**
+   * `world` is the first one that failed.
+   * It is null if the program passed every world but did too little, or if time ran out.
+   */
   readonly failed: { readonly world: number | null; readonly because: string; readonly isUnfinished?: true } | null;
 }
 
@@ -54,7 +57,8 @@ export async function firstFailure({ protocol, programs, choice }: Grading, test
     const { failure, wasLiedTo, answered } = judge(protocol, plan, test);
     if (failure !== null) {
       if (programs.isTimeUp()) return unfinished(choice, passed, worlds.length);
-      // Repeat a failed world to see whether the program is deterministic. Skip that if the program hung, because it would take long.
+      // Repeat a failed world to see whether the program is deterministic.
+      // Skip that if the program hung, because it would take long.
       const difference = programs.hasHung ? null : protocol.whyDifferent(() => judge(protocol, plan, test));
       return { world, because: difference ?? failure.what };
     }

@@ -23,7 +23,10 @@ const END_BYTES = 1 << 16;
 const LINES_SHOWN = 12;
 const LENGTH_SHOWN = 1_500;
 
-/** A stack trace is cut after its first frames, which are in the user's program. More would push the exception's message out of sight. */
+/**
+ * A stack trace is cut after its first frames, which are in the user's program.
+ * More would push the exception's message out of sight.
+ */
 const FRAMES_SHOWN = 2;
 
 const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;
@@ -61,7 +64,10 @@ export function withoutFrames(text: string): readonly string[] {
   });
 }
 
-/** Keeps the first frame, which is in the user's program, and the innermost frames, which Python prints last. A frame has several lines. */
+/**
+ * Keeps the first frame, which is in the user's program, and the innermost frames, which Python prints last.
+ * A frame has several lines.
+ */
 function withoutPythonFrames(lines: readonly string[]): readonly string[] {
   const starts = lines.flatMap((line, index) => (line.startsWith('  File "') ? [index] : []));
   const [second, last] = [starts[1], starts.at(-FRAMES_SHOWN)];

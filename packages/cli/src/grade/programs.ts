@@ -21,7 +21,10 @@ const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs
  * The folder has a file with each program's stderr, named after the process id.
  */
 const CLEANER = 'cat >/dev/null; cd "$1" && for each in [0-9]*; do kill -9 "-$each"; done 2>/dev/null; rm -rf "$1"';
-/** The shell redirects stderr to the program's file. Then the command replaces the shell, unless it consists of several commands. */
+/**
+ * The shell redirects stderr to the program's file.
+ * Then the command replaces the shell, unless it consists of several commands.
+ */
 const STARTER = 'exec 2>"$1/$$" && eval "$2"';
 const SEVERAL = /^\w+=|[;&|<>()`\n]/;
 
@@ -89,7 +92,10 @@ export class Programs {
   }
 }
 
-/** Runs a silent program again and closes its input, to see whether it forgot to flush its answer. Null if it is just slow. */
+/**
+ * Runs a silent program again and closes its input, to see whether it forgot to flush its answer.
+ * Null if it is just slow.
+ */
 function whySilent(command: string): string | null {
   const options = { input: `${FIRST_LINE}\n`, timeout: LIMITS.startMs, killSignal: "SIGKILL", encoding: "utf8" } as const;
   const { stdout } = spawnSync("sh", ["-c", command], { ...options, stdio: ["pipe", "pipe", "ignore"] });
@@ -153,7 +159,8 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
       const answer = bytes.toString("utf8");
       if (!isUtf8(bytes)) fail(NOT_UTF8);
       if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
-      // If the first line is not JSON, let the caller report that. Otherwise, the error would depend on when a second line arrives.
+      // If the first line is not JSON, let the caller report that.
+      // Otherwise, the error would depend on when a second line arrives.
       if (newline === part.length - 1 || jsonIn(answer) === undefined) return answer;
       const more = part.toString("utf8", newline + 1);
       fail(`printed more than one line for one input: ${shown(answer)}, then ${shown(more)}; print debug output to stderr`);
@@ -194,7 +201,10 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
 
 const SLOWNESS_MAX = 4;
 
-/** The returned function says whether the time is up. On a busy machine, the budget grows, so that a correct program keeps its points. */
+/**
+ * The returned function says whether the time is up.
+ * On a busy machine, the budget grows, so that a correct program keeps its points.
+ */
 export function budgetOf(ms: number): () => boolean {
   const [began, before] = [Date.now(), processorTimes()];
   /** The factor by which waiting for a processor has slowed bft down. */
@@ -206,7 +216,9 @@ export function budgetOf(ms: number): () => boolean {
   };
 }
 
-/** How long the main thread has used a processor, and how long it has waited for one. Only Linux reports these times. */
+/**
+ * How long the main thread has used a processor, and how long it has waited for one. Only Linux reports these times.
+ */
 function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
   const [ran = 0, waited = 0] = orNull(() => readFileSync("/proc/self/schedstat", "utf8").split(" ").map(Number)) ?? [];
   return { ran, waited };
@@ -215,7 +227,9 @@ function processorTimes(): Readonly<Record<"ran" | "waited", number>> {
 /** Starting `mkfifo` is slow, so one call makes many pipes. */
 const MADE_AT_ONCE = 64;
 
-/** Unlike Node's pipes to child processes, these can be read and written synchronously. `peek` reads without waiting. */
+/**
+ * Unlike Node's pipes to child processes, these can be read and written synchronously. `peek` reads without waiting.
+ */
 type Pipe = Readonly<Record<"read" | "write" | "peek", number>>;
 
 function pipesIn(folder: string): () => Pipe {

@@ -13,7 +13,9 @@ import { storyOf } from "./story.js";
 const COLUMNS = 110;
 const NOT_YET = "not graded yet";
 
-/** `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs the program. */
+/**
+ * `name` is shown in reports, `typed` selects the program in a suggested `bft grade` command, and `command` runs it.
+ */
 export type Subject = Readonly<Record<"name" | "typed" | "command", string>>;
 
 type Flags = Readonly<{ budget: number } & Record<"svg" | "page" | "csv" | "gradescope", string | undefined>>;

@@ -8,7 +8,10 @@ import { type Grading, NOT_LIED_TO, type TestResult, testOf } from "./grade.js";
 
 const [PRINTS_SHOWN, MESSAGES_SHOWN] = [100, 8];
 
-/** Runs a world again, and tells what happened. If the program fails there, uses the smallest failing world that can be found. */
+/**
+ * Runs a world again, and tells what happened.
+ * If the program fails there, uses the smallest failing world that can be found.
+ */
 export function storyOf({ protocol, programs, choice }: Grading, result: TestResult, world: number, columns: number) {
   const test = testOf(result);
   const plan = smallest(planOf(protocol, test, world - 1, choice.seed), (each) => judge(protocol, each, test).failure);
@@ -52,7 +55,10 @@ function smallest(plan: Plan, run: (plan: Plan) => Violation | null): Plan {
   return step.done ? step.value.plan : step.value.best;
 }
 
-/** What a replica had heard when it executed `seq`. Equal messages of several senders are listed once, at the latest time. */
+/**
+ * What a replica had heard when it executed `seq`.
+ * Equal messages of several senders are listed once, at the latest time.
+ */
 export function heardBefore(
   replica: number,
   seq: number | null,

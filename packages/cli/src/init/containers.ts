@@ -5,7 +5,10 @@ import { gzipSync } from "node:zlib";
 import { OPERATOR_FOLDER, type ReplicaHost } from "@bft/replica";
 import { misuse } from "../command-line/errors.js";
 
-/** To build the image, Docker reads the whole folder around the Dockerfile. So the Dockerfile gets its own folder, without keys. */
+/**
+ * To build the image, Docker reads the whole folder around the Dockerfile.
+ * So the Dockerfile gets its own folder, without keys.
+ */
 export const IMAGE_FOLDER = "image";
 
 const STATE = "/var/lib/bft";
@@ -88,7 +91,10 @@ const PACKED_STATE = `${INITIAL_STATE}.gz.base64`;
 /** A secret holds at most 1 MiB, including the configuration and the keys. */
 const PACKED_BYTES_MAX = 900_000;
 
-/** Each replica gets its own StatefulSet. The pods of a shared set would share their secrets, so one hacked pod would have all keys. */
+/**
+ * Each replica gets its own StatefulSet.
+ * The pods of a shared set would share their secrets, so one hacked pod would have all keys.
+ */
 export function kubernetesFile(dir: string, hosts: readonly ReplicaHost[], clusterId: string): string {
   const name = unusableName(hosts, (host) => NAME.test(host));
   if (name !== undefined)
@@ -227,7 +233,7 @@ ${pod(OPERATOR_FOLDER, 2, volume, initial)}
 }
 
 /**
- * Kubernetes makes the files of a secret readable for a whole group of users, but bft refuses keys that other users can read.
+ * Kubernetes makes the files of a secret readable for a group of users, but bft refuses keys that others can read.
  * So each pod first copies the files to its volume, where only its own user can read them.
  */
 function pod(name: string, indent: number, volume: string, initial: InitialState | null): string {

@@ -37,7 +37,10 @@ function write(file: string, text: string): void {
   writeFileSync(file, text, { mode: 0o600 });
 }
 
-/** A restored cluster's units have the same names as the old cluster's. They overwrite the old units, so the old replicas stay down. */
+/**
+ * A restored cluster's units have the same names as the old cluster's.
+ * They overwrite the old units, so the old replicas stay down.
+ */
 export function writeUnit(replicas: readonly Address[], id: number, own: ReplicaHost, suffix = ""): string {
   // Replicas that share a host need different names for their units and folders.
   const name = replicas.every((other, at) => at === id || other.host !== own.host) ? "bft" : `bft-${own.port}`;

@@ -49,7 +49,7 @@ export async function changeMembers(cluster: Cluster, change: MemberChange, outp
   output.answer(json, `${did} in ${timeSpan(tookMs)}; ${size}`);
 }
 
-/** Works like a change of the members (docs/adr/0077): the replicas stay, but the new configuration lacks this client's key. */
+/** Works like a change of the members (docs/adr/0077): the replicas stay, but this client's key is removed. */
 export async function revokeClient(cluster: Cluster, name: string): Promise<{ readonly client: number; readonly after: number }> {
   const { dir } = cluster;
   refuseIfStopped(cluster);
@@ -97,7 +97,9 @@ export async function withOtherMembers(
   });
 }
 
-/** Starts the new replicas on this machine. Replicas with new ids start before the change, and stop again if it fails. */
+/**
+ * Starts the new replicas on this machine. Replicas with new ids start before the change, and stop again if it fails.
+ */
 async function changeHere(cluster: Cluster, change: MemberChange): Promise<ClusterConfig> {
   const { dir, config } = cluster;
   const leaving = change.kind === "replace" ? change.replicas : [];
@@ -117,7 +119,8 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
     isOrdering = true;
     next = await orderChange(dir, config, plan);
   } catch (error) {
-    // If the change was submitted and not refused, it might still take effect. So keep the new replicas; `bft up` removes unused ones.
+    // If the change was submitted and not refused, it might still take effect.
+    // So keep the new replicas; `bft up` removes unused ones.
     const isRefused = error instanceof ClusterError && error.code === "refused";
     if (isOrdering && !isRefused) throw error;
     // Also keep the new replicas if the change of an earlier, interrupted command has taken effect.
@@ -126,7 +129,8 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
     forgetNewcomers(dir, plan);
     throw error;
   }
-  // Replace the processes only now, because the old replicas help to order the change. Each new one begins with the old one's data.
+  // Replace the processes only now, because the old replicas help to order the change.
+  // Each new one begins with the old one's data.
   await Promise.all(added.filter((id) => !early.includes(id)).map(restart));
   return next;
 }

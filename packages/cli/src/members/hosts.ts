@@ -31,7 +31,8 @@ export interface NewHost extends ReplicaHost {
 }
 
 /**
- * Writes a folder for each new replica, which somebody must copy to its host. Resolves when all new replicas have a copy of the data.
+ * Writes a folder for each new replica, which somebody must copy to its host.
+ * Resolves when all new replicas have a copy of the data.
  * Reuses the folders of an interrupted command.
  */
 export async function readyHosts(
@@ -43,7 +44,8 @@ export async function readyHosts(
   const { dir, config } = cluster;
   const first = config.replicas.length;
   const ids = change.kind === "replace" ? change.replicas : range(Math.max(0, sizeAfter(config, change) - first), first);
-  // A large change takes several steps. If an earlier command was interrupted between two steps, some named hosts are already members.
+  // A large change takes several steps.
+  // If an earlier command was interrupted between two steps, some named hosts are already members.
   const isTaken = (host: ReplicaHost) => config.replicas.some((replica) => isAt(host, replica));
   const hosts = named.length > ids.length ? named.filter((host) => !isTaken(host)) : named;
   if (hosts.length !== ids.length) {
@@ -78,7 +80,8 @@ export function isDone({ dir, config }: Cluster, change: MemberChange, hosts: re
   const [host] = hosts;
   const member = config.replicas[id];
   if (host === undefined || member === undefined || !isAt(host, member)) return false;
-  // The command's last step renames the file of the new key. If the member's key is still in `next`, the command did not get that far.
+  // The command's last step renames the file of the new key.
+  // If the member's key is still in `next`, the command did not get that far.
   const paths = new ClusterPaths(folderFor({ dir, config }, change, host));
   const next = paths.nextReplicaKey(id);
   return keysIn(paths, id).some(({ path: file, publicKey }) => file === next && toHex(publicKey) === member.publicKey);
@@ -94,7 +97,8 @@ function folderFor({ dir, config }: Cluster, change: MemberChange, host: Replica
 }
 
 /**
- * Makes room for the folder of a new replica. An old folder might hold the only copy of a key, so it is renamed and not deleted.
+ * Makes room for the folder of a new replica.
+ * An old folder might hold the only copy of a key, so it is renamed and not deleted.
  * Returns the new replica's key if an interrupted command has already written the folder.
  */
 export function placeFor({ dir, config }: Cluster, change: MemberChange, host: ReplicaHost, id: number) {

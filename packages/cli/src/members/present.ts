@@ -41,7 +41,7 @@ export async function presentIn(
   }
 }
 
-/** True if at most f replicas lack the data from before the last change, and every new replica that answers has that data. */
+/** True if at most f replicas lack the data from before the last change, and every new replica that answers has it. */
 export function haveData(now: ClusterConfig, before: ClusterConfig, executed: readonly (number | null)[]): boolean {
   const added = newMembers(before, now);
   const without = now.replicas.filter(({ id }) => (executed[id] ?? -1) < (now.start?.seq ?? 0));

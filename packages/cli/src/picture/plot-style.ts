@@ -66,7 +66,10 @@ export const NUMBER = "format(datum.value, datum.value < 10000 ? ',~f' : '~s')";
 const LOGARITHMIC_FROM = 20;
 const POWERS = Array.from({ length: 10 }, (_, power) => 10 ** (power - 2));
 
-/** `intervals` has the ends of the confidence intervals. A logarithmic axis cuts off an interval that reaches far below all values. */
+/**
+ * `intervals` has the ends of the confidence intervals.
+ * A logarithmic axis cuts off an interval that reaches far below all values.
+ */
 export function axisFor(title: string, values: readonly number[], intervals = values) {
   const type = "quantitative";
   const [lowest, highest] = [Math.min(...values), Math.max(...values)];

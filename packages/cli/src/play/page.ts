@@ -34,7 +34,10 @@ export function chartPage(chart: Chart, violation: Violation | null = null): str
   return pageWith(`<script type="application/json" id="recording">${data}</script>`);
 }
 
-/** A trace lists the faults of a link as fields, such as `delayMs 50, drop 0.1`. The page says `50 ms late, 10% dropped`. */
+/**
+ * A trace lists the faults of a link as fields, such as `delayMs 50, drop 0.1`.
+ * The page says `50 ms late, 10% dropped`.
+ */
 function inWords(mark: Mark): Mark {
   const [links, fault = ""] = mark.text.split(": ");
   const fields = [...fault.matchAll(/(\w+) (\d[^,]*)/g)].map(([, name, value]) => [name, Number(value)]);

@@ -42,7 +42,9 @@ export function listInputs(request: ReplayWish, from: number | null, count: numb
   return { replica, protocol, life, recorded, inputs };
 }
 
-/** Returns the JSON of `bft replay --to`. Stops earlier if an input differs from the recording. `status` is then null. */
+/**
+ * Returns the JSON of `bft replay --to`. Stops earlier if an input differs from the recording. `status` is then null.
+ */
 export function replayTo(request: ReplayWish, upTo: number) {
   const identity = identityOf(request);
   const { life, recorded, sinceStartMs } = lifeIn(request);

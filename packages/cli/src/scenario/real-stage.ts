@@ -23,7 +23,10 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   let cluster = first;
   const { protocol } = first.config;
   const clients = new Map<string | null, Promise<ClusterClient>>();
-  /** The last status of each replica process, by pid. Ended processes stay here, so that the totals include their messages and lies. */
+  /**
+   * The last status of each replica process, by pid.
+   * Ended processes stay here, so that the totals include their messages and lies.
+   */
   const processes = new Map<number, ReplicaStatus>();
   const answers: (Answer | null)[] = [];
   /** Partitions and faulty links since the latest `heal` step, oldest first. */
@@ -62,7 +65,8 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         await look();
       }
       await makeFault(cluster, fault, true).catch((error: unknown) => {
-        // A replica refuses an unknown lie, and lists the valid ones. The runner shows a RangeError to the scenario's author.
+        // A replica refuses an unknown lie, and lists the valid ones.
+        // The runner shows a RangeError to the scenario's author.
         if (error instanceof ClusterError && error.code === "refused") throw new RangeError(error.message);
         throw error;
       });

@@ -39,7 +39,10 @@ export interface HuntOptions {
   readonly onSeed: (outcome: SeedOutcome, progress: HuntProgress) => void;
 }
 
-/** Counts the results in seed order, so the number of runners does not change the outcome. @throws the first error of a runner */
+/**
+ * Counts the results in seed order, so the number of runners does not change the outcome.
+ * @throws the first error of a runner
+ */
 export async function hunt({ from, seeds, keepGoing, steering, runners, stop, onSeed }: HuntOptions): Promise<HuntProgress> {
   const waiting = new Map<number, SeedOutcome | Error>();
   const signals = new EventEmitter().setMaxListeners(0);

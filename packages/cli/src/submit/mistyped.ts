@@ -26,7 +26,8 @@ export function refuseMistyped({ dir, config }: Cluster, operations: readonly st
     misuse(`${why}: bft submit${dirFlag(dir)} ${meant.map(quoted).join(" ")}`);
   const forms = formsIn(usage);
   for (const operation of operations) {
-    // The last argument can be free text, in which no-break spaces are allowed. So check only the words before it, and the last character.
+    // The last argument can be free text, in which no-break spaces are allowed.
+    // So check only the words before it, and the last character.
     refuseOddSpace(operation, operation.split(" ", forms.get(wordOf(operation)) ?? 1).join(""));
     refuseOddSpace(operation, operation.slice(-1));
   }
@@ -80,7 +81,9 @@ function formsIn(usage: string): Forms {
   return forms;
 }
 
-/** Without quotes, the shell splits `set x 1`. Returns the operations that the user meant, or null if none was split. */
+/**
+ * Without quotes, the shell splits `set x 1`. Returns the operations that the user meant, or null if none was split.
+ */
 export function withQuotes(operations: readonly string[], usage: string): readonly string[] | null {
   const forms = formsIn(usage);
   const begins = (operation: string) => forms.has(wordOf(operation));

@@ -2,7 +2,8 @@ import { ascending, listed, runsOf } from "@bft/core";
 import stringWidth from "fast-string-width";
 
 /**
- * Matches control characters, invisible characters, direction marks and non-characters. Malicious clients and replicas can send them.
+ * Matches control characters, invisible characters, direction marks and non-characters.
+ * Malicious clients and replicas can send them.
  * They would also break SVG files, because XML allows hardly any control characters.
  */
 const unprintable =

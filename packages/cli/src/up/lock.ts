@@ -9,7 +9,10 @@ const UP_ENDS_WITHIN_MS = 10_000;
 const END_POLL_MS = 20;
 const DOWN_POLL_MS = 300;
 
-/** Only one command at a time may create, start or change a cluster. A second one would delete the new keys of the first. */
+/**
+ * Only one command at a time may create, start or change a cluster.
+ * A second one would delete the new keys of the first.
+ */
 export function lockCluster(dir: string): { release(): void } & Disposable {
   const paths = new ClusterPaths(dir);
   const lock = takeLock(paths.start);

@@ -31,7 +31,10 @@ export function sourceChanged(dir: string, { module }: ClusterConfig): string | 
   return `${fromHere(changed)} has changed, but this cluster still uses the old version; ${next}`;
 }
 
-/** A cluster runs a copy of the user's protocol. Returns a warning if the original, or a file that it imports, has changed. */
+/**
+ * A cluster runs a copy of the user's protocol.
+ * Returns a warning if the original, or a file that it imports, has changed.
+ */
 export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "protocol">): string | null {
   if (!isOwnModule(protocol) || !existsSync(protocol) || isSame(protocol, new ClusterPaths(dir).protocol)) return null;
   const next = `to use the new one, and delete the data: bft up --protocol ${shellWord(protocol)} --fresh${dirFlag(dir)}`;
@@ -39,7 +42,8 @@ export function protocolChanged(dir: string, { protocol }: Pick<ClusterConfig, "
 }
 
 function isSame(name: string, copy: string): boolean {
-  // Compare without comments. The build adds comments with file paths, which differ from one working directory to another.
+  // Compare without comments.
+  // The build adds comments with file paths, which differ from one working directory to another.
   const plain = (code: string) => code.replace(/^\s*\/\/.*$/gm, "");
   return orNull(() => plain(builtModule(name)) === plain(readFileSync(copy, "utf8"))) ?? false;
 }

@@ -186,7 +186,8 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
     if (!fresh) {
       const there = known ?? (await loadCluster(dir));
       refuseReads(there.protocol, request.reads);
-      // This folder might be a copy of a running cluster. Look for that cluster on the old ports, before `changeCluster` replaces them.
+      // This folder might be a copy of a running cluster.
+      // Look for that cluster on the old ports, before `changeCluster` replaces them.
       await refuseIfRunningElsewhere(dir, there);
       return { config: await changeCluster(dir, request), created: false };
     }
@@ -214,7 +215,8 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
 /** If the folder has replicas' data but no cluster.json, a new cluster would ignore that data. */
 function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
-  // When bft deletes a cluster, it begins with the folder of the spare cluster.json. If that folder is gone, the data is only a leftover.
+  // When bft deletes a cluster, it begins with the folder of the spare cluster.json.
+  // If that folder is gone, the data is only a leftover.
   if (!existsSync(dirname(copyOf(config)))) return;
   const ids = replicasIn(dir);
   if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;
@@ -244,7 +246,9 @@ function refuseReads(protocol: string, reads: UpRequest["reads"]): void {
   if (why !== null) throw misuse(`--reads ${reads}: ${why}; omit --reads`);
 }
 
-/** A cluster's data depends on its protocol, size and service. PBFT also stores signatures, so `auth` must not change. */
+/**
+ * A cluster's data depends on its protocol, size and service. PBFT also stores signatures, so `auth` must not change.
+ */
 function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   const { dir, faults, protocol, service, clients } = request;
   const refuse = (flag: string, wanted: string, is: string) => {

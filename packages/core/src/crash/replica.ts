@@ -67,7 +67,8 @@ export function crashReplica<M extends MessageBase, R extends MessageBase>(
       if (r.lostDisk && rules.join && hasJoined(r)) {
         r.lostDisk = false;
         rules.join(r.firstView);
-        // This record must follow the view that `join` has saved. Otherwise, a crash in between could let this replica vote in old views.
+        // This record must follow the view that `join` has saved.
+        // Otherwise, a crash in between could let this replica vote in old views.
         r.save({ kind: "trusted-again" } as R);
         r.emit({ kind: "votes-again", seq: r.lastExecuted });
         rules.advance();

@@ -18,7 +18,10 @@ export interface StatePart extends Omit<StateAt, "root"> {
   readonly leaves: readonly Uint8Array[];
 }
 
-/** Encodes one part at a time, because a large state takes seconds. The generator never ends: stop after the `last` part. */
+/**
+ * Encodes one part at a time, because a large state takes seconds.
+ * The generator never ends: stop after the `last` part.
+ */
 export function* partsOf({ seq, stateDigest, root }: StateAt, bytesMax: number): Generator<StatePart, never> {
   const groups = leafGroups(root, bytesMax);
   let group = groups.next();
@@ -37,7 +40,10 @@ export class ArrivingState {
     return this.#parts.length;
   }
 
-  /** Returns false if the leaves cannot be read. Each part is hashed when it arrives, because hashing a whole state takes seconds. */
+  /**
+   * Returns false if the leaves cannot be read.
+   * Each part is hashed when it arrives, because hashing a whole state takes seconds.
+   */
   add(leaves: readonly Uint8Array[], hash: Hash): boolean {
     const grown = withLeaves(this.#root, leaves);
     if (grown === null) return false;

@@ -36,13 +36,16 @@ const ALONE_HEARTBEATS = 16;
 
 /**
  * The random timeout after which a replica tries to replace its leader (Raft §5.2; "Paxos Made Simple" §2.4).
- * Each attempt doubles the timeout, because links can be slow. The timeout shrinks again while the leader stays the same.
+ * Each attempt doubles the timeout, because links can be slow.
+ * The timeout shrinks again while the leader stays the same.
  * Unlike in the papers, the randomness comes from a hash, because a replica must be deterministic.
  */
 export class Patience {
   #attempts = 0;
   #calm = 0;
-  /** How often a leader was replaced although it was only slow. Each such mistake makes the timeout shrink more slowly. */
+  /**
+   * How often a leader was replaced although it was only slow. Each such mistake makes the timeout shrink more slowly.
+   */
   #mistakes = 0;
   #isMistaken = false;
   #draws = 0;
@@ -114,7 +117,10 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
     return { seq: this.lastExecuted, stateDigest: this.state.digest(this.ports.hash), root: this.state.snapshot() };
   }
 
-  /** Only during a restart: the state that the `leaves` records have built. @throws RecoveryError if it has another digest */
+  /**
+   * Only during a restart: the state that the `leaves` records have built.
+   * @throws RecoveryError if it has another digest
+   */
   fetchedState(seq: SeqNum, stateDigest: Digest): StateAt {
     const state = this.readState(seq, stateDigest);
     if (state === null)
@@ -142,8 +148,9 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * Whether to send a heartbeat. A leader that hears no majority sends few, so that the other replicas can time out and elect a new leader.
-   * It still sends some, so that an old and a new leader hear of each other even if all other replicas have lost their disks.
+   * Whether to send a heartbeat.
+   * A leader that hears no majority sends few, so that the other replicas can time out and elect a new leader.
+   * It still sends some, so that an old and a new leader hear of each other even if all others have lost their disks.
    */
   speaksAsLeader(hasMajority: boolean): boolean {
     this.#alone = hasMajority ? 0 : this.#alone + 1;
@@ -151,7 +158,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   }
 
   /**
-   * True if this replica must not become a candidate in `view`, because an election cannot begin a new epoch (replication/epochs.ts).
+   * True if this replica must not become a candidate in `view`, because an election cannot begin a new epoch
+   * (replication/epochs.ts).
    * `current` is this replica's ballot or term. In practice, an epoch never runs out of views.
    */
   isReserved(view: View, current: View): boolean {

@@ -3,7 +3,8 @@ import type { QuorumSystem } from "../quorum.js";
 import type { ReplicaRecord } from "./record.js";
 
 /**
- * On several machines, a replica without a record asks the other replicas whether it is new (docs/adr/0024). Each answers:
+ * On several machines, a replica without a record asks the other replicas whether it is new (docs/adr/0024).
+ * Each answers:
  *
  * - 0: "I have executed nothing, and have never received a message from you."
  * - `ASKS_TOO`: "I have no record either, and have not received enough answers yet."
@@ -11,7 +12,9 @@ import type { ReplicaRecord } from "./record.js";
  */
 export const ASKS_TOO = INTEGER_MAX;
 
-/** `key` is the asker's public key. `executed` is how much the answering replica has executed since the cluster began. */
+/**
+ * `key` is the asker's public key. `executed` is how much the answering replica has executed since the cluster began.
+ */
 export function answerTo(key: string, record: ReplicaRecord | null, executed: number): number {
   // Without its `heard` list, a replica must not answer 0, because the asker might have been on that list.
   const mightHaveHeard = record === null || record.heard === null || record.heard.includes(key);

@@ -16,7 +16,10 @@ export interface Disk {
   logs(): readonly string[];
   keys(): readonly string[];
   carryOut(change: Change): void;
-  /** Replays an earlier cluster's log. Without a saved state, starts from `beginning`. @throws DamageError or RecoveryError */
+  /**
+   * Replays an earlier cluster's log. Without a saved state, starts from `beginning`.
+   * @throws DamageError or RecoveryError
+   */
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine;
   initialState(): SavedState["state"];
   /** The recent state that a new replica has copied from another replica, which might have lied. */
@@ -47,7 +50,9 @@ export class Identity {
     return this.#record;
   }
 
-  /** Call this at each start, and again after `note`. `isNew` is the verdict of the other replicas, if they were asked. */
+  /**
+   * Call this at each start, and again after `note`. `isNew` is the verdict of the other replicas, if they were asked.
+   */
   enter(cluster: ClusterHere, isNew: boolean | null = null): Decision {
     this.#cluster = cluster;
     const disk = this.#disk;
@@ -84,8 +89,8 @@ export class Identity {
   }
 
   /**
-   * Call this once the replica has left and its key is deleted, unless a new member of `cluster` will continue with its logs. `cluster` can
-   * be newer than the cluster that was passed to `enter`.
+   * Call this once the replica has left and its key is deleted, unless a new member of `cluster` will continue with its
+   * logs. `cluster` can be newer than the cluster that was passed to `enter`.
    */
   vacate(cluster: ClusterHere): void {
     this.#cluster = cluster;
@@ -106,7 +111,10 @@ export class Identity {
     return errors.at(-1)?.message ?? (this.#hadRecord ? null : "its record.json is missing or damaged");
   }
 
-  /** The state with which `log` began, or an earlier state. @throws DamageError if the previous log is needed, but can't be read */
+  /**
+   * The state with which `log` began, or an earlier state.
+   * @throws DamageError if the previous log is needed, but can't be read
+   */
   beginningOf(log: NamedLog): SavedState["state"] {
     const { id, earlier } = this.#cluster;
     if (log.cluster === [...earlier, id][0]) return this.#disk.initialState();
@@ -142,7 +150,8 @@ export class Identity {
       return heritageOf(this.#disk.replay(log, () => this.beginningOf(log)));
     } catch (error) {
       if (error instanceof DamageError || error instanceof RecoveryError) return error;
-      // After a loss, the previous cluster's log can be missing. Replaying `log` then starts from a wrong state, and can throw this error.
+      // After a loss, the previous cluster's log can be missing.
+      // Replaying `log` then starts from a wrong state, and can throw this error.
       if (log.lost && error instanceof RangeError) return error;
       throw error;
     }

@@ -6,20 +6,26 @@ import type { Snapshot } from "../store/trie.js";
 export type LogEntry = Extract<Effect, { kind: "persist" | "checkpoint-stable" }>;
 
 /**
- * A replica's log consists of the state at a stable checkpoint, and of segments. Each stable checkpoint begins a new segment, which repeats
- * the records that recovery still needs. Older segments are removed only after a newer state has been saved. So a crash at any point leaves a saved
- * state and all records since that state.
+ * A replica's log consists of the state at a stable checkpoint, and of segments. Each stable checkpoint begins a new
+ * segment, which repeats the records that recovery still needs. Older segments are removed only after a newer state has
+ * been saved. So a crash at any point leaves a saved state and all records since that state.
  */
 export type LogChange = Readonly<
   | { kind: "append"; records: readonly Uint8Array[]; sync: boolean }
   | { kind: "begin-segment"; seq: SeqNum; records: readonly Uint8Array[] }
-  /** Replaces the saved state atomically. With `isFetched`, the old state also stays on disk, until `use-fetched` follows. */
+  /**
+   * Replaces the saved state atomically.
+   * With `isFetched`, the old state also stays on disk, until `use-fetched` follows.
+   */
   | { kind: "save-state"; seq: SeqNum; root: Snapshot; isFetched: boolean }
   | { kind: "use-fetched"; seq: SeqNum }
   | { kind: "remove-segments"; before: SeqNum }
 >;
 
-/** The changes that make `entries` durable. Earlier records don't lead to a fetched state, so it is saved before its segment begins. */
+/**
+ * The changes that make `entries` durable.
+ * Earlier records don't lead to a fetched state, so it is saved before its segment begins.
+ */
 export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   const at = entries.findLastIndex(({ kind }) => kind === "checkpoint-stable");
   const checkpoint = entries[at];
@@ -28,8 +34,8 @@ export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
     return [{ kind: "append", records: recordsIn(entries), sync }];
   }
   const { seq, state: root, records } = checkpoint;
-  // Records after a fetched state don't apply to the old state, so the old segment must not get them. The last checkpoint repeats those
-  // that are still needed.
+  // Records after a fetched state don't apply to the old state, so the old segment must not get them.
+  // The last checkpoint repeats those that are still needed.
   const fetchedAt = entries.findIndex((entry) => entry.kind === "checkpoint-stable" && entry.isFetched === true);
   const isFetched = fetchedAt >= 0;
   const before = recordsIn(entries.slice(0, isFetched ? fetchedAt : at));
@@ -41,7 +47,10 @@ export function changesFor(entries: readonly LogEntry[]): readonly LogChange[] {
   return changes;
 }
 
-/** For a checkpoint without `isFetched`. The records on disk lead to its state, so the host can save the state in the background. */
+/**
+ * For a checkpoint without `isFetched`.
+ * The records on disk lead to its state, so the host can save the state in the background.
+ */
 export function changesToSave({ seq, state: root }: Pick<SavedCheckpoint, "seq" | "state">): readonly LogChange[] {
   return [
     { kind: "save-state", seq, root, isFetched: false },

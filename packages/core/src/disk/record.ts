@@ -1,17 +1,21 @@
 /**
- * One small record per replica says whether the replica is new, knows its votes, or has lost them (docs/adr/0024). A replica creates a log for a
- * cluster, and names the log in the record before it first votes in that cluster. So an intact record that doesn't name a cluster proves that the
- * replica has never voted in that cluster. A log that is named but missing is lost. A log that is not named is ignored.
+ * One small record per replica says whether the replica is new, knows its votes, or has lost them (docs/adr/0024).
+ * A replica creates a log for a cluster, and names the log in the record before it first votes in that cluster.
+ * So an intact record that doesn't name a cluster proves that the replica has never voted in that cluster.
+ * A log that is named but missing is lost. A log that is not named is ignored.
  */
 export interface ReplicaRecord {
   /** The public key with which this replica has voted, if any. */
   readonly key: string | null;
   /**
-   * One log for each cluster, oldest first. New records go to the last log. Its first state is computed by replaying the earlier logs, so
-   * they are kept until the last log has saved a state of its own.
+   * One log for each cluster, oldest first. New records go to the last log. Its first state is computed by replaying
+   * the earlier logs, so they are kept until the last log has saved a state of its own.
    */
   readonly logs: readonly NamedLog[];
-  /** On several machines: the public keys of the members that have ever sent this replica a message. Null if the list was lost. */
+  /**
+   * On several machines: the public keys of the members that have ever sent this replica a message.
+   * Null if the list was lost.
+   */
   readonly heard: readonly string[] | null;
 }
 
@@ -73,7 +77,8 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   const hasLeft = last?.name === "";
   if (cluster.key === null || !keys.includes(cluster.key)) return decideWithoutKey(found, hasLeft, isNew);
 
-  // After a crash, the record can be visible, but not durable yet. So sync before removing the logs that the record doesn't name.
+  // After a crash, the record can be visible, but not durable yet.
+  // So sync before removing the logs that the record doesn't name.
   const begin: readonly Change[] = record === null ? [] : [{ kind: "sync" }, ...removing(found.logs, record)];
   const isOwn = last?.cluster === cluster.id && !hasLeft;
   if (record !== null && isOwn && record.key === cluster.key && read(last) !== "damaged")
@@ -81,7 +86,8 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
 
   const knowsVotes = record === null ? knowsWithoutRecord(isSpread, last, isNew) : knowsVotesFrom(last, cluster.id, read);
   if (knowsVotes === null) return { role: "asks", changes: [] };
-  // Reading a log takes time. So normally only the last log is checked for damage. If this cluster's log is being replaced, all are.
+  // Reading a log takes time. So normally only the last log is checked for damage.
+  // If this cluster's log is being replaced, all are.
   const isLegible = (log: NamedLog) => log.name !== "" && (isOwn || log === last ? read(log) !== "damaged" : true);
   const earlier = logs.filter((log) => log.cluster !== cluster.id && isLegible(log));
   const log = { cluster: cluster.id, name: newName(cluster.id, record === null ? undefined : last), lost: !knowsVotes };
@@ -91,7 +97,8 @@ export function decide(found: Found, isNew: boolean | null = null): Decision {
   const aside: readonly Change[] = isOwn && found.logs.includes(last.name) ? [{ kind: "set-aside", name: last.name }] : [];
   // Without a record, the new log can get the name of the old log, so set the old log aside first.
   if (record === null) changes.push(...aside);
-  // Write a record before creating the log. If a crash left a log without a record, the next start would assume that votes were lost.
+  // Write a record before creating the log.
+  // If a crash left a log without a record, the next start would assume that votes were lost.
   if (record === null && knowsVotes) changes.push(...writing(NEVER_VOTED));
   changes.push({ kind: "create-log", name: log.name }, { kind: "sync" }, ...writing(next));
   if (record !== null) changes.push(...aside);
@@ -111,15 +118,18 @@ function decideWithoutKey({ isSpread, cluster, keys, record }: Found, hasLeft: b
 }
 
 /**
- * Whether the replica is sure that it has never voted in `cluster`, for which it has no usable log. It can't be sure if it lost its disk
- * and has not joined again: the lost disk might already have held votes in `cluster`.
+ * Whether the replica is sure that it has never voted in `cluster`, for which it has no usable log. It can't be sure if
+ * it lost its disk and has not joined again: the lost disk might already have held votes in `cluster`.
  */
 function knowsVotesFrom(last: NamedLog | undefined, cluster: string, read: Found["read"]): boolean {
   if (last === undefined || last.name === "") return last?.lost !== true;
   return last.cluster !== cluster && !last.lost && read(last) === "knows-votes";
 }
 
-/** On one machine, every new member gets a record, so a missing record was lost. On several machines, the folder can be new. */
+/**
+ * On one machine, every new member gets a record, so a missing record was lost.
+ * On several machines, the folder can be new.
+ */
 function knowsWithoutRecord(isSpread: boolean, last: NamedLog | undefined, isNew: boolean | null): boolean | null {
   return isSpread && last === undefined ? isNew : false;
 }
@@ -162,9 +172,9 @@ function logsWithoutRecord({ cluster, logs }: Found): readonly NamedLog[] {
 }
 
 /**
- * The record of a replica that has left, and is not a member of `cluster`. Somebody could later copy the replica's original key and
- * `cluster.json` to this machine again. The record names `cluster`, so `decide` sees that these files are outdated. Otherwise, the replica
- * could vote in an old cluster as if it had never voted there.
+ * The record of a replica that has left, and is not a member of `cluster`. Somebody could later copy the replica's
+ * original key and `cluster.json` to this machine again. The record names `cluster`, so `decide` sees that these files
+ * are outdated. Otherwise, the replica could vote in an old cluster as if it had never voted there.
  */
 export function withoutPlace({ key, logs }: ReplicaRecord, cluster: string, read: Found["read"]): ReplicaRecord {
   return { key, logs: [{ cluster, name: "", lost: !knowsVotesFrom(logs.at(-1), cluster, read) }], heard: [] };

@@ -11,15 +11,19 @@ import { acceptedRecord, follow, type Instance, noteLeader, type PaxosState, typ
 /** A longer promise continues in another message. */
 const PROMISE_PROPOSALS_MAX = 1024;
 
-/** Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3). */
+/**
+ * Phase 1b (§2.2): promises the ballot, and reports what this acceptor has accepted in all instances >= `from` (§3).
+ */
 export function onPrepare(r: PaxosState, sender: ReplicaId, { ballot, from }: Prepare): PaxosDropReason | null {
-  // A new member promises even before it has the cluster's state (replication/succession.ts), because it needs a leader to get that state.
+  // A new member promises even before it has the cluster's state (replication/succession.ts), because it needs a leader
+  // to get that state.
   if (r.lostDisk) return "abstaining";
   if (ballot < r.promised) return refuse(r, sender, ballot);
   // The owner of this ballot has already finished phase 1.
   if (ballot === r.entered) return "duplicate";
   follow(r, ballot);
-  // The promise covers at most `keptMax` instances. This replica might still have older ones, but they are chosen, so it can omit them.
+  // The promise covers at most `keptMax` instances.
+  // This replica might still have older ones, but they are chosen, so it can omit them.
   const low = Math.max(r.low, r.high - r.keptMax) as SeqNum;
   const known = r.instances.from(Math.max(from, low + 1) as SeqNum).flatMap(({ seq, chosen, accepted }) => {
     const proposal = chosen ?? accepted;
@@ -32,8 +36,10 @@ export function onPrepare(r: PaxosState, sender: ReplicaId, { ballot, from }: Pr
 }
 
 /**
- * §2.2: tells the proposer about the higher ballot. A replica that lost its disk stays silent, unless that ballot is in a later epoch.
- * Ballots jump to a new epoch when a replica joins again (replication/epochs.ts), and this replica might be the only one that knows of it.
+ * §2.2: tells the proposer about the higher ballot.
+ * A replica that lost its disk stays silent, unless that ballot is in a later epoch.
+ * Ballots jump to a new epoch when a replica joins again (replication/epochs.ts), and this replica might be the only
+ * one that knows of it.
  */
 function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropReason = "ballot-old"): PaxosDropReason {
   if (!r.lostDisk || epochOf(r.promised) > epochOf(ballot))
@@ -42,8 +48,9 @@ function refuse(r: PaxosState, to: ReplicaId, ballot: Ballot, reason: PaxosDropR
 }
 
 /**
- * Phase 2b (§2.2): accepts the proposal unless this replica has promised a higher ballot (P1a). Unlike in the paper, accepting a proposal
- * also promises its ballot. A replica that lost its disk accepts nothing, but keeps the value in order to execute it later.
+ * Phase 2b (§2.2): accepts the proposal unless this replica has promised a higher ballot (P1a).
+ * Unlike in the paper, accepting a proposal also promises its ballot.
+ * A replica that lost its disk accepts nothing, but keeps the value in order to execute it later.
  */
 export function onAccept(r: PaxosState, leader: ReplicaId, message: Accept, bytes: Uint8Array | null): PaxosDropReason | null {
   const { ballot, seq, digest, chosen } = message;

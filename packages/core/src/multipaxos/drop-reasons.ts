@@ -2,7 +2,8 @@ import { SHARED_REASONS } from "../crash/drop-reasons.js";
 import { bound, fault, repeat, timing } from "../replication/explanations.js";
 
 /**
- * To add a reason, return it from the message's handler, and test it in packages/core/test/multipaxos/drop-reasons.test.ts.
+ * To add a reason, return it from the message's handler, and test it in
+ * packages/core/test/multipaxos/drop-reasons.test.ts.
  * Use `fault` only for what no correct replica can cause. The sections are those of "Paxos Made Simple".
  */
 export const DROP_REASONS = {

@@ -17,7 +17,10 @@ export function executeNext(r: PaxosState): boolean {
   return true;
 }
 
-/** §2.3: the leader names the chosen instances, but not their values. So only a value accepted in that leader's ballot counts. */
+/**
+ * §2.3: the leader names the chosen instances, but not their values.
+ * So only a value accepted in that leader's ballot counts.
+ */
 function chosenIn(r: PaxosState, instance: Instance): Proposal | null {
   const { ballot, upTo } = r.chosenUpTo;
   if (instance.chosen === null && instance.accepted?.ballot === ballot && instance.seq <= upTo)

@@ -8,9 +8,15 @@ export type Ballot = View;
 const ballot = view;
 
 const SHAPES = {
-  /** Phase 1a (§2.2): a prepare request for all instances >= `from` (§3). Further prepares ask for the rest of a long promise. */
+  /**
+   * Phase 1a (§2.2): a prepare request for all instances >= `from` (§3).
+   * Further prepares ask for the rest of a long promise.
+   */
   prepare: shape(32, { ballot, from: seq }),
-  /** Phase 1b (§2.2): "a promise not to accept any more proposals numbered less than n", and what the acceptor has accepted. */
+  /**
+   * Phase 1b (§2.2): "a promise not to accept any more proposals numbered less than n", and what the acceptor has
+   * accepted.
+   */
   promise: shape(33, {
     ballot,
     from: seq,
@@ -25,7 +31,10 @@ const SHAPES = {
   refused: shape(34, { ballot, promised: ballot, executed: seq }),
   /** Phase 2a (§2.2): asks acceptors to accept the attached value. Every instance up to `chosen` is chosen. */
   accept: shape(35, { ballot, seq, digest, chosen: seq }),
-  /** Phase 2b (§2.2): the sender has accepted the proposal. Only the leader hears of it, as the distinguished learner (§2.3). */
+  /**
+   * Phase 2b (§2.2): the sender has accepted the proposal.
+   * Only the leader hears of it, as the distinguished learner (§2.3).
+   */
   accepted: shape(36, { ballot, seq, digest }),
   heartbeat: shape(37, { ballot, chosen: seq }),
   /** Answers a heartbeat. */

@@ -30,8 +30,8 @@ export function onSilence(r: PaxosState): void {
 }
 
 /**
- * §2.2: a proposer abandons its ballot if it hears of a higher one. Ballots also jump when a replica that lost its disk joins again
- * (replication/epochs.ts). In that case, the leader has not failed, so it starts phase 1 again at once.
+ * §2.2: a proposer abandons its ballot if it hears of a higher one. Ballots also jump when a replica that lost its disk
+ * joins again (replication/epochs.ts). In that case, the leader has not failed, so it starts phase 1 again at once.
  */
 export function onRefused(r: PaxosState, from: ReplicaId, { promised, executed }: Refused): PaxosDropReason | null {
   if (r.abstaining) return "abstaining";
@@ -96,7 +96,8 @@ export function onPromise(r: PaxosState, from: ReplicaId, message: Promised): Pa
   noteExecuted(r, from, message.executed);
   const last = message.accepted.at(-1);
   const next = message.complete || last === undefined ? null : ((last.seq + 1) as SeqNum);
-  // The candidate needs no proposals up to `low`, because it must execute those instances anyway. Dropping them bounds its memory.
+  // The candidate needs no proposals up to `low`, because it must execute those instances anyway.
+  // Dropping them bounds its memory.
   const accepted = new Map([...(before?.accepted ?? []), ...proposals].filter(([seq]) => seq > message.low));
   candidacy.promises.set(from, { low: message.low, next, accepted });
   if (next !== null) r.send(from, r.sign({ kind: "prepare", ballot: message.ballot, from: next }));
@@ -108,7 +109,8 @@ function readProposals(r: PaxosState, { ballot, from, low, accepted, complete }:
   const proposals = new Map<SeqNum, Proposal>();
   let next = Math.max(from, low + 1);
   for (const each of accepted) {
-    // A promise covers at most `keptMax` instances, and its acceptor has accepted nothing in the ballot that it promises.
+    // A promise covers at most `keptMax` instances, and its acceptor has accepted nothing in the ballot that it
+    // promises.
     if (each.seq < next || each.seq > low + r.keptMax || each.ballot >= ballot) return null;
     const value = acceptableValue(r, each.digest, each.bytes);
     if (typeof value === "string") return null;
@@ -120,7 +122,8 @@ function readProposals(r: PaxosState, { ballot, from, low, accepted, complete }:
 
 /**
  * §2.2: a candidate leads once a majority has promised. A promise omits the instances that its acceptor has discarded.
- * So the promise counts only once the candidate has executed those instances. Otherwise, the candidate could replace a chosen value.
+ * So the promise counts only once the candidate has executed those instances.
+ * Otherwise, the candidate could replace a chosen value.
  */
 export function leadWhenPromised(r: PaxosState): void {
   const { candidacy } = r;

@@ -102,7 +102,8 @@ function order(r: PaxosState): void {
     proposer.leadWhenPromised(r);
     propose(r);
     while (executeNext(r)) catchUp.takeSnapshot(r);
-    // Repeat after an execution: it makes room for more instances, and it can make a promise count (`leadWhenPromised`).
+    // Repeat after an execution: it makes room for more instances, and it can make a promise count
+    // (`leadWhenPromised`).
   } while (r.lastExecuted > executed);
 }
 

@@ -81,7 +81,10 @@ type Transfer = Readonly<{ source: ReplicaId; seq: SeqNum; stateDigest: Digest; 
 interface Fetching {
   readonly from: SeqNum;
   readonly tick: number;
-  /** True if the asker is fetching a snapshot, or the instances right after it. This replica then keeps more old instances for it. */
+  /**
+   * True if the asker is fetching a snapshot, or the instances right after it.
+   * This replica then keeps more old instances for it.
+   */
   readonly afterState?: boolean;
 }
 
@@ -125,7 +128,9 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   }
 }
 
-/** §2.5: "Different proposers choose their numbers from disjoint sets of numbers." Ballot b belongs to replica b mod n. */
+/**
+ * §2.5: "Different proposers choose their numbers from disjoint sets of numbers." Ballot b belongs to replica b mod n.
+ */
 export function ownerOf(ballot: Ballot, replicas: number): ReplicaId {
   return (ballot % replicas) as ReplicaId;
 }

@@ -34,7 +34,10 @@ export function warningAbout(name: string, own: Protocol): string | null {
   return ignored.length === 0 ? null : `warning: ${name} has fields without effect: ${ignored.join(", ")}`;
 }
 
-/** `replicas` and `votes` count only if they are functions. Earlier versions of bft allowed other values, such as `replicas: 4`. */
+/**
+ * `replicas` and `votes` count only if they are functions.
+ * Earlier versions of bft allowed other values, such as `replicas: 4`.
+ */
 function isEarlierValue(value: unknown): boolean {
   return value !== undefined && typeof value !== "function";
 }

@@ -29,7 +29,10 @@ const LIE_TOLERANT: Tolerance = {
   },
 };
 
-/** Makes a user's protocol work like a built-in one. `name` is the path of its module. @throws RangeError if `own` is invalid */
+/**
+ * Makes a user's protocol work like a built-in one. `name` is the path of its module.
+ * @throws RangeError if `own` is invalid
+ */
 export function ownProtocol(name: string, own: OwnProtocol): Protocol<OwnMessage> | Protocol<HostMessage> {
   if (typeof own?.start !== "function")
     throw new RangeError(

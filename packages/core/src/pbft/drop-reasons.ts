@@ -6,8 +6,9 @@ function shared<Reason extends keyof typeof SHARED_REASONS>(section: string, ...
 }
 
 /**
- * To add a reason, return it from a function `reasonToDrop…`, or call `r.drop`. Use `fault` only for what no correct replica can cause: the
- * simulator checks that. The compiler demands a case in packages/core/test/pbft/drop-reasons.test.ts.
+ * To add a reason, return it from a function `reasonToDrop…`, or call `r.drop`.
+ * Use `fault` only for what no correct replica can cause: the simulator checks that.
+ * The compiler demands a case in packages/core/test/pbft/drop-reasons.test.ts.
  */
 export const DROP_REASONS = {
   ...shared("§4", "not-from-a-replica"),

@@ -7,7 +7,9 @@ import { type Claimed, type ClaimedCertificate, type Commit, claimOf, type PrePr
 /** The progress of a sequence number in the current view (§4.2). */
 export type Phase =
   | { readonly name: "empty" }
-  /** The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/pre-prepares.ts). */
+  /**
+   * The batch is missing, or waits in `unproven` until its clients' signatures are trusted (hardening/pre-prepares.ts).
+   */
   | { readonly name: "proposed"; readonly prePrepare: Signed<PrePrepare>; readonly unproven: Batch | null }
   /** The pre-prepare and its batch are accepted. A backup has sent its prepare, if it may vote (`enterPrePrepared`). */
   | { readonly name: "pre-prepared"; readonly prePrepare: Signed<PrePrepare> }
@@ -70,7 +72,10 @@ export function matching<V extends Prepare | Commit>(votes: Map<ReplicaId, Signe
   return [...votes.values()].filter((vote) => vote.message.digest === digest);
 }
 
-/** `prepared(m, v, n, i)`: this replica has a pre-prepare for m, v and n, and matching prepares, together from a quorum (§4.2). */
+/**
+ * `prepared(m, v, n, i)`: this replica has a pre-prepare for m, v and n, and matching prepares, together from a quorum
+ * (§4.2).
+ */
 export function prepared({ prePrepare, prepares }: Slot, quorum: number): ClaimedCertificate | null {
   if (prePrepare === null) return null;
   const backups = matching(prepares, prePrepare.message.digest);
@@ -79,7 +84,10 @@ export function prepared({ prePrepare, prepares }: Slot, quorum: number): Claime
   return { prePrepare: claimOf(prePrepare), prepares: backups.slice(0, quorum - 1).map(claimOf) };
 }
 
-/** The commits for `digest`, if they are a quorum. Together with `prepared`, they mean `committed-local(m, v, n, i)` (§4.2). */
+/**
+ * The commits for `digest`, if they are a quorum.
+ * Together with `prepared`, they mean `committed-local(m, v, n, i)` (§4.2).
+ */
 export function committedBy({ commits }: Slot, digest: Digest, quorum: number): readonly Claimed<Commit>[] | null {
   const votes = matching(commits, digest);
   return votes.length >= quorum ? votes.map(claimOf) : null;
@@ -114,7 +122,8 @@ export class Log {
   }
 
   /**
-   * A new view starts without votes. Certificates stay, and so do their batches, because this replica's view-changes name them.
+   * A new view starts without votes.
+   * Certificates stay, and so do their batches, because this replica's view-changes name them.
    * The batches that the old view proposed stay, too, because the next view probably proposes them again.
    */
   clearVotes(): void {

@@ -41,7 +41,10 @@ const viewChange = {
 export type ViewChange = Message<"view-change", typeof viewChange>;
 
 const SHAPES = {
-  /** <PRE-PREPARE, v, n, d>: the primary proposes the batch with digest d for n. The batch travels as an attachment (§4.2). */
+  /**
+   * <PRE-PREPARE, v, n, d>: the primary proposes the batch with digest d for n.
+   * The batch travels as an attachment (§4.2).
+   */
   "pre-prepare": shape(2, vote),
   /** <PREPARE, v, n, d, i>: backup i accepted the matching pre-prepare (§4.2). */
   prepare: shape(3, vote),
@@ -76,7 +79,9 @@ const SHAPES = {
   /** Answers `fetch-batch`. The batch is attached. */
   batch: shape(11, { seq, digest }),
   "fetch-committed": shape(18, { from: seq }),
-  /** Answers `fetch-committed` with one batch. A quorum of `commits` proves the batch. With MACs, `commits` is empty. */
+  /**
+   * Answers `fetch-committed` with one batch. A quorum of `commits` proves the batch. With MACs, `commits` is empty.
+   */
   committed: shape(12, { seq, commits, last: boolean }),
   /** Only with MACs: the batches that committed after `after`, and their views (hardening/catch-up.ts). */
   decided: shape(20, { after: seq, batches: list(struct({ view, digest }), slotsMax) }),
@@ -114,7 +119,9 @@ const RECORDS = {
   /** Only earlier versions of bft wrote `leaves` and `installed`. */
   leaves: shape(7, { seq, leaves }),
   installed: shape(8, { checkpoints }),
-  /** The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions of bft read `unused`. */
+  /**
+   * The replica has lost its disk. It does not vote until `trusted-again`. Only earlier versions of bft read `unused`.
+   */
   amnesia: shape(9, { unused: seq }),
   /** Stores `ReplicaState.forgotten`. */
   "prepares-forgotten": shape(12, { view, seq }),

@@ -18,13 +18,17 @@ export function proofOfMin(V: ViewChanges): ViewChange {
   return V.map(({ message }) => message).reduce((best, each) => (each.stableSeq > best.stableSeq ? each : best));
 }
 
-/** min-s of §4.4. Unlike in the paper, it is at least the start of the epoch (replication/epochs.ts): earlier numbers are decided. */
+/**
+ * min-s of §4.4.
+ * Unlike in the paper, it is at least the start of the epoch (replication/epochs.ts): earlier numbers are decided.
+ */
 export function minSeq(r: ReplicaState, V: ViewChanges): SeqNum {
   return Math.max(proofOfMin(V).stableSeq, r.state.epoch.start) as SeqNum;
 }
 
 /**
- * §4.4: computes O from valid view-changes. If you change this rule, also change its copies: `beginningOf` in pbft.js, and `orderFrom` in
+ * §4.4: computes O from valid view-changes.
+ * If you change this rule, also change its copies: `beginningOf` in pbft.js, and `orderFrom` in
  * sim/src/protocols/pbft/checkers/new-view.ts. The checker has a copy, because it must not trust this code.
  */
 export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly PrePrepare[] {
@@ -44,7 +48,10 @@ export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly 
   return O;
 }
 
-/** §4.4: C must prove the stable checkpoint. P must have certificates from earlier views of this epoch, in order and in the window. */
+/**
+ * §4.4: C must prove the stable checkpoint.
+ * P must have certificates from earlier views of this epoch, in order and in the window.
+ */
 export function whyNotValid(r: ReplicaState, message: ViewChange): DropReason | null {
   const { newView, stableSeq, checkpoints, prepared } = message;
   const isFirst = stableSeq === startOf(r.config);
@@ -87,7 +94,8 @@ export function acceptProposals(r: ReplicaState): void {
     slot.phase = { name: "proposed", prePrepare: trust(claim), unproven: null };
     r.touched.add(slot);
     if (digest === r.nullBatch.digest) slot.batches.set(digest, r.nullBatch);
-    // This replica will not execute this number again. So if requests of this batch still wait, they must stay free for another batch.
+    // This replica will not execute this number again.
+    // So if requests of this batch still wait, they must stay free for another batch.
     if (seq <= r.lastExecuted) continue;
     for (const request of slot.batch?.commands ?? []) r.pool.markProposed(requestKey(request));
   }

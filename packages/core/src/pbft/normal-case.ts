@@ -17,11 +17,15 @@ import type { ClaimedCertificate, Commit, PbftRecord, PrePrepare, Prepare, Reque
 import { claimOf } from "./messages.js";
 import type { ReplicaState } from "./state.js";
 
-/** Votes count only in the current view and between the water marks. The primary pre-prepares, and backups prepare (§4.2). */
+/**
+ * Votes count only in the current view and between the water marks.
+ * The primary pre-prepares, and backups prepare (§4.2).
+ */
 export function reasonToDropVote(r: ReplicaState, vote: Vote, from: ReplicaId): DropReason | null {
   if (vote.view < r.view) return "view-old";
   if (vote.view > r.view) return "view-ahead";
-  // Unlike in the paper (§4.4), h moves to min-s only once this replica has the state at min-s. So h can be lower than min-s.
+  // Unlike in the paper (§4.4), h moves to min-s only once this replica has the state at min-s.
+  // So h can be lower than min-s.
   if (vote.seq <= Math.max(r.stable.seq, r.minSeq)) return "below-window";
   if (vote.seq > r.high) return "above-window";
   if (vote.kind === "pre-prepare") {
@@ -52,7 +56,9 @@ function earlierVote(slot: Slot, from: ReplicaId, { kind }: Vote): Signed<Vote> 
   return (kind === "prepare" ? slot.prepares : slot.commits).get(from) ?? null;
 }
 
-/** Upon receiving <PRE-PREPARE, v, n, d> with a batch: record it, unless v and n already have a different digest (§4.2). */
+/**
+ * Upon receiving <PRE-PREPARE, v, n, d> with a batch: record it, unless v and n already have a different digest (§4.2).
+ */
 export function onPrePrepare(r: ReplicaState, signed: Signed<PrePrepare>, from: ReplicaId): void {
   const { message, attachment } = signed;
   const slot = r.log.slot(message.seq);
@@ -74,7 +80,10 @@ function acceptPrePrepare(r: ReplicaState, slot: Slot, signed: Signed<PrePrepare
   r.touched.add(slot);
 }
 
-/** Upon receiving <PREPARE, v, n, d, i> or <COMMIT, v, n, d, i>: add it to the log. It can arrive before its pre-prepare (§4.2). */
+/**
+ * Upon receiving <PREPARE, v, n, d, i> or <COMMIT, v, n, d, i>: add it to the log.
+ * It can arrive before its pre-prepare (§4.2).
+ */
 export function onVote(r: ReplicaState, signed: Signed<Prepare> | Signed<Commit>, from: ReplicaId): void {
   const slot = r.log.slot(signed.message.seq);
   if (slot === null || provesLie(r, slot, from, signed)) return;
@@ -93,7 +102,9 @@ function provesLie(r: ReplicaState, slot: Slot, from: ReplicaId, signed: Signed<
   return true;
 }
 
-/** The primary assigns the next sequence number to waiting requests, if the pipeline and the window have room (§4.2). */
+/**
+ * The primary assigns the next sequence number to waiting requests, if the pipeline and the window have room (§4.2).
+ */
 export function propose(r: ReplicaState): void {
   if (!r.isPrimary || !r.inView || r.abstaining) return;
   while (r.lastAssigned - r.lastExecuted < r.config.pipelineDepth && r.lastAssigned < r.high) {
@@ -179,8 +190,10 @@ export function executeNext(r: ReplicaState): boolean {
   const isConfirmed = r.config.macs === true && commits.length === 0;
   invariant(isConfirmed || commits.length >= r.system.quorum, "only batches that a quorum committed are executed");
   // If the batch prepared here, an earlier record on this disk contains it, so this record can omit it.
-  // The record then needs no sync either: a quorum has the committed batch on disk, so it would commit again after a power failure.
-  // But replicas discard their votes at a checkpoint and at the end of an epoch (`isLast`). So the records of those batches are synced.
+  // The record then needs no sync either: a quorum has the committed batch on disk, so it would commit again after a
+  // power failure.
+  // But replicas discard their votes at a checkpoint and at the end of an epoch (`isLast`).
+  // So the records of those batches are synced.
   const hasPrepared = slot.certificate?.prePrepare.message.digest === batch.digest && !isConfirmed;
   const sync = !hasPrepared || seq % r.config.checkpointInterval === 0 || isLast;
   r.save(executedRecord(seq, slot.committed, hasPrepared), { sync });
@@ -210,6 +223,7 @@ export function executeBatch(r: ReplicaState, seq: SeqNum, batch: Batch, answere
 }
 
 export function executedRecord(seq: SeqNum, { view, batch, commits }: CommittedBatch, isWritten = false): PbftRecord {
-  // If the record omits the batch, a restart looks it up by the digest in `commits`. With MACs, `commits` can be empty, so keep the batch.
+  // If the record omits the batch, a restart looks it up by the digest in `commits`.
+  // With MACs, `commits` can be empty, so keep the batch.
   return { kind: "executed", seq, view, batch: isWritten && commits.length > 0 ? new Uint8Array(0) : batch.bytes, commits };
 }

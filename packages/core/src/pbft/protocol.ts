@@ -32,7 +32,8 @@ export const PBFT: Protocol<PbftMessage> = {
   replicasFor: (faults) => 3 * faults + 1,
   quorums: byzantineQuorums,
   checkpointIntervalMax,
-  // A client needs f+1 matching replies (§4.1). With fast reads, it needs a quorum, so that no read misses an answered write (docs/adr/0025).
+  // A client needs f+1 matching replies (§4.1).
+  // With fast reads, it needs a quorum, so that no read misses an answered write (docs/adr/0025).
   clientRules: ({ faults, quorum, weakQuorum }, reads) => ({
     answers: reads === "fast" ? quorum : weakQuorum,
     liars: faults,

@@ -68,12 +68,14 @@ export function pbftReplica(
   });
   recover(r, saved);
   return {
-    // These checks run before the message is decoded, because decoding a large view-change takes as long as a hundred signature checks.
+    // These checks run before the message is decoded, because decoding a large view-change takes as long as a hundred
+    // signature checks.
     reasonToLeaveUnread(via, { signer, payload, attachment }) {
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
       if (attachment !== null && attachment.length > proposalBytesMax(config)) return { message, reason: "batch-too-large" };
-      // Only the primary accepts a client's request from a replica. A request to join (recovery/joining.ts) is for all replicas.
+      // Only the primary accepts a client's request from a replica.
+      // A request to join (recovery/joining.ts) is for all replicas.
       if (message === "request" && signer.role === "client" && !r.isPrimary) return { message, reason: "not-primary" };
       const isCheap = isInBudget(r, via.id, message) && payload.length <= payloadBytesMax(r, message);
       return isCheap ? null : { message, reason: "budget-exceeded" };

@@ -43,9 +43,10 @@ export function onRequest(r: ReplicaState, signed: Signed<Request>, via: Princip
 
 /**
  * TOCS '02 §5.1.3: answers a read-only request from the committed state.
- * Unlike in the paper, the reply also has the sequence number of the latest write to the keys that were read. Equal values alone would
- * not show that replicas saw the same write. If a quorum names the same write, no later read can miss that write.
- * Replicas report number 0 for any write that the stable checkpoint covers, because a quorum has already executed that write.
+ * Unlike in the paper, the reply also has the sequence number of the latest write to the keys that were read.
+ * Equal values alone would not show that replicas saw the same write.
+ * If a quorum names the same write, no later read can miss that write.
+ * Replicas report number 0 for any write that the stable checkpoint covers, because a quorum has executed that write.
  */
 function answerRead(r: ReplicaState, request: Request): null {
   const { client, timestamp, operations } = request;

@@ -37,9 +37,14 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
   override readonly catchUp = new CatchUp();
   /** The service steps that fast reads have used in this status interval (hardening/budget.ts). */
   reads = { steps: 0, byClient: new Map<ClientId, number>() };
-  /** The highest number that prepared before a restart. Until this replica has executed it, a fast read could return old data. */
+  /**
+   * The highest number that prepared before a restart.
+   * Until this replica has executed it, a fast read could return old data.
+   */
   preparedBefore = 0 as SeqNum;
-  /** After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts). */
+  /**
+   * After a power failure, the replica might have forgotten prepares that it sent in `view`, up to `seq` (storage.ts).
+   */
   forgotten: { readonly view: View; readonly seq: SeqNum } | null = null;
 
   readonly voteVerifier: Verifier;
@@ -65,7 +70,9 @@ export class ReplicaState extends CheckpointingReplica<PbftMessage, PbftRecord, 
 export class Patience {
   /** What the view-change timer runs for. Null if the timer is stopped. */
   timedFor: RequestKey | `new-view ${number}` | null = null;
-  /** The view in which the timer started. A new view restarts the timer, so that the new primary gets a full timeout. */
+  /**
+   * The view in which the timer started. A new view restarts the timer, so that the new primary gets a full timeout.
+   */
   timedIn = 0 as View;
   failedViews = 0;
   calmIntervals = 0;

@@ -129,7 +129,8 @@ export function restate(r: ReplicaState): readonly PbftRecord[] {
   if (r.forgotten !== null && r.forgotten.seq > r.stable.seq) records.push({ kind: "prepares-forgotten", ...r.forgotten });
   const slots = r.log.slots();
   const { start } = r.state.epoch;
-  // The epoch began after batch `start`. Replaying these records enters the epoch, so they must come before the epoch's votes.
+  // The epoch began after batch `start`.
+  // Replaying these records enters the epoch, so they must come before the epoch's votes.
   for (const { seq, committed } of slots) if (committed !== null && seq <= start) records.push(executedRecord(seq, committed));
   const ownViewChange = r.viewChanges.get(r.self);
   if (r.inView && r.newView !== null) records.push({ kind: "new-view", newView: claimOf(r.newView) });

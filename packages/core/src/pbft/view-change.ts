@@ -16,7 +16,8 @@ import type { ReplicaState } from "./state.js";
 
 /** Broadcasts <VIEW-CHANGE, v+1, n, C, P, i>. From now on this replica accepts nothing in the old view (§4.4). */
 function startViewChange(r: ReplicaState, target: View, because: string): void {
-  // A view change cannot lead into the next epoch (replication/epochs.ts). An epoch has a million views, so they don't run out in practice.
+  // A view change cannot lead into the next epoch (replication/epochs.ts).
+  // An epoch has a million views, so they don't run out in practice.
   if (epochOf(target) > r.state.epoch.number) return;
   if (!hasResigned(r)) r.patience.failedViews += 1;
   leaveView(r, target);
@@ -35,7 +36,8 @@ function startViewChange(r: ReplicaState, target: View, because: string): void {
 }
 
 /**
- * A primary that is about to stop asks for the next view. Unlike in the paper, its backups then follow at once (`hasResigned`).
+ * A primary that is about to stop asks for the next view.
+ * Unlike in the paper, its backups then follow at once (`hasResigned`).
  * A lying primary gains nothing from this rule, because it could also end its view by staying silent.
  */
 export function handOver(r: ReplicaState): void {
@@ -79,7 +81,10 @@ function hasResigned({ inView, view, viewChanges, primary }: ReplicaState): bool
   return inView && viewChanges.get(primary)?.message.newView === view + 1;
 }
 
-/** If f+1 replicas ask for later views, at least one is correct. So this replica joins the lowest of these views (§4.5.2). */
+/**
+ * If f+1 replicas ask for later views, at least one is correct.
+ * So this replica joins the lowest of these views (§4.5.2).
+ */
 function joinViewChange(r: ReplicaState): void {
   if (r.abstaining) return;
   if (hasResigned(r)) return giveUp(r, `replica ${r.primary} hands over`);
@@ -111,7 +116,10 @@ export function announceNewView(r: ReplicaState): void {
   enterView(r, signed);
 }
 
-/** The next primary fetches the batches that view-changes name, because `announceNewView` ignores a view-change with a missing batch. */
+/**
+ * The next primary fetches the batches that view-changes name, because `announceNewView` ignores a view-change with a
+ * missing batch.
+ */
 export function prepareNewView(r: ReplicaState): void {
   const votes = votesForView(r);
   if (!r.inView && r.isPrimary && votes.length >= r.system.quorum) fetchNamedBatches(r, votes);

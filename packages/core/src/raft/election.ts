@@ -29,7 +29,10 @@ export function onElectionTimer(r: RaftState): void {
   startElection(r, (r.term + 1) as Term, because);
 }
 
-/** §5.1: a replica that hears of a later term becomes a follower. Unlike in the paper, it runs for election at once in two cases. */
+/**
+ * §5.1: a replica that hears of a later term becomes a follower.
+ * Unlike in the paper, it runs for election at once in two cases.
+ */
 export function adoptTerm(r: RaftState, from: ReplicaId, message: ServerMessage): void {
   const { term } = message;
   // The leader has sent an unrequested vote (`handOver`).
@@ -42,7 +45,8 @@ export function adoptTerm(r: RaftState, from: ReplicaId, message: ServerMessage)
 }
 
 /**
- * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop waits until a follower has the whole log.
+ * Leadership transfer (§3.10 of Ongaro's thesis, 2014): a leader that is about to stop waits until a follower has the
+ * whole log.
  * Unlike in the thesis, it sends that follower an unrequested vote for the next term instead of a TimeoutNow.
  */
 export function handOver(r: RaftState): void {
@@ -73,7 +77,8 @@ function requestVote({ term, log }: RaftState): RequestVote {
 
 /**
  * §5.2: a replica votes once per term. §5.4.1: the candidate's log must be at least as up to date as the voter's.
- * A new member votes even before it has the cluster's state (replication/succession.ts), because only a leader can send that state.
+ * A new member votes even before it has the cluster's state (replication/succession.ts), because only a leader can send
+ * that state.
  */
 export function onRequestVote(r: RaftState, from: ReplicaId, message: RequestVote): null {
   const free = r.votedFor === null || r.votedFor === from;
@@ -101,7 +106,10 @@ export function onVote(r: RaftState, from: ReplicaId, message: Vote): RaftDropRe
   return null;
 }
 
-/** §5.2: a candidate with a majority becomes the leader. §8: a new leader starts with a no-op to find out what is committed. */
+/**
+ * §5.2: a candidate with a majority becomes the leader.
+ * §8: a new leader starts with a no-op to find out what is committed.
+ */
 function winWithMajority(r: RaftState): void {
   if (r.role.kind !== "candidate" || r.role.votes.size < r.system.quorum) return;
   // Figure 2: nextIndex starts after the end of the leader's log.

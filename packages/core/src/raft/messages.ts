@@ -37,7 +37,10 @@ const SHAPES = {
     /** False if the sender has lost its disk, and so does not count towards a majority. */
     counts: boolean,
   }),
-  /** InstallSnapshot RPC (§7, figure 13). Unlike in the paper, a piece has leaves of the state's tree, not bytes of a file. */
+  /**
+   * InstallSnapshot RPC (§7, figure 13).
+   * Unlike in the paper, a piece has leaves of the state's tree, not bytes of a file.
+   */
   "install-snapshot": shape(68, {
     term,
     lastIncludedIndex: index,
@@ -67,9 +70,14 @@ export const raftCodec = codecOf<RaftMessage>({ ...CLIENT_MESSAGES, ...SHAPES },
 /** Figure 2, "persistent state on all servers". A record is on disk before any message that depends on it is sent. */
 const RECORDS = {
   term: shape(1, { term, votedFor: orNull(integer<ReplicaId>()) }),
-  /** Replaces the entries from `index` on. A leader created the entry in `term`, and this replica saved it in the term `writtenIn`. */
+  /**
+   * Replaces the entries from `index` on.
+   * A leader created the entry in `term`, and this replica saved it in the term `writtenIn`.
+   */
   entry: shape(2, { index, term, value: recordBytes, writtenIn: term }),
-  /** Unlike in the paper, commitIndex is on disk, so that a restarted replica can execute the committed entries again. */
+  /**
+   * Unlike in the paper, commitIndex is on disk, so that a restarted replica can execute the committed entries again.
+   */
   committed: shape(3, { index }),
   leaves: shape(4, { index, leaves }),
   installed: shape(5, { index, term, stateDigest: digest }),

@@ -27,7 +27,8 @@ export const raftReplica: Protocol<RaftMessage>["replica"] = (config, ports, ser
     },
     advance: () => advance(r),
     join(term) {
-      // This replica lost its disk, so the leader ignores its acknowledgements in this term (`Progress.counts`). Force a new term.
+      // This replica lost its disk, so the leader ignores its acknowledgements in this term (`Progress.counts`).
+      // Force a new term.
       r.stepDown(Math.max(term, r.term + 1) as Term);
       r.timerIsDue = true;
     },

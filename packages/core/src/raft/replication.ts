@@ -11,8 +11,9 @@ import type { LogEntry, Progress, RaftState } from "./state.js";
 export const HEARTBEAT_TIMER = "heartbeat";
 
 /**
- * To bound its memory, a follower refuses entries that are too far after its snapshot. A leader appends commands only up to one window after
- * its own snapshot. But the follower's snapshot can be older, so the follower allows several windows.
+ * To bound its memory, a follower refuses entries that are too far after its snapshot.
+ * A leader appends commands only up to one window after its own snapshot.
+ * But the follower's snapshot can be older, so the follower allows several windows.
  * The follower also has a reserve for no-ops, because each new leader appends a no-op even if its window is full.
  */
 const FOLLOWER_WINDOWS = 4;
@@ -75,7 +76,8 @@ export function tellFollowers(r: RaftState): void {
       continue;
     }
     progress.probing = false;
-    // A follower that needs a compacted entry might be down. So it gets only a heartbeat now, and the snapshot once it answers.
+    // A follower that needs a compacted entry might be down.
+    // So it gets only a heartbeat now, and the snapshot once it answers.
     if (progress.nextIndex <= r.log.base.index) progress.nextIndex = (r.log.lastIndex + 1) as Index;
     sendEntries(r, follower, progress);
   }
@@ -122,7 +124,9 @@ function isInLog(r: RaftState, { index, term }: LogEntry): boolean {
   return index <= r.log.base.index || r.log.termAt(index) === term;
 }
 
-/** Step 2: the log must contain the entry before the new entries. Compacted entries are committed, so they always match. */
+/**
+ * Step 2: the log must contain the entry before the new entries. Compacted entries are committed, so they always match.
+ */
 function isConsistent(r: RaftState, { prevLogIndex, prevLogTerm }: AppendEntries): boolean {
   return prevLogIndex < r.log.base.index || r.log.termAt(prevLogIndex) === prevLogTerm;
 }
@@ -174,7 +178,8 @@ export function onAppended(r: RaftState, from: ReplicaId, message: Appended): Ra
   if (progress === undefined) return "not-asked-for";
   progress.unanswered = 0;
   if (index > r.log.lastIndex + 1 || (success && index > r.log.lastIndex)) return "beyond-log";
-  // `progress.counts` never becomes true again in this term, because an answer with `counts: true` might be from before the disk was lost.
+  // `progress.counts` never becomes true again in this term, because an answer with `counts: true` might be from before
+  // the disk was lost.
   if (!message.counts) progress.counts = false;
   // The follower has lost acknowledged entries, so the search for the last common entry starts again.
   if (!message.counts && !success) progress.matchIndex = 0 as Index;
@@ -203,7 +208,10 @@ function searchAgreement(r: RaftState, to: ReplicaId, progress: Progress): void 
   progress.probing = true;
 }
 
-/** §5.4.2: the leader counts copies only for entries of its own term. Committing such an entry commits all earlier ones (figure 8). */
+/**
+ * §5.4.2: the leader counts copies only for entries of its own term.
+ * Committing such an entry commits all earlier ones (figure 8).
+ */
 function advanceCommit(r: RaftState): void {
   const index = storedByMajority(r);
   if (index > r.commitIndex && r.log.termAt(index) === r.term) r.commitIndex = index;

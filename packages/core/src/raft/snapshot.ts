@@ -14,7 +14,10 @@ export const INDEX_MAX = Number.MAX_SAFE_INTEGER / 2;
 /** With only one piece in flight, a transfer over a slow link could outlast the leader. */
 const PIECES_AHEAD = 8;
 
-/** §7: takes a snapshot after every K entries. The log keeps K entries before the snapshot, or more if a follower is behind. */
+/**
+ * §7: takes a snapshot after every K entries.
+ * The log keeps K entries before the snapshot, or more if a follower is behind.
+ */
 export function takeSnapshot(r: RaftState): void {
   const { checkpointInterval } = r.config;
   if (r.lastExecuted % checkpointInterval !== 0) return;

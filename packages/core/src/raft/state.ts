@@ -10,7 +10,10 @@ export interface LogEntry {
   readonly index: Index;
   readonly term: Term;
   readonly value: Value;
-  /** This replica's term when it saved the entry. It never decreases along the log, so a restart can recognize outdated records. */
+  /**
+   * This replica's term when it saved the entry.
+   * It never decreases along the log, so a restart can recognize outdated records.
+   */
   readonly writtenIn: Term;
 }
 

@@ -5,10 +5,16 @@ import type { Checkpointing, Mark } from "./replica.js";
 
 const PATIENCE_MAX = 64;
 
-/** The size of one answer. Most slow links carry this much within a status interval, so the asker does not give up too early. */
+/**
+ * The size of one answer.
+ * Most slow links carry this much within a status interval, so the asker does not give up too early.
+ */
 export const answerBytes = ({ answerBytesMax = 1 << 18 }: ReplicaConfig) => answerBytesMax;
 
-/** The other replicas, the fastest first. Ties go to the next id after this replica's own, so that not all replicas ask the same one. */
+/**
+ * The other replicas, the fastest first.
+ * Ties go to the next id after this replica's own, so that not all replicas ask the same one.
+ */
 export function byPatience(r: Checkpointing): readonly ReplicaId[] {
   const { replicas } = r.config;
   const others = range(replicas - 1, r.self + 1).map((id) => (id % replicas) as ReplicaId);
@@ -30,13 +36,17 @@ export function isAwaited({ catchUp: { pull } }: Checkpointing, from: ReplicaId)
 /** A count of status intervals starts at -1, because the wait begins in the middle of an interval. */
 export const NOT_WAITED = -1;
 
-/** Expects the next answer of `id` to take as long as this one. But the expected time at most halves, in case this answer was small. */
+/**
+ * Expects the next answer of `id` to take as long as this one.
+ * But the expected time at most halves, in case this answer was small.
+ */
 export function noteDelay(r: Checkpointing, id: ReplicaId, waited: number): void {
   r.catchUp.patience.set(id, Math.max(1, waited + 1, Math.floor(patienceWith(r, id) / 2)));
 }
 
 /**
- * A useful answer restarts the wait. So does a late answer from a replica that was asked earlier, because it shows that the link is busy.
+ * A useful answer restarts the wait.
+ * So does a late answer from a replica that was asked earlier, because it shows that the link is busy.
  * Only a few late answers count. Otherwise, a liar could stall this replica by sending a little now and then.
  */
 export function noteAnswer(r: Checkpointing, from: ReplicaId): void {
@@ -52,8 +62,8 @@ export function giveUpOn(r: Checkpointing, source: ReplicaId): void {
   r.catchUp.pull = null;
 }
 
-// On slow links, a message that seems lost is often still on its way. So before replicas resend anything, they wait for as long as a batch
-// usually takes. They count status intervals, because a protocol has no clock.
+// On slow links, a message that seems lost is often still on its way. So before replicas resend anything, they wait for
+// as long as a batch usually takes. They count status intervals, because a protocol has no clock.
 
 /** The longest wait before resending, in status intervals. */
 const INTERVALS_MAX = 8;
@@ -70,13 +80,19 @@ export function measureDelays(r: Checkpointing, used: SeqNum): void {
   r.reports.marks = [{ used, executed: r.lastExecuted, reported }, ...marks].slice(0, INTERVALS_MAX);
 }
 
-/** The wait before resending: the time of the fastest recent batch, plus one interval. Slower batches might have lost messages. */
+/**
+ * The wait before resending: the time of the fastest recent batch, plus one interval.
+ * Slower batches might have lost messages.
+ */
 export function intervalsToWait({ reports: { delays }, config }: Checkpointing): number {
   const most = Math.min(INTERVALS_MAX, Math.floor(config.viewChangeTimeoutMs / config.statusIntervalMs / 2));
   return delays.length === 0 ? 1 : clamp(1 + Math.min(...delays), 1, most);
 }
 
-/** This replica's progress as it was `intervalsToWait` intervals ago. Messages from before that time have arrived, or are lost. */
+/**
+ * This replica's progress as it was `intervalsToWait` intervals ago.
+ * Messages from before that time have arrived, or are lost.
+ */
 export function settled(r: Checkpointing): Mark {
   return r.reports.marks[intervalsToWait(r) - 1] ?? { used: 0, executed: 0, reported: 0 };
 }

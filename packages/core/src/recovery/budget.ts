@@ -26,10 +26,16 @@ function costOf(r: Checkpointing, from: ReplicaId, kind: string): number | undef
   return r.catchUp.pull?.source === from && ANSWERS.has(kind) ? 0 : r.rules.costs[kind];
 }
 
-/** Per status interval, a client gets this many characters of answers to requests that it resends. Two of the longest answers fit. */
+/**
+ * Per status interval, a client gets this many characters of answers to requests that it resends.
+ * Two of the longest answers fit.
+ */
 const ANSWERED_AGAIN_MAX = 1 << 19;
 
-/** Counts the answer towards a limit, because a short request can have a long answer. Each client has its own limit, so that none can starve another. */
+/**
+ * Counts the answer towards a limit, because a short request can have a long answer.
+ * Each client has its own limit, so that none can starve another.
+ */
 export function mayAnswerAgain({ answeredAgain, state }: Checkpointing, request: Request): boolean {
   const { client } = request;
   const length = state.clients.cachedLength(request);

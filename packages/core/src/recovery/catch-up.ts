@@ -13,7 +13,7 @@ const QUIET_INTERVALS = 4;
 
 /**
  * TOCS '02 §5.2: each replica regularly reports its progress in a status, and the other replicas send what it lacks.
- * Unlike in the paper, an idle cluster reports less often, because the reports of a large cluster would keep the CPU busy.
+ * Unlike in the paper, an idle cluster reports less often, because many replicas' reports would keep the CPU busy.
  */
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
   const { reports } = r;
@@ -29,7 +29,8 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
 
 /**
  * Upon receiving a status: returns true if the sender is behind.
- * @param hasNext true if this replica has a proposal for the next number. It then waits a while for the votes before it asks for the batch.
+ * @param hasNext true if this replica has a proposal for the next number.
+ * It then waits a while for the votes before it asks for the batch.
  */
 export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
   r.reports.answered.add(from);
@@ -121,7 +122,8 @@ export function answerPull<D extends Decided>(
     const decided = decidedAt(seq);
     if (!decided) return;
     bytes += decided.batch.bytes.length;
-    // An answer ends at its second checkpoint. If it ended at the first, frequent checkpoints would make answers too short to catch up.
+    // An answer ends at its second checkpoint.
+    // If it ended at the first, frequent checkpoints would make answers too short to catch up.
     const proof = r.catchUp.keptProofs.get(seq);
     const isFull = seq + 1 >= from + ANSWER_SLOTS_MAX || bytes > answerBytes(r.config);
     const last = seq === r.lastExecuted || isFull || (proof !== undefined && hasProven);

@@ -9,18 +9,25 @@ import { giveUpOn, isAwaited } from "./asking.js";
 import { type Checkpoint, checkCheckpoints, type StableCheckpoint, type StableCheckpointMessage } from "./messages.js";
 import type { Checkpointing, StateReason } from "./replica.js";
 
-/** Other replicas can fetch this many states before the stable checkpoint. States share their unchanged entries, so they are cheap. */
+/**
+ * Other replicas can fetch this many states before the stable checkpoint.
+ * States share their unchanged entries, so they are cheap.
+ */
 const SNAPSHOTS_KEPT = 4;
 
 export function oldestOffered({ config }: Checkpointing, stable: StableCheckpoint): number {
   return stable.seq - SNAPSHOTS_KEPT * config.checkpointInterval;
 }
 
-/** §4.3: takes a checkpoint after every K sequence numbers. Unlike in the paper, the digest is computed in several short steps. */
+/**
+ * §4.3: takes a checkpoint after every K sequence numbers.
+ * Unlike in the paper, the digest is computed in several short steps.
+ */
 export function takeCheckpoint(r: Checkpointing): void {
   const logged = r.logged.get(r.lastExecuted);
   if (logged !== undefined) {
-    // This replica is replaying its log. It hashes only the last checkpoint's state, because any earlier error would show there, too.
+    // This replica is replaying its log.
+    // It hashes only the last checkpoint's state, because any earlier error would show there, too.
     const isLast = logged === [...r.logged.values()].at(-1);
     const digest = isLast ? r.state.digest(r.ports.hash) : logged.stateDigest;
     r.snapshots.set(r.lastExecuted, { digest, root: r.state.snapshot() });
@@ -29,7 +36,10 @@ export function takeCheckpoint(r: Checkpointing): void {
   }
 }
 
-/** Hashes a part of the next checkpoint. Once the digest is complete, broadcasts <CHECKPOINT, n, d, i> and returns true (§4.3). */
+/**
+ * Hashes a part of the next checkpoint.
+ * Once the digest is complete, broadcasts <CHECKPOINT, n, d, i> and returns true (§4.3).
+ */
 export function digestCheckpoints(r: Checkpointing): boolean {
   const next = r.undigested[0];
   if (next === undefined) return false;
@@ -45,7 +55,7 @@ export function digestCheckpoints(r: Checkpointing): boolean {
   const signed = r.sign<Checkpoint>({ kind: "checkpoint", seq, stateDigest: digest });
   r.broadcast(signed);
   onCheckpoint(r, signed, r.self);
-  // Adopting a checkpoint that is already stable also cancels any transfer of this state, which could only undo later executions.
+  // Adopting a stable checkpoint also cancels any transfer of this state, which could only undo later executions.
   for (const stable of [r.catchUp.transfer?.target, r.catchUp.reached, r.catchUp.ahead]) if (stable) noteStable(r, stable);
   return true;
 }
@@ -79,7 +89,8 @@ export function reasonToDropStable(r: Checkpointing, message: StableCheckpointMe
   if (seq === undefined) return "stable-checkpoint-bad-certificate";
   const { ahead, reached, isGone } = r.catchUp;
   if (!isGone && seq > r.lastExecuted && isAwaited(r, from)) return null;
-  // If this replica has executed up to `seq`, the proof can move its window. So the proof is useful even if `ahead` is later.
+  // If this replica has executed up to `seq`, the proof can move its window.
+  // So the proof is useful even if `ahead` is later.
   const known = seq <= r.lastExecuted && seq !== ahead?.seq ? reached : ahead;
   return seq <= Math.max(r.stable.seq, known?.seq ?? 0) ? "duplicate" : null;
 }

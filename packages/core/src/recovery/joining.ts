@@ -3,7 +3,8 @@ import type { Checkpointing } from "./replica.js";
 
 /**
  * A replica that lost its disk executes requests, but does not vote. It asks to join again (TOCS '02 §4.3.2).
- * Once the cluster has executed that request, a new epoch begins, in which no earlier vote counts (replication/epochs.ts).
+ * Once the cluster has executed that request, a new epoch begins, in which no earlier vote counts
+ * (replication/epochs.ts).
  */
 export function askToJoin(r: Checkpointing): void {
   if (r.lostDisk) r.broadcast(r.sign(joinRequest(r)));

@@ -12,9 +12,15 @@ import type { Checkpoint, CheckpointVotes, StableCheckpoint, StateMessage } from
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {
-  /** Timer names: `digest` continues hashing a checkpoint (checkpoint.ts), and `vouch` ends the wait for votes (vouching.ts). */
+  /**
+   * Timer names: `digest` continues hashing a checkpoint (checkpoint.ts), and `vouch` ends the wait for votes
+   * (vouching.ts).
+   */
   readonly timers: { readonly digest: string; readonly vouch: string };
-  /** What each kind of message costs its sender (budget.ts). A sender over its budget is refused all listed kinds, even at cost 0. */
+  /**
+   * What each kind of message costs its sender (budget.ts).
+   * A sender over its budget is refused all listed kinds, even at cost 0.
+   */
   readonly costs: Readonly<Record<string, number>>;
   status(): Signed;
   /** The checkpoint is stable, and this replica has its state. The protocol can discard its votes up to there. */
@@ -49,7 +55,9 @@ interface Pull {
 /** Each protocol adds its proof that the batch was decided. */
 export type Decided = Readonly<{ batch: Batch }>;
 
-/** What a replica keeps while it is behind, or for other replicas that are behind. All times are in status intervals. */
+/**
+ * What a replica keeps while it is behind, or for other replicas that are behind. All times are in status intervals.
+ */
 export class Lag<D extends Decided = Decided> {
   /** The latest batches up to the stable checkpoint, without gaps, and the proofs of the checkpoints among them. */
   readonly kept = new Map<SeqNum, D>();
@@ -59,7 +67,10 @@ export class Lag<D extends Decided = Decided> {
   /** A stable checkpoint that this replica has reached, but whose digest it is still computing. */
   reached: StableCheckpoint | null = null;
   transfer: Transfer | null = null;
-  /** For each replica that is fetching a state from here: the state's sequence number, and the time since the replica first asked. */
+  /**
+   * For each replica that is fetching a state from here: the state's sequence number, and the time since the replica
+   * first asked.
+   */
   readonly lent = new Map<ReplicaId, { readonly seq: SeqNum; intervals: number }>();
   abandoned = 0;
   pull: Pull | null = null;
@@ -123,9 +134,15 @@ export class CheckpointingReplica<
   readonly answeredAgain = new Map<ClientId, number>();
   /** True if a batch got too few votes in time since the last stable checkpoint (vouching.ts). */
   waitedInVain = false;
-  /** Only during a restart: the stable checkpoints in the log, oldest first. They can be from a time with another checkpoint interval. */
+  /**
+   * Only during a restart: the stable checkpoints in the log, oldest first.
+   * They can be from a time with another checkpoint interval.
+   */
   readonly logged = new Map<SeqNum, StableCheckpoint>();
-  /** The state that a new member has copied from another replica, if no quorum has signed it. A transfer reuses its correct parts. */
+  /**
+   * The state that a new member has copied from another replica, if no quorum has signed it.
+   * A transfer reuses its correct parts.
+   */
   copy: Snapshot = null;
   stableIsNew = false;
   /** True if this step has fetched a state. That state then replaces everything on disk (`saveStable`). */
@@ -148,7 +165,10 @@ export class CheckpointingReplica<
     if (!this.stateIsFetched) super.save(record, options);
   }
 
-  /** Replaces the log on disk after a new stable checkpoint. Call this last in a step, so that `restate` sees all changes. */
+  /**
+   * Replaces the log on disk after a new stable checkpoint.
+   * Call this last in a step, so that `restate` sees all changes.
+   */
   saveStable(restate: () => readonly R[]): void {
     if (this.stableIsNew) {
       const root = this.snapshots.get(this.stable.seq)?.root ?? null;

@@ -8,23 +8,31 @@ import { installState, oldestOffered, prove } from "./checkpoint.js";
 import type { FetchState, StableCheckpoint, StateNodes } from "./messages.js";
 import type { Checkpointing, StateReason, Transfer } from "./replica.js";
 
-/** A transfer without progress switches to a newer checkpoint after `min` intervals. The limit doubles with each switch, for slow links. */
+/**
+ * A transfer without progress switches to a newer checkpoint after `min` intervals.
+ * The limit doubles with each switch, for slow links.
+ */
 const INTERVALS_WITHOUT_NODES = { min: 8, max: 64 };
 /**
- * If the asked replica has discarded the next batch, it sends the proof of a later checkpoint instead. But such a proof can also answer
- * a status, with the batch still to come. So this replica waits this many more intervals before it fetches the state.
+ * If the asked replica has discarded the next batch, it sends the proof of a later checkpoint instead.
+ * But such a proof can also answer a status, with the batch still to come.
+ * So this replica waits this many more intervals before it fetches the state.
  */
 const GONE_INTERVALS = 2;
 /** A replica also fetches the state after this many intervals without a new batch. */
 const IDLE_INTERVALS = 8;
-/** A replica also fetches the state if the cluster stays beyond its window this long, because a liar could send one batch at a time. */
+/**
+ * A replica also fetches the state if the cluster stays beyond its window this long, because a liar could send one
+ * batch at a time.
+ */
 const BEYOND_INTERVALS = 64;
 /** How long a replica keeps a state for another replica. Without a limit, a liar could fill the memory. */
 const INTERVALS_LENT = 128;
 
 /**
- * TOCS '02 §5.3.2: if the other replicas have discarded the next batch, this replica fetches the state at a stable checkpoint.
- * The state is a tree. Each node must match the digest in its parent, and the root must match the checkpoint's certificate.
+ * TOCS '02 §5.3.2: if the others have discarded the next batch, this replica fetches the state at a stable checkpoint.
+ * The state is a tree.
+ * Each node must match the digest in its parent, and the root must match the checkpoint's certificate.
  */
 export function driveTransfer(r: Checkpointing): void {
   const { catchUp } = r;
@@ -53,7 +61,8 @@ export function driveTransfer(r: Checkpointing): void {
     losePatience(r, source);
     transfer.asked.delete(source);
   }
-  // If all correct replicas have discarded the target, liars could drag the transfer out node by node. So only f+1 senders reset `waited`.
+  // If all correct replicas have discarded the target, liars could drag the transfer out node by node.
+  // So only f+1 senders reset `waited`.
   transfer.waited += 1;
   const most = Math.min(INTERVALS_WITHOUT_NODES.min * 2 ** catchUp.abandoned, INTERVALS_WITHOUT_NODES.max);
   if (transfer.waited < most || ahead.seq <= transfer.target.seq) return proceed(r, transfer);
@@ -61,7 +70,10 @@ export function driveTransfer(r: Checkpointing): void {
   startTransfer(r, ahead);
 }
 
-/** A new member might lack the state with which its cluster began. All members know its digest, so it needs no certificate. */
+/**
+ * A new member might lack the state with which its cluster began.
+ * All members know its digest, so it needs no certificate.
+ */
 export function fetchFirstState(r: Checkpointing): void {
   if (r.config.start === undefined) return;
   r.catchUp.ahead = { ...r.config.start, certificate: [] };
@@ -69,12 +81,16 @@ export function fetchFirstState(r: Checkpointing): void {
   r.catchUp.goneFor = GONE_INTERVALS;
 }
 
-/** Switches to a newer checkpoint if no part of the target has arrived, and the other replicas have probably discarded it by now. */
+/**
+ * Switches to a newer checkpoint if no part of the target has arrived, and the other replicas have probably discarded
+ * it by now.
+ */
 export function replaceTarget(r: Checkpointing): void {
   const { ahead, transfer } = r.catchUp;
   if (ahead === null || transfer === null || transfer.isServed) return;
   if (transfer.target.seq >= oldestOffered(r, ahead)) return;
-  // Count the asked replicas as slow now. If the target changes often, no request times out, so a silent replica would never be noticed.
+  // Count the asked replicas as slow now.
+  // If the target changes often, no request times out, so a silent replica would never be noticed.
   for (const source of transfer.asked.keys()) losePatience(r, source);
   startTransfer(r, ahead);
 }
@@ -92,7 +108,8 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
   const { target } = transfer;
   const { wanted } = transfer.state;
   if (wanted.size === 0) {
-    // If this replica has executed up to the target meanwhile, installing it would undo executions. `digestCheckpoints` then ends the transfer.
+    // If this replica has executed up to the target meanwhile, installing it would undo executions.
+    // `digestCheckpoints` then ends the transfer.
     if (!r.undigested.some(({ seq }) => seq === target.seq)) install(r, transfer, from);
     return;
   }
@@ -108,7 +125,10 @@ function proceed(r: Checkpointing, transfer: Transfer, from = r.self): void {
   }
 }
 
-/** The replicas that are more than a window behind f+1 other replicas. They lack the target state, so asking them would waste time. */
+/**
+ * The replicas that are more than a window behind f+1 other replicas.
+ * They lack the target state, so asking them would waste time.
+ */
 function farBehind(r: Checkpointing): ReadonlySet<ReplicaId> {
   const reported = [...r.heard.values()].map(({ lastExecuted }) => lastExecuted).sort((a, b) => b - a);
   const lowest = (reported[r.config.faults] ?? 0) - (r.high - r.stable.seq);
@@ -135,7 +155,8 @@ export function onFetchState(r: Checkpointing, { message: { seq, paths } }: Sign
     if (r.stable.seq > seq) prove(r, from);
     return;
   }
-  // Keep the state for the asker. Otherwise, a busy cluster could discard each state before a slow link has delivered it.
+  // Keep the state for the asker.
+  // Otherwise, a busy cluster could discard each state before a slow link has delivered it.
   // The state must be recent, or a liar could keep an old one here forever by asking again and again.
   const isRecent = seq >= oldestOffered(r, r.stable);
   if (isRecent && r.catchUp.lent.get(from)?.seq !== seq) r.catchUp.lent.set(from, { seq, intervals: 0 });

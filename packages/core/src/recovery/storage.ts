@@ -22,7 +22,8 @@ export function beginWith(r: Checkpointing, saved: SavedState, codec: MessageCod
   const state = r.provenState(saved, ({ seq }) => r.logged.get(seq)?.stateDigest);
   if (state !== null) return installState(r, state.root, { ...state, certificate: r.logged.get(state.seq)?.certificate ?? [] });
   if (saved.state === null) return;
-  // No quorum has signed this state. That means a damaged disk, unless a new member has copied it from a liar (replication/succession.ts).
+  // No quorum has signed this state.
+  // That means a damaged disk, unless a new member has copied it from a liar (replication/succession.ts).
   if (r.config.start === undefined || r.logged.has(saved.state.seq)) throw unproven("saved", saved.state.seq);
   r.copy = saved.state.root;
 }

@@ -5,9 +5,12 @@ import { type Claimed, isCopy, type Request } from "../replication/messages.js";
 import { requestKey } from "../replication/request-pool.js";
 import type { Checkpointing } from "./replica.js";
 
-// Clients must have signed the requests in a batch. A replica vouches for these signatures by proposing the batch or voting for it.
-// As in TOCS '02, a replica trusts a batch once f+1 replicas vouch for it, because a correct replica has then checked the signatures.
-// Unlike in that paper, only f replicas check at once: the next ids after the proposer. Checks are slow, so the others wait for votes.
+// Clients must have signed the requests in a batch.
+// A replica vouches for these signatures by proposing the batch or voting for it.
+// As in TOCS '02, a replica trusts a batch once f+1 replicas vouch for it, because a correct replica has then checked
+// the signatures.
+// Unlike in that paper, only f replicas check at once: the next ids after the proposer.
+// Checks are slow, so the others wait for votes.
 
 type Vote = Readonly<{ from: number; message: object }>;
 
@@ -30,7 +33,8 @@ export function waitForVouchers(r: Checkpointing, proposer: ReplicaId, batch: Ba
   const { faults, replicas, viewChangeTimeoutMs } = r.config;
   if (r.waitedInVain || (r.self - proposer + replicas) % replicas <= faults) return false;
   if (batch.requests.filter((claim) => !isChecked(r, claim)).length < WORTH_WAITING) return false;
-  // The wait is about ten times as long as the check would take. With a longer wait, a silent voter could get the leader replaced.
+  // The wait is about ten times as long as the check would take.
+  // With a longer wait, a silent voter could get the leader replaced.
   const delayMs = Math.min(20 + batch.requests.length, Math.ceil(viewChangeTimeoutMs / 2));
   r.emit({ kind: "start-timer", timer: r.rules.timers.vouch, delayMs });
   return true;

@@ -28,7 +28,10 @@ export function isPreferring({ request, sentToAll }: Pending): boolean {
   return request.message.repliers !== null && !sentToAll;
 }
 
-/** A new session skips up to this many timestamps. An earlier program might have used them for requests that never executed. */
+/**
+ * A new session skips up to this many timestamps.
+ * An earlier program might have used them for requests that never executed.
+ */
 const GAP_MAX = 2 ** 20;
 
 export function firstIn(session: SessionId, after: number | null): number {
@@ -41,8 +44,9 @@ const LEARNING = { min: 4, max: 1024 } as const;
 const PREFERRING = 128;
 
 /**
- * Asks only the `count` fastest replicas to reply. If their replies don't confirm a result, the next measurement lasts twice as long. So a
- * liar that is fast during measurements and silent afterwards gets fewer and fewer chances to delay the client.
+ * Asks only the `count` fastest replicas to reply.
+ * If their replies don't confirm a result, the next measurement lasts twice as long.
+ * So a liar that is fast during measurements and silent afterwards gets fewer and fewer chances to delay the client.
  */
 export class PreferredRepliers {
   /** How often each replica was among the first to agree in this measurement. */
@@ -57,7 +61,10 @@ export class PreferredRepliers {
     this.#count = count;
   }
 
-  /** Returns the replicas that should reply, or null for all. The primary is one of them, because it gets the request anyway. */
+  /**
+   * Returns the replicas that should reply, or null for all.
+   * The primary is one of them, because it gets the request anyway.
+   */
   next(primary: ReplicaId | null): readonly ReplicaId[] | null {
     if (this.#left === 0 && this.#preferring) this.#learn(this.#learning / 2);
     else if (this.#left === 0) {

@@ -24,9 +24,10 @@ export type Place = Pick<Request, "client" | "session" | "after" | "timestamp" |
  *
  * Unlike the paper, a client can have up to `window` outstanding requests.
  *
- * Unlike the paper, timestamps do not come from the client's clock, because a clock can be wrong. Several programs can use a
- * client's key one after the other, each in its own session. A session begins with its first executed request, whose `after` must
- * be the client's last executed timestamp. So no program gets another program's results, and no old request executes later.
+ * Unlike the paper, timestamps do not come from the client's clock, because a clock can be wrong.
+ * Several programs can use a client's key one after the other, each in its own session.
+ * A session begins with its first executed request, whose `after` must be the client's last executed timestamp.
+ * So no program gets another program's results, and no old request executes later.
  */
 export class ClientTable {
   readonly #store: Store;

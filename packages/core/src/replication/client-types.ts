@@ -9,7 +9,10 @@ export interface ClientRules {
   readonly liars: number;
   /** At least this many replicas eventually answer. */
   readonly quorum: number;
-  /** Who gets a request first. `who-answered` is the sender of the latest reply, in protocols where only the leader replies. */
+  /**
+   * Who gets a request first.
+   * `who-answered` is the sender of the latest reply, in protocols where only the leader replies.
+   */
   readonly asks: "primary-of-view" | "who-answered" | "all";
 }
 
@@ -24,15 +27,18 @@ export interface ClientConfig extends ClientRules {
   /** The client's last executed timestamp: 0 in a new cluster, null if the client must ask the replicas. */
   readonly after: Timestamp | null;
   /**
-   * `ordered`: reads are ordered like writes (§4.1). `fast`: a read asks all replicas for their current state. Unlike in
-   * TOCS '02 §5.1.3, writes then also need a quorum of matching replies. Otherwise, a later read could miss a write (Berger, Reiser,
-   * Bessani, SRDS '21). So all clients of a cluster must use the same setting.
+   * `ordered`: reads are ordered like writes (§4.1). `fast`: a read asks all replicas for their current state. Unlike
+   * in TOCS '02 §5.1.3, writes then also need a quorum of matching replies. Otherwise, a later read could miss a write
+   * (Berger, Reiser, Bessani, SRDS '21). So all clients of a cluster must use the same setting.
    */
   readonly reads: "ordered" | "fast";
 }
 
 export type ClientInput = Readonly<
-  /** With `enough`, only as many replicas must reply as the client needs. Requests with `inOrder` execute in the order of submission. */
+  /**
+   * With `enough`, only as many replicas must reply as the client needs.
+   * Requests with `inOrder` execute in the order of submission.
+   */
   | { kind: "submit"; operations: readonly string[]; readOnly?: boolean; replies?: "all" | "enough"; inOrder?: boolean }
   | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
   | { kind: "timer-fired"; timer: string }
@@ -49,7 +55,10 @@ export type ClientEffect = Readonly<
   | { kind: "submitted"; timestamp: Timestamp }
   /** Enough replicas gave matching replies (§4.1). This happens once per request. */
   | { kind: "accepted"; outcome: Outcome }
-  /** The request was resubmitted with a new timestamp: it was a read without a quorum, or another program began its session first. */
+  /**
+   * The request was resubmitted with a new timestamp: it was a read without a quorum, or another program began its
+   * session first.
+   */
   | { kind: "fell-back"; from: Timestamp; to: Timestamp }
   /** A new cluster continues the client's cluster. The host must answer with `succeed`. */
   | ({ kind: "succeeded"; proof: Signed } & Beginning)

@@ -57,7 +57,10 @@ export class Client {
     return this.#after !== null;
   }
 
-  /** False if the next request would be a whole window ahead of the oldest one. Replicas could then treat the oldest as executed. */
+  /**
+   * False if the next request would be a whole window ahead of the oldest one.
+   * Replicas could then treat the oldest as executed.
+   */
   get canSubmit(): boolean {
     if (!this.hasSession) return false;
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
@@ -67,7 +70,10 @@ export class Client {
     return this.#outstanding.values().next().value ?? null;
   }
 
-  /** @throws RangeError on `submit` if `canSubmit` is false, there are no operations, or one is not valid text (`isWireText`) */
+  /**
+   * @throws RangeError on `submit` if `canSubmit` is false, there are no operations, or one is not valid text
+   * (`isWireText`)
+   */
   step(input: ClientInput): readonly ClientEffect[] {
     if (input.kind === "submit") this.#submit(input);
     else if (input.kind === "message") this.#onMessage(input.signed);
@@ -127,7 +133,8 @@ export class Client {
     this.#effects.push({ kind: "submitted", timestamp });
     if (!isFastRead && primary !== null && this.#linksUp.has(primary)) this.#send(primary, pending);
     else this.#sendToAll(pending);
-    // A protocol can ask all replicas, but want answers only from `repliers`. With `sentToAll`, the client would expect all to answer.
+    // A protocol can ask all replicas, but want answers only from `repliers`.
+    // With `sentToAll`, the client would expect all to answer.
     if (this.#config.asks === "all") pending.sentToAll = request.message.repliers === null;
     this.#startTimer(pending);
     return timestamp;
@@ -201,7 +208,9 @@ export class Client {
     this.#effects.push({ kind: "accepted", outcome });
   }
 
-  /** TOCS '02 §5.1.3: if a read gets no quorum of matching replies, the client submits it again as an ordinary request. */
+  /**
+   * TOCS '02 §5.1.3: if a read gets no quorum of matching replies, the client submits it again as an ordinary request.
+   */
   #fallBack(pending: Pending): void {
     if (!pending.request.message.readOnly) return;
     // The window has no room for an ordered request. Try again when the timer fires.
@@ -303,7 +312,10 @@ export class Client {
     return { timestamp, operations, results, seq, ordered, view: this.#view, agreed, disagreed, silent: this.#silent(pending) };
   }
 
-  /** §4.1: if no answer arrives in time, the client asks all replicas. They answer again or relay the request to the primary. */
+  /**
+   * §4.1: if no answer arrives in time, the client asks all replicas.
+   * They answer again or relay the request to the primary.
+   */
   #onTimer(timer: string): void {
     if (timer === SESSION_TIMER) return this.#onSessionTimer();
     const pending = [...this.#pending.values()].find((each) => each.timer === timer);
@@ -311,7 +323,8 @@ export class Client {
     if (pending.request.message.readOnly) return this.#fallBack(pending);
     if (this.#isAmongOldest(pending)) {
       this.#askAll(pending);
-      // If only the leader keeps requests, no other replica can repeat a lost request. So the client retries more often.
+      // If only the leader keeps requests, no other replica can repeat a lost request.
+      // So the client retries more often.
       const longest = (this.#onlyLeaderReplies ? 2 : 8) * this.#config.retryMs;
       pending.retryMs = Math.min(2 * pending.retryMs, longest);
     }

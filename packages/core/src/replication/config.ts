@@ -8,7 +8,9 @@ export interface ReplicaConfig {
   readonly replicas: number;
   readonly faults: number;
   readonly clients: number;
-  /** The number of batches between two checkpoints or snapshots. The log's window, which is k in §4.3, is twice as long. */
+  /**
+   * The number of batches between two checkpoints or snapshots. The log's window, which is k in §4.3, is twice as long.
+   */
   readonly checkpointInterval: number;
   /** How long a replica waits for a leader before it asks for another (§4.4). It doubles with each failed attempt. */
   readonly viewChangeTimeoutMs: number;
@@ -25,13 +27,21 @@ export interface ReplicaConfig {
   readonly start?: { readonly seq: SeqNum; readonly stateDigest: Digest };
   /** True if messages that are never shown to a third replica carry MACs instead of signatures (docs/adr/0078). */
   readonly macs?: boolean;
-  /** How many digests one step computes for a checkpoint or snapshot. The default of 200 takes one or two milliseconds. */
+  /**
+   * How many digests one step computes for a checkpoint or snapshot. The default of 200 takes one or two milliseconds.
+   */
   readonly digestsPerStep?: number;
-  /** An answer to another replica is split if it exceeds this size. The default is 1 MiB, but 256 KiB in recovery/asking.ts. */
+  /**
+   * An answer to another replica is split if it exceeds this size.
+   * The default is 1 MiB, but 256 KiB in recovery/asking.ts.
+   */
   readonly answerBytesMax?: number;
   /** Executed batches are kept this many checkpoint intervals, for replicas that are behind. The default is 16. */
   readonly intervalsKept?: number;
-  /** Above this size, PBFT sends most replicas a short form of a new-view, and resends a view-change less often. Default: 64 KiB. */
+  /**
+   * Above this size, PBFT sends most replicas a short form of a new-view, and resends a view-change less often.
+   * Default: 64 KiB.
+   */
   readonly wholeNewViewBytes?: number;
 }
 
@@ -63,7 +73,9 @@ export function startOf({ start }: Pick<ReplicaConfig, "start">): SeqNum {
   return start?.seq ?? (0 as SeqNum);
 }
 
-/** The largest proposal that a replica accepts. The limit leaves room for the encoding, so no correct leader exceeds it. */
+/**
+ * The largest proposal that a replica accepts. The limit leaves room for the encoding, so no correct leader exceeds it.
+ */
 export function proposalBytesMax({ batchBytesMax, batchOperationsMax }: ReplicaConfig): number {
   return 2 * batchBytesMax + 16 * batchOperationsMax + 1024;
 }

@@ -2,8 +2,8 @@ import type { ClientId, Principal, ReplicaId, SeqNum, View } from "../ids.js";
 import { clientPrincipal, INTEGER_MAX, replicaPrincipal } from "../ids.js";
 
 /**
- * An epoch ends when a replica that lost its disk joins again, or when the members change. Each epoch has its own views. So new votes cannot
- * contradict votes that a replica has forgotten (docs/adr/0024).
+ * An epoch ends when a replica that lost its disk joins again, or when the members change.
+ * Each epoch has its own views. So new votes cannot contradict votes that a replica has forgotten (docs/adr/0024).
  */
 export interface Epoch {
   readonly number: number;
@@ -39,7 +39,10 @@ export function beginsEpoch({ state }: { readonly state: { readonly epoch: Epoch
   return epochOf(view) < state.epoch.number && epochOf(next) === state.epoch.number;
 }
 
-/** The replicas take turns as the first leader of an epoch. So a liar that joins again and again cannot choose the leader. */
+/**
+ * The replicas take turns as the first leader of an epoch.
+ * So a liar that joins again and again cannot choose the leader.
+ */
 export function firstViewOf(epoch: number, replicas: number): View {
   return nextWithRemainder(epoch * VIEWS_PER_EPOCH, epoch, replicas) as View;
 }

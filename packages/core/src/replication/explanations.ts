@@ -65,7 +65,8 @@ export interface Explanations {
   readonly change: (leader: number) => Readonly<typeof CHANGE_WORDS>;
   readonly reasons: ReasonTable<string>;
   /**
-   * When `catchUp` fires, a replica asks for what it lacks. When `leader` fires, the leader resends what other replicas lack.
+   * When `catchUp` fires, a replica asks for what it lacks.
+   * When `leader` fires, the leader resends what other replicas lack.
    * When `patience` fires, a replica gives up on its leader.
    */
   readonly timers: Readonly<Record<"catchUp" | "leader" | "patience", string | null>>;

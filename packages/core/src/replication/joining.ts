@@ -7,8 +7,9 @@ import type { ReplicatedState } from "./replicated-state.js";
 type Joiner = Pick<ReplicaBase<Request>, "self" | "session" | "state">;
 
 /**
- * A replica that lost its disk joins again with this request (epochs.ts). Each process has a random session, so an old request
- * cannot pass for a new one. If the replica is behind, its `after` can be out of date. The others then ignore the request.
+ * A replica that lost its disk joins again with this request (epochs.ts).
+ * Each process has a random session, so an old request cannot pass for a new one.
+ * If the replica is behind, its `after` can be out of date. The others then ignore the request.
  */
 export function joinRequest({ self, session, state }: Joiner): Request {
   const client = joinerId(self);
@@ -31,8 +32,9 @@ export class JoinLimits {
   readonly #joined = new Map<ReplicaId, { readonly last: Timestamp; readonly intervals: number }>();
 
   /**
-   * Whether the next batch can execute this request to join. Only one timestamp is allowed. Otherwise, a liar could send one request to the
-   * leader and another to the backups. The backups' request would never execute, so they would replace a correct leader.
+   * Whether the next batch can execute this request to join. Only one timestamp is allowed.
+   * Otherwise, a liar could send one request to the leader and another to the backups.
+   * The backups' request would never execute, so they would replace a correct leader.
    */
   allow({ clients }: ReplicatedState, joiner: ReplicaId, { client, after, timestamp }: Request): boolean {
     const last = clients.last(client).timestamp;

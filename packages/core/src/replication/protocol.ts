@@ -51,7 +51,10 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly isHosted?: boolean;
   /** True for users' programs, which don't report their views. */
   readonly hasSecretViews?: boolean;
-  /** For users' own lies. `read` converts a message to the form that the protocol's module uses, and `write` converts it back. */
+  /**
+   * For users' own lies.
+   * `read` converts a message to the form that the protocol's module uses, and `write` converts it back.
+   */
   readonly plain?: {
     read(message: M): MessageBase;
     write(lie: MessageBase, truth: M): M;

@@ -75,13 +75,16 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     this.state = new ReplicatedState(config.clientWindow);
   }
 
-  /** True if the replica lacks the state with which its cluster began (succession.ts). Such a replica has never voted. */
+  /**
+   * True if the replica lacks the state with which its cluster began (succession.ts). Such a replica has never voted.
+   */
   get isLate(): boolean {
     return this.lastExecuted < startOf(this.config);
   }
 
   /**
-   * Returns the saved state, or null if it is not proven. A new member copies its first state from one old member, which can lie.
+   * Returns the saved state, or null if it is not proven.
+   * A new member copies its first state from one old member, which can lie.
    * So the copy must have the digest with which the previous cluster ended.
    * Any later state must have the digest that `digestOf` returns. By default, later states are trusted.
    */
@@ -139,7 +142,8 @@ export class ReplicaBase<M extends MessageBase, R extends MessageBase = MessageB
     const encoded = records.map(this.#records.encode);
     const saved = { kind: "checkpoint-stable", seq, stateDigest, state: root, records: encoded } as const;
     if (!isFetched) return this.emit(saved);
-    // Save the state before this step sends any message. Otherwise, a crash could lose a state on which a message depends.
+    // Save the state before this step sends any message.
+    // Otherwise, a crash could lose a state on which a message depends.
     const before = this.#effects.filter(({ kind }) => kind === "persist");
     const after = this.#effects.filter(({ kind }) => kind !== "persist");
     this.#effects = [...before, { ...saved, isFetched }, ...after];

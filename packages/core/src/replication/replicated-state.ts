@@ -52,7 +52,10 @@ export class ReplicatedState {
     this.tree.put(END, JSON.stringify([seq, order]));
   }
 
-  /** A restored cluster counts from 1 again. Its service continues the old count instead, so it never sees a sequence number twice. */
+  /**
+   * A restored cluster counts from 1 again.
+   * Its service continues the old count instead, so it never sees a sequence number twice.
+   */
   seqForService(seq: SeqNum): SeqNum {
     return (Number(this.tree.get(EARLIER) ?? 0) + seq) as SeqNum;
   }
@@ -94,8 +97,9 @@ export function successorState(ended: Snapshot): Snapshot {
 }
 
 /**
- * What a replica takes along from a cluster that has ended. `state` is the next cluster's first state, or an earlier state if the
- * replica is behind. With `hasLostDisk`, the replica cannot know whether it has already voted in the next cluster.
+ * What a replica takes along from a cluster that has ended.
+ * `state` is the next cluster's first state, or an earlier state if the replica is behind.
+ * With `hasLostDisk`, the replica cannot know whether it has already voted in the next cluster.
  */
 export function heritageOf(machine: Machine) {
   const { lastExecuted, abstaining } = machine.inspect();
@@ -116,7 +120,9 @@ export function continuedAfter(seq: number, state: Snapshot): Snapshot {
   return tree.snapshot();
 }
 
-/** False for a state that would crash the replica. A lying leader can send any state, and a backup file can be damaged. */
+/**
+ * False for a state that would crash the replica. A lying leader can send any state, and a backup file can be damaged.
+ */
 export function isUsable(state: Snapshot): boolean {
   const entries = (from: string, to: string) => trieScan(state, from, to, Number.POSITIVE_INFINITY);
   const epoch = trieGet(state, EPOCH);
@@ -144,7 +150,10 @@ function endIn(text: string | undefined): LastOrder | null {
 /** To save memory, keys with the same hash share one entry of `#changes`. The hash is the same on all replicas. */
 const BUCKETS = 4096;
 
-/** The service's data. Records when entries last changed, because replies to a fast read must name the same write (pbft/request.ts). */
+/**
+ * The service's data.
+ * Records when entries last changed, because replies to a fast read must name the same write (pbft/request.ts).
+ */
 class ServiceStore extends PrefixStore {
   readonly #changes = new Float64Array(BUCKETS);
   #latest = 0;

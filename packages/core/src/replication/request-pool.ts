@@ -7,7 +7,10 @@ import type { Request } from "./messages.js";
 interface Waiting {
   readonly request: Signed<Request>;
   readonly relayedBy: ReplicaId | null;
-  /** True if the client sent the request to this replica on purpose. It then expects a reply, even if `repliers` omits this replica. */
+  /**
+   * True if the client sent the request to this replica on purpose.
+   * It then expects a reply, even if `repliers` omits this replica.
+   */
   fromClient: boolean;
   proposed: boolean;
   /** True if a batch contained the request while its `previous` request was still waiting. */
@@ -18,7 +21,10 @@ interface Waiting {
   since: number;
 }
 
-/** A request is late after this many idle intervals (see `age`). One is too few, because a request can arrive just before it ends. */
+/**
+ * A request is late after this many idle intervals (see `age`).
+ * One is too few, because a request can arrive just before it ends.
+ */
 const LATE_INTERVALS = 2;
 
 export type RequestKey = string;
@@ -92,7 +98,8 @@ export class RequestPool {
   }
 
   /**
-   * Keeps a request that was ordered before its `previous` request, so that a lying primary cannot reset its waiting time.
+   * Keeps a request that was ordered before its `previous` request, so that a lying primary cannot reset its waiting
+   * time.
    * Returns false if `previous` is not in the pool and so might never arrive. The client must then resend the request.
    */
   postpone(key: RequestKey): boolean {
@@ -147,8 +154,8 @@ export class RequestPool {
   }
 
   /**
-   * Takes the oldest requests for the next batch. If they do not all fit, clients take turns. While other batches are in flight,
-   * takes nothing until as many requests wait as the previous batch had. So batches grow with the load.
+   * Takes the oldest requests for the next batch. If they do not all fit, clients take turns. While other batches are
+   * in flight, takes nothing until as many requests wait as the previous batch had. So batches grow with the load.
    */
   take(othersInFlight: boolean): readonly Signed<Request>[] {
     if (othersInFlight && this.#unproposed < this.#lastTaken) return [];
@@ -165,7 +172,10 @@ export class RequestPool {
     for (const waiting of this.#waiting.values()) if (!waiting.proposed) yield waiting;
   }
 
-  /** Returns the first request of each client, then the second of each, and so on. The most recently served client comes last. */
+  /**
+   * Returns the first request of each client, then the second of each, and so on.
+   * The most recently served client comes last.
+   */
   #inTurns(): readonly Waiting[] {
     const byClient = groupBy(this.#notProposed(), ({ request }) => request.message.client);
     const servedAt = (client: ClientId) => this.#lastRemoved.get(client) ?? 0;
@@ -232,9 +242,9 @@ interface Share {
 }
 
 /**
- * Direct requests have one share of the memory, and the requests that each replica relays
- * have another. Otherwise, lying clients could fill the primary with direct requests. The primary would then drop the requests that backups
- * relay, and the backups would start a view change.
+ * Direct requests have one share of the memory, and the requests that each replica relays have another.
+ * Otherwise, lying clients could fill the primary with direct requests.
+ * The primary would then drop the requests that backups relay, and the backups would start a view change.
  */
 class Quotas {
   readonly #shares = new Map<ReplicaId | null, Share>();
@@ -248,8 +258,10 @@ class Quotas {
   }
 
   /**
-   * One client can use at most half of a share, and less if other clients use the share, too. So large requests can't push out other clients.
-   * The primary has a separate share for each backup, so it has room for every request that a correct backup has accepted.
+   * One client can use at most half of a share, and less if other clients use the share, too.
+   * So large requests can't push out other clients.
+   * The primary has a separate share for each backup, so it has room for every request that a correct backup has
+   * accepted.
    */
   allow(request: Signed<Request>, relayedBy: ReplicaId | null): boolean {
     const share = this.#shares.get(relayedBy);

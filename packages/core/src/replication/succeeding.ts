@@ -15,9 +15,14 @@ import { digestOfOrder, isEnough, isSameEnd, provenBeginning, successionCodec, s
 
 const TIMER = "succession";
 const LATE_TIMER = "find-successor";
-/** Once the end is proven, a replica that stays in the next cluster repeats the proof for this many status intervals. */
+/**
+ * Once the end is proven, a replica that stays in the next cluster repeats the proof for this many status intervals.
+ */
 const HELPING_INTERVALS = 2;
-/** A replica that leaves repeats the proof for this many intervals. One that is behind has as long to catch up in the old cluster. */
+/**
+ * A replica that leaves repeats the proof for this many intervals.
+ * One that is behind has as long to catch up in the old cluster.
+ */
 const TRYING_INTERVALS = 8;
 
 const REASONS = {
@@ -101,7 +106,10 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
     return effects.splice(0);
   }
 
-  /** Broadcasts END once the cluster has ended. The host writes the last request to disk first, so the state can't get lost. */
+  /**
+   * Broadcasts END once the cluster has ended.
+   * The host writes the last request to disk first, so the state can't get lost.
+   */
   function noteEnd(): void {
     const state = inner.state();
     const last = endOf(state);
@@ -147,8 +155,8 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
     const matching = [...ends.values()].filter(({ message }) => isSameEnd(message, end.message));
     const signers = matching.map(({ signer }) => signer.id);
     if (proof === null && isEnough(signers, system, next)) adopt(successorOf(order, matching), { seq, stateDigest, order });
-    // A replica that leaves waits until all staying replicas have the proof. A replica that stays can still send them the proof from the
-    // next cluster, so it waits only for their ENDs.
+    // A replica that leaves waits until all staying replicas have the proof.
+    // A replica that stays can still send them the proof from the next cluster, so it waits only for their ENDs.
     const isReady = (id: ReplicaId) => proven.has(id) || (next.stay.includes(self) && ends.has(id));
     if (next.stay.every((id) => isReady(id as ReplicaId))) leave();
   }
@@ -177,7 +185,10 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
     move = null;
   }
 
-  /** A replica that lacks its cluster's first state asks whether the cluster has ended, or it might wait for that state forever. */
+  /**
+   * A replica that lacks its cluster's first state asks whether the cluster has ended, or it might wait for that state
+   * forever.
+   */
   function findSuccessor(): void {
     if (start === undefined || proof !== null || inner.inspect().lastExecuted >= start.seq) return;
     broadcast(sign({ kind: "find-successor" }));
@@ -202,7 +213,10 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
   };
 }
 
-/** Whether the cluster might have ended: its last request causes `epoch-began`, and a fetched state can include that request. */
+/**
+ * Whether the cluster might have ended: its last request causes `epoch-began`, and a fetched state can include that
+ * request.
+ */
 function canEnd({ kind }: Effect): boolean {
   return kind === "epoch-began" || kind === "state-installed";
 }

@@ -7,7 +7,10 @@ import { type Claimed, claimed, claimOf, seq, WIRE_LIMITS } from "./messages.js"
 import { readSuccession, type Succession } from "./succession.js";
 
 const end = { seq, stateDigest: digest, order: digest };
-/** The sender has executed the operator's `order` at `seq`, as its last request. The next cluster begins with `stateDigest`. */
+/**
+ * The sender has executed the operator's `order` at `seq`, as its last request.
+ * The next cluster begins with `stateDigest`.
+ */
 export type End = Message<"end", typeof end>;
 
 const ends: Field<readonly Claimed<End>[]> = list(
@@ -35,8 +38,9 @@ export function digestOfOrder(order: string, { hash }: Pick<Ports, "hash">): Dig
 }
 
 /**
- * Whether the ENDs of `signers` prove the end. The signers must be a quorum, so that this cluster cannot decide anything more. Also, the
- * next cluster needs a correct replica with the last state. So at least f+1 signers must stay, where f is that of the next cluster.
+ * Whether the ENDs of `signers` prove the end. The signers must be a quorum, so that this cluster cannot decide
+ * anything more. Also, the next cluster needs a correct replica with the last state. So at least f+1 signers must stay,
+ * where f is that of the next cluster.
  */
 export function isEnough(
   signers: readonly number[],

@@ -6,9 +6,9 @@ import { joinerIn } from "./epochs.js";
 import type { Command } from "./messages.js";
 
 /**
- * The members of a cluster and its f never change. Instead, the cluster ends, and a new cluster continues with its state. The operator signs
- * an order that describes the next cluster, and this order is the last request that the old cluster executes. So all replicas end at the same
- * point, in every protocol (docs/adr/0077).
+ * The members of a cluster and its f never change. Instead, the cluster ends, and a new cluster continues with its
+ * state. The operator signs an order that describes the next cluster, and this order is the last request that the old
+ * cluster executes. So all replicas end at the same point, in every protocol (docs/adr/0077).
  */
 export interface Succession {
   readonly replicas: number;
@@ -47,7 +47,10 @@ export function readSuccession(text: string): Succession | null {
   return isAscending && stay.includes(leader) ? (value as Succession) : null;
 }
 
-/** Only old members have the state. Those that stay must outnumber the old cluster's liars plus the new cluster's faults. */
+/**
+ * Only old members have the state.
+ * Those that stay must outnumber the old cluster's liars plus the new cluster's faults.
+ */
 export function whyNoSuccession(system: QuorumSystem, { replicas, faults, stay }: Succession): string | null {
   const liars = system.weakQuorum - 1;
   const fewest = (liars > 0 ? 3 : 2) * faults + 1;

@@ -4,8 +4,8 @@ import { counter } from "./counter.js";
 import { kv } from "./kv/kv.js";
 
 /**
- * Increase this if your change makes an operation behave differently than in the latest release. Replicas with different numbers
- * can't run together, because their states would differ.
+ * Increase this if your change makes an operation behave differently than in the latest release.
+ * Replicas with different numbers can't run together, because their states would differ.
  */
 export const EXECUTION_VERSION = 3;
 

@@ -8,9 +8,9 @@ import type { Branch, Leaf, Snapshot } from "./trie.js";
 import { LEAF_ENTRIES_MAX, leaf, SLOTS, trieAppend, triePut } from "./trie.js";
 
 /**
- * An entry's digest covers its CBOR, which begins with 0x82. A leaf's digest covers 0x00 and the digests of its entries. A
- * branch's digest covers 0x01, its depth, which slots have children, its prefix, and the digests of its children. The first bytes
- * differ, so no entry, leaf or branch can pass for another kind.
+ * An entry's digest covers its CBOR, which begins with 0x82. A leaf's digest covers 0x00 and the digests of its
+ * entries. A branch's digest covers 0x01, its depth, which slots have children, its prefix, and the digests of its
+ * children. The first bytes differ, so no entry, leaf or branch can pass for another kind.
  */
 export type Hash = (bytes: Uint8Array) => Digest;
 
@@ -74,7 +74,9 @@ function writeDigests(target: Uint8Array, from: number, digests: readonly (Diges
   return { taken, end };
 }
 
-/** A node sent by another replica. Trust it only if its `contentDigest` equals the digest that its parent lists for it. */
+/**
+ * A node sent by another replica. Trust it only if its `contentDigest` equals the digest that its parent lists for it.
+ */
 export type NodeContent = Leaf | (Pick<Branch, "kind" | "depth" | "sample"> & { readonly children: Children });
 
 type Children = readonly (Digest | null)[];
@@ -190,14 +192,18 @@ export function withLeaves(root: Snapshot, leaves: Iterable<Uint8Array>): { read
     const { keys, values } = node.message;
     if (keys.some((key) => key.length > KEY_LENGTH_MAX)) return null;
     const longer = keys.length === 0 ? result : trieAppend(result, keys, values);
-    // After a crash, a log can contain the first leaves twice. Their keys are then out of order, and need the slower `triePut`.
+    // After a crash, a log can contain the first leaves twice.
+    // Their keys are then out of order, and need the slower `triePut`.
     if (longer !== null) result = longer;
     else for (const [i, key] of keys.entries()) result = triePut(result, key, values[i] as string);
   }
   return { root: result };
 }
 
-/** A leaf from a file. It is decoded on first use, so a large state loads much faster, and unused entries take no heap memory. */
+/**
+ * A leaf from a file.
+ * It is decoded on first use, so a large state loads much faster, and unused entries take no heap memory.
+ */
 export class StoredLeaf implements Leaf {
   readonly kind = "leaf";
   readonly owner = null;

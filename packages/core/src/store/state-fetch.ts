@@ -9,9 +9,14 @@ const FIRST_STEP = "a".charCodeAt(0);
 type FalseNode = "node-malformed" | "node-digest-mismatch";
 type Nodes = Map<Digest, TrieNode | NodeContent>;
 
-/** Collects the nodes of a state whose digest is known. Each node must match the digest in its parent (TOCS '02 §5.3.2). */
+/**
+ * Collects the nodes of a state whose digest is known. Each node must match the digest in its parent (TOCS '02 §5.3.2).
+ */
 export class StateFetch {
-  /** The missing nodes, by path. `local` is this replica's own node at that path, which often has some of the same children. */
+  /**
+   * The missing nodes, by path.
+   * `local` is this replica's own node at that path, which often has some of the same children.
+   */
   readonly wanted = new Map<string, { readonly digest: Digest; readonly local: TrieNode | null }>();
   /** How many nodes other replicas have sent, including those of abandoned fetches. */
   fetched: number;

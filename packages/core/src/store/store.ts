@@ -89,7 +89,10 @@ export class PrefixStore implements Store {
 /** A store with one digest for all of its contents. Only changed parts are hashed again. */
 export class MerkleStore implements Store {
   #root: Snapshot;
-  /** Nodes with this owner are changed in place (trie.ts). Each snapshot replaces the owner, which freezes the existing nodes. */
+  /**
+   * Nodes with this owner are changed in place (trie.ts).
+   * Each snapshot replaces the owner, which freezes the existing nodes.
+   */
   #owner = {};
   /** The undo log of `attempt`. Null outside of `attempt`. */
   #before: { readonly key: string; readonly value: string | undefined }[] | null = null;

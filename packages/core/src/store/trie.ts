@@ -2,13 +2,14 @@ import { sameItems, sum } from "../collections.js";
 import type { Digest } from "../ids.js";
 
 /**
- * A persistent radix tree over strings. Its shape depends only on its contents, so equal contents have equal Merkle roots. A
- * change copies the path to the root and shares the rest, so every old root remains a snapshot. Nodes that no snapshot contains yet
- * are changed in place, because copies would take most of the time.
+ * A persistent radix tree over strings. Its shape depends only on its contents, so equal contents have equal Merkle
+ * roots. A change copies the path to the root and shares the rest, so every old root remains a snapshot. Nodes that no
+ * snapshot contains yet are changed in place, because copies would take most of the time.
  *
- * A key consists of nibbles: four per UTF-16 code unit, the most significant first. Up to LEAF_ENTRIES_MAX keys form a leaf.
- * More keys form a branch at the first nibble in which they differ. Slot 0 of a branch is for the key that ends there. Slot
- * 1 + d is for nibble d.
+ * A key consists of nibbles: four per UTF-16 code unit, the most significant first.
+ * Up to LEAF_ENTRIES_MAX keys form a leaf.
+ * More keys form a branch at the first nibble in which they differ. Slot 0 of a branch is for the key that ends there.
+ * Slot 1 + d is for nibble d.
  */
 export type TrieNode = Leaf | Branch;
 
@@ -41,7 +42,10 @@ export interface Branch {
   readonly owner: Owner;
 }
 
-/** A caller that passes a node's owner to `triePut` may change that node in place. A node whose owner is null never changes. */
+/**
+ * A caller that passes a node's owner to `triePut` may change that node in place.
+ * A node whose owner is null never changes.
+ */
 export type Owner = object | null;
 type Mutable<T> = { -readonly [K in keyof T]: T[K] extends readonly (infer E)[] ? E[] : T[K] };
 
@@ -169,7 +173,10 @@ export function treeOf(entries: readonly Entry[]): Snapshot {
   return split(leaf(keys, values));
 }
 
-/** Adds one or more keys, much faster than `triePut`. Returns null unless they ascend, and are greater than all keys in `root`. */
+/**
+ * Adds one or more keys, much faster than `triePut`.
+ * Returns null unless they ascend, and are greater than all keys in `root`.
+ */
 export function trieAppend(root: Snapshot, keys: readonly string[], values: readonly string[]): TrieNode | null {
   const ascends = keys.every((key, i) => i === 0 || (keys[i - 1] as string) < key);
   if (!ascends || trieScan(root, keys[0] as string, null, 1).length > 0) return null;
@@ -181,7 +188,8 @@ function joined(a: Snapshot, b: TrieNode): TrieNode {
   if (a === null) return b;
   const size = a.size + b.size;
   if (size <= LEAF_ENTRIES_MAX) return oneLeaf([a, b]);
-  // All keys lie between the first key of `a` and the last key of `b`, so every key has the prefix that those two keys share.
+  // All keys lie between the first key of `a` and the last key of `b`, so every key has the prefix that those two
+  // share.
   const last = b.kind === "leaf" ? (b.keys.at(-1) as string) : b.sample;
   const depthMax = (node: TrieNode) => (node.kind === "leaf" ? Number.POSITIVE_INFINITY : node.depth);
   const depth = Math.min(commonNibbles(a.sample, last), depthMax(a), depthMax(b));
@@ -205,7 +213,10 @@ export function treeOfLeaves(leaves: readonly Leaf[]): Snapshot {
   return branch(depth, first.sample, slots);
 }
 
-/** Returns the slots that `node` would have as a branch at `depth`. All of its keys must share the first `depth` nibbles. */
+/**
+ * Returns the slots that `node` would have as a branch at `depth`.
+ * All of its keys must share the first `depth` nibbles.
+ */
 function slotsAt(node: TrieNode, depth: number): readonly Snapshot[] {
   if (node.kind === "leaf") {
     const { keys, values, entryDigests } = node;

@@ -20,9 +20,10 @@ export interface ExecutedRequest extends Struct<typeof request> {}
 
 /**
  * What a machine reports about itself. Each of these events is also an effect (machine.ts).
- * If you add an event or a field in this file, the compiler names the places that must fill it in. Older traces lack a new field, so give
- * it a default in `eventOf` in replica/src/trace/format.ts. If the field is in `REPORTS`, also keep it out of `checksum` in
- * replica/src/recording/format.ts. Otherwise, `bft replay` finds a difference in older recordings.
+ * If you add an event or a field in this file, the compiler names the places that must fill it in.
+ * Older traces lack a new field, so give it a default in `eventOf` in replica/src/trace/format.ts.
+ * If the field is in `REPORTS`, also keep it out of `checksum` in replica/src/recording/format.ts.
+ * Otherwise, `bft replay` finds a difference in older recordings.
  */
 const REPORTS = {
   executed: kind(
@@ -33,7 +34,10 @@ const REPORTS = {
   /** The replica lost its records. Only earlier releases give `until` a value. */
   abstaining: kind({ until: orNull(seq) }, () => "does not vote until it has joined again"),
   "votes-again": kind({ seq }, ({ seq }) => `has joined again, and votes on numbers above ${seq}`),
-  /** A replica has joined again, or the cluster has ended. Only votes of the new epoch decide numbers above `seq` (docs/adr/0024). */
+  /**
+   * A replica has joined again, or the cluster has ended.
+   * Only votes of the new epoch decide numbers above `seq` (docs/adr/0024).
+   */
   "epoch-began": kind({ epoch: natural, seq }, ({ epoch, seq }) => `begins epoch ${epoch} after ${seq}`),
   ended: kind({ seq }, ({ seq }) => `has executed ${seq}, after which another cluster continues`),
   "state-installed": kind(
@@ -69,7 +73,10 @@ const REPLICA_EVENTS = {
     ({ view, lastExecuted, lowWaterMark, abstaining }) =>
       `starts: view ${viewName(view)}, executed ${lastExecuted}, stable ${lowWaterMark}${abstaining ? ", abstains" : ""}`,
   ),
-  /** A new cluster continues the old one (replication/succession.ts). `isNew` is true if the replica was no member before. */
+  /**
+   * A new cluster continues the old one (replication/succession.ts).
+   * `isNew` is true if the replica was no member before.
+   */
   "cluster-entered": kind(
     { seq, stateDigest: text, replicas: natural, faults: natural, isNew: boolean },
     ({ seq, stateDigest, replicas, faults, isNew }) =>
@@ -92,7 +99,9 @@ const REPLICA_EVENTS = {
     { id: text, to: list(natural), signer: text, message: text },
     ({ to, message, signer }) => `forwards to ${idList(to)}: ${message} from ${signer}`,
   ),
-  /** The machine received a message with a valid signature. `via` is the signer, or a replica that relayed the message. */
+  /**
+   * The machine received a message with a valid signature. `via` is the signer, or a replica that relayed the message.
+   */
   took: kind(
     {
       id: text,
@@ -137,7 +146,10 @@ const REPLICA_EVENTS = {
     { seq, stateDigest: text },
     ({ seq, stateDigest }) => `checkpoint ${seq} is stable: state ${shortDigest(stateDigest)}`,
   ),
-  /** `from` is the claimed signer; for `budget-exceeded`, the replica that delivered the message. `id` is null if unknown. */
+  /**
+   * `from` is the claimed signer; for `budget-exceeded`, the replica that delivered the message.
+   * `id` is null if unknown.
+   */
   dropped: kind(
     { id: orNull(text), from: text, message: text, reason: text },
     ({ message, from, reason }) => `drops ${message} from ${from}: ${reason}`,
@@ -180,7 +192,9 @@ const CLIENT_EVENTS = {
 /** Only simulated runs have these events. */
 const WORLD_EVENTS = {
   fault: kind({ what: text }, ({ what }) => what),
-  /** `core` lists the replicas that are connected and correct from now on. Every request must finish within `withinMs`. */
+  /**
+   * `core` lists the replicas that are connected and correct from now on. Every request must finish within `withinMs`.
+   */
   healed: kind(
     { core: list(natural), withinMs: time },
     ({ core, withinMs }) => `the network heals; ${idList(core)} must finish within ${Math.round(withinMs * 1000) / 1000} ms`,
@@ -204,8 +218,8 @@ export type ClientHappening = { readonly client: number } & PlainUnion<typeof CL
 export type Happening = ReplicaHappening | ClientHappening | PlainUnion<typeof WORLD_EVENTS>;
 
 /**
- * `at` is in milliseconds of virtual time, or of the computer's monotonic clock. Replicas and clients report their own events, so
- * a trace is only as trustworthy as they are.
+ * `at` is in milliseconds of virtual time, or of the computer's monotonic clock.
+ * Replicas and clients report their own events, so a trace is only as trustworthy as they are.
  */
 export type TraceEvent = { readonly at: number } & Happening;
 

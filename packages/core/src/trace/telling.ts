@@ -11,7 +11,9 @@ export interface Telling<M extends MessageBase> {
   /** `input` caused the effect, and provides the id of a dropped message. */
   ofEffect(effect: Effect<M>, self: ReplicaId, replicas: number, input?: Input<M> | null): ReplicaHappening | null;
   ofInput(input: Input<M>, self: ReplicaId, replicas: number): ReplicaHappening | null;
-  /** `to` is one of the receivers. Raft needs it, because a vote goes to the candidate but doesn't name the candidate. */
+  /**
+   * `to` is one of the receivers. Raft needs it, because a vote goes to the candidate but doesn't name the candidate.
+   */
   statementOf(message: M, context: { readonly to: number; readonly replicas: number }): Statement;
 }
 
@@ -33,7 +35,8 @@ export function tellingOf<M extends MessageBase>(statementOf: Telling<M>["statem
         case "broadcast":
           return sent(effect.signed, replica, without(range(replicas), replica), replicas);
         case "reply": {
-          // Replies have the same form in every protocol. Traces omit other messages to clients, such as `last-session`.
+          // Replies have the same form in every protocol.
+          // Traces omit other messages to clients, such as `last-session`.
           if (effect.signed.kind !== "reply") return null;
           const { client, timestamp, seq, view, ordered, results } = effect.signed.message as unknown as Reply;
           return { kind: "replied", replica, id: messageIdOf(effect.signed), client, timestamp, seq, view, ordered, results };
@@ -87,7 +90,10 @@ function seqOf(statement: Statement): number | null {
   return statement.kind === "chosen" ? statement.upTo : null;
 }
 
-/** For display only: the id proves nothing. Signatures are deterministic (RFC 8032), so a message always has the same id. */
+/**
+ * For display only: the id proves nothing.
+ * Signatures are deterministic (RFC 8032), so a message always has the same id.
+ */
 export function messageIdOf({ signature }: { readonly signature: Uint8Array }): string {
   return toHex(signature.subarray(0, 8));
 }

@@ -1,4 +1,7 @@
-/** Whether `text` survives encoding. Lone surrogates have no UTF-8 form, and cbor-x might strip a leading byte order mark. */
+/**
+ * Whether `text` survives encoding.
+ * Lone surrogates have no UTF-8 form, and cbor-x might strip a leading byte order mark.
+ */
 export function isWireText(text: string): boolean {
   return text.isWellFormed() && text.charCodeAt(0) !== 0xfeff;
 }
@@ -29,7 +32,10 @@ export function utf8Length(text: string): number {
   return bytes;
 }
 
-/** Characters that JSON does not escape, but that are invisible, control a terminal, or change the direction of the text. */
+/**
+ * Characters that JSON does not escape, but that are invisible, control a terminal, or change the direction of the
+ * text.
+ */
 const unprintable = /[\u007f-\u009f\u00ad\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff\ufff9-\ufffb]/g;
 
 /** Returns `text` as a JSON string that is safe to print on one line. */

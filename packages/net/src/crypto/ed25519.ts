@@ -11,7 +11,9 @@ const { Point } = ed25519;
 /** p, the field prime (RFC 8032 §5.1). */
 const P = (1n << 255n) - 19n;
 
-/** The four points of order 8 have this y or its negative. The other small-order points have y = 1, -1 and 0 (twice). */
+/**
+ * The four points of order 8 have this y or its negative. The other small-order points have y = 1, -1 and 0 (twice).
+ */
 const ORDER_8_Y = 0x7a03ac9277fdc74ec6cc392cfa53202a0f67100d760b3cba4fd84d3d706a17c7n;
 const SMALL_ORDER_Y = [0n, 1n, P - 1n, ORDER_8_Y, P - ORDER_8_Y];
 
@@ -58,8 +60,9 @@ export function vetPublicKey(bytes: Uint8Array, sodium: Sodium | null = loadSodi
 const PKCS8_PREFIX = Buffer.from("302e020100300506032b657004220420", "hex");
 
 /**
- * node:crypto (OpenSSL), plus the checks that it lacks. OpenSSL is cofactorless and refuses S >= L. But it accepts a
- * small-order A or R, and a non-canonical A. A non-canonical R always fails, because OpenSSL compares R with its own encoding.
+ * node:crypto (OpenSSL), plus the checks that it lacks. OpenSSL is cofactorless and refuses S >= L.
+ * But it accepts a small-order A or R, and a non-canonical A.
+ * A non-canonical R always fails, because OpenSSL compares R with its own encoding.
  */
 export function nodeScheme(): SignatureScheme {
   const derive = (seed: Uint8Array) => {
@@ -86,7 +89,10 @@ function sha512(...parts: Uint8Array[]): Uint8Array {
   return new Uint8Array(hash("sha512", Buffer.concat(parts), "buffer"));
 }
 
-/** Doesn't use noble's `verify`, which multiplies by the cofactor and so accepts signatures that native libraries refuse. */
+/**
+ * Doesn't use noble's `verify`, which multiplies by the cofactor and so accepts signatures that native libraries
+ * refuse.
+ */
 export function nobleScheme(): SignatureScheme {
   ed25519.hashes.sha512 = (message) => sha512(message) as ReturnType<typeof ed25519.hash>;
   const derive = (seed: Uint8Array) => ({

@@ -12,12 +12,16 @@ export function memberName(member: Member): string {
   return member.role === "operator" ? "the operator" : principalName(member);
 }
 
-/** Every signature covers this byte. Never change it, or the signatures in existing logs and evidence become invalid. */
+/**
+ * Every signature covers this byte. Never change it, or the signatures in existing logs and evidence become invalid.
+ */
 export const PROTOCOL_VERSION = 2;
 
 export const CLUSTER_ID_BYTES = 16;
 
-/** All signed bytes begin with one of these tags, so a signature serves only one purpose. No tag is a prefix of another. */
+/**
+ * All signed bytes begin with one of these tags, so a signature serves only one purpose. No tag is a prefix of another.
+ */
 type SigningDomain = "bft message" | "bft handshake" | "bft operator";
 
 const vet = cachedByKey(vetPublicKey);
@@ -113,7 +117,9 @@ export class Keyring extends PublicKeys {
       throw new TypeError(`the secret key of ${memberName(self)} does not match its public key in the cluster's list`);
   }
 
-  /** If the message carries a MAC, returns a placeholder. Each connection later writes its own MAC into it (macs.ts). */
+  /**
+   * If the message carries a MAC, returns a placeholder. Each connection later writes its own MAC into it (macs.ts).
+   */
   signMessage(payload: Uint8Array): Uint8Array {
     if (this.carriesMac?.(payload) !== true) return this.sign("bft message", payload);
     return nameFor(this.publicKey(this.self) as Uint8Array, payload);

@@ -2,8 +2,9 @@ import { createHmac, createPublicKey, diffieHellman, generateKeyPairSync, hkdfSy
 import { SIGNATURE_BYTES } from "./scheme.js";
 
 /**
- * A message with a MAC (docs/adr/0078) has two parts in place of a signature. The first 32 bytes are a hash of the message and its sender,
- * and are the same for all receivers. The last 32 bytes are the MAC, which is different for each receiver.
+ * A message with a MAC (docs/adr/0078) has two parts in place of a signature.
+ * The first 32 bytes are a hash of the message and its sender, and are the same for all receivers.
+ * The last 32 bytes are the MAC, which is different for each receiver.
  */
 const MAC_AT = 32;
 
@@ -12,7 +13,10 @@ export function newKeyAgreement() {
   const own = generateKeyPairSync("x25519");
   return {
     publicKey: Buffer.from(own.publicKey.export({ format: "jwk" }).x ?? "", "base64url"),
-    /** Null if the public key `other` is unusable. Both sides sign `transcript`, which contains both keys, so nobody can swap a key. */
+    /**
+     * Null if the public key `other` is unusable.
+     * Both sides sign `transcript`, which contains both keys, so nobody can swap a key.
+     */
     macs(other: Uint8Array, transcript: Uint8Array, isDialler: boolean): Macs | null {
       try {
         const x = Buffer.from(other).toString("base64url");

@@ -1,8 +1,8 @@
 import type { OperationResult } from "@bft/core";
 
 /**
- * A message sequence chart as plain data. `bft trace --json` prints it (docs/charts.md). A message always arrives in a later row
- * than the one in which it was sent.
+ * A message sequence chart as plain data. `bft trace --json` prints it (docs/charts.md).
+ * A message always arrives in a later row than the one in which it was sent.
  */
 export interface Chart {
   readonly version: 1;
@@ -36,7 +36,9 @@ export interface Lane {
 }
 
 export interface Row {
-  /** Milliseconds since the earliest row. Rows are ordered by cause and phase, so a later row can have a lower value. */
+  /**
+   * Milliseconds since the earliest row. Rows are ordered by cause and phase, so a later row can have a lower value.
+   */
   readonly at: number;
   /** The name of the phase in the protocol's paper. */
   readonly phase: string;
@@ -44,8 +46,8 @@ export interface Row {
 }
 
 /**
- * `taken`: the receiver accepted the message. `dropped`: the receiver ignored it. `lost`: it never arrived. `unknown`: the
- * traces do not show what happened.
+ * `taken`: the receiver accepted the message. `dropped`: the receiver ignored it. `lost`: it never arrived.
+ * `unknown`: the traces do not show what happened.
  */
 export type Fate = "taken" | "dropped" | "lost" | "unknown";
 
@@ -135,11 +137,13 @@ export interface ReplicaState {
 export interface SlotState {
   readonly seq: number;
   readonly phase: "unknown" | "pre-prepared" | "prepared" | "executed";
-  /** The replicas whose prepares this replica has, including its own. The pre-prepare counts as the primary's prepare. */
+  /**
+   * The replicas whose prepares this replica has, including its own. The pre-prepare counts as the primary's prepare.
+   */
   readonly prepares: readonly number[];
   /**
-   * The replicas whose commits this replica has, including its own. In Multi-Paxos and Raft, these are the replicas that have
-   * accepted the value, as far as this replica knows.
+   * The replicas whose commits this replica has, including its own.
+   * In Multi-Paxos and Raft, these are the replicas that have accepted the value, as far as this replica knows.
    */
   readonly commits: readonly number[];
 }

@@ -53,7 +53,10 @@ export function momentOf(run: Run, t: number) {
       return run.storiesIn(lies, t);
     },
 
-    /** What `replica` has received about the sequence number in focus. In a run without phases, returns all messages to it. */
+    /**
+     * What `replica` has received about the sequence number in focus.
+     * In a run without phases, returns all messages to it.
+     */
     heardBy(replica: number) {
       return (run.hasPhases ? inFocus : messages).filter(({ to, arrives, lost }) => to === replica && arrives <= t && !lost);
     },

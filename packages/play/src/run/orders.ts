@@ -69,7 +69,8 @@ function equivalent(order: Order, protocol: string, replicas: number): Order | n
   const alike = ALIKE.find((lies) => lies.includes(order.behaviour ?? "")) ?? [];
   const behaviour = [order.behaviour, ...alike].find((lie) => knows(protocol, lie));
   if (behaviour === undefined) return null;
-  // A protocol that lacks the lie `collude` trusts its leader. There, one liar does as much harm as several, so only the first lies.
+  // A protocol that lacks the lie `collude` trusts its leader.
+  // There, one liar does as much harm as several, so only the first lies.
   const isLone = order.behaviour === "collude" && behaviour !== "collude";
   return { ...order, replicas: isLone ? ids.slice(0, 1) : ids, behaviour };
 }

@@ -3,7 +3,9 @@ import { protocolNamed } from "@bft/core/protocols";
 import type { Chart } from "./chart.js";
 import { Contents } from "./contents.js";
 
-/** A client waits for `answers` matching answers. If the timer named `patience` fires, a replica suspects its leader. */
+/**
+ * A client waits for `answers` matching answers. If the timer named `patience` fires, a replica suspects its leader.
+ */
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)) {
   const { title, words, toleratesLies, quorums, clientRules, explanations } = protocolNamed(protocol);
   const system = quorums(replicas, faults);
@@ -19,7 +21,8 @@ const USUAL = ["reply", "request", "word", "propose", "prepare", "commit"] as co
 /** If several phases begin at almost the same time, the caption is about the first one in this list. */
 export const BY_IMPORTANCE = [...RARE, ...USUAL];
 /**
- * The page has the same phases for all protocols. `prepare` means "I was told this", and `commit` "enough were told the same".
+ * The page has the same phases for all protocols.
+ * `prepare` means "I was told this", and `commit` "enough were told the same".
  * A `proof` is a proposal that another replica passes on. A `word` is any message of a user's program.
  */
 export type Phase = (typeof BY_IMPORTANCE)[number];
@@ -137,7 +140,10 @@ export class Run {
   /** By liar: the time of its first lie. */
   readonly lied = new Map<number, number>();
   readonly requests: Request[] = [];
-  /** The first two correct replicas that executed different operations, or got different results, at one sequence number. */
+  /**
+   * The first two correct replicas that executed different operations, or got different results, at one sequence
+   * number.
+   */
   disagreement: Disagreement | null = null;
   /** When a client first got a wrong answer. */
   misledAt = Number.POSITIVE_INFINITY;
@@ -147,7 +153,10 @@ export class Run {
   readonly clocks: readonly { readonly at: number; readonly until: number | null }[][];
   readonly partitions: { readonly at: number; readonly groups: Groups }[] = [];
   readonly states: readonly ReplicaState[][];
-  /** The page numbers the batches from 1, and skips these sequence numbers. Their batches are empty, or only set up the cluster. */
+  /**
+   * The page numbers the batches from 1, and skips these sequence numbers.
+   * Their batches are empty, or only set up the cluster.
+   */
   readonly unnumbered = new Set<number>();
   #bursts: { readonly known: number; readonly all: readonly Burst[] } = { known: 0, all: [] };
 
@@ -167,7 +176,8 @@ export class Run {
     const first = this.executions.find((each) => each.seq === seq && this.#isCorrect(each)) ?? execution;
     const differs = first.digest !== digest || JSON.stringify(first.results) !== JSON.stringify(results);
     if (differs && this.#isCorrect(execution)) this.disagreement ??= { at, seq, replicas: [first.replica, replica] };
-    // If replicas disagree, one can execute an empty batch, and another a request. The page must then show this number after all.
+    // If replicas disagree, one can execute an empty batch, and another a request.
+    // The page must then show this number after all.
     if (this.isEmpty(seq)) this.unnumbered.add(seq);
     else this.unnumbered.delete(seq);
   }
@@ -231,7 +241,10 @@ export class Run {
     return Math.max(0, (clock.until - t) / (clock.until - clock.at));
   }
 
-  /** Here, a story is one version of what a sender claims. Groups the honest receivers by the story in their first message. */
+  /**
+   * Here, a story is one version of what a sender claims.
+   * Groups the honest receivers by the story in their first message.
+   */
   storiesIn(messages: readonly Message[], t: number): readonly { readonly says: string; readonly to: readonly number[] }[] {
     const honest = firstsBy(messages, "to").filter(({ to }) => this.isHonest(to, t));
     const stories = groupBy(honest, ({ says }) => says ?? "");

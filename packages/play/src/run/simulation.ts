@@ -10,13 +10,19 @@ import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run
 /** A run continues this long after its last message, so that the reader sees the effect. */
 export const LINGER_MS = 40;
 
-/** A cluster counts as stuck after this long without progress. That leaves time for clients' retries and for view changes. */
+/**
+ * A cluster counts as stuck after this long without progress.
+ * That leaves time for clients' retries and for view changes.
+ */
 const STUCK_MS = 8_000;
 
 /** Liars can keep a cluster busy forever, so the simulation stops at most this long after an order. */
 const LONG_MS = 30_000;
 
-/** The reader sees the run from this time on. By then, the cluster has a leader, and has executed the requests that set it up. */
+/**
+ * The reader sees the run from this time on.
+ * By then, the cluster has a leader, and has executed the requests that set it up.
+ */
 export const START = 4_000;
 
 const HASHING = simPorts(clientPrincipal(clientId(0)));

@@ -13,7 +13,10 @@ interface Caption {
 
 const TOGETHER_MS = 40;
 
-/** A caption also names votes for a new leader that follow this soon. Otherwise, the caption would change after only a moment. */
+/**
+ * A caption also names votes for a new leader that follow this soon.
+ * Otherwise, the caption would change after only a moment.
+ */
 const SOON_MS = 12;
 /** Replicas vote within this time after a proposal. */
 const SOON_AFTER_MS = 400;
@@ -135,7 +138,9 @@ function wordText({ messages }: Burst): string {
   return `${sendersDo(messages, "send")}: ${kind}${isAlike ? ` ${value}` : ""}.`;
 }
 
-/** True if a lower sequence number was proposed since the latest request. The reader has then just seen the same phases. */
+/**
+ * True if a lower sequence number was proposed since the latest request. The reader has then just seen the same phases.
+ */
 function isRepetition(run: Run, { phase, seq, at, messages }: Burst): boolean {
   const isStep = STEPS.includes(phase) && messages.some(({ lying }) => !lying);
   if (run.isRecorded || !isStep || seq === null || run.unnumbered.has(seq)) return false;

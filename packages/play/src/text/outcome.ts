@@ -29,7 +29,10 @@ export function outcomeAt(now: Moment): string {
   return `${NUMBERS[facts.replicas] ?? facts.replicas} replicas keep the same list of bookings. One seat is free.`;
 }
 
-/** True if no replica executes the last proposal. In a recorded run, nothing else shows that a request stayed unanswered. */
+/**
+ * True if no replica executes the last proposal.
+ * In a recorded run, nothing else shows that a request stayed unanswered.
+ */
 function endsUndecided({ run, t, focus }: Moment): boolean {
   const isOver = run.messages.every(({ arrives }) => arrives <= t);
   return isOver && focus !== null && run.executions.every(({ seq }) => seq < focus);

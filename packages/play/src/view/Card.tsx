@@ -103,7 +103,10 @@ function chipAt(x: number, y: number, width: number, text: string, { fill, ink }
   );
 }
 
-/** The lower part of a card. It shows a circle (`socket`) for each vote that the replica needs, or what a liar has told whom. */
+/**
+ * The lower part of a card.
+ * It shows a circle (`socket`) for each vote that the replica needs, or what a liar has told whom.
+ */
 function Waiting({ spot: { card }, place: { isDense, isShort }, ...now }: CardProps) {
   const { run, t, facts, focus, id, leader, election, lastExecuted, lie } = now;
   const { primary, phases } = facts.words;

@@ -122,7 +122,8 @@ function phaseTitles(run: Run, messages: readonly Message[], xOf: Scale, left: n
     const step = `${name} ${seq}`;
     if (name === undefined || step === last.step) continue;
     const end = xOf(sent) + name.length * 6.2;
-    // The title reaches past what the reader has seen. Stop here, or a shorter title of a later step could take its place.
+    // The title reaches past what the reader has seen.
+    // Stop here, or a shorter title of a later step could take its place.
     if (end > right) break;
     if (xOf(sent) < last.end) continue;
     titles.push(<Text x={xOf(sent) + 1} y="-7" class="muted" font-size="10" text={name} />);

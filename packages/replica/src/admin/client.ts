@@ -51,7 +51,8 @@ export class AdminClient {
     if (socket !== null) return new AdminClient(socket, error, timeoutMs);
     const config = await loadCluster(dir).catch(() => null);
     const access = config === null ? "here" : accessTo(dir, config, id);
-    // The replica runs on another machine. This folder belongs to a different replica, but somebody has added the operator's key.
+    // The replica runs on another machine.
+    // This folder belongs to a different replica, but somebody has added the operator's key.
     if (access === "network") return connectOverNetwork(dir, id, timeoutMs);
     throw access === "none" ? new NotOperatorError(id) : error();
   }
@@ -129,8 +130,8 @@ async function connectOverNetwork(dir: string, id: number, wantedMs: number): Pr
   const dialled = await dial(present);
   if (typeof dialled !== "string") return dialled;
   if (dialled !== "told-handshake-cluster") throw error(dialled);
-  // Tell the replica that the members changed while it was down. If all other members have been replaced, the replica knows nobody
-  // to ask. But it still knows the operator's key, and the operator has the proofs of all changes.
+  // Tell the replica that the members changed while it was down. If all other members have been replaced, the replica
+  // knows nobody to ask. But it still knows the operator's key, and the operator has the proofs of all changes.
   for (const { config, proof } of earlierClustersOf(dir, present, id)) {
     const admin = await dial(config);
     if (typeof admin === "string") continue;

@@ -30,16 +30,20 @@ const text = v.nullable(v.string());
 const batch = v.looseObject({ seq: integer, requests: v.custom<ExecutedBatch["requests"]>(Array.isArray) });
 
 /**
- * Answers are checked too, because a replica might lie or run another
- * release. A new request needs a handler in replica-process.ts. A value that is cheap to read belongs in status.ts instead.
+ * Answers are checked too, because a replica might lie or run another release.
+ * A new request needs a handler in replica-process.ts. A value that is cheap to read belongs in status.ts instead.
  */
 export const REQUESTS = {
   status: request({}, reportSchema.entries),
   /** Answers immediately, and then every `intervalMs`. Later answers include only new events. */
   watch: request({ intervalMs: v.pipe(integer, v.minValue(50), v.maxValue(10_000)) }, reportSchema.entries),
-  /** Sends the recent batches after `since`, then the last executed sequence number (`after`), and then each new batch. */
+  /**
+   * Sends the recent batches after `since`, then the last executed sequence number (`after`), and then each new batch.
+   */
   follow: request({ since: v.nullish(integer, null) }, { after: v.optional(integer), executed: v.optional(batch) }),
-  /** A null `behaviour` makes the replica honest again. `code` is the user's own lie, for a replica on another machine. */
+  /**
+   * A null `behaviour` makes the replica honest again. `code` is the user's own lie, for a replica on another machine.
+   */
   behave: request({ behaviour: text, accomplices: replicas, code: v.optional(text, null) }, {}),
   link: request({ change: linkChangeSchema }, {}),
   /** The digest of the state after `seq` (held-state.ts). `save` also writes the state to a file. */

@@ -2,8 +2,8 @@ import type { ExecutedRequest } from "@bft/core";
 import * as v from "valibot";
 
 /**
- * replica-process.ts fills in these values, and cli/src/status shows them. A new value must be optional, because replicas of earlier
- * releases don't send it.
+ * replica-process.ts fills in these values, and cli/src/status shows them.
+ * A new value must be optional, because replicas of earlier releases don't send it.
  */
 
 const number = v.pipe(v.number(), v.finite());
@@ -69,7 +69,10 @@ const status = v.object({
   asks: v.optional(v.boolean(), false),
   /** False in earlier releases, which would treat the order to change the members as an operation of the service. */
   canChangeMembers: v.optional(v.boolean(), false),
-  /** False in earlier releases, where a refused upgrade could still take effect later, and revoked clients kept their rights. */
+  /**
+   * False in earlier releases, where a refused upgrade could still take effect later, and revoked clients kept their
+   * rights.
+   */
   refusesForGood: v.optional(v.boolean(), false),
   metrics: v.nullable(word),
   /** `heapUsedBytes` includes garbage. At `heapLimitBytes`, Node.js ends the process. */

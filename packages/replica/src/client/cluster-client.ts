@@ -202,7 +202,8 @@ export class ClusterClient {
   }
 
   /**
-   * Waits until a change of the members ends the cluster `clusterId`. `ordered` is the timestamp of this client's request for the change, which a timeout error then names.
+   * Waits until a change of the members ends the cluster `clusterId`.
+   * `ordered` is the timestamp of this client's request for the change, which a timeout error then names.
    */
   async nextCluster(clusterId: string, timeoutMs: number, ordered: Timestamp | null = null): Promise<ClusterConfig> {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);
@@ -272,7 +273,8 @@ export class ClusterClient {
   #onEffect(effect: ClientEffect): void {
     switch (effect.kind) {
       case "submitted":
-        // This effect also occurs when the client repeats a request with a new timestamp. The case `fell-back` handles that.
+        // This effect also occurs when the client repeats a request with a new timestamp.
+        // The case `fell-back` handles that.
         if (this.#submitting === null) return;
         this.#submitting.timestamp = effect.timestamp;
         this.#pending.set(effect.timestamp, this.#submitting);
@@ -376,7 +378,9 @@ export interface SubmitOptions {
   readonly timeoutMs?: number;
   /** The operations change nothing, so clusters with fast reads don't order them. */
   readonly readOnly?: boolean;
-  /** By default, `submit` waits briefly for all answers, in case one is a lie. If false, fewer replicas might answer. */
+  /**
+   * By default, `submit` waits briefly for all answers, in case one is a lie. If false, fewer replicas might answer.
+   */
   readonly linger?: boolean;
   /** The replicas execute the requests that have this flag in the order in which they were submitted. */
   readonly inOrder?: boolean;

@@ -67,7 +67,10 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
     }
   }
 
-  /** Returns false if the folder now has an unrelated cluster. If only the members have changed, also subscribes to the new members. */
+  /**
+   * Returns false if the folder now has an unrelated cluster.
+   * If only the members have changed, also subscribes to the new members.
+   */
   function isSame(present: ClusterConfig): boolean {
     if (present.clusterId === config.clusterId) return true;
     if (!present.earlier.includes(config.clusterId)) return false;
@@ -103,7 +106,9 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
 export class AgreedOrder extends EventEmitter {
   #needed: number;
   #quorum: number;
-  /** The values of `needed` before each change of the members, oldest first. Each applies to the batches up to `until`. */
+  /**
+   * The values of `needed` before each change of the members, oldest first. Each applies to the batches up to `until`.
+   */
   readonly #before: { readonly until: number; readonly needed: number }[] = [];
   /** For each replica, the sequence number after which its reports begin. */
   readonly #begins = new Map<number, number>();

@@ -31,9 +31,9 @@ export function mightTakeEffect(error: unknown): boolean {
 }
 
 /**
- * A client for programs that run for a long time. Somebody might replace the folder's cluster, for example from a backup, which can lose
- * confirmed changes. To warn the program, all open calls then throw ReplacedError. If no call is open, the next call throws. After that,
- * calls use the new cluster.
+ * A client for programs that run for a long time. Somebody might replace the folder's cluster, for example from a
+ * backup, which can lose confirmed changes. To warn the program, all open calls then throw ReplacedError. If no call is
+ * open, the next call throws. After that, calls use the new cluster.
  */
 export class FolderClient {
   readonly #dir: string;

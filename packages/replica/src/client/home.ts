@@ -87,7 +87,10 @@ const clientFileSchema = v.object({
   protocol: v.nullable(v.string()),
 });
 
-/** The identities that no command may borrow, by name: those of programs, of new replicas, and of revoked clients (`clientGiven`). */
+/**
+ * The identities that no command may borrow, by name: those of programs, of new replicas, and of revoked clients
+ * (`clientGiven`).
+ */
 export function clientsElsewhere(dir: string): ReadonlyMap<string, number> {
   const paths = new ClusterPaths(dir);
   const ids = numbersIn(namesIn(paths.clients), /^client-(\d+)\.given$/);
@@ -152,7 +155,8 @@ function readSecret(path: string): { readonly text: string; readonly isPublic: b
 }
 
 /**
- * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change. Kubernetes links secrets into a folder whose name begins with two dots.
+ * True if the file seems to be a secret of Kubernetes or Docker, whose permissions the user can't change.
+ * Kubernetes links secrets into a folder whose name begins with two dots.
  */
 function isMounted(path: string, owner: number): boolean {
   if (owner === 0 && process.getuid?.() !== 0) return true;

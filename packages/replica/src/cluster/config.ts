@@ -42,7 +42,9 @@ const hex32 = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/, "expected 64 hexadeci
 
 /** Increase this whenever a file format changes. Otherwise, replicas would treat logs in the old format as damaged. */
 export const CLUSTER_VERSION = 3;
-/** A cluster with `initial` or `start` gets a higher version, so that releases without that setting refuse the cluster. */
+/**
+ * A cluster with `initial` or `start` gets a higher version, so that releases without that setting refuse the cluster.
+ */
 export const VERSION_WITH_INITIAL_STATE = 4;
 export const VERSION_WITH_START = 5;
 export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
@@ -80,13 +82,15 @@ const clusterConfigSchema = settings({
   ),
   service: v.pipe(v.string(), v.nonEmpty()),
   /**
-   * Null for a built-in service. Replicas run `service.js` only if it has this SHA-256 digest. `sources` begins with the
-   * user's module, and has paths relative to `cluster.json`.
+   * Null for a built-in service. Replicas run `service.js` only if it has this SHA-256 digest.
+   * `sources` begins with the user's module, and has paths relative to `cluster.json`.
    */
   module: v.nullish(settings({ digest: hex32, sources: v.array(settings({ path: v.string(), digest: hex32 })) }), null),
   /** The digest of the state with which the cluster began. Null if that state was empty. */
   initial: v.nullish(hex32, null),
-  /** The state that this cluster took over when the members changed (docs/adr/0077). Null if they have never changed. */
+  /**
+   * The state that this cluster took over when the members changed (docs/adr/0077). Null if they have never changed.
+   */
   start: v.nullish(settings({ seq: natural, stateDigest: hex32 }), null),
   /** The ids of the clusters that changes of the members have ended, oldest first. */
   earlier: v.optional(v.array(v.string()), []),
@@ -101,11 +105,16 @@ const clusterConfigSchema = settings({
   ),
   /** With `fast`, reads aren't ordered, but reads and writes both need a quorum of matching answers. */
   reads: v.picklist(["ordered", "fast"]),
-  /** `fsync`: records are on disk before messages that depend on them are sent. `buffered`: a power cut can lose records. */
+  /**
+   * `fsync`: records are on disk before messages that depend on them are sent.
+   * `buffered`: a power cut can lose records.
+   */
   durability: v.picklist(["fsync", "buffered"]),
   /** With `off`, replicas write only a minimal trace, from which `bft check` and `bft explain` can conclude nothing. */
   trace: v.optional(v.picklist(["full", "off"]), "full"),
-  /** `macs`: commits and replies carry MACs (docs/adr/0078). `none`: ANYONE CAN SPEAK FOR ANYONE; only for measurements. */
+  /**
+   * `macs`: commits and replies carry MACs (docs/adr/0078). `none`: ANYONE CAN SPEAK FOR ANYONE; only for measurements.
+   */
   auth: v.optional(v.picklist(["signatures", "macs", "none"]), "signatures"),
   /** Only clusters on several machines use `tls` (docs/adr/0074). */
   encryption: v.optional(v.picklist(["tls", "none"]), "none"),
@@ -117,7 +126,10 @@ const clusterConfigSchema = settings({
   /** Replica i serves metrics on the loopback port basePort + i. */
   metrics: v.nullish(settings({ basePort: port }), null),
   timeouts: settings({
-    /** If a request takes longer, a backup asks for a new view (§4.4). The timeout doubles with each failed view (§4.5.2). */
+    /**
+     * If a request takes longer, a backup asks for a new view (§4.4).
+     * The timeout doubles with each failed view (§4.5.2).
+     */
     viewChangeMs: positive,
     /** At this interval, each replica tells the others what it lacks. */
     statusMs: positive,

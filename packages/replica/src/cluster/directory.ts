@@ -97,7 +97,10 @@ function withoutCopy(dir: string, file: string): string {
   return `copy it again from a backup of the folder, or delete all data and start again with: bft up --fresh${dirFlag(dir)}`;
 }
 
-/** True for the folder of an operator or a host, in a cluster on several machines. Works even if `cluster.json` is damaged. */
+/**
+ * True for the folder of an operator or a host, in a cluster on several machines.
+ * Works even if `cluster.json` is damaged.
+ */
 export function isOfOneMachine(dir: string): boolean {
   const isOfOperator = existsSync(new ClusterPaths(dir).operatorKey);
   return replicaKeyFiles(dir).length === (isOfOperator ? 0 : 1);
@@ -106,7 +109,8 @@ export function isOfOneMachine(dir: string): boolean {
 function intactCopy(dir: string, file: string, isWhole: (copy: Buffer) => boolean): string | null {
   const paths = new ClusterPaths(dir);
   const numbers = file === paths.config ? numbersIn(namesIn(paths.allEarlier), /^(\d+)$/).reverse() : [];
-  // A `cluster.json` from before a change of the members works too, because replicas derive the newer one from it (`clusterAfter`).
+  // A `cluster.json` from before a change of the members works too, because replicas derive the newer one from it
+  // (`clusterAfter`).
   const earlier = numbers.map((number) => new ClusterPaths(paths.earlier(number)).config);
   const copy = [paths.copyOf(file), ...earlier].find((path) => existsSync(path) && isWhole(readFileSync(path)));
   return copy === undefined ? null : `cp ${shellWord(copy)} ${shellWord(file)}`;
@@ -173,8 +177,9 @@ export async function removeCluster(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   const replicas = replicasIn(dir);
   const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
-  // The order matters, because a crash can interrupt the deletion. Delete `copies` before `cluster.json`, and `cluster.json` before the
-  // data, or the rest would look like a damaged cluster. The keys stay longer, because they tell `createCluster` to finish the deletion.
+  // The order matters, because a crash can interrupt the deletion.
+  // Delete `copies` before `cluster.json`, and `cluster.json` before the data, or the rest would look like a damaged
+  // cluster. The keys stay longer, because they tell `createCluster` to finish the deletion.
   const folders = [paths.copies, paths.lies, paths.clients];
   const records = [paths.allEarlier, paths.history, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];

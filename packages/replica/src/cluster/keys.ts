@@ -57,7 +57,9 @@ export function keysIn(paths: ClusterPaths, id: number): readonly KeyInFile[] {
   return truthy([paths.replicaKey(id), paths.nextReplicaKey(id)].map(keyAt));
 }
 
-/** Treats a damaged file like a missing one. A caller that needs the key reads the file again, and reports the error. */
+/**
+ * Treats a damaged file like a missing one. A caller that needs the key reads the file again, and reports the error.
+ */
 export function keyAt(path: string): KeyInFile | undefined {
   try {
     return existsSync(path) ? { ...readKeyFile(path), path } : undefined;
@@ -76,7 +78,8 @@ export function keyFileOf(paths: ClusterPaths, config: Pick<ClusterConfig, "repl
 }
 
 export function clientKeyIn(paths: ClusterPaths, { id, publicKey }: ClusterConfig["clients"][number]): KeyInFile | undefined {
-  // Read `nextClientKey` first. Another process might rename it to `clientKey`, and in the opposite order we could miss the key.
+  // Read `nextClientKey` first.
+  // Another process might rename it to `clientKey`, and in the opposite order we could miss the key.
   const keys = truthy([paths.nextClientKey(id), paths.clientKey(id)].map(keyAt));
   return keys.find((key) => toHex(key.publicKey) === publicKey);
 }
@@ -105,8 +108,8 @@ export function renameKeys(paths: ClusterPaths, config: Pick<ClusterConfig, "rep
   for (const client of config.clients) {
     const file = paths.nextClientKey(client.id);
     if (!existsSync(file) || clientKeyIn(paths, client)?.path !== file) continue;
-    // Only the process that renames the key may free the identity. If a slower process did so too, it might take the identity away from a
-    // program that has got it meanwhile.
+    // Only the process that renames the key may free the identity.
+    // If a slower process did so too, it might take the identity away from a program that has got it meanwhile.
     if (renameIfThere(file, paths.clientKey(client.id))) rmSync(paths.clientGiven(client.id), { force: true });
   }
 }

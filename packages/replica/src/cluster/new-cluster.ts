@@ -68,7 +68,9 @@ export interface CreateClusterOptions extends NewClusterOptions {
   /** Replica i listens on basePort + i. Null picks free ports. */
   readonly basePort: number | null;
   readonly metrics?: ClusterChanges["metrics"];
-  /** Replaces an existing cluster, whose replicas must be down. If an option is invalid, the existing cluster is kept. */
+  /**
+   * Replaces an existing cluster, whose replicas must be down. If an option is invalid, the existing cluster is kept.
+   */
   readonly fresh?: boolean;
 }
 
@@ -109,15 +111,15 @@ export interface ReplicaHost {
 export const OPERATOR_FOLDER = "operator";
 
 /**
- * Creates a cluster for several machines. `dir` gets a folder with the keys of the operator and the clients, and a folder
- * with the key of each replica. After an error, all new folders are deleted.
+ * Creates a cluster for several machines. `dir` gets a folder with the keys of the operator and the clients, and a
+ * folder with the key of each replica. After an error, all new folders are deleted.
  */
 export async function createHostFolders(options: CreateHostFoldersOptions): Promise<ClusterConfig> {
   const { hosts } = options;
   const dir = resolve(options.dir);
   if (existsSync(dir))
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
-  // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for each of them.
+  // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for all.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   const faults = faultsFor(plan, hosts.length, options.faults);
   refuseUnusable(plan, faults, hosts.length);
@@ -182,7 +184,8 @@ async function writeFolder(dir: string, config: ClusterConfig, keys: readonly Pr
   makeFolder(paths.dir);
   refuseOpenFolder(paths.dir);
   if (initial !== null) await writeState(paths.initialState, { seq: 0, root: initial });
-  // `NEVER_VOTED` tells a replica that it is new. On several machines, a replica asks the others instead (core/src/disk/first-start.ts).
+  // `NEVER_VOTED` tells a replica that it is new.
+  // On several machines, a replica asks the others instead (core/src/disk/first-start.ts).
   for (const { id } of isSpread(config) ? [] : config.replicas) {
     const folder = paths.replica(id);
     makeFolder(folder);

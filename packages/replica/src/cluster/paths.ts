@@ -51,8 +51,9 @@ export class ClusterPaths extends Folder {
   readonly clientLied = (id: number): string => join(this.clients, `client-${id}.lied`);
 
   /**
-   * Exists if no command may borrow this identity. Contains a name: that of a program (`bft client add`), `new replica …` for a replica
-   * that is about to join, or `ended …` for a revoked identity whose new key is not in this folder.
+   * Exists if no command may borrow this identity.
+   * Contains a name: that of a program (`bft client add`), `new replica …` for a replica that is about to join, or
+   * `ended …` for a revoked identity whose new key is not in this folder.
    */
   readonly clientGiven = (id: number): string => join(this.clients, `client-${id}.given`);
 
@@ -67,7 +68,10 @@ export class ClusterPaths extends Folder {
   readonly heldState = (id: number): string => join(this.replica(id), "backup");
   readonly trace = (id: number): string => join(this.replica(id), "trace");
   readonly recording = (id: number): string => join(this.replica(id), "recording");
-  /** The lock for copying a replica's files. It is outside the replica's folder, because `collectFrom` can rename that folder. */
+  /**
+   * The lock for copying a replica's files.
+   * It is outside the replica's folder, because `collectFrom` can rename that folder.
+   */
   readonly collecting = (id: number): string => `${this.replica(id)}.collecting.json`;
   /** Asks the holder of `collecting` to move the copies aside, because the replica has left. */
   readonly moveAsked = (id: number): string => join(this.replica(id), "move-asked.json");
@@ -87,7 +91,9 @@ export class ClusterPaths extends Folder {
     return join(this.#socketFolder(name), name);
   }
 
-  /** The link `sockets` makes all commands use the same folder, even if their shells have different values of TMPDIR. */
+  /**
+   * The link `sockets` makes all commands use the same folder, even if their shells have different values of TMPDIR.
+   */
   #socketFolder(name: string): string {
     const known = linkAt(this.sockets);
     if (known !== null && existsSync(known)) return checkedFolder(known);
@@ -122,7 +128,10 @@ export function isRemote(dir: string, id: number): boolean {
   return !namesIn(paths.keys).some((name) => name.startsWith("replica-"));
 }
 
-/** How commands reach a replica: through its socket (`here`), over the `network` as the operator, or not at all (`none`). */
+/**
+ * How commands reach a replica: through its socket (`here`), over the `network` as the operator, or not at all
+ * (`none`).
+ */
 export type Access = "here" | "network" | "none";
 
 export function accessTo(dir: string, { encryption }: { readonly encryption: "tls" | "none" }, id: number): Access {

@@ -16,11 +16,15 @@ import { ClusterPaths } from "./paths.js";
 
 type OnEngineError = ((message: string) => void) | undefined;
 
-/** Returns the service with which the cluster began. If the state contains newer code, the service executes that instead. */
+/**
+ * Returns the service with which the cluster began.
+ * If the state contains newer code, the service executes that instead.
+ */
 export function serviceOf(dir: string, config: ClusterConfig, onEngineError?: OnEngineError): Service {
   const service = firstServiceOf(dir, config, onEngineError);
   const builder = builderOf(config, onEngineError);
-  // A built-in service needs a builder too, because earlier releases could upgrade it. Copy that service, because clusters share it.
+  // A built-in service needs a builder too, because earlier releases could upgrade it.
+  // Copy that service, because clusters share it.
   return config.module === null ? { ...service, builder } : Object.assign(service, { builder });
 }
 
@@ -57,15 +61,16 @@ export function firstServiceOf(
 function builderOf(config: ClusterConfig, onEngineError: OnEngineError): ServiceBuilder | undefined {
   if (config.operator === null) return undefined;
   const versions = new Map<string, Service>();
-  // Cache the prepared key, because any client can send false signatures, and preparing the key costs as much as five checks.
+  // Cache the prepared key, because any client can send false signatures, and preparing it costs as much as five
+  // checks.
   const keys = new Map<string, PublicKeys>();
   const isSigned = (clusterId: string, text: string, signature: string) => {
     const operatorOnly = getOrCreate(keys, clusterId, () => publicKeysOf({ ...config, clusterId, replicas: [], clients: [] }));
     return operatorOnly.verify("bft operator", OPERATOR, Buffer.from(text), Buffer.from(signature, "hex"));
   };
   return {
-    // Also accept a command that the operator signed before the members changed. Nobody can replay an old command, because each command
-    // names the version of the code that it replaces.
+    // Also accept a command that the operator signed before the members changed.
+    // Nobody can replay an old command, because each command names the version of the code that it replaces.
     isFromOperator: (command, signature) =>
       [config.clusterId, ...config.earlier].some((clusterId) => isSigned(clusterId, command, signature)),
     isOrderForNow: (order, signature) => isSigned(config.clusterId, order, signature),

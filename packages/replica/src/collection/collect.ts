@@ -31,8 +31,8 @@ export interface CollectOptions {
 export type MissingPart = Readonly<{ replica: number; why: string }>;
 
 /**
- * Copies new data from the replicas on other machines into `dir`. The next call continues an interrupted copy. A lying replica
- * can affect only the copies of its own files.
+ * Copies new data from the replicas on other machines into `dir`. The next call continues an interrupted copy.
+ * A lying replica can affect only the copies of its own files.
  */
 export async function collect(
   dir: string,
@@ -113,7 +113,8 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     if (name === undefined) return false;
     const offered = await listed("trace");
     const same = offered.find((file) => file.name === name);
-    // A replica that has merely compressed or deleted this segment offers later ones. If it offers only earlier ones, it began anew.
+    // A replica that has merely compressed or deleted this segment offers later ones.
+    // If it offers only earlier ones, it began anew.
     if (same === undefined) return offered.length > 0 && offered.every((file) => file.name < name);
     const own = (await readFile(join(folder, name))).subarray(0, Math.min(same.bytes, BEGINNING));
     const there = await pieceOf(admin, same, 0, own.length).catch((error: unknown) => {
@@ -165,15 +166,17 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
   }
 
   /**
-   * Copies the newest segments first. If time runs out, old segments are missing, which readers of a trace expect anyway. Readers accept
-   * an incomplete segment only if it is the newest one. So an older segment has the suffix `PART` until its copy is complete.
+   * Copies the newest segments first. If time runs out, old segments are missing, which readers of a trace expect
+   * anyway. Readers accept an incomplete segment only if it is the newest one. So an older segment has the suffix
+   * `PART` until its copy is complete.
    */
   async function copySegments(wanted: "events" | "trace" | "recording"): Promise<void> {
     const place = wanted === "events" ? "trace" : wanted;
     const folder = PLACES[place].folderOf(paths, replica);
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const offered = await listed(place);
-    // If the replica offers nothing, it might be unable to read its files. Keep our copies, which might be the only ones.
+    // If the replica offers nothing, it might be unable to read its files.
+    // Keep our copies, which might be the only ones.
     if (offered.length === 0) return;
     const names = new Set(offered.map(({ name }) => name));
     for (const name of namesIn(folder)) if (!names.has(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });

@@ -25,9 +25,9 @@ const GROUP_BYTES = 4 << 20;
 export type Durability = "fsync" | "buffered";
 
 /**
- * An append-only file of groups of records (group-file.ts). Disks can write in any order, so a crash can tear any group that is
- * not synced yet. Each group's header says how much of the file was synced, so that a reader can tell such a torn group from
- * damage.
+ * An append-only file of groups of records (group-file.ts).
+ * Disks can write in any order, so a crash can tear any group that is not synced yet.
+ * Each group's header says how much of the file was synced, so that a reader can tell such a torn group from damage.
  */
 export class FileLog {
   readonly #folder: string;
@@ -191,7 +191,8 @@ export function readLog(path: string, durableBytes = 0): { readonly records: Log
     throw new DamageError(`${basename(path)} ${goodBytes < log.bytes ? "is damaged" : "is truncated"} at byte ${goodBytes}`);
   const tornBytes = log.dataEnd(goodBytes) - goodBytes;
   using file = openFile(path, "r+");
-  // If an earlier sync failed, Linux still has the records in its cache, but will never write them. So write them again.
+  // If an earlier sync failed, Linux still has the records in its cache, but will never write them.
+  // So write them again.
   for (let at = durableBytes; at < goodBytes; ) {
     const piece = log.from(at);
     at += writeSync(file.fd, piece, 0, Math.min(piece.length, goodBytes - at), at);

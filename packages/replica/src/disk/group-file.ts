@@ -4,15 +4,15 @@ import { clamp } from "@bft/core";
 
 const MAGIC = 0x6266_7432;
 /**
- * A group is a header and a list of records. The header has `MAGIC` or the mark (4 bytes), the length of the records (4), the
- * CRC-32 of all that follows (4), and the number of bytes in the file that were already durable (6).
+ * A group is a header and a list of records. The header has `MAGIC` or the mark (4 bytes), the length of the records
+ * (4), the CRC-32 of all that follows (4), and the number of bytes in the file that were already durable (6).
  */
 const HEADER_BYTES = 18;
 const CHECKED_FROM = 12;
 /**
- * The first header has a random mark at this offset, instead of the number of durable bytes. All later groups start with the mark, so a
- * reader can find the next group after a damaged one. Clients don't know the mark, so they can't hide a fake group in an operation. If
- * the mark is 0, later groups start with `MAGIC`.
+ * The first header has a random mark at this offset, instead of the number of durable bytes. All later groups start
+ * with the mark, so a reader can find the next group after a damaged one. Clients don't know the mark, so they can't
+ * hide a fake group in an operation. If the mark is 0, later groups start with `MAGIC`.
  */
 const MARK_AT = 14;
 /** Node.js cannot write more at a time. */

@@ -84,7 +84,8 @@ export class ReplicaDisk implements Disk {
   replay(log: NamedLog, beginning: () => SavedState["state"]): Machine {
     const { dir, allEarlier } = this.#paths;
     const config = clustersUpTo(dir, this.cluster).find(({ clusterId }) => clusterId === log.cluster);
-    // Don't throw a DamageError. It would make each replica of the cluster set its log aside, although the logs are intact.
+    // Don't throw a DamageError.
+    // It would make each replica of the cluster set its log aside, although the logs are intact.
     if (config === undefined)
       throw new ClusterError(
         "cluster-damaged",
@@ -168,8 +169,8 @@ export class ReplicaDisk implements Disk {
 }
 
 /**
- * Earlier releases had no `record.json`, so this function derives a record from the logs. Those releases put the first log into
- * the replica's folder itself, and the log after each change of the members into `data-<cluster id>`.
+ * Earlier releases had no `record.json`, so this function derives a record from the logs. Those releases put the first
+ * log into the replica's folder itself, and the log after each change of the members into `data-<cluster id>`.
  * Returns null if the replica is new or has lost its disk.
  */
 function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConfig): ReplicaRecord | null {
@@ -186,7 +187,10 @@ function recordOfEarlierRelease(folder: string, id: number, cluster: ClusterConf
   return { key: cluster.replicas[id]?.publicKey ?? "", logs, heard: null };
 }
 
-/** A log with only an empty `protocol.end` doesn't count. Earlier releases left such a log if they crashed while creating it. */
+/**
+ * A log with only an empty `protocol.end` doesn't count.
+ * Earlier releases left such a log if they crashed while creating it.
+ */
 function hasBegun(log: string): boolean {
   if (!existsSync(log)) return false;
   const names = logFilesIn(log);
@@ -194,7 +198,10 @@ function hasBegun(log: string): boolean {
   return orNull(() => readLogEnd(log, "fsync").bytes) !== 0;
 }
 
-/** An empty log doesn't count. Earlier releases created the log first, and only then asked the others whether the replica was new. */
+/**
+ * An empty log doesn't count.
+ * Earlier releases created the log first, and only then asked the others whether the replica was new.
+ */
 function hasVoted(log: string): boolean {
   if (existsSync(join(log, "known-to-be-new")) || existsSync(join(log, "state"))) return true;
   const segments = segmentsIn(log);

@@ -43,7 +43,8 @@ function makeRoom(folder: string, bounds: RingBounds, bytesNeeded: number): void
 }
 
 /**
- * If the disk is full, deletes the oldest segment of the replica's trace or recording, and returns whether there was one. The latest segments stay, because deleting an open file frees nothing.
+ * If the disk is full, deletes the oldest segment of the replica's trace or recording, and returns whether there was
+ * one. The latest segments stay, because deleting an open file frees nothing.
  */
 export function makesRoom(dataFolder: string, error: unknown): boolean {
   if (!isDiskFull(error)) return false;
@@ -87,9 +88,15 @@ type Group = { readonly segment: number; readonly needs: number; bytes: number }
 
 type Task = Readonly<{ needs: number; run: () => void }>;
 
-/** Buffers items, and writes them a little later. Callers never wait long for the disk, and continue if it fails or is too slow. */
+/**
+ * Buffers items, and writes them a little later.
+ * Callers never wait long for the disk, and continue if it fails or is too slow.
+ */
 export class RingWriter {
-  /** The caller counts the records of the protocol's log here. An item waits until all records seen before it are durable. */
+  /**
+   * The caller counts the records of the protocol's log here.
+   * An item waits until all records seen before it are durable.
+   */
   recordsSeen = 0;
   recordsDurable = 0;
   readonly #options: RingWriterOptions;
@@ -121,7 +128,7 @@ export class RingWriter {
   }
 
   /**
-   * Calls `run` later, together with other tasks, because code runs many times faster while it is in the processor's caches.
+   * Calls `run` later, together with other tasks, because code runs much faster while it is in the processor's caches.
    * `bytes` is the memory that `run` holds until then.
    */
   protected later(bytes: number, run: () => void): void {

@@ -61,8 +61,8 @@ export class SegmentedLog {
   }
 
   /**
-   * Checks the records since checkpoint `from`, and deletes older segments. In the result, `powerFailed` means that the machine
-   * might have restarted while the log was open, so records that were not synced might be lost.
+   * Checks the records since checkpoint `from`, and deletes older segments. In the result, `powerFailed` means that the
+   * machine might have restarted while the log was open, so records that were not synced might be lost.
    * @throws DamageError before any segment is deleted
    */
   static open(folder: string, from: number, durability: Durability) {
@@ -74,7 +74,8 @@ export class SegmentedLog {
     let tornBytes = 0;
     const unread = new Set(segments.filter((seq) => seq >= from));
     const end = readLogEnd(folder, durability);
-    // Follow the segments backwards. Start with the last one, even if a crash has left `protocol.end` at an earlier segment.
+    // Follow the segments backwards.
+    // Start with the last one, even if a crash has left `protocol.end` at an earlier segment.
     let place: LogPlace = end.seq < last ? { seq: last, bytes: 0 } : end;
     for (;;) {
       const path = segmentPath(folder, place.seq);
@@ -91,7 +92,8 @@ export class SegmentedLog {
     // The previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
     const log = new SegmentedLog(folder, durability, last);
-    // The log is open again, so a power failure could lose records. Write the boot id over `CLOSED`, so that the next start can tell.
+    // The log is open again, so a power failure could lose records.
+    // Write the boot id over `CLOSED`, so that the next start can tell.
     if (end.boot === CLOSED) log.#moveEnd(true);
     const powerFailed = end.boot !== CLOSED && (end.boot === null || end.boot !== bootId());
     return { log, records: joined(read), tornBytes, powerFailed };
@@ -138,8 +140,8 @@ export function segmentsIn(folder: string): number[] {
 type LogPlace = Readonly<{ seq: number; bytes: number }>;
 
 /**
- * This file says how far the log is synced. Without it, lost records would look like an unfinished write. The file itself is
- * not synced, so after a power failure its position can be too early, but never too late.
+ * This file says how far the log is synced. Without it, lost records would look like an unfinished write.
+ * The file itself is not synced, so after a power failure its position can be too early, but never too late.
  * Layout: CRC-32 of the rest (4 bytes), sequence number (6), offset (6), and the machine's boot id or `CLOSED` (36).
  */
 const LOG_END = "protocol.end";

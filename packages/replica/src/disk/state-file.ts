@@ -81,7 +81,10 @@ function entriesOf({ keys, values }: Pick<Leaf, "keys" | "values">): readonly En
   return keys.map((key, i) => [key, values[i] as string]);
 }
 
-/** The last record. `digests` joins the digests of all leaves, from left to right. Earlier releases did not write that field. */
+/**
+ * The last record. `digests` joins the digests of all leaves, from left to right.
+ * Earlier releases did not write that field.
+ */
 const endSchema = v.object({ seq: natural, entries: natural, digests: v.optional(v.string(), "") });
 
 /** The first record of a group lists each leaf's first key and size. The other records are the encoded leaves. */
@@ -98,7 +101,10 @@ export function readOwnState(path: string) {
   return state;
 }
 
-/** The file has `heads` other records before the state. Unless `isTrusted`, all entries are checked. @throws DamageError */
+/**
+ * The file has `heads` other records before the state. Unless `isTrusted`, all entries are checked.
+ * @throws DamageError
+ */
 export function readState(path: string, heads = 0, isTrusted = false) {
   if (!existsSync(path)) return null;
   using file = new GroupFile(path);

@@ -35,9 +35,14 @@ export interface StorageOptions {
   readonly onError: (error: unknown) => void;
   /** Returns the state to start from if none was saved. */
   readonly initial: () => SavedState["state"];
-  /** The sequence number at which this cluster began. Earlier releases gave the first segment this number instead of 0. */
+  /**
+   * The sequence number at which this cluster began. Earlier releases gave the first segment this number instead of 0.
+   */
   readonly start: number;
-  /** The size of the state that the replica saved before the members changed. It serves as `stateBytes` until the first save. */
+  /**
+   * The size of the state that the replica saved before the members changed.
+   * It serves as `stateBytes` until the first save.
+   */
   readonly earlierBytes?: number;
   /** True if the replica has forgotten its votes, and the log doesn't say so yet. */
   readonly lost: boolean;
@@ -152,7 +157,8 @@ export class Storage implements DurableLog {
   }
 
   async #saveState({ seq, root, isFetched }: Extract<LogChange, { kind: "save-state" }>): Promise<void> {
-    // Let the running save finish first. Otherwise, its older state could replace the state fetched from other replicas.
+    // Let the running save finish first.
+    // Otherwise, its older state could replace the state fetched from other replicas.
     if (isFetched) await this.#saving;
     const { folder, executedMs } = this.#options;
     this.#recordBytes = 0;
@@ -185,7 +191,9 @@ function finishSaving(folder: string): void {
   }
 }
 
-/** Lists only the log's files, because earlier releases put the first log into the replica's folder, among other files. */
+/**
+ * Lists only the log's files, because earlier releases put the first log into the replica's folder, among other files.
+ */
 export function logFilesIn(folder: string): readonly string[] {
   return readdirSync(folder).filter((name) =>
     /^(state|protocol\.end|known-to-be-new|fetched-\d+|protocol-\d+\.log)(\.new)?$/.test(name),

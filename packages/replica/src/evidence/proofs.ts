@@ -100,7 +100,10 @@ export class EvidenceFolder {
     return file;
   }
 
-  /** Counts only proofs since the last change of the members, before which another replica might have had this id (docs/adr/0077). */
+  /**
+   * Counts only proofs since the last change of the members, before which another replica might have had this id
+   * (docs/adr/0077).
+   */
   #isEnough(names: readonly string[], accused: number): boolean {
     if (this.#sufficient.has(accused)) return true;
     if (names.length < PROOFS_PER_REPLICA_MAX) return false;
@@ -162,7 +165,9 @@ function nameOf({ accused, rule, first, second }: FoundProof): string {
 /** A client remembers only this many requests, because contradictory replies arrive close together. */
 const REQUESTS_MAX = 128;
 
-/** The returned function takes a client's verified messages. It keeps a proof if a replica contradicts its own reply. */
+/**
+ * The returned function takes a client's verified messages. It keeps a proof if a replica contradicts its own reply.
+ */
 export function replyComparison(folder: string, config: ClusterConfig): (signed: SignedOf<ClientMessage>) => void {
   // Without signatures, an answer proves nothing to others.
   if (config.auth !== "signatures") return () => undefined;

@@ -24,8 +24,8 @@ const configSchema = v.looseObject({
 });
 
 /**
- * Replaces a cluster of the first release by a new one with the same data, settings and ports. Returns the folder with the old
- * files, or null if there was nothing to convert.
+ * Replaces a cluster of the first release by a new one with the same data, settings and ports.
+ * Returns the folder with the old files, or null if there was nothing to convert.
  */
 export async function convertFormat2(dir: string): Promise<string | null> {
   const paths = new ClusterPaths(dir);
@@ -78,7 +78,10 @@ function moveAll(from: string, to: string, isIncluded: (name: string) => boolean
   syncFolder(from);
 }
 
-/** Uses the replica that executed the most. More than f replicas executed each answered operation, so f replicas can be lost. */
+/**
+ * Uses the replica that executed the most.
+ * More than f replicas executed each answered operation, so f replicas can be lost.
+ */
 function readFormat2(dir: string, old: v.InferOutput<typeof configSchema>): Backup {
   const paths = new ClusterPaths(dir);
   const what = `the cluster in ${dir} comes from an earlier release of bft and cannot be converted`;

@@ -1,6 +1,8 @@
 import { DamageError } from "@bft/core";
 
-/** The first release kept its states in LMDB files (data format 3). We read them ourselves, to avoid a native module. */
+/**
+ * The first release kept its states in LMDB files (data format 3). We read them ourselves, to avoid a native module.
+ */
 const MAGIC = 0xbeef_c0de;
 const META = { magic: 24, pageBytes: 48, root: 136, txn: 152 } as const;
 const PAGE_HEADER = 24;

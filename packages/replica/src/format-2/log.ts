@@ -24,7 +24,9 @@ type Execute = (seq: number, batch: readonly Command[]) => void;
 /** `installed` is the sequence number of the latest state that the replica has fetched from others. */
 type Read = (code: unknown, fields: readonly unknown[], installed: number) => void;
 
-/** Records with the code `leaves` contain parts of a fetched state, and a record with `leaves + 1` completes that state. */
+/**
+ * Records with the code `leaves` contain parts of a fetched state, and a record with `leaves + 1` completes that state.
+ */
 const LOGS = new Map([
   ["pbft", { leaves: 7, reader: pbftReader }],
   ["multipaxos", { leaves: 5, reader: paxosReader }],

@@ -118,7 +118,10 @@ function perLink(links: readonly ReplicaLink[], help: string, read: (link: Repli
   return [help, links.map((link) => [`replica ${link.replica}`, read(link)]), "peer"];
 }
 
-/** All clients share one label, because each label value creates a new series. The page adds up samples with equal labels. */
+/**
+ * All clients share one label, because each label value creates a new series.
+ * The page adds up samples with equal labels.
+ */
 function rejectionsOf([peer, reasons]: [string, Record<string, number>]): Sample {
   return [peer.startsWith("client ") ? "clients" : peer, sum(Object.values(reasons), (count) => count)];
 }

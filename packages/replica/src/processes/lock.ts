@@ -14,11 +14,16 @@ export const identitySchema = v.object({
   pid: v.number(),
   /** Systems reuse process ids, but not with the same start time. The format depends on the system. */
   started: v.string(),
-  /** Identifies the file's folder, so that a copy of the folder doesn't count as locked. Missing in earlier releases. */
+  /**
+   * Identifies the file's folder, so that a copy of the folder doesn't count as locked. Missing in earlier releases.
+   */
   folder: v.optional(v.string()),
   /** The container and the boot in which `pid` is valid. Missing on macOS and in earlier releases. */
   container: v.optional(v.string()),
-  /** The holder listens on this socket, next to the lock file. Processes in other containers connect to see whether it is alive. */
+  /**
+   * The holder listens on this socket, next to the lock file.
+   * Processes in other containers connect to see whether it is alive.
+   */
   socket: v.optional(v.string()),
 });
 export type ProcessIdentity = v.InferOutput<typeof identitySchema>;

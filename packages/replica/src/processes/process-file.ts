@@ -24,8 +24,9 @@ const fileSchema = v.object({
 });
 
 /**
- * Versions of Node.js with the same `ENGINE` give the user's code the same results. Functions such as `toUpperCase` depend on the
- * version of Unicode, and `Math.pow` on the version of V8. ICU is left out, because that code can't use `Intl`.
+ * Versions of Node.js with the same `ENGINE` give the user's code the same results.
+ * Functions such as `toUpperCase` depend on the version of Unicode, and `Math.pow` on the version of V8.
+ * ICU is left out, because that code can't use `Intl`.
  */
 export const ENGINE = `Unicode ${process.versions["unicode"] ?? "missing"}, V8 ${/^\d+\.\d+/.exec(process.versions.v8)?.[0]}`;
 

@@ -173,7 +173,10 @@ export async function holdLifeline(dir: string, onBroken: () => void): Promise<{
   return { close: () => void socket.off("close", onBroken).destroy() };
 }
 
-/** Throws if `dir` is a copy of a running cluster's folder. If the copy ran too, two processes could vote with the same key. */
+/**
+ * Throws if `dir` is a copy of a running cluster's folder.
+ * If the copy ran too, two processes could vote with the same key.
+ */
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
   const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
   if (!answers.some(Boolean)) return;
@@ -181,8 +184,8 @@ export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfi
   const client = await ClusterClient.open(dir).catch(() => null);
   const reachable = client?.reachable ?? 0;
   await client?.close();
-  // The replicas that answered might have just started from this very folder. A replica writes its process file before it listens, so we
-  // see that file if we look for it after the handshake.
+  // The replicas that answered might have just started from this very folder.
+  // A replica writes its process file before it listens, so we see that file if we look for it after the handshake.
   if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
   throw new ClusterError(
     "refused",

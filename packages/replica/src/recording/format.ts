@@ -4,7 +4,10 @@ import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/ne
 import type { RingBounds } from "../disk/ring.js";
 import { orNull } from "../errors.js";
 
-/** Each file (segment) of a recording is a sequence of items. An item has a length, a CRC-32, a kind and a body. Numbers are big-endian. */
+/**
+ * Each file (segment) of a recording is a sequence of items. An item has a length, a CRC-32, a kind and a body.
+ * Numbers are big-endian.
+ */
 export const ITEM = { header: 1, base: 2, entries: 3, record: 4, baseEnd: 5, input: 6 } as const;
 
 export const RECORDING_BOUNDS: RingBounds = { segmentBytesMax: 8 << 20, totalBytesMax: 64 << 20, segmentsMax: 256 };

@@ -44,7 +44,10 @@ export type RecordingPart =
 const NO_BASE = { here: "damaged", earlier: "beginning-gone", "too-large": "base-too-large" } as const;
 export type NoBase = (typeof NO_BASE)[RecordingHeader["base"]];
 
-/** After a gap in a run's inputs, skips the rest of that run. Yields inputs even if the base is missing, because they can be evidence. */
+/**
+ * After a gap in a run's inputs, skips the rest of that run.
+ * Yields inputs even if the base is missing, because they can be evidence.
+ */
 export function* readRecording({ folder, clusterId, replica }: RecordingOf): Generator<RecordingPart> {
   let life: number | null = null;
   /** The number of inputs in this run so far. Null after a gap. */

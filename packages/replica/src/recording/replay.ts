@@ -52,7 +52,9 @@ interface ReplayWith {
   readonly protocolOf?: (name: string) => Protocol;
 }
 
-/** A machine is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped. */
+/**
+ * A machine is pure, so the same inputs must have the same effects. After a difference, the rest of the run is skipped.
+ */
 export function replayOf(recording: Iterable<RecordingPart>, { ports, service, onLife, protocolOf = protocolNamed }: ReplayWith) {
   const lives: ReplayedLife[] = [];
   let unreadable = 0;
@@ -151,7 +153,10 @@ function isSame(mark: EffectMark | undefined, effect: Effect | undefined): boole
   return mark.sum === checksum(effect) || lacksSignature(effect);
 }
 
-/** Selects one run of a replica, or all runs if `life` is null. The selection ends after the input with the number `upTo`. */
+/**
+ * Selects one run of a replica, or all runs if `life` is null.
+ * The selection ends after the input with the number `upTo`.
+ */
 export type ReplayWish = Readonly<{ dir: string; cluster: ClusterConfig; replica: number; life: number | null; upTo?: number }>;
 
 /** @throws ClusterError if the replica's service or its local key can't be used */

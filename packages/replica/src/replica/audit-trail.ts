@@ -35,8 +35,9 @@ export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedSt
     memoryLost: saved.lost,
     onStopped: (error) => text.warn({ err: error }, "could not write the trace, so tracing has stopped"),
   });
-  // After a change of the members, `bft check` needs the state with which the new cluster began. The saved state might be an unchecked
-  // copy from another replica. So also check `lastExecuted`, which reaches `start.seq` only if the state is right.
+  // After a change of the members, `bft check` needs the state with which the new cluster began.
+  // The saved state might be an unchecked copy from another replica.
+  // So also check `lastExecuted`, which reaches `start.seq` only if the state is right.
   if (traced && start !== null && saved.state?.seq === start.seq && machine.inspect().lastExecuted >= start.seq)
     keepBeginning(paths.trace(id), saved.state).catch((error) => text.warn({ err: error }, "could not keep the first state"));
   // A replica without a log takes no part in the protocol, so there is nothing to record.

@@ -8,8 +8,8 @@ import { writeState } from "../disk/state-file.js";
 const HELD_MS = 60_000;
 
 /**
- * `bft backup` submits a no-op. Each correct replica holds the state after that no-op for a while, so they all save the same
- * state.
+ * `bft backup` submits a no-op.
+ * Each correct replica holds the state after that no-op for a while, so they all save the same state.
  */
 export function heldState(machine: Machine, file: string) {
   let held: { readonly seq: number; readonly root: Snapshot } | null = null;

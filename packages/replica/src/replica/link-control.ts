@@ -64,7 +64,8 @@ export function faultText({ cut, ...impairment }: LinkFault): string {
 }
 
 /**
- * Delays each message by half a round trip. An answer to a client waits a whole round trip, because nobody delays the request.
+ * Delays each message by half a round trip.
+ * An answer to a client waits a whole round trip, because nobody delays the request.
  */
 export function withDistance({ names, roundTripMs }: Regions, self: number, filter: OutgoingFilter): OutgoingFilter {
   return (to, frame, deliver) => {

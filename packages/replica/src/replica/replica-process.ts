@@ -32,7 +32,10 @@ const NO_LOG: DurableLog = {
 };
 
 const HAND_OVER_POLL_MS = 10;
-/** A leader that shuts down waits at most this long to stop being the leader. With a user's own protocol, that might never happen. */
+/**
+ * A leader that shuts down waits at most this long to stop being the leader.
+ * With a user's own protocol, that might never happen.
+ */
 const HAND_OVER_MS_MAX = 250;
 /** A replica that shuts down waits at most this long until the others have a new leader. */
 const TAKE_OVER_MS_MAX = 2_000;
@@ -272,8 +275,8 @@ export class ReplicaProcess {
     if (!this.#hasStarted) return;
     this.#host.handOver();
     for (let waitedMs = HAND_OVER_POLL_MS; waitedMs <= TAKE_OVER_MS_MAX; waitedMs += HAND_OVER_POLL_MS) {
-      // Wait even if this replica doesn't lead, so that its `leaving` message can go out. In protocols where leaders take turns, that
-      // message saves the others a timeout when this replica's turn comes.
+      // Wait even if this replica doesn't lead, so that its `leaving` message can go out.
+      // In protocols where leaders take turns, that message saves the others a timeout when this replica's turn comes.
       await setTimeout(HAND_OVER_POLL_MS);
       const { isPrimary, primary, viewChange } = this.#machine.inspect();
       const isDone = isPrimary ? waitedMs >= HAND_OVER_MS_MAX : primary !== null && viewChange === null;

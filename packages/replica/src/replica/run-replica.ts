@@ -29,7 +29,9 @@ import { ReplicaProcess, whyDown } from "./replica-process.js";
 
 const FOLDER_MS = 1_000;
 
-/** Ends the process if somebody deletes the cluster's folder, because no command could then find and stop the process. */
+/**
+ * Ends the process if somebody deletes the cluster's folder, because no command could then find and stop the process.
+ */
 function endWithFolder(dir: string): void {
   const folder = openSync(dir, "r");
   const isLinked = () => fstatSync(folder).nlink > 0;
@@ -98,7 +100,8 @@ export async function openReplica(
 }
 
 /**
- * Runs one replica through all changes of the members. `Identity` decides the replica's role in each cluster (core/src/disk/identity.ts).
+ * Runs one replica through all changes of the members.
+ * `Identity` decides the replica's role in each cluster (core/src/disk/identity.ts).
  */
 class RunningReplica {
   readonly #end = withResolvers<string | null>();
@@ -276,7 +279,9 @@ function openOwnKeyring({ id, paths }: ProcessParts, cluster: ClusterConfig): Ke
   }
 }
 
-/** Drops a line if the disk is full. pino's own writer would retry forever, so the replica could neither continue nor stop. */
+/**
+ * Drops a line if the disk is full. pino's own writer would retry forever, so the replica could neither go on nor stop.
+ */
 export function textLog(file: number): DestinationStream {
   /** True if only a part of the last line was written. */
   let isTorn = false;

@@ -52,7 +52,9 @@ export function takeBackup(dir: string): Promise<Backup> {
   return saveState(dir, backupIn);
 }
 
-/** Trusts replica `id` alone. Use this if too many replicas are lost for good. The backup can lack answered operations. */
+/**
+ * Trusts replica `id` alone. Use this if too many replicas are lost for good. The backup can lack answered operations.
+ */
 export async function takeBackupOf(dir: string, id: number): Promise<Backup> {
   const config = await loadCluster(dir);
   using admin = await AdminClient.connect(dir, id);
@@ -98,7 +100,8 @@ async function saveState<T>(dir: string, use: UseState<T>): Promise<T> {
   const failures: unknown[] = [];
   let seq = 0;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    // Followers execute the no-op later than their leader. So every second attempt waits, and asks for the same `seq` again.
+    // Followers execute the no-op later than their leader.
+    // So every second attempt waits, and asks for the same `seq` again.
     if (attempt % 2 === 0) seq = (await client.submit([NO_OPERATION])).seq;
     else await setTimeout(FOLLOW_MS);
     const { digest, holders } = await agreedState(dir, config, seq);
@@ -119,7 +122,8 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
     if (digest === null) return;
     const ids = [...(holders.get(digest) ?? []), id];
     holders.set(digest, ids);
-    // f+1 equal states include the state of a correct replica. If no replica can lie, wait for all answers, which must agree.
+    // f+1 equal states include the state of a correct replica.
+    // If no replica can lie, wait for all answers, which must agree.
     if (liars > 0 && ids.length > liars) enough.resolve();
   });
   await Promise.race([enough.promise, Promise.allSettled(answers)]);
@@ -131,7 +135,10 @@ async function agreedState(dir: string, config: ClusterConfig, seq: number) {
   return { digest, holders: ids };
 }
 
-/** Tries the replicas in turn, because any of them can fail, hang or send a wrong file. If one is slow, also starts on the next. */
+/**
+ * Tries the replicas in turn, because any of them can fail, hang or send a wrong file.
+ * If one is slow, also starts on the next.
+ */
 async function useFirst<T>(
   ids: readonly number[],
   failures: unknown[],
@@ -223,7 +230,9 @@ interface RestoreOptions extends Pick<CreateClusterOptions, "dir" | "basePort" |
   readonly service?: CreateClusterOptions["service"] | undefined;
 }
 
-/** The new cluster has a new id and new keys, so no replica can contradict itself, and no old request can execute again. */
+/**
+ * The new cluster has a new id and new keys, so no replica can contradict itself, and no old request can execute again.
+ */
 export async function restoreBackup(backup: Backup, options: RestoreOptions): Promise<ClusterConfig> {
   const kept = continuing(backup, options.dir);
   return createCluster({ ...kept, ...options, service: options.service ?? kept.service });

@@ -17,9 +17,9 @@ import { copyState } from "./backup.js";
 import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
 import { type MemberAddress, type NextMembers, orderFor, whoStays } from "./next-cluster.js";
 
-// The operator changes the members by submitting a signed order (docs/adr/0077). `dir` is the operator's folder. On one machine, the
-// replicas share that folder. On several machines, each new replica gets a folder of its own, which people copy to its machine (its
-// host). Until it is a member, the new replica talks to the cluster as a client (newcomer.ts).
+// The operator changes the members by submitting a signed order (docs/adr/0077). `dir` is the operator's folder. On one
+// machine, the replicas share that folder. On several machines, each new replica gets a folder of its own, which people
+// copy to its machine (its host). Until it is a member, the new replica talks to the cluster as a client (newcomer.ts).
 
 export type MemberChange = Readonly<
   | { kind: "replace"; replicas: readonly number[] }
@@ -28,9 +28,9 @@ export type MemberChange = Readonly<
 >;
 
 /**
- * New replicas don't have the state yet, so the old ones must be a quorum after each step. A growing cluster
- * therefore first adds replicas, and raises f only in the last step. A shrinking cluster lowers f by 1 per step, because a larger step
- * could leave too few of the old replicas (`whyNoSuccession`).
+ * New replicas don't have the state yet, so the old ones must be a quorum after each step. A growing cluster therefore
+ * first adds replicas, and raises f only in the last step. A shrinking cluster lowers f by 1 per step, because a larger
+ * step could leave too few of the old replicas (`whyNoSuccession`).
  */
 export function stepsTo(config: ClusterConfig, change: MemberChange): readonly MemberChange[] {
   if (change.kind === "replace") return [change];
@@ -57,7 +57,10 @@ export interface PlannedChange extends NextMembers {
 interface Present {
   readonly leader: number | null;
   readonly up: readonly number[];
-  /** The hosts of the new replicas, in order. `key` is set if an interrupted command has already written that host's folder. */
+  /**
+   * The hosts of the new replicas, in order.
+   * `key` is set if an interrupted command has already written that host's folder.
+   */
   readonly hosts?: readonly (Readonly<{ host: string; port: number }> & { readonly key: PrincipalKey | null })[];
 }
 
@@ -128,8 +131,8 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
     if (config.replicas[id] === undefined) {
       if (there.some((each) => each !== left && !hasBeenMember(dir, config, each)))
         throw new ClusterError("refused", "an interrupted command has just changed the members after all; try again");
-      // A removed replica might have had this id, so delete its key and reset its `record.json`. If the new key (`left`) exists, an
-      // interrupted command has already done both.
+      // A removed replica might have had this id, so delete its key and reset its `record.json`.
+      // If the new key (`left`) exists, an interrupted command has already done both.
       if (left === undefined) {
         rmSync(paths.replicaKey(id), { force: true });
         writeRecord(folder, NEVER_VOTED);
@@ -157,8 +160,8 @@ export async function presentCluster(dir: string): Promise<ClusterConfig> {
 }
 
 /**
- * Returns the cluster that runs now. It can differ from `config`, because an interrupted change of the members might have taken
- * effect. If that change has not taken effect, deletes the keys of its new replicas.
+ * Returns the cluster that runs now. It can differ from `config`, because an interrupted change of the members might
+ * have taken effect. If that change has not taken effect, deletes the keys of its new replicas.
  */
 export async function afterInterruptedChange(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
   const paths = new ClusterPaths(dir);
@@ -166,7 +169,8 @@ export async function afterInterruptedChange(dir: string, config: ClusterConfig)
   const ids = numbersIn(namesIn(paths.keys), /^next-replica-(\d+)\.json$/);
   const keys = ids.flatMap((id) => keyAt(paths.nextReplicaKey(id)) ?? []);
   if (keys.length === 0) {
-    // No change is pending. But `config` might come from an old `cluster.json` that somebody restored, so look for a newer cluster.
+    // No change is pending.
+    // But `config` might come from an old `cluster.json` that somebody restored, so look for a newer cluster.
     const now = latestCluster(dir, await loadCluster(dir));
     return now.clusterId === config.clusterId ? config : now;
   }
@@ -192,7 +196,8 @@ export async function orderChange(dir: string, config: ClusterConfig, plan: Plan
 const FOLLOW_TIMEOUT_MS = 10_000;
 
 /**
- * The key in the host's `folder` doesn't count if the operator has revoked the new replica's client, because the replica then can't say that it is ready.
+ * The key in the host's `folder` doesn't count if the operator has revoked the new replica's client, because the
+ * replica then can't say that it is ready.
  */
 export function newcomerIn(dir: string, folder: string, id: number): PrincipalKey | null {
   const path = new ClusterPaths(folder).nextReplicaKey(id);

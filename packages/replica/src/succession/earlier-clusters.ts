@@ -23,8 +23,9 @@ import {
 } from "../text.js";
 import { nextCluster } from "./next-cluster.js";
 
-// On one machine, all replicas and commands share one folder. On several machines, each replica's machine (its host) has a folder with
-// only that replica's key. The operator's folder has the keys of the operator and the clients, and copies of the replicas' traces and
+// On one machine, all replicas and commands share one folder.
+// On several machines, each replica's machine (its host) has a folder with only that replica's key.
+// The operator's folder has the keys of the operator and the clients, and copies of the replicas' traces and
 // recordings. Each folder has its own `cluster.json`, so each must be updated when the members change.
 
 /**
@@ -35,15 +36,18 @@ export interface EarlierCluster {
   readonly proof: Uint8Array;
 }
 
-/** Makes `next` the cluster in `dir`. All processes write the same files, so repeated or interrupted calls are harmless. */
+/**
+ * Makes `next` the cluster in `dir`. All processes write the same files, so repeated or interrupted calls are harmless.
+ */
 export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: ClusterConfig): void {
   const paths = new ClusterPaths(dir);
   const folder = paths.earlier(next.earlier.length);
   if (clusterIdIn(folder) !== config.clusterId) writeEarlier(paths, folder, { config, proof });
-  // Skip this step if `cluster.json` already describes `next`. By then, a command might have copied the new replicas' traces here.
+  // Skip this step if `cluster.json` already describes `next`.
+  // By then, a command might have copied the new replicas' traces here.
   if (clusterIdIn(dir) === config.clusterId) keepRecords(paths, config, next);
-  // A revoked client gets a new key. If this folder was copied before that key was made, it has only the old key, which the replicas now
-  // refuse. Mark such an identity as given away, so that no program borrows it.
+  // A revoked client gets a new key. If this folder was copied before that key was made, it has only the old key, which
+  // the replicas now refuse. Mark such an identity as given away, so that no program borrows it.
   for (const client of next.clients) {
     const { id, publicKey } = client;
     if (publicKey === config.clients[id]?.publicKey || !existsSync(paths.clientKey(id)) || clientKeyIn(paths, client)) continue;
@@ -55,7 +59,10 @@ export function adoptNext(dir: string, { config, proof }: EarlierCluster, next: 
   renameKeys(paths, next);
 }
 
-/** Writes and returns the cluster that followed `config`. Returns null if the folder has no proof that `config` has ended. */
+/**
+ * Writes and returns the cluster that followed `config`.
+ * Returns null if the folder has no proof that `config` has ended.
+ */
 export function clusterAfter(dir: string, config: ClusterConfig): ClusterConfig | null {
   const paths = new ClusterPaths(dir);
   const beginning = beginningAfter(config, proofOfEnd(paths.earlier(config.earlier.length + 1)));
@@ -78,8 +85,8 @@ export function beginningAfter(config: ClusterConfig, proof: Uint8Array): Beginn
 }
 
 /**
- * `bft init` writes the hosts' folders next to the operator's folder, and people copy them to the hosts. This function keeps the
- * originals up to date, because a host that loses its disk needs a new copy.
+ * `bft init` writes the hosts' folders next to the operator's folder, and people copy them to the hosts.
+ * This function keeps the originals up to date, because a host that loses its disk needs a new copy.
  */
 export function adoptInHostFolders(dir: string, now: ClusterConfig): void {
   const clusters = earlierClusters(dir, now);
@@ -118,7 +125,8 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   writeFileSync(before.proofOfEnd, proof, { mode: 0o600, flush: true });
   writeConfig(before, config);
   syncFolder(before.dir);
-  // Earlier releases could leave `folder` behind if `bft up --fresh` was interrupted. It then describes the deleted cluster.
+  // Earlier releases could leave `folder` behind if `bft up --fresh` was interrupted.
+  // It then describes the deleted cluster.
   const found = clusterIdIn(folder);
   if (found !== null && found !== config.clusterId) rmSync(folder, { recursive: true });
   renameIfThere(unfinished.path, folder);
@@ -170,8 +178,8 @@ export function proofOfEnd(dir: string): Uint8Array {
 }
 
 /**
- * Moves the operator's copies of each leaving replica's trace and recording aside. Otherwise, the files of a new replica with the same id
- * would overwrite them. The call can be repeated after a crash.
+ * Moves the operator's copies of each leaving replica's trace and recording aside.
+ * Otherwise, the files of a new replica with the same id would overwrite them. The call can be repeated after a crash.
  */
 function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConfig): void {
   if (!isSpread(last) || !existsSync(paths.operatorKey)) return;
@@ -185,7 +193,9 @@ function keepRecords(paths: ClusterPaths, last: ClusterConfig, next: ClusterConf
   }
 }
 
-/** The copies go to the folder `replica-N-<suffix>`. The first `clusters` folders in `earlier` can have links to them. */
+/**
+ * The copies go to the folder `replica-N-<suffix>`. The first `clusters` folders in `earlier` can have links to them.
+ */
 const moveSchema = v.object({ suffix: v.string(), clusters: natural });
 type Move = v.InferOutput<typeof moveSchema>;
 
@@ -194,7 +204,10 @@ function askToMove(paths: ClusterPaths, id: number, move: Move): void {
   syncFolder(paths.replica(id));
 }
 
-/** The holder of `collecting` calls this before and after it copies. The first call covers a previous holder that has crashed. */
+/**
+ * The holder of `collecting` calls this before and after it copies.
+ * The first call covers a previous holder that has crashed.
+ */
 export function moveIfAsked(paths: ClusterPaths, id: number): void {
   const move = readJson(moveSchema, textIfThere(paths.moveAsked(id)) ?? "");
   if (move !== null) moveRecords(paths, id, move);

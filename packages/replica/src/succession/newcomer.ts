@@ -15,8 +15,9 @@ const CALL_EVERY_MS = 5_000;
 export type Newcomer = Awaited<ReturnType<typeof openNewcomer>>;
 
 /**
- * A new replica starts with a copy of the state, and acts only as a client. It submits no-ops to tell the operator that it is
- * ready. Only then does the operator make it a member, so the cluster never depends on a replica that is not ready.
+ * A new replica starts with a copy of the state, and acts only as a client.
+ * It submits no-ops to tell the operator that it is ready.
+ * Only then does the operator make it a member, so the cluster never depends on a replica that is not ready.
  * `onAnswer` gets the cluster that has answered the first no-op.
  */
 export async function openNewcomer(paths: ClusterPaths, id: number, onAnswer: (cluster: ClusterConfig) => void) {

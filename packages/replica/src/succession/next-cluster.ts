@@ -8,7 +8,9 @@ import { natural, readJson } from "../text.js";
 
 export type MemberAddress = Pick<ClusterConfig["replicas"][number], "host" | "port" | "publicKey">;
 
-/** The field `about` of the operator's order to change the members. `@bft/core` passes this field on without reading it. */
+/**
+ * The field `about` of the operator's order to change the members. `@bft/core` passes this field on without reading it.
+ */
 const aboutSchema = v.object({
   ends: v.string(),
   replicas: v.array(v.object({ host: v.string(), port: v.number(), publicKey: v.string() })),

@@ -10,7 +10,10 @@ import { beginningOf, bytesIn, packParts } from "./packing.js";
 const HISTORY_BYTES_MAX = 64 << 20;
 /** A client begins a new file only once its file has this share of `HISTORY_BYTES_MAX`. */
 const FILE_PART_MIN = 1 / 1024;
-/** Other processes write histories, too. So a process measures the folder again after it has used this share of the free space. */
+/**
+ * Other processes write histories, too.
+ * So a process measures the folder again after it has used this share of the free space.
+ */
 const FREE_PART = 1 / 16;
 /** Answers are written after this delay. If the process dies first, checkers treat the operation as unanswered. */
 const FLUSH_MS = 100;
@@ -68,7 +71,10 @@ export class ClientHistory {
     this.#flush();
   }
 
-  /** The client resends its request under a new `timestamp`, instead of `from`. Send it in the same turn of the event loop. */
+  /**
+   * The client resends its request under a new `timestamp`, instead of `from`.
+   * Send it in the same turn of the event loop.
+   */
   fellBack(from: number, timestamp: number): void {
     this.#put({ kind: "fell-back", client: this.#header.client, from, timestamp });
     this.#flush();

@@ -12,12 +12,16 @@ import { segmentsOf, type TracePlace, type TraceWindow, traceSegments } from "./
 import { TraceReader, type TraceSummary } from "./trace-reader.js";
 
 /**
- * The replicas' traces and the clients' histories. Reading the events updates counts, so a second pass would count twice.
+ * The replicas' traces and the clients' histories.
+ * Reading the events updates counts, so a second pass would count twice.
  * The counts, `liars`, `beginning` and the summaries are incomplete until all events have been read.
  */
 export class ClusterTrace {
   readonly histories: ReadHistories;
-  /** Counts executed requests that the histories lack for no known reason. Only `events()` updates this count and the next. */
+  /**
+   * Counts executed requests that the histories lack for no known reason.
+   * Only `events()` updates this count and the next.
+   */
   unknownRequests = 0;
   /** Counts executed requests from programs that connect with a client file. Such programs keep no history. */
   requestsElsewhere = 0;
@@ -105,12 +109,15 @@ export class ClusterTrace {
   events(): Generator<TraceEvent> {
     const readers = this.#readers.filter((_, replica) => !this.#omitted.includes(replica));
     const streams = [this.histories.events, ...readers.map((reader) => reader.events())];
-    // Without a common clock, the times are estimates. In the order of these times, a message could arrive before it was sent.
+    // Without a common clock, the times are estimates.
+    // In the order of these times, a message could arrive before it was sent.
     const merged = this.hasOneClock ? mergedByTime(streams) : mergedCausally(streams);
     return withUnknown(merged, this.histories, new Set(clientsElsewhere(this.#paths.dir).values()), this);
   }
 
-  /** In this order, each message is sent before it is received. The events of each replica in `down` end with a crash. */
+  /**
+   * In this order, each message is sent before it is received. The events of each replica in `down` end with a crash.
+   */
   causalEvents(down: ReadonlySet<number>): Generator<TraceEvent> {
     const clients = groupBy(this.histories.events, (event) => ("client" in event ? event.client : -1));
     const replicas = this.#readers.map((reader, id) => withEnds(reader.events(), id, down.has(id)));
@@ -188,7 +195,8 @@ export function* withUnknown(
     for (const { client, timestamp, operations } of event.kind === "executed" ? event.requests : []) {
       const request = requestText({ client, timestamp });
       if (known.has(request)) continue;
-      // The history is complete around this timestamp, so the client never sent the request. Add no event, so that the checkers notice.
+      // The history is complete around this timestamp, so the client never sent the request.
+      // Add no event, so that the checkers notice.
       if (covered.some((range) => range.client === client && range.first <= timestamp && timestamp <= range.last)) continue;
       known.add(request);
       const isBeforeHistories = since !== null && event.at < since + OPEN_MS_MAX;

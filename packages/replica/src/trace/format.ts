@@ -62,7 +62,10 @@ export function historyHeaderOf(line: string): HistoryHeader | null {
 /** A line that is not an event. It counts the dropped messages since the process started, by reason. */
 export const droppedSchema = v.object({ dropped: v.record(v.string(), natural) });
 
-/** Only older versions of bft wrote this line. The client recorded nothing after this time, but might have sent more requests. */
+/**
+ * Only older versions of bft wrote this line.
+ * The client recorded nothing after this time, but might have sent more requests.
+ */
 export const endedSchema = v.object({ ended: v.number() });
 
 export function firstTimeIn(text: string): number | null {

@@ -90,7 +90,10 @@ export function requestOf(event: TraceEvent): readonly string[] {
   return event.kind === "invoked" || event.kind === "fell-back" ? [requestText(event)] : [];
 }
 
-/** Among events with the same time, answers come last. So if one operation ends as another begins, they count as concurrent. */
+/**
+ * Among events with the same time, answers come last.
+ * So if one operation ends as another begins, they count as concurrent.
+ */
 function rank({ kind }: TraceEvent): number {
   return kind === "answered" ? 1 : 0;
 }
@@ -115,7 +118,10 @@ function sectionsIn(path: string): readonly Section[] {
   return sections;
 }
 
-/** The range of timestamps in which the section has every request of its client. This relies on timestamps that always increase. */
+/**
+ * The range of timestamps in which the section has every request of its client.
+ * This relies on timestamps that always increase.
+ */
 function coverage({ header: { client }, events, damage }: Section) {
   const timestamps = events.flatMap((event) => (event.kind === "invoked" || event.kind === "fell-back" ? event.timestamp : []));
   const [first] = timestamps;

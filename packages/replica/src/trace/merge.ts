@@ -19,7 +19,10 @@ const AHEAD = 4096;
 /** The merge remembers at least this many sent messages. */
 const REMEMBERED = 1 << 16;
 
-/** Merges by time, but puts a `sent` event before the message's arrival, if it is among the next `ahead` events of its stream. */
+/**
+ * Merges by time, but puts a `sent` event before the message's arrival, if it is among the next `ahead` events of its
+ * stream.
+ */
 export function* mergedCausally(streams: readonly Iterable<TraceEvent>[], ahead = AHEAD): Generator<TraceEvent> {
   const processes = streams.map((stream) => new Process(stream, ahead));
   let sent = new Set<string>();
@@ -96,7 +99,8 @@ class Process {
   }
 
   /**
-   * Reads ahead, but not past a restart. A crash can erase a `sent` event, and the restarted process can send that message again.
+   * Reads ahead, but not past a restart.
+   * A crash can erase a `sent` event, and the restarted process can send that message again.
    * If the second `sent` event were visible, a receiver of the first copy would wrongly wait for it.
    */
   #readOn(): void {

@@ -23,7 +23,9 @@ export function mergedHeaderLine({ protocol, replicas, faults }: MergedHeader): 
 
 interface MergedTrace {
   readonly header: MergedHeader;
-  /** Each call reads the file from its beginning. At the first line that isn't an event, it calls `onDamage` and stops. */
+  /**
+   * Each call reads the file from its beginning. At the first line that isn't an event, it calls `onDamage` and stops.
+   */
   events(onDamage: (what: string) => void): Generator<TraceEvent>;
 }
 

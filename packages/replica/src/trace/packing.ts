@@ -30,7 +30,8 @@ export async function pack(path: string, omitted: RegExp | null = null): Promise
   async function* pieces(): AsyncGenerator<Buffer> {
     for await (const lines of piecesOf(path)) {
       const kept = omitted === null ? lines : without(omitted, lines);
-      // After a small piece, the pipeline reads on without waiting for gzip. Copy such a piece, or the next read could overwrite it.
+      // After a small piece, the pipeline reads on without waiting for gzip.
+      // Copy such a piece, or the next read could overwrite it.
       yield kept.length < gzip.writableHighWaterMark ? Buffer.from(kept) : kept;
     }
   }
@@ -116,7 +117,8 @@ let packing: Promise<void> = Promise.resolve();
 
 /**
  * Packs the full files of clients' histories, and deletes the oldest ones. Never fails.
- * Calls run one after another. Otherwise, one call could delete a newer file while another call still packs the oldest file.
+ * Calls run one after another.
+ * Otherwise, one call could delete a newer file while another call still packs the oldest file.
  */
 export function packParts(folder: string, bytesMax: number): Promise<void> {
   packing = packing.then(() => packNow(folder, bytesMax));

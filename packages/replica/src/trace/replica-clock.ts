@@ -7,7 +7,10 @@ import { readJson, textIfThere } from "../text.js";
 
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),
-  /** How far the trace's clock is ahead of this machine's wall clock. Unlike `traceNow`, the wall clock survives a reboot. */
+  /**
+   * How far the trace's clock is ahead of this machine's wall clock.
+   * Unlike `traceNow`, the wall clock survives a reboot.
+   */
   aheadMs: v.pipe(v.number(), v.finite()),
 });
 type MeasuredClock = v.InferOutput<typeof measuredSchema>;

@@ -119,7 +119,10 @@ export class ReplicaTrace {
     return said.kind !== "other" || said.message !== STATUS;
   }
 
-  /** An idle leader sends several heartbeats per second. The trace gets a heartbeat or its answer only if the content has changed. */
+  /**
+   * An idle leader sends several heartbeats per second.
+   * The trace gets a heartbeat or its answer only if the content has changed.
+   */
   #isNew(key: string, content: string): boolean {
     const isNew = this.#latest.get(key) !== content;
     this.#latest.set(key, content);

@@ -19,7 +19,10 @@ export interface Segment extends RingSegment {
 
 const JUST_DELETED = { bytes: 0, header: null, position: null, beginsAt: null };
 
-/** Reads only the beginning of each segment. Charts must omit packed segments: these lack arrivals, so messages would look lost. */
+/**
+ * Reads only the beginning of each segment.
+ * Charts must omit packed segments: these lack arrivals, so messages would look lost.
+ */
 export function traceSegments(folder: string, includesPacked = false, shiftMs = 0): readonly Segment[] {
   const segments = ringSegments(folder).filter(({ path }) => includesPacked || !isPacked(path));
   const read = (path: string) => {
@@ -65,7 +68,10 @@ function positionIn(text: string, header: SegmentHeader | null): Position | null
 export type TraceWindow =
   /** Everything except packed segments. */
   | { readonly kind: "all" }
-  /** The events that checkers need, even from packed segments. Omits segments that end before `from`, which `ClusterTrace` sets. */
+  /**
+   * The events that checkers need, even from packed segments.
+   * Omits segments that end before `from`, which `ClusterTrace` sets.
+   */
   | { readonly kind: "judged"; readonly from?: number }
   /** Messages about batch `seq` can appear as soon as the replica has executed batch `seq - ahead`. */
   | { readonly kind: "seq"; readonly seq: number; readonly ahead: number }
@@ -101,11 +107,17 @@ export function segmentsIn(window: TraceWindow, segments: readonly Segment[]): r
 
 const END: Position = { view: Number.POSITIVE_INFINITY, lastExecuted: Number.POSITIVE_INFINITY };
 
-/** Lines about requests and answers lack the batch's sequence number. So read this many characters around the lines that have it. */
+/**
+ * Lines about requests and answers lack the batch's sequence number.
+ * So read this many characters around the lines that have it.
+ */
 const AROUND = 256 << 10;
 const VIEW_CHARACTERS = 1 << 20;
 
-/** The events that change the replica's state. Such text inside a client's operation can't match, because JSON escapes its quotes. */
+/**
+ * The events that change the replica's state.
+ * Such text inside a client's operation can't match, because JSON escapes its quotes.
+ */
 const STATE_EVENTS =
   /"kind":"(?:started|crashed|disk-lost|behaves|broke|view-change-started|view-entered|abstaining|votes-again|state-installed|link-fault)"/g;
 
@@ -129,7 +141,8 @@ function rangeIn(window: TraceWindow, text: string): readonly [from: number, to:
       ? [`"seq":${window.seq},`, `"seq":${window.seq}}`]
       : [`"view":${window.view},`, `"newView":${window.view},`];
   const mentions = names.map((name) => text.indexOf(name)).filter((at) => at >= 0);
-  // This segment never mentions the number. Read its end anyway, because the next segment might mention it right at its start.
+  // This segment never mentions the number.
+  // Read its end anyway, because the next segment might mention it right at its start.
   if (mentions.length === 0) return [text.length - AROUND, text.length];
   const first = Math.min(...mentions);
   const last = Math.max(...names.map((name) => text.lastIndexOf(name)));

@@ -50,7 +50,9 @@ export class TraceReader {
     };
   }
 
-  /** Where segments are missing, adds a `started` event. Before every start except the first, adds a `crashed` event. */
+  /**
+   * Where segments are missing, adds a `started` event. Before every start except the first, adds a `crashed` event.
+   */
   *events(): Generator<TraceEvent> {
     let before: SegmentHeader | null = null;
     let length = 0;

@@ -10,7 +10,10 @@ export interface TraceWriterOptions {
   readonly folder: string;
   readonly clusterId: string;
   readonly replica: number;
-  /** The ids of earlier clusters that had this replica as a member. In the folder's other clusters, another replica had its id. */
+  /**
+   * The ids of earlier clusters that had this replica as a member.
+   * In the folder's other clusters, another replica had its id.
+   */
   readonly before?: readonly string[];
   /** The file with the replica's latest saved state. */
   readonly state: string;

@@ -25,7 +25,8 @@ export const ALLOWED_IN_REALM: ReadonlySet<string> = new Set(
 );
 
 /**
- * The build also looks for globals that aren't part of JavaScript, because they deserve a better message than "not defined".
+ * The build also looks for globals that aren't part of JavaScript, because they deserve a better message than "not
+ * defined".
  * The bundler handles `require` itself.
  */
 const FORBIDDEN_IN_SOURCE = [
@@ -44,7 +45,9 @@ export function forbiddenSentence(name: string, why = DISAGREE): string {
   return `${name} is not available in a service: ${why}`;
 }
 
-/** The bundler renames the forbidden globals to these marks. Only the bundler can tell a global from a local variable. */
+/**
+ * The bundler renames the forbidden globals to these marks. Only the bundler can tell a global from a local variable.
+ */
 const MARKED = new Map(FORBIDDEN_IN_SOURCE.map(([name, why]) => [`bft_forbidden_${name.replace(".", "_")}`, { name, why }]));
 
 export const FORBIDDEN_MARKS: Readonly<Record<string, string>> = Object.fromEntries(

@@ -8,7 +8,10 @@ export interface Store {
   scan(from?: string, to?: string, limit?: number): readonly (readonly [key: string, value: string])[];
 }
 
-/** What an operation can access besides the store. All replicas pass the same values, except for `seq` in an unordered (fast) read. */
+/**
+ * What an operation can access besides the store.
+ * All replicas pass the same values, except for `seq` in an unordered (fast) read.
+ */
 export interface Context {
   /** The client's id. */
   readonly client: number;

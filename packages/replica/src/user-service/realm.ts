@@ -49,7 +49,8 @@ const HIDDEN = `[
 ]`;
 
 /**
- * A separate set of JavaScript globals, without anything that could differ between replicas. It stops mistakes, but not attacks.
+ * A separate set of JavaScript globals, without anything that could differ between replicas.
+ * It stops mistakes, but not attacks.
  */
 export class Realm {
   readonly #global: typeof globalThis;
@@ -156,7 +157,8 @@ export class Realm {
       const property = Object.getOwnPropertyDescriptor(prototype, name);
       if (!property?.writable || !property.configurable) continue;
       const { value, enumerable = false } = property;
-      // Skip the `constructor` of arrays and regular expressions, because a setter there would slow them down in the whole process.
+      // Skip the `constructor` of arrays and regular expressions, because a setter there would slow them down in the
+      // whole process.
       if (name === "constructor" && /Array|RegExp/.test((value as { readonly name: string }).name)) continue;
       const { get, set } = {
         get: () => value as unknown,

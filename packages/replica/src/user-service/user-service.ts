@@ -28,7 +28,10 @@ interface UserServiceOptions {
   /** The result of build.ts: a function that takes the meter and returns the module's exports. */
   readonly code: string;
   readonly defaultName: string;
-  /** Gets the messages of the JavaScript engine's errors. They differ between versions, so they can't be part of a result. */
+  /**
+   * Gets the messages of the JavaScript engine's errors.
+   * They differ between versions, so they can't be part of a result.
+   */
   readonly onEngineError?: ((message: string) => void) | undefined;
 }
 

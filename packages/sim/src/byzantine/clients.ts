@@ -145,7 +145,10 @@ const TURN_MS = 240;
 /** The useless requests must end, because a replica might not catch up while the cluster is busy. */
 const REQUESTS_MAX = 400;
 
-/** A backup runs a timer only for its oldest request. So while a useless request is the oldest, the primary can ignore other clients. */
+/**
+ * A backup runs a timer only for its oldest request.
+ * So while a useless request is the oldest, the primary can ignore other clients.
+ */
 function accomplice(context: ClientLiarContext): ClientBehaviour {
   const { random, replicas, window } = context;
   const floods = random.chance(0.5);

@@ -75,7 +75,8 @@ export const COMMON_LIES = {
           if (truth === null || places.length === 0) return effect;
           const payload = withBytesAt(truth.payload, random.pick(places), random.pick(EDGE_BYTES));
           const decoded = protocol.codec.decode(payload);
-          // Receivers decode `payload` themselves and ignore `message`. So if the payload is unreadable, the true message can stay.
+          // Receivers decode `payload` themselves and ignore `message`.
+          // So if the payload is unreadable, the true message can stay.
           const message = decoded.ok ? decoded.message : truth.message;
           const signed = { ...truth, kind: message.kind, message, payload, signature: ports.sign(payload) };
           return { ...effect, signed } as Effect<MessageBase>;
@@ -170,7 +171,10 @@ function toSome(liar: Liar, what: "proposals" | "votes", count: () => number): B
   });
 }
 
-/** Delays each message by 50% to 95% of a timeout that the liar is running. The other replicas probably use the same timeouts. */
+/**
+ * Delays each message by 50% to 95% of a timeout that the liar is running.
+ * The other replicas probably use the same timeouts.
+ */
 function lastMoment(liar: Liar): Behaviour {
   const { random } = liar;
   const running = new Map<string, number>();
@@ -225,7 +229,10 @@ function falseEnd(liar: Liar): Behaviour {
 
 type Place = Readonly<{ from: number; to: number }>;
 
-/** Finds the unsigned integers in CBOR (RFC 8949), at any depth. Stops at an item that is cut off or has no definite length. */
+/**
+ * Finds the unsigned integers in CBOR (RFC 8949), at any depth.
+ * Stops at an item that is cut off or has no definite length.
+ */
 export function integersIn(payload: Uint8Array): readonly Place[] {
   const places: Place[] = [];
   let at = 0;

@@ -1,4 +1,6 @@
-/** A message of the cluster's protocol. `kind` is its name, such as `prepare`. To print messages, see docs/byzantine.md. */
+/**
+ * A message of the cluster's protocol. `kind` is its name, such as `prepare`. To print messages, see docs/byzantine.md.
+ */
 export interface Message {
   readonly kind: string;
   readonly [field: string]: unknown;
@@ -18,7 +20,8 @@ export interface Liar {
 }
 
 /**
- * Your own lie. The replica calls this function for each message that it wants to send, once for each receiver. Return what to
- * send instead: another message, an array of messages, or null to send nothing. Return undefined to tell the truth.
+ * Your own lie. The replica calls this function for each message that it wants to send, once for each receiver.
+ * Return what to send instead: another message, an array of messages, or null to send nothing.
+ * Return undefined to tell the truth.
  */
 export type Lie = (message: Message, to: number | "client", liar: Liar) => Message | readonly Message[] | null | undefined;

@@ -21,7 +21,10 @@ import { signAs } from "../world/keys.js";
 export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
 type Ids = readonly ReplicaId[];
 
-/** Turns an honest replica's effects into a liar's effects. An effect that stays true must be returned as the same object. */
+/**
+ * Turns an honest replica's effects into a liar's effects.
+ * An effect that stays true must be returned as the same object.
+ */
 export type Behaviour<M extends MessageBase = MessageBase> = (input: Input<M>, honest: Effects<M>) => Effects<M>;
 
 /** A liar has only its own key, so it can't forge signatures. */
@@ -129,7 +132,10 @@ export function replicaIds(count: number): Ids {
   return range(count) as ReplicaId[];
 }
 
-/** The returned function prepends the first and the latest request of its earlier calls. It returns null while it knows none. */
+/**
+ * The returned function prepends the first and the latest request of its earlier calls.
+ * It returns null while it knows none.
+ */
 export function withOldRequests<T>(): (requests: readonly T[]) => readonly T[] | null {
   let [first, last]: (T | undefined)[] = [];
   return (requests) => {

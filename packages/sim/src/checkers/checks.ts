@@ -14,17 +14,23 @@ const ENDS_LIFE = kinds("started", "crashed", "disk-lost", "cluster-entered");
 const EVEN_OF_LIARS = kinds("broke", "behaves", "client-behaves", "client-restarted");
 
 /**
- * Runs all checkers on one trace. In a live trace, each replica's events must be in the same order as that replica's effects.
+ * Runs all checkers on one trace.
+ * In a live trace, each replica's events must be in the same order as that replica's effects.
  * Before each `sent` or `replied` event, the replica's earlier records must already be durable.
  */
 export class Checks {
   readonly #knowledge: Knowledge;
-  /** Only the first broken rule is reported, so simple rules come first. List a new rule in cli/src/check/trace.ts, too. */
+  /**
+   * Only the first broken rule is reported, so simple rules come first. List a new rule in cli/src/check/trace.ts, too.
+   */
   readonly #checkers: readonly Checker[];
   readonly #byKind = new Map<EventKind, Checker[]>();
   /** Each replica's events since it last sent a message. A crash can still undo them. */
   readonly #held = new Map<number, TraceEvent[]>();
-  /** The highest sequence number in each replica's replies. A replica replies only after writing, so executions up to here are durable. */
+  /**
+   * The highest sequence number in each replica's replies.
+   * A replica replies only after writing, so executions up to here are durable.
+   */
   readonly #replied = new Map<number, number>();
 
   constructor(facts: ClusterFacts, further: readonly ((knowledge: Knowledge) => Checker)[] = []) {

@@ -10,7 +10,10 @@ const LOSSES_MAX = 1_000;
 /** With more than f liars, a correct replica can fetch a wrong state, and then break these rules. */
 const REST_ON_AGREEMENT: ReadonlySet<Rule> = new Set(["two-checkpoints", "two-replies"]);
 
-/** No rule of `bft evidence` convicts a correct replica. After a disk loss, some rules don't apply to it (docs/evidence.md). */
+/**
+ * No rule of `bft evidence` convicts a correct replica.
+ * After a disk loss, some rules don't apply to it (docs/evidence.md).
+ */
 export function evidence(knowledge: Knowledge): Checker {
   /** A signature is valid for only one cluster, so a replica counts as a new signer in each cluster. */
   const signerOf = (replica: number, losses = 0) =>
@@ -37,10 +40,11 @@ export function evidence(knowledge: Knowledge): Checker {
     const signer = signerOf(signed.signer, lost.get(signed.signer));
     const recent = sinceDiskLoss.add({ ...signed, signer });
     const hidden = found?.rule === "hidden-certificate";
-    // A correct replica forgets its view-changes and new-views with its disk. So compare them only with messages since the last loss.
+    // A correct replica forgets its view-changes and new-views with its disk.
+    // So compare them only with messages since the last loss.
     if (kind === "commit") return hidden ? recent : found;
-    // One exception: even after a loss, a view-change must not hide an earlier commit. The replica abstains until a stable checkpoint
-    // covers its earlier commits.
+    // One exception: even after a loss, a view-change must not hide an earlier commit.
+    // The replica abstains until a stable checkpoint covers its earlier commits.
     return hidden ? found : recent;
   }
 

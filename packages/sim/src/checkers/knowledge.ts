@@ -5,7 +5,9 @@ import { acceptancesOf, Votes, votesIn } from "./votes.js";
 
 type Size = Pick<ClusterFacts, "replicas" | "faults">;
 
-/** Each change of the members begins a new cluster, with higher sequence numbers and views than the previous cluster. */
+/**
+ * Each change of the members begins a new cluster, with higher sequence numbers and views than the previous cluster.
+ */
 interface Cluster extends Size {
   /** The size that a quorum should have. A protocol with a bug might use another size. */
   readonly quorum: number;
@@ -120,7 +122,8 @@ export class Knowledge {
         this.#epochs.set(event.seq, event.epoch);
         return;
       case "disk-lost":
-        // A replica that loses its disk can forget changes of the members. It then reports again which cluster it is in.
+        // A replica that loses its disk can forget changes of the members.
+        // It then reports again which cluster it is in.
         this.#starts.delete(event.replica);
         return;
       case "cluster-entered":
@@ -166,7 +169,8 @@ export class Knowledge {
 }
 
 /**
- * With too many liars, this checker holds its first violation back until the end of the run, so that other checkers can find a more serious one.
+ * With too many liars, this checker holds its first violation back until the end of the run, so that other checkers can
+ * find a more serious one.
  */
 export function deferred(knowledge: Knowledge, ...rule: Parameters<typeof checkerOf>): Checker {
   const checker = checkerOf(...rule);

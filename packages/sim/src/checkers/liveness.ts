@@ -9,19 +9,26 @@ const LAG_MS = 1_000;
 const LAG_SHARE = 1 / 200;
 
 /**
- * How many ms a replica may be behind at the end of a recovery. Some lag must be allowed, because a lying client can keep the
- * cluster busy forever. The lag grows with the time limit `withinMs`, because both must be longer over slow links.
+ * How many ms a replica may be behind at the end of a recovery.
+ * Some lag must be allowed, because a lying client can keep the cluster busy forever.
+ * The lag grows with the time limit `withinMs`, because both must be longer over slow links.
  */
 export function lagMsOf(withinMs: number): number {
   return Math.min(withinMs / 8, Math.max(LAG_MS, withinMs * LAG_SHARE));
 }
 
-/** Clients submit requests until the end. Only those submitted before this share of the time limit has passed need an answer. */
+/**
+ * Clients submit requests until the end.
+ * Only those submitted before this share of the time limit has passed need an answer.
+ */
 const OLD_SHARE = 3 / 4;
 
 const NEW_REPLICA = { up: true, view: 0, executed: 0, abstaining: false };
 
-/** Soon after the faults end, the running correct replicas catch up, and correct clients get their answers (§4.5.2, TOCS '02 §4.3.2). */
+/**
+ * Soon after the faults end, the running correct replicas catch up, and correct clients get their answers (§4.5.2, TOCS
+ * '02 §4.3.2).
+ */
 export function liveness(knowledge: Knowledge): Checker {
   const open = new Map<number, Map<number, Invoked>>();
   const states = new Map<number, typeof NEW_REPLICA>();
@@ -30,8 +37,9 @@ export function liveness(knowledge: Knowledge): Checker {
   let cause = "the network healed";
   let lagMs = LAG_MS;
   /**
-   * `latest` is the highest executed sequence number. At most once per `lagMs`, it is copied to `recent`, at the time `since`. The old
-   * `recent` then becomes `due`. So `due` is at least `lagMs` old, and every replica must have reached it.
+   * `latest` is the highest executed sequence number.
+   * At most once per `lagMs`, it is copied to `recent`, at the time `since`. The old `recent` then becomes `due`.
+   * So `due` is at least `lagMs` old, and every replica must have reached it.
    */
   const highest = { latest: 0, recent: 0, due: 0, since: 0 };
 
@@ -60,7 +68,8 @@ export function liveness(knowledge: Knowledge): Checker {
     const { replicas, start } = knowledge.cluster;
     const members = new Set([...healed.core, ...joined]);
     const core = ascending(members).filter((id) => id < replicas && !knowledge.lies(id));
-    // `core` has the correct replicas that must recover. Without a quorum of them, the protocol promises no progress (§3).
+    // `core` has the correct replicas that must recover.
+    // Without a quorum of them, the protocol promises no progress (§3).
     if (core.length < knowledge.quorum) return null;
     const report = (what: string, replicas: readonly number[], seq: number | null = null) => {
       return { what: `${what} The replicas that must make progress: ${core.map(describe).join("; ")}.`, replicas, seq };

@@ -85,7 +85,10 @@ export function exactlyOnce(): Checker {
 
 /** An operator's order that the replicas have refused must also fail if it is repeated (core/src/service-code.ts). */
 export function finalRefusals(): Checker {
-  /** For each version of the code, the sequence number of the operator's "final" marker. Only refusals after that marker are final. */
+  /**
+   * For each version of the code, the sequence number of the operator's "final" marker.
+   * Only refusals after that marker are final.
+   */
   const finals = new Map<string, number>();
   const refused = new Map<string, number>();
 
@@ -160,7 +163,8 @@ export function answered(knowledge: Knowledge): Checker {
       if (entry?.executed) return contradiction(claim, entry.executed);
       const right = entry?.replies.some((each) => (!entry.isOrdered || each.seq === seq) && sameResults(each.results, results));
       if (right === true || entries.forgot(client, timestamp)) return null;
-      // No correct replica has sent this answer yet. But one still might, if the trace is inexact or if more than f replicas lie.
+      // No correct replica has sent this answer yet.
+      // But one still might, if the trace is inexact or if more than f replicas lie.
       if (!knowledge.knowsWhatCameBefore || knowledge.tooManyLiars) {
         if (entry?.isOrdered) entry.accepted = claim;
         return null;

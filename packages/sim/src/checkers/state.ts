@@ -40,7 +40,8 @@ export function monotone(knowledge: Knowledge): Checker {
 
   return checkerOf("monotone", {
     started({ replica, abstaining, view, lowWaterMark, lastExecuted }) {
-      // A replica that hasn't got the state with which its cluster began has never voted there. So it, too, may start from zero.
+      // A replica that hasn't got the state with which its cluster began has never voted there.
+      // So it, too, may start from zero.
       if (abstaining || lastExecuted < knowledge.startOf(replica)) known.delete(replica);
       return [raise(replica, "view", view), raise(replica, "low", lowWaterMark), raise(replica, "executed", lastExecuted)];
     },
@@ -58,18 +59,21 @@ export function monotone(knowledge: Knowledge): Checker {
     "view-change-started": ({ replica, view }) => raise(replica, "view", view),
     "view-entered": ({ replica, view }) => raise(replica, "view", view),
     sent({ replica, statement }) {
-      // A crash might have erased the `view-change-started` event, but the message shows that the replica reached this view.
+      // A crash might have erased the `view-change-started` event, but the message shows that the view was reached.
       if (statement.kind === "view-change") marksOf(replica).view = Math.max(marksOf(replica).view, statement.newView);
     },
   });
 }
 
-/** All states that correct replicas sign, stabilize or install at one sequence number are equal (§4.3, TOCS '02 §5.3). */
+/**
+ * All states that correct replicas sign, stabilize or install at one sequence number are equal (§4.3, TOCS '02 §5.3).
+ */
 export function checkpointEquality(knowledge: Knowledge): Checker {
   const firsts = slotMap<{ readonly replica: number; readonly stateDigest: string }>();
 
   function compare(replica: number, { seq, stateDigest }: { seq: number; stateDigest: string }, verb: string): Finding | null {
-    // A new cluster begins at the `seq` at which the old one ended, but with another digest. So its first state is stored at `seq + 0.5`.
+    // A new cluster begins at the `seq` at which the old one ended, but with another digest.
+    // So its first state is stored at `seq + 0.5`.
     const isFirst = seq > 0 && seq === knowledge.startOf(replica);
     const first = getOrCreate(firsts, isFirst ? seq + 0.5 : seq, () => ({ replica, stateDigest }));
     if (first.stateDigest === stateDigest) return null;
@@ -111,7 +115,8 @@ export function boundedMemory(knowledge: Knowledge, boundsOf: (facts: ClusterFac
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     broke({ replica, error }) {
-      // The simulator makes a user's program lie by giving it false inputs (program/lies/false-world.ts). It may crash on those.
+      // The simulator makes a user's program lie by giving it false inputs (program/lies/false-world.ts).
+      // It may crash on those.
       if (knowledge.lies(replica) && error.startsWith("ProgramError")) return null;
       const who = knowledge.lies(replica) ? `the liar ${replica}` : `replica ${replica}`;
       return { what: `${who} stopped because of a bug: ${error.replace(/^ProgramError: /, "")}`, replicas: [replica], seq: null };
@@ -132,8 +137,9 @@ export function failed(knowledge: Knowledge): Checker {
 }
 
 /**
- * Some reasons to refuse a message prove that its sender is faulty (core/src/replication/explanations.ts). They must never hit a correct
- * sender. The rule is off if the sender is uncertain: liars can relay messages, and live traces don't verify senders.
+ * Some reasons to refuse a message prove that its sender is faulty (core/src/replication/explanations.ts).
+ * They must never hit a correct sender.
+ * The rule is off if the sender is uncertain: liars can relay messages, and live traces don't verify senders.
  */
 export function refusals(knowledge: Knowledge): Checker {
   if (!knowledge.facts.exactOrder) return checkerOf("refusals", {});
@@ -141,7 +147,8 @@ export function refusals(knowledge: Knowledge): Checker {
     dropped({ replica, from, message, reason }) {
       const why = knowledge.protocol.explanations.reasons[reason];
       if (why?.kind !== "fault" || !from.startsWith("replica") || knowledge.hadLiars) return null;
-      // In a protocol that `own/host` runs, the kind `own` stands for all of the protocol's messages, so it tells the user nothing.
+      // In a protocol that `own/host` runs, the kind `own` stands for all of the protocol's messages, so it tells the
+      // user nothing.
       const kind = message === "own" ? "" : ` (${message})`;
       return finding(replica, `refused a message of the correct ${from}${kind}, because ${why.words}`);
     },

@@ -2,14 +2,17 @@ import { getOrCreate, range } from "@bft/core";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, list, type Timing } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
-/** The longest wait for an answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout. */
+/**
+ * The longest wait for an answer (docs/maintainers/patience.md). Each view change after the first doubles the timeout.
+ */
 export function longestWaitMs(timing: Timing, viewChanges: number): number {
   const { faults, viewChangeTimeoutMs, statusIntervalMs, clientRetryMs, serviceMs } = timing;
   let wait = clientRetryMs + serviceMs;
   for (let liar = 0; liar < faults; liar++) {
     const timeoutMs = viewChangeTimeoutMs * 2 ** Math.max(0, viewChanges + liar - 1);
-    // A backup gives up on its primary after four timeouts, rounded up to whole status intervals. Time in which the backup is
-    // behind doesn't count. A lying primary can keep the backup behind for half of the time, so the wait can be twice as long.
+    // A backup gives up on its primary after four timeouts, rounded up to whole status intervals.
+    // Time in which the backup is behind doesn't count.
+    // A lying primary can keep the backup behind for half of the time, so the wait can be twice as long.
     wait += 2 * (4 * timeoutMs + 2 * statusIntervalMs);
     // The next liar starts its view just before the timeout.
     if (liar > 0) wait += timeoutMs;
@@ -58,7 +61,10 @@ export function boundedWait({ facts }: Knowledge): Checker {
   return { ...checker, observe: (event) => checker.observe(event) ?? checker.finish(event.at) };
 }
 
-/** If messages arrive in time, no correct primary is replaced. But Raft can need several elections to find a leader (§5.2). */
+/**
+ * If messages arrive in time, no correct primary is replaced.
+ * But Raft can need several elections to find a leader (§5.2).
+ */
 export function needlessViewChange(knowledge: Knowledge): Checker {
   const { facts, viewWord } = knowledge;
   if (!facts.calm && facts.timing === null) return checkerOf("needless-view-change", {});

@@ -127,7 +127,10 @@ export function acceptancesOf(votes: Votes, ofPrefixes: boolean) {
     return [...byView.keys()].some((view) => countStored(view, leaderOf(view), seq) >= quorum);
   }
 
-  /** The proposal for `seq` that was chosen before `view`, ignoring epochs below `epoch`. The leader of `view` must propose it again. */
+  /**
+   * The proposal for `seq` that was chosen before `view`, ignoring epochs below `epoch`.
+   * The leader of `view` must propose it again.
+   */
   function chosenBefore(seq: number, view: number, { quorum, epoch }: { readonly quorum: number; readonly epoch: number }) {
     for (const [earlier, { "pre-prepare": proposals }] of votes.views(seq)) {
       if (earlier >= view || epochOf(earlier) < epoch) continue;

@@ -1,7 +1,9 @@
 import type { Claimed, MessageBase, Own, PackedCertificate, Protocol, Signed } from "@bft/core";
 import { mapFields, toHex } from "@bft/core";
 
-/** PBFT's lists of signed votes. For correct code, it makes no difference which replicas of a quorum have signed them. */
+/**
+ * PBFT's lists of signed votes. For correct code, it makes no difference which replicas of a quorum have signed them.
+ */
 const PROOFS: ReadonlySet<string> = new Set(["prepares", "commits", "checkpoints", "viewChanges"]);
 
 /**
@@ -34,7 +36,10 @@ export function contentsOf({ plain, codec }: Protocol, merges = true): (value: u
     return "requests" in value && "digest" in value ? `batch ${value.digest}` : fields(value);
   }
 
-  /** Includes what the votes in the message's certificates say, because two votes for the same thing can carry different proofs. */
+  /**
+   * Includes what the votes in the message's certificates say, because two votes for the same thing can carry different
+   * proofs.
+   */
   function messageIn({ message }: Signed): string {
     const { certificates = [] } = message as Partial<Own>;
     const votes = certificates.map(({ payloads }) => textOf(new Set(payloads.map(voteIn))));
@@ -58,7 +63,10 @@ function unordered(texts: Iterable<string>): string {
   return `{${[...texts].sort().join()}}`;
 }
 
-/** The signer is `signer` in a message, `signerId` in a certificate's vote, and `from` in a message that a protocol has stored. */
+/**
+ * The signer is `signer` in a message, `signerId` in a certificate's vote, and `from` in a message that a protocol has
+ * stored.
+ */
 function signerOf(value: object): unknown {
   const { signer, signerId = signer?.id, from = signerId } = value as Partial<Signed> & { signerId?: number; from?: number };
   return from;
@@ -66,7 +74,9 @@ function signerOf(value: object): unknown {
 
 export type Vote = Claimed<MessageBase>;
 
-/** The votes of a quorum. If `isQuorum` is false, it is a single message whose signer matters, such as a pre-prepare. */
+/**
+ * The votes of a quorum. If `isQuorum` is false, it is a single message whose signer matters, such as a pre-prepare.
+ */
 export type Proof = { readonly votes: readonly Vote[]; readonly isQuorum: boolean };
 
 type Packed = Pick<PackedCertificate, "payloads" | "votes">;

@@ -4,7 +4,10 @@ import { isPublic, type Message, type Said } from "./messages.js";
 import type { Cause } from "./processes.js";
 import type { Replicas, State, Step } from "./replicas.js";
 
-/** A condition holds if any of its `ways` holds. A way holds if the messages in its `bits` were sent, and all its `parts` hold. */
+/**
+ * A condition holds if any of its `ways` holds.
+ * A way holds if the messages in its `bits` were sent, and all its `parts` hold.
+ */
 interface Condition {
   readonly id: number;
   readonly ways: readonly Way[];
@@ -119,7 +122,10 @@ export function graphOf(replicas: Replicas, correct: readonly number[]) {
   }
 }
 
-/** Begins with few roles, and splits them until all states of a role have the same moves to the same roles (bisimulation). */
+/**
+ * Begins with few roles, and splits them until all states of a role have the same moves to the same roles
+ * (bisimulation).
+ */
 function rolesOf(moves: Moves): ReadonlyMap<State, Role> {
   let ids = new Map<State, number>();
   for (let count = -1; ; ) {

@@ -17,7 +17,10 @@ export interface Message extends Arrival, Topic {
 /** What a message says, whoever signs it. */
 export interface Content {
   readonly bySigner: readonly Message[];
-  /** The same content can be backed by different votes. For each set of votes, this has one message that was really sent. */
+  /**
+   * The same content can be backed by different votes.
+   * For each set of votes, this has one message that was really sent.
+   */
   readonly forms: Map<string, { readonly signed: Signed; readonly proofs: readonly Proof[] }>;
   /** False if the content appears only inside other messages. */
   isSent: boolean;
@@ -56,7 +59,10 @@ export function messagesOf(processes: Processes) {
     });
   }
 
-  /** Notes what a correct replica sends. Returns the message, and the messages inside it that the same replica has signed. */
+  /**
+   * Notes what a correct replica sends.
+   * Returns the message, and the messages inside it that the same replica has signed.
+   */
   function say({ signed, receivers }: Words): readonly Said[] {
     const { id } = signed.signer;
     const proofs = proofsIn(processes.protocol, signed.message);
@@ -77,7 +83,8 @@ export function messagesOf(processes: Processes) {
   }
 
   /**
-   * Lists all sets of votes that can form this proof: in a quorum, any replica that honestly casts the same vote in some run will do.
+   * Lists all sets of votes that can form this proof: in a quorum, any replica that honestly casts the same vote in
+   * some run will do.
    * Call this after `findSteps`, which finds those replicas.
    */
   function choicesFor(proof: Proof): Choices {

@@ -17,7 +17,10 @@ export type Arrival = Extract<Cause, { readonly kind: "message" }>;
 /** A message, and the replicas that can get it, as bits. */
 export type Words = Readonly<{ signed: Signed; receivers: number }>;
 
-/** A proposal's `topic` is its view and sequence number. A vote's `topic` also has its kind, so it groups the votes of one quorum. */
+/**
+ * A proposal's `topic` is its view and sequence number.
+ * A vote's `topic` also has its kind, so it groups the votes of one quorum.
+ */
 export type Topic = Readonly<{ view: number; seq: number; isProposal: boolean; topic: string }>;
 
 export interface Live {
@@ -32,7 +35,10 @@ export type Effects = readonly (Effect | { readonly kind: "broke"; readonly erro
 export const START: Cause = { kind: "start" };
 export const RESTART: Cause = { kind: "start" };
 
-/** These kinds only repeat or confirm other messages. The search leaves them out, because it can deliver any message again. */
+/**
+ * These kinds only repeat or confirm other messages.
+ * The search leaves them out, because it can deliver any message again.
+ */
 const BACKGROUND: ReadonlySet<string> = new Set(["status", "request", "checkpoint", "reply", "last-session"]);
 
 export type Processes = ReturnType<typeof processesOf>;

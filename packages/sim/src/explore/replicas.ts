@@ -30,14 +30,19 @@ export interface Step {
   readonly before: State;
   readonly after: State;
   readonly requests: readonly Cause[];
-  /** Each of these sequences leads to this step. Only the last cause of a sequence has a visible effect (`isVisible`). */
+  /**
+   * Each of these sequences leads to this step. Only the last cause of a sequence has a visible effect (`isVisible`).
+   */
   readonly causes: (readonly Cause[])[];
   readonly restarts: number;
   readonly said: readonly Said[];
   readonly events: readonly Happening[];
 }
 
-/** `timers` has the timers that the inputs started. It is null if the inputs have a visible effect, or if the replica drops one. */
+/**
+ * `timers` has the timers that the inputs started.
+ * It is null if the inputs have a visible effect, or if the replica drops one.
+ */
 export type Outcome = { readonly steps: readonly Step[]; readonly timers: readonly string[] | null };
 
 type History = (readonly [Cause, Effects])[];
@@ -47,7 +52,10 @@ const TWINS_MAX = 300;
 
 export type Replicas = ReturnType<typeof replicasOf>;
 
-/** The states of single replicas, and the steps between them. A replica can restart after each step, so only its disk counts. */
+/**
+ * The states of single replicas, and the steps between them.
+ * A replica can restart after each step, so only its disk counts.
+ */
 export function replicasOf(plan: Plan, bound: Bound) {
   const processes = processesOf(plan);
   const { start, topicOf, eventsOf } = processes;
@@ -57,7 +65,10 @@ export function replicasOf(plan: Plan, bound: Bound) {
   const byEffects = new Map<string, Step | null>();
   const refused = new Map<string, boolean>();
   let twins = 0;
-  /** True if the protocol needs later numbers to decide the first one, as HotStuff does. The search then allows one number per view. */
+  /**
+   * True if the protocol needs later numbers to decide the first one, as HotStuff does.
+   * The search then allows one number per view.
+   */
   let isChained = false;
 
   const { machine } = start(0);
@@ -111,7 +122,8 @@ export function replicasOf(plan: Plan, bound: Bound) {
     if (twins++ < TWINS_MAX) compareTwin(before, requests, causes, effects);
     if (!isVisible(before.replica, effects))
       return { steps: [], timers: effects.some(({ kind }) => kind === "dropped") ? null : [...live.timers] };
-    // Many inputs have the same effects. Cache the step by its effects, so that the restarts in `stepAfter` run only once.
+    // Many inputs have the same effects.
+    // Cache the step by its effects, so that the restarts in `stepAfter` run only once.
     const name = `${before.id} ${requests === processes.requests} ${effects.flatMap(nameOf)}`;
     const step = getOrCreate(byEffects, name, () => stepAfter(before, requests, live, history));
     // The order of the requests matters only if the replica proposes something.
@@ -120,7 +132,10 @@ export function replicasOf(plan: Plan, bound: Bound) {
     return { steps: step === null ? [] : distinct([step, ...others]), timers: null };
   }
 
-  /** @throws RangeError if messages that arrive twice make a difference. The replica then remembers more than the search can see. */
+  /**
+   * @throws RangeError if messages that arrive twice make a difference.
+   * The replica then remembers more than the search can see.
+   */
   function compareTwin(before: State, requests: readonly Cause[], causes: readonly Cause[], effects: Effects): void {
     const twice = (all: readonly Cause[]) => all.flatMap((each): Cause[] => ("signed" in each ? [each, each] : [each]));
     const twin = effectsIn(historyOf(awake(before, twice(requests)), twice(causes)));

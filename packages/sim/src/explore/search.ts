@@ -23,7 +23,10 @@ export interface Progress {
   unconfirmed: number;
 }
 
-/** One state of the cluster: the disks of the correct replicas, and one bit in `said` for each message that they have sent. */
+/**
+ * One state of the cluster: the disks of the correct replicas, and one bit in `said` for each message that they have
+ * sent.
+ */
 export interface Cluster {
   readonly states: readonly State[];
   readonly said: bigint;
@@ -32,10 +35,16 @@ export interface Cluster {
 
 /** Whenever the number of states has grown by this factor, the simulator runs on from one state, to check liveness. */
 const SAMPLED_EVERY = 1.5;
-/** Checkers can raise false alarms, because the search ignores signers. It skips a finding that was false this many times. */
+/**
+ * Checkers can raise false alarms, because the search ignores signers.
+ * It skips a finding that was false this many times.
+ */
 const REFUTATIONS_MAX = 5;
 
-/** Combines the steps of single replicas into runs of the cluster, shortest first. Returns a run that breaks a rule, or null. */
+/**
+ * Combines the steps of single replicas into runs of the cluster, shortest first.
+ * Returns a run that breaks a rule, or null.
+ */
 function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Progress, Plan | null> {
   const graph = graphOf(replicas, plan.heal.core);
   const checkedSteps = new Set<Step | undefined>();
@@ -57,7 +66,8 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
       nextSample = count * SAMPLED_EVERY;
       if (failing(cluster, true) !== null) found = confirmed(cluster);
     }
-    // With more than f liars, the checkers of votes complain early. Search on, because a real disagreement is a better example.
+    // With more than f liars, the checkers of votes complain early.
+    // Search on, because a real disagreement is a better example.
     if (found !== null && plan.liars.length <= plan.faults) break;
   }
   return found;
@@ -97,7 +107,8 @@ function* search(plan: Plan, replicas: Replicas, counts: Progress): Generator<Pr
 }
 
 /**
- * Yields the cluster's state after each possible step, breadth first. Two states count as one if each replica has the same `Role` (graph.ts) in both.
+ * Yields the cluster's state after each possible step, breadth first.
+ * Two states count as one if each replica has the same `Role` (graph.ts) in both.
  * But the later state counts as new if it has further messages that make more steps possible (`missing`).
  */
 export function* clustersOf(graph: Graph): Generator<{ cluster: Cluster; depth: number; isNew: boolean }> {
@@ -141,7 +152,8 @@ function disagree(states: readonly State[]): boolean {
 }
 
 /**
- * Tries everything that can happen within one view, then within two, and so on. Returns the first run that breaks a rule, or null.
+ * Tries everything that can happen within one view, then within two, and so on.
+ * Returns the first run that breaks a rule, or null.
  * @throws RangeError if states of the protocol cannot be compared
  */
 export function* explore(pins: Pins, bound: Bound): Generator<Readonly<Progress>, Plan | null> {
@@ -175,8 +187,10 @@ function choicesOfLiars({ protocol, plan: { replicas }, bound }: Replicas): Prog
 type Taken = { readonly step: Step; readonly causes: readonly Cause[] };
 
 /**
- * Returns a plan that repeats a run of the search, or null if that is impossible. The search ignores who signed a certificate.
- * So the script uses the messages that the replicas really send in this run, and the liars build their messages from those.
+ * Returns a plan that repeats a run of the search, or null if that is impossible.
+ * The search ignores who signed a certificate.
+ * So the script uses the messages that the replicas really send in this run, and the liars build their messages from
+ * those.
  */
 export function scripted(plan: Plan, replicas: Replicas, run: readonly Taken[], hasRestarts: boolean): Plan | null {
   const { messages, protocol } = replicas;

@@ -5,7 +5,8 @@ import { isVisible, type Outcome, type Replicas, type State } from "./replicas.j
 
 /**
  * Finds all states and steps of each single replica, as if it could get every message of every run at any time.
- * Many of these steps are impossible in a cluster. But the search can then combine steps without running the real code again.
+ * Many of these steps are impossible in a cluster.
+ * But the search can then combine steps without running the real code again.
  */
 export function* findSteps(replicas: Replicas): Generator<void> {
   const updates = new Map<State, () => void>();
@@ -24,13 +25,19 @@ export function* findSteps(replicas: Replicas): Generator<void> {
 
 /** Returns a function that tries, in this state, the messages that have been found since its last call. */
 function attemptsIn(replicas: Replicas, state: State): () => void {
-  /** For each sequence of messages, the timers that it starts. Null if the sequence has a visible effect, or a message is dropped. */
+  /**
+   * For each sequence of messages, the timers that it starts.
+   * Null if the sequence has a visible effect, or a message is dropped.
+   */
   const timersAfter = new Map<string, readonly string[] | null>();
   /** The results of the real code. Sequences that differ only in their signers can share one. */
   const outcomes = new Map<string, Outcome>();
   /** How many messages each topic had at its last try. */
   const tried = new Map<string, number>();
-  /** Sequences after which the replica asks a question but saves nothing. A restart forgets it, so the answer must come in that step. */
+  /**
+   * Sequences after which the replica asks a question but saves nothing.
+   * A restart forgets it, so the answer must come in that step.
+   */
   const questions: (readonly Message[])[] = [];
   const hasTimers = state.view < replicas.firstView + replicas.bound.timeouts;
   if (hasTimers) for (const timer of replicas.awake(state).timers) outcomeOf([], timer);
@@ -67,7 +74,10 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
     return ((receivers >> state.replica) & 1) === 0;
   }
 
-  /** Whether to try sets that mix votes of different content. With many contents, a quick test with one vote of each decides. */
+  /**
+   * Whether to try sets that mix votes of different content.
+   * With many contents, a quick test with one vote of each decides.
+   */
   function countTogether(votes: readonly Message[]): boolean {
     const contents = distinct(votes.map(({ content }) => content));
     const signers = distinct(votes.map(({ signer }) => signer));
@@ -103,7 +113,8 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
   }
 
   /**
-   * Delivers these messages, unless a subset already has a visible effect. Then fires each timer that they start and no subset starts.
+   * Delivers these messages, unless a subset already has a visible effect.
+   * Then fires each timer that they start and no subset starts.
    * Returns true if the messages have no visible effect, so that more messages can follow.
    */
   function attempt(heard: readonly Message[]): boolean {
@@ -120,7 +131,8 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
 
   function outcomeOf(heard: readonly Message[], timer: string | null): Outcome {
     const causes = timer === null ? heard : [...heard, firingOf(timer)];
-    // In protocols that `core/src/own/host` runs, signers don't affect the outcome. In PBFT they do, because it sorts votes by signer.
+    // In protocols that `core/src/own/host` runs, signers don't affect the outcome.
+    // In PBFT they do, because it sorts votes by signer.
     const isAlike = heard.length > 1 && replicas.protocol.isHosted === true;
     const key = isAlike ? keyOf(heard.map(({ content }) => content.bySigner[0] as Message)) : keyOf(heard);
     const outcome = getOrCreate(outcomes, `${key} ${timer}`, () => replicas.attempt(state, causes));
@@ -130,7 +142,8 @@ function attemptsIn(replicas: Replicas, state: State): () => void {
 
   /** Whether all these votes together have a visible effect. If not, the caller need not try their subsets. */
   function causeAnything(votes: readonly Message[], proposal: readonly Message[] = []): boolean {
-    // Hosted protocols keep each replica's latest vote. `votes` is grouped by content, so in one pass each content gets its turn.
+    // Hosted protocols keep each replica's latest vote.
+    // `votes` is grouped by content, so in one pass each content gets its turn.
     // PBFT keeps each replica's first vote. So it needs one pass for each content, in which that content comes first.
     const firsts = replicas.protocol.isHosted === true ? [null] : new Set(votes.map(({ content }) => content));
     return [...firsts].some((first) => {

@@ -11,7 +11,10 @@ import { extend, planFor, withScript } from "./plan.js";
 import type { Cause, Live, Processes, Topic, Words } from "./processes.js";
 import { arrivalOf, firingOf, processesOf, RESTART, run, START, saidIn, signedBy } from "./processes.js";
 
-/** The share of runs that the ordinary simulator continues without faults, to check that the clients then get their answers. */
+/**
+ * The share of runs that the ordinary simulator continues without faults, to check that the clients then get their
+ * answers.
+ */
 const CONTINUED = 0.1;
 const TOPICS_PER_TURN_MAX = 4;
 
@@ -111,7 +114,10 @@ function walked(processes: Processes, random: Random) {
     return topics > 0;
   }
 
-  /** Delivers up to a quorum of votes of one kind for a random slot, and a proposal before or after. Stops at the first visible effect. */
+  /**
+   * Delivers up to a quorum of votes of one kind for a random slot, and a proposal before or after.
+   * Stops at the first visible effect.
+   */
   function hear(actor: Actor, readable: readonly Sent[]): void {
     const { topic } = random.pick(readable);
     const about = topic.split(" ").slice(0, 2).join(" ");

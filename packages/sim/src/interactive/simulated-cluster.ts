@@ -53,7 +53,10 @@ export class SimulatedCluster {
     this.obey(order);
   }
 
-  /** A `Change` of the members takes effect only when the cluster has agreed on it. @throws RangeError if the protocol lacks the order's lie */
+  /**
+   * A `Change` of the members takes effect only when the cluster has agreed on it.
+   * @throws RangeError if the protocol lacks the order's lie
+   */
   obey(order: Order | Change): void {
     for (const deed of this.#deedsOf(order)) {
       this.world.carryOut(deed);

@@ -11,7 +11,10 @@ export type LinearizabilityVerdict =
   | {
       readonly verdict: "violated";
       readonly part: string;
-      /** A minimal set of requests that violates linearizability. Answers that came after the first wrong one are left out. */
+      /**
+       * A minimal set of requests that violates linearizability.
+       * Answers that came after the first wrong one are left out.
+       */
       readonly offending: History;
       readonly explanation: string;
     }
@@ -27,7 +30,10 @@ interface CheckOptions {
 /** This many steps take from a few seconds to a minute. */
 export const STEPS_MAX = 5_000_000;
 
-/** Checks whether a service that runs one request at a time could have given these answers (Herlihy & Wing '90). Never throws. */
+/**
+ * Checks whether a service that runs one request at a time could have given these answers (Herlihy & Wing '90).
+ * Never throws.
+ */
 export function checkHistory(history: History, { service, initial = null, budget }: CheckOptions): LinearizabilityVerdict {
   const flaw = flawOf(history);
   if (flaw !== null) {

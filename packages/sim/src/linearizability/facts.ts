@@ -64,7 +64,10 @@ const BUILT_IN: Readonly<Record<string, Partial<ServiceFacts>>> = {
   },
 };
 
-/** All idempotency keys count as this one key of the store. They depend on each other, because a new one can displace an old one. */
+/**
+ * All idempotency keys count as this one key of the store.
+ * They depend on each other, because a new one can displace an old one.
+ */
 const MEMORY = "\0once";
 
 export function factsOf(service: Service): ServiceFacts {
@@ -111,7 +114,10 @@ function changesNothing(operation: string, result: OperationResult | null): bool
   return read.word !== "set";
 }
 
-/** A value doesn't matter if no request reads or compares it. So all writes of such values to one key become the same write. */
+/**
+ * A value doesn't matter if no request reads or compares it.
+ * So all writes of such values to one key become the same write.
+ */
 function alike(history: History): History {
   const used = usesIn(history.map(exchange));
   if (used.everything) return history;
@@ -158,7 +164,8 @@ function exchangeOf({ operations, results }: HistoryOperation): Exchange | null 
     const { key } = read;
     const use = (value: string | null) => {
       uses.push({ key, value });
-      // An earlier request must have written the value, unless this request has no answer, or has already touched `key` itself.
+      // An earlier request must have written the value, unless this request has no answer, or has already touched `key`
+      // itself.
       if (result !== null && !met.has(key)) needs.push({ key, value });
     };
     switch (read.word) {

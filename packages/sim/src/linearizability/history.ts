@@ -26,7 +26,8 @@ export function answered(operation: HistoryOperation): operation is Answered {
 }
 
 /**
- * Returns what honest clients saw. Times are positions in the trace, because many events happen in the same millisecond.
+ * Returns what honest clients saw.
+ * Times are positions in the trace, because many events happen in the same millisecond.
  * @param after leaves out the requests that the state at this sequence number already reflects
  */
 export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
@@ -35,8 +36,8 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const liars = new Set<number>();
   const reflected = new Set<HistoryOperation>();
   /**
-   * When a client first got an answer with a `seq` above `after`. Requests invoked later are never left out: if one of them gets an older
-   * answer, the check must see that violation.
+   * When a client first got an answer with a `seq` above `after`.
+   * Requests invoked later are never left out: if one of them gets an older answer, the check must see that violation.
    */
   let firstLater = Number.POSITIVE_INFINITY;
   let place = 0;
@@ -53,7 +54,8 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
         break;
       }
       case "fell-back": {
-        // The client repeats a read with a new timestamp. For the client's user, it is still the same request (TOCS '02 §5.1.3).
+        // The client repeats a read with a new timestamp.
+        // For the client's user, it is still the same request (TOCS '02 §5.1.3).
         const request = open.get(`${event.client} ${event.from}`);
         open.delete(`${event.client} ${event.from}`);
         if (request === undefined) break;

@@ -11,7 +11,10 @@ export interface Beginning {
   readonly root: State;
 }
 
-/** The order in which the replicas executed the requests. It need not be trusted: if it is wrong, `explains` returns false. */
+/**
+ * The order in which the replicas executed the requests.
+ * It need not be trusted: if it is wrong, `explains` returns false.
+ */
 export class ExecutedOrder {
   readonly #batches = new Map<number, readonly OrderedRequest[]>();
   #last = 0;
@@ -25,7 +28,10 @@ export class ExecutedOrder {
     this.#last = Math.max(this.#last, seq);
   }
 
-  /** The first sequence number after the last gap, or null if nothing was executed. Deleting old trace files can leave gaps. */
+  /**
+   * The first sequence number after the last gap, or null if nothing was executed.
+   * Deleting old trace files can leave gaps.
+   */
   get first(): number | null {
     let first = this.#last;
     while (this.#batches.has(first - 1)) first -= 1;
@@ -59,13 +65,19 @@ function explains(executed: readonly OrderedRequest[], history: History, model: 
   const reads = [...left.values()].filter(answered).sort((a, b) => a.invoked - b.invoked);
   if (!reads.every(({ readOnly }) => readOnly)) return false;
 
-  /** For each position, when the first request from there on was answered. A request invoked later must follow that position. */
+  /**
+   * For each position, when the first request from there on was answered.
+   * A request invoked later must follow that position.
+   */
   const earliestAnswer = new Float64Array(executed.length + 1).fill(Number.POSITIVE_INFINITY);
   for (let position = executed.length - 1; position >= 0; position--)
     earliestAnswer[position] = Math.min(earliestAnswer[position + 1] as number, entries[position]?.returned ?? Infinity);
 
   let begun = 0;
-  /** The reads that can take effect now, because every ordered request that must precede them has run. Earliest answer first. */
+  /**
+   * The reads that can take effect now, because every ordered request that must precede them has run.
+   * Earliest answer first.
+   */
   let waiting: readonly Answered[] = [];
   let state = model.initial;
 

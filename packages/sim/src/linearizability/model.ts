@@ -11,7 +11,9 @@ type Request = Pick<HistoryOperation, "client" | "operations"> & { readonly seq?
 
 export type Model = ReturnType<typeof modelOf>;
 
-/** The sequential specification is the service itself: an answer is correct if the service gives it in the same state. */
+/**
+ * The sequential specification is the service itself: an answer is correct if the service gives it in the same state.
+ */
 export function modelOf(service: Service, initial: State = null) {
   const store = new MerkleStore();
   const ordered = new PrefixStore(store, "s/");
@@ -31,7 +33,8 @@ export function modelOf(service: Service, initial: State = null) {
       const { readOnly } = request;
       // Releases give different answers when asked for the version of the code, so accept any answer.
       const results = request.operations[0] === CODE_VERSION_OPERATION ? null : request.results;
-      // Replicas try to answer a read-only request from their current state. If that fails, it becomes an ordinary request.
+      // Replicas try to answer a read-only request from their current state.
+      // If that fails, it becomes an ordinary request.
       if (readOnly && results !== null && sameResults(run(before, request, true).results, results)) return before;
       const right = run(before, request);
       return results === null || sameResults(right.results, results) ? right.state : "illegal";

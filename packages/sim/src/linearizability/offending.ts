@@ -34,7 +34,8 @@ export function smallestOffending(history: History, facts: ServiceFacts, fails: 
   /** Removes chunks of decreasing size (Zeller's delta debugging). */
   function thin(): void {
     for (let size = Math.ceil(kept.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
-      // Requests with `usesValuesOf` can depend on each other, so they can only be removed together. Sorting puts them into one chunk.
+      // Requests with `usesValuesOf` can depend on each other, so they can only be removed together.
+      // Sorting puts them into one chunk.
       const uses = (request: HistoryOperation) => Number((facts.exchange(request)?.usesValuesOf.length ?? 0) > 0);
       const candidates = kept.toSorted((a, b) => uses(b) - uses(a));
       for (let i = 0; i < candidates.length; i += size) {

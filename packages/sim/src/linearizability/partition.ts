@@ -2,7 +2,10 @@ import { distinct, groupBy } from "@bft/core";
 import { type ServiceFacts, together } from "./facts.js";
 import { clipped, type History, type HistoryOperation } from "./history.js";
 
-/** Requests that have to be ordered together. A history is linearizable if and only if all its parts are (Herlihy & Wing '90). */
+/**
+ * Requests that have to be ordered together.
+ * A history is linearizable if and only if all its parts are (Herlihy & Wing '90).
+ */
 export interface Part {
   readonly name: string;
   readonly operations: History;
@@ -43,8 +46,8 @@ function touchedBy({ operations }: HistoryOperation, facts: ServiceFacts) {
 }
 
 /**
- * A pending request can affect an answer only if both requests touch the same group of keys. The returned function names the
- * groups that a request touches. Null means any key.
+ * A pending request can affect an answer only if both requests touch the same group of keys.
+ * The returned function names the groups that a request touches. Null means any key.
  */
 export function groupsBy(pending: History, facts: ServiceFacts): (request: HistoryOperation) => readonly string[] | null {
   const keysOf = (request: HistoryOperation) => {

@@ -15,8 +15,8 @@ interface PendingKind {
 }
 
 /**
- * Yields sequences of pending requests after which `wanted` gets its answer. Each request must bring the result closer to that
- * answer, so the search misses some sequences.
+ * Yields sequences of pending requests after which `wanted` gets its answer.
+ * Each request must bring the result closer to that answer, so the search misses some sequences.
  */
 export function* runsTo(
   wanted: Answered,
@@ -30,7 +30,8 @@ export function* runsTo(
     return model.run(state, request, readOnly);
   };
   const missingIn = (state: State) => distance(run(state, wanted, wanted.readOnly).results, wanted.results);
-  // Try first the requests that bring the result closest to the answer. If the answer is a sum, small requests can then add the rest.
+  // Try first the requests that bring the result closest to the answer.
+  // If the answer is a sum, small requests can then add the rest.
   const ranked = kinds
     .map((kind) => ({ kind, missing: missingIn(run(before, kind.request).state) }))
     .sort((a, b) => a.missing - b.missing)

@@ -25,7 +25,10 @@ export interface Furthest {
   readonly stuck: Answered;
 }
 
-/** A pending (unanswered) request has just been ordered. The next request must reveal it, that is, behave differently because of it. */
+/**
+ * A pending (unanswered) request has just been ordered.
+ * The next request must reveal it, that is, behave differently because of it.
+ */
 interface Unobserved {
   readonly kind: number;
   readonly before: State;
@@ -40,7 +43,10 @@ interface Position {
 }
 
 interface Step extends Position {
-  /** The moves of this step: the chosen ones, and then all requests without an effect whose answers were correct after them. */
+  /**
+   * The moves of this step: the chosen ones, and then all requests without an effect whose answers were correct after
+   * them.
+   */
   readonly made: readonly number[];
   /** The highest move of an answered request so far, or -1. */
   readonly highest: number;
@@ -51,18 +57,21 @@ interface Step extends Position {
 }
 
 /**
- * A `guess` uses the answers to choose which pending requests took effect. It can find an order where a complete search would take
- * forever, but a failed guess proves nothing. An `explanation` takes longer than a `verdict`, because nothing is pruned.
+ * A `guess` uses the answers to choose which pending requests took effect.
+ * It can find an order where a complete search would take forever, but a failed guess proves nothing.
+ * An `explanation` takes longer than a `verdict`, because nothing is pruned.
  */
 type Purpose = "verdict" | "guess" | "explanation";
 
 /**
- * Looks for an order of requests that explains every answer (Wing & Gong '93), and remembers dead ends (Lowe '17). To save steps:
+ * Looks for an order of requests that explains every answer (Wing & Gong '93), and remembers dead ends (Lowe '17).
+ * To save steps:
  *
  * - A request without an effect is ordered as soon as its answer is correct.
  * - A pending request is ordered only if the next request reveals the pending request's effect.
  * - If several pending requests are identical, the oldest one is ordered first.
- * - At first, the search never orders two pending requests in a row. If that fails, it allows two, then three, and so on.
+ * - At first, the search never orders two pending requests in a row.
+ *   If that fails, it allows two, then three, and so on.
  */
 export function search(model: Model, history: History, facts: ServiceFacts, budget: Budget, purpose: Purpose = "verdict"): Found {
   const timeline = timelineOf(history, facts);
@@ -71,7 +80,10 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   /** How many times each move was made. For an answered request, this is at most 1. */
   const made = requests.map(() => 0);
   const pruner = purpose === "explanation" ? null : prunerOf(model, timeline, facts, made);
-  /** The remaining answered requests in order of invocation, as a ring (Lowe '17). `end` is between the last and the first. */
+  /**
+   * The remaining answered requests in order of invocation, as a ring (Lowe '17).
+   * `end` is between the last and the first.
+   */
   const end = invoked.length;
   const next = Int32Array.from({ length: end + 1 }, (_, i) => (i + 1) % (end + 1));
   const previous = Int32Array.from({ length: end + 1 }, (_, i) => (i + end) % (end + 1));
@@ -155,7 +167,8 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
 
   function enter(state: State, last: Unobserved | null, chosen: readonly number[]): void {
     const taken = takeEffectless(state);
-    // A request in `taken` had a wrong answer before the pending request `last`. So it has revealed the effect of `last`.
+    // A request in `taken` had a wrong answer before the pending request `last`.
+    // So it has revealed the effect of `last`.
     const unobserved = taken.length > 0 ? null : last;
     const all = [...chosen, ...taken];
     // Only answered requests count. They have the numbers below `end`.
@@ -241,7 +254,10 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     previous[next[move] as number] = move;
   }
 
-  /** Identifies the set of moves made so far. To stay short, the key lists `highest` and the lower moves that were not made. */
+  /**
+   * Identifies the set of moves made so far.
+   * To stay short, the key lists `highest` and the lower moves that were not made.
+   */
   function keyFor(highest: number): string {
     let key = String(highest);
     for (let at = next[end] as number; at < highest; at = next[at] as number) key += `,${at}`;
@@ -265,7 +281,10 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
   }
 }
 
-/** True if the dead end `dead` allowed every move that `now` allows. If both have the same state, `now` is a dead end, too. */
+/**
+ * True if the dead end `dead` allowed every move that `now` allows.
+ * If both have the same state, `now` is a dead end, too.
+ */
 function covers(dead: Unobserved | null, now: Unobserved | null): boolean {
   if (dead === null) return true;
   // `now` allows fewer moves if it has more pending requests in a row, or if they touch more groups of keys.

@@ -4,7 +4,8 @@ import { answered, type History, type HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 
 /**
- * Numbers the requests for the search, which calls these numbers moves. Answered requests come first, in order of invocation.
+ * Numbers the requests for the search, which calls these numbers moves.
+ * Answered requests come first, in order of invocation.
  * Pending requests, which have no answer, follow. Identical pending requests form a kind, and share a number.
  */
 export function timelineOf(history: History, facts: ServiceFacts) {

@@ -46,7 +46,9 @@ export class Cores {
   }
 }
 
-/** A job calls `spend` with its processor time. After that time, the returned function carries out the job's effects. */
+/**
+ * A job calls `spend` with its processor time. After that time, the returned function carries out the job's effects.
+ */
 type Job = () => () => void;
 
 export interface Hardware {
@@ -131,21 +133,26 @@ export class Computer {
 }
 
 /**
- * Processor time in microseconds. `hashKb` is added for each KiB that is hashed, and `kb` for each KiB that is sent or received.
+ * Processor time in microseconds.
+ * `hashKb` is added for each KiB that is hashed, and `kb` for each KiB that is sent or received.
  * A replica spends `step` on each message or timer, and `execute` on each operation.
  */
 export type Costs = Readonly<Record<keyof typeof COST_PROFILES.native, number>>;
 
 /**
  * These costs are fixed, so that results are the same on every machine.
- * `native` models a replica in a fast language, which signs about as fast as libsodium. With `free`, computing takes no time.
+ * `native` models a replica in a fast language, which signs about as fast as libsodium.
+ * With `free`, computing takes no time.
  */
 export const COST_PROFILES = {
   native: { sign: 17, verify: 43, hash: 0.5, hashKb: 0.6, step: 6, receive: 10, send: 8, kb: 1, execute: 3 },
   free: { sign: 0, verify: 0, hash: 0, hashKb: 0, step: 0, receive: 0, send: 0, kb: 0, execute: 0 },
 } as const;
 
-/** All receivers of a message get the same array object, so its digest is cached. Each replica is still charged the time to hash it. */
+/**
+ * All receivers of a message get the same array object, so its digest is cached.
+ * Each replica is still charged the time to hash it.
+ */
 const digests = new WeakMap<Uint8Array, Digest>();
 
 export function meteredPorts(self: Principal, costs: Costs, computer: Computer, isTrusted: boolean): Ports {

@@ -27,12 +27,18 @@ export interface Figures {
   readonly megabitsOut: number;
   readonly messages: number;
   readonly lies?: number;
-  /** The faults that happened, such as `kill 2 @3500ms`. `missed` counts planned faults that did not, because no replica matched. */
+  /**
+   * The faults that happened, such as `kill 2 @3500ms`.
+   * `missed` counts planned faults that did not, because no replica matched.
+   */
   readonly caused?: readonly string[];
   readonly missed?: number;
   /** True if the run ended before the cluster had recovered from a crash. */
   readonly unfelt?: boolean;
-  /** The answered operations in each slice of time. The planned duration has `SLICES` slices, and an extended run has more. */
+  /**
+   * The answered operations in each slice of time.
+   * The planned duration has `SLICES` slices, and an extended run has more.
+   */
   readonly timeline: readonly number[];
 }
 
@@ -46,9 +52,15 @@ export const SLICES = 100;
 /** The warm-up and plots use steps of several slices. Replicas answer in batches, so single slices vary too much. */
 export const SLICES_IN_STEP = 5;
 
-/** The load is too high if latency grows by more than this many milliseconds per millisecond of the run, with 95% confidence. */
+/**
+ * The load is too high if latency grows by more than this many milliseconds per millisecond of the run, with 95%
+ * confidence.
+ */
 const GROWTH_MAX = 0.05;
-/** A cluster keeps up only if it answers this share of the requests. It is below 1, because the last requests are always still open. */
+/**
+ * A cluster keeps up only if it answers this share of the requests.
+ * It is below 1, because the last requests are always still open.
+ */
 const ANSWERED_MIN = 0.8;
 
 function latencyOf(answers: readonly MeasuredAnswer[]): Latency | null {
@@ -79,7 +91,8 @@ export function figuresOf(observer: Observer, replicas: readonly Used[], message
   const later = measured.filter(({ atMs }) => atMs >= endMs / 2);
   const growth = slopeAtLeast(later.map(({ atMs, dueMs }) => [dueMs, atMs - dueMs]));
   const wanted = "rate" in load ? load.rate * seconds : 0;
-  // Late answers to requests from the warm-up could push the throughput above the offered load. `share` caps it at that load.
+  // Late answers to requests from the warm-up could push the throughput above the offered load.
+  // `share` caps it at that load.
   const share = wanted > 0 ? Math.min(1, wanted / measured.length) : 1;
   const answered = sumOf(timeline);
   const most = (of: (replica: Used) => number) => Math.max(...replicas.map(of)) / endMs;
@@ -121,7 +134,8 @@ const CALM_AT_END = 1 / 2;
 /**
  * Collects a run's answers and faults. Extends the run until the cluster has recovered from each crash.
  * If the leader crashes, the run lasts until the replicas follow a new leader.
- * If leaders take turns, any crash delays requests at the dead replica's next turn. So the run lasts until that turn is over.
+ * If leaders take turns, any crash delays requests at the dead replica's next turn.
+ * So the run lasts until that turn is over.
  */
 export class Observer {
   readonly answers: MeasuredAnswer[] = [];
@@ -169,7 +183,10 @@ export class Observer {
     }
   }
 
-  /** Yields the next time to look at the cluster, until the planned time is over and clients get answers again after each crash. */
+  /**
+   * Yields the next time to look at the cluster, until the planned time is over and clients get answers again after
+   * each crash.
+   */
   *untilFelt(now: () => number): Generator<number> {
     const { durationMs, replicas, viewChangeTimeoutMs: timeoutMs } = this.setting;
     const latestMs = durationMs + timeoutMs * (LONGEST_TAKEOVER + replicas * LONGEST_TURN);

@@ -17,7 +17,8 @@ export function bytesOf({ payload, attachment }: Signed): number {
 }
 
 /**
- * Models the TCP connections between all computers. A message waits for the sender's link, travels, and waits for the receiver's link.
+ * Models the TCP connections between all computers.
+ * A message waits for the sender's link, travels, and waits for the receiver's link.
  * Messages stay in order. A lost packet arrives two round trips late, because the sender first has to notice the loss.
  */
 export function linksOf({ roundTripMs, jitter, loss, replicas, load, seed }: Setting, scheduler: Scheduler) {

@@ -62,7 +62,10 @@ export function measuredReplica(config: ReplicaConfig, computer: Computer, world
     });
   }
 
-  /** Collects the messages that arrive while the replica is busy, so that `handOver` passes them to the helper cores together. */
+  /**
+   * Collects the messages that arrive while the replica is busy, so that `handOver` passes them to the helper cores
+   * together.
+   */
   function checkLater(input: MessageInput): void {
     unchecked.push(input);
     if (unchecked.length === 1) computer.run(handOver);

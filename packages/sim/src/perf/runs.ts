@@ -65,7 +65,8 @@ export function visitRuns(experiment: Experiment, part: Part, visit: (run: Run) 
   const runAt = (index: number, name = experiment.faults[0].name) =>
     visit({ ...part, faults: name, load: { clients: load.clients, rate: RATES[Math.max(0, index)] as number } });
   // These are indexes in `RATES`. The cluster kept up with `best`, but not with `high`.
-  // The search begins low and doubles the rate. It avoids high rates, because an overloaded cluster resends a lot and simulates slowly.
+  // The search begins low and doubles the rate.
+  // It avoids high rates, because an overloaded cluster resends a lot and simulates slowly.
   let [best, high, next] = [-1, RATES.length, START];
   while (high - best > 1) {
     tried.push(next);

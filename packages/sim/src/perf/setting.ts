@@ -8,7 +8,10 @@ export interface Setting {
   readonly replicas: number;
   /** The round trips between all regions. Replicas and clients are assigned to the regions in turn. */
   readonly roundTripMs: readonly (readonly number[])[];
-  /** Both are shares from 0 to 1. Each delay grows by a random share of up to `jitter`. `loss` is the share of lost packets. */
+  /**
+   * Both are shares from 0 to 1. Each delay grows by a random share of up to `jitter`.
+   * `loss` is the share of lost packets.
+   */
   readonly jitter: number;
   readonly loss: number;
   /** The bandwidth of each replica in each direction, or null for no limit. */
@@ -29,7 +32,10 @@ export interface Setting {
   readonly seed: number;
 }
 
-/** `rate`: requests become due at random times, this many per second. `outstanding`: each client always has this many open requests. */
+/**
+ * `rate`: requests become due at random times, this many per second.
+ * `outstanding`: each client always has this many open requests.
+ */
 export type Load = { readonly clients: number } & ({ readonly rate: number } | { readonly outstanding: number });
 
 export function faultsOf(protocol: string, replicas: number): number {

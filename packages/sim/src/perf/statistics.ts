@@ -1,6 +1,9 @@
 import { sum } from "@bft/core";
 
-/** Returns how many of the first values are warm-up, at most half of all. Uses the marginal standard error rule (White 1997). */
+/**
+ * Returns how many of the first values are warm-up, at most half of all.
+ * Uses the marginal standard error rule (White 1997).
+ */
 export function warmUpOf(values: readonly number[]): number {
   let [best, shortest] = [Number.POSITIVE_INFINITY, 0];
   let [count, total, squares] = [0, 0, 0];
@@ -16,7 +19,10 @@ export function warmUpOf(values: readonly number[]): number {
   return shortest;
 }
 
-/** Fits a line to the points. Returns the lower end of its slope's 95% confidence interval, or 0 if there are too few points. */
+/**
+ * Fits a line to the points.
+ * Returns the lower end of its slope's 95% confidence interval, or 0 if there are too few points.
+ */
 export function slopeAtLeast(points: readonly (readonly [x: number, y: number])[]): number {
   const x = meanOf(points.map(([a]) => a));
   const y = meanOf(points.map(([, b]) => b));

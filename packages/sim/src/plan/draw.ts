@@ -11,7 +11,10 @@ import { viewsPlan } from "./views.js";
 
 const FUZZING: Pins = { ...NO_STOPS, slow: 0, clogs: 0, "client-cuts": 0, skew: 0, "lying-clients": 0 };
 
-/** In `twins` mode, seed 1 is the first scenario. @throws RangeError if the pinned options are invalid or incompatible */
+/**
+ * In `twins` mode, seed 1 is the first scenario.
+ * @throws RangeError if the pinned options are invalid or incompatible
+ */
 export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
   const own = simProtocolNamed(given.protocol ?? DEFAULT_PROTOCOL).pins?.(new Random(seed, "options of the protocol"), given);
   const pinned = { ...own, ...given };
@@ -35,7 +38,10 @@ export function drawPlan(seed: number, { like, ...given }: Pins): Plan {
   }
 }
 
-/** The option `like` always copies these options from the other seed, because they depend on each other, as `f` and `liars` do. */
+/**
+ * The option `like` always copies these options from the other seed, because they depend on each other, as `f` and
+ * `liars` do.
+ */
 const TOGETHER: ReadonlySet<OptionName> = new Set([
   "scene",
   "protocol",
@@ -71,7 +77,10 @@ export function twinsScenarios(rounds: number): number {
   return REPLICAS * SPLITS ** rounds;
 }
 
-/** A scenario of Twins (Bano et al., OPODIS '21): one of four replicas runs as two copies, and each round splits the cluster. */
+/**
+ * A scenario of Twins (Bano et al., OPODIS '21): one of four replicas runs as two copies, and each round splits the
+ * cluster.
+ */
 export function twinsPlan(index: number, rounds: number): Plan {
   const total = twinsScenarios(rounds);
   if (!Number.isSafeInteger(index) || index < 0 || index >= total)
@@ -91,7 +100,10 @@ export function twinsPlan(index: number, rounds: number): Plan {
   };
 }
 
-/** The bits of `choice` name the replicas of one group. The twin's second copy is always in the other, so that no split occurs twice. */
+/**
+ * The bits of `choice` name the replicas of one group.
+ * The twin's second copy is always in the other, so that no split occurs twice.
+ */
 function split(round: number, choice: number): Action[] {
   const away = range(REPLICAS).filter((replica) => ((choice >> replica) & 1) === 1);
   return at(round * ROUND_MS, away.length === 0 ? MEND : deedsOf({ kind: "partition", groups: [away] }, REPLICAS + 1));

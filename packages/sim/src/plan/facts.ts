@@ -9,8 +9,8 @@ export function factsOf(plan: Plan): ClusterFacts {
   const { checkpointInterval, clientWindow, batchOperationsMax, viewChangeTimeoutMs, statusIntervalMs } = settings;
   const liars = lyingReplicas(plan);
   const isQuick = 10 * network.delayMsMax <= viewChangeTimeoutMs && 4 * statusIntervalMs <= viewChangeTimeoutMs;
-  // With reordering, the request that a backup is timing can be the last that the primary orders. If ordering all open requests takes
-  // longer than the timeout, that backup rightly starts a view change.
+  // With reordering, the request that a backup is timing can be the last that the primary orders.
+  // If ordering all open requests takes longer than the timeout, that backup rightly starts a view change.
   const canTimeOut = network.reorder && workMsOf(plan) > viewChangeTimeoutMs;
   return {
     protocol,
@@ -48,7 +48,10 @@ function onlyHiccups({ actions, settings }: Plan): boolean {
   return begun === null && 5 * statusIntervalMs <= viewChangeTimeoutMs;
 }
 
-/** True if, apart from the plan's actions, no message is lost or late, all clocks are exact, and no correct replica stops. */
+/**
+ * True if, apart from the plan's actions, no message is lost or late, all clocks are exact, and no correct replica
+ * stops.
+ */
 function isTimely(plan: Plan): boolean {
   const { replicas, network, settings, heal } = plan;
   const allKeepRunning = (heal.trials ?? []).length === 0 && heal.core.length === replicas - lyingReplicas(plan).length;
@@ -61,7 +64,8 @@ const BATCH_DELAYS = 4;
 /** The longest time that the cluster needs for all requests that can be open at once. */
 function workMsOf({ replicas, clients, lyingClients, network, settings }: Plan): number {
   const { clientWindow, batchOperationsMax, pipelineDepth } = settings;
-  // A lying client can send each replica a full window of different requests. Most requests have at most three operations.
+  // A lying client can send each replica a full window of different requests.
+  // Most requests have at most three operations.
   const waiting = clientWindow * (clients + replicas * lyingClients.length);
   const perRound = pipelineDepth * Math.max(1, Math.floor(batchOperationsMax / 3));
   return BATCH_DELAYS * network.delayMsMax * (2 + Math.ceil(waiting / perRound));
@@ -72,7 +76,8 @@ function timingOf(plan: Plan): Timing | null {
   const { viewChangeTimeoutMs, statusIntervalMs, clientRetryMs } = settings;
   const liarsMax = protocolNamed(plan.protocol).toleratesLies ? faults : 0;
   const workMs = workMsOf(plan);
-  // The timeout must also cover status intervals: a replica that drops an early message gets it again only after its next status report.
+  // The timeout must also cover status intervals: a replica that drops an early message gets it again only after its
+  // next status report.
   const isQuick = 2 * workMs + 2 * statusIntervalMs <= viewChangeTimeoutMs;
   const hasFaults = plan.actions.some(({ kind }) => kind !== "submit");
   if (hasFaults || !isTimely(plan) || lyingReplicas(plan).length > liarsMax || !isQuick) return null;

@@ -8,7 +8,10 @@ const integer = (min: number, max: number) => numberIn("an integer", /^\d{1,9}$/
 const fraction = numberIn("a number", /^\d*\.?\d+$/, 0, 1);
 const flag = (text: string, name: string) => oneOf(["true", "false"])(text, name) === "true";
 
-/** The seed decides each option (options.ts), unless the user pins it. The order of this list affects which options `like` copies. */
+/**
+ * The seed decides each option (options.ts), unless the user pins it.
+ * The order of this list affects which options `like` copies.
+ */
 const OPTIONS = {
   mode: [
     "kind of simulation that a seed describes: random, twins, views, fuzz-small or fuzz-any",

@@ -17,13 +17,15 @@ export const CALM: Pins = { ...CORRECT_PROCESSES, ...GOOD_LINKS, slow: 0, skew: 
 const quietWith = (random: Random): Pins =>
   random.chance(0.5) ? CALM : { ...CALM, hiccups: 4, "timeout-ms": 1_000, "delay-ms": 10, trouble: 16_000, bursts: 0 };
 
-/** A scene is a combination of options that has exposed a bug, and that chance rarely finds. Pinned options override it. */
+/**
+ * A scene is a combination of options that has exposed a bug, and that chance rarely finds. Pinned options override it.
+ */
 const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> = {
   none: () => ({}),
 
   /**
-   * Tests fast reads. A liar makes replicas fall behind, and the only key has just two values. So replicas with different old states often
-   * send the same outdated reply.
+   * Tests fast reads. A liar makes replicas fall behind, and the only key has just two values.
+   * So replicas with different old states often send the same outdated reply.
    */
   "old-values"(random) {
     const workload = { service: "kv", clients: 8, requests: 200, bursts: 0, keys: 1, values: 2, gets: 0.7 };
@@ -33,7 +35,9 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...CALM, ...workload, ...cluster, ...faults };
   },
 
-  /** A checkpoint takes many steps, and messages are late. So missed batches can arrive while a replica fetches a state. */
+  /**
+   * A checkpoint takes many steps, and messages are late. So missed batches can arrive while a replica fetches a state.
+   */
   "slow-digest"() {
     const workload = { service: "kv", clients: 4, requests: 60, bursts: 0, gets: 0, bulk: 300 };
     const cluster = { f: 1, checkpoint: 2, pipeline: 4, batch: 300, window: 8, "timeout-ms": 1_000, digests: 1 };
@@ -41,14 +45,19 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...CALM, ...workload, ...cluster, ...network };
   },
 
-  /** Hundreds of slots are open when the view changes. So a replica that lost its disk can't fetch all batches at once. */
+  /**
+   * Hundreds of slots are open when the view changes. So a replica that lost its disk can't fetch all batches at once.
+   */
   "wide-window"() {
     const workload = { service: "kv", clients: 6, requests: 900, bursts: 0, keys: 1000, gets: 0 };
     const cluster = { f: 1, checkpoint: 128, pipeline: 256, batch: 1, window: 16, "timeout-ms": 200, digests: 200 };
     return { ...CALM, ...workload, ...cluster, "delay-ms": 10, crashes: 3, wipes: 1, trouble: 6_000 };
   },
 
-  /** Messages take longer than the timeout, so views change until the timeout has grown enough. The timeout must then stay long. */
+  /**
+   * Messages take longer than the timeout, so views change until the timeout has grown enough.
+   * The timeout must then stay long.
+   */
   "slow-links"(random) {
     const requests = random.pick([12, 40]);
     const workload = { service: "kv", clients: 2, requests, bulk: 0, keys: 60, gets: 0, "value-bytes": 300 };
@@ -67,7 +76,9 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...workload, ...cluster, ...links, healed: "busy", trials: random.pick([0, 2]) };
   },
 
-  /** Liars and their accomplices delay a client's requests. A cluster can prevent this only if messages arrive in time. */
+  /**
+   * Liars and their accomplices delay a client's requests. A cluster can prevent this only if messages arrive in time.
+   */
   starvation(random, { f = random.pick([1, 1, 1, 2]) }) {
     const accomplices = random.pick([0, 1, 1]);
     const workload = { clients: accomplices + random.pick([1, 3, 3]), requests: random.pick([20, 100]), bursts: 0, bulk: 0 };
@@ -88,7 +99,9 @@ function drawScene(seed: number, pins: Pins) {
 
 const noneIsPinned = (pins: Pins, ...names: OptionName[]) => names.every((name) => pins[name] === undefined);
 
-/** By default, seeds up to 200 lack these features, because test/mutants/seeds.json relies on the runs of those seeds. */
+/**
+ * By default, seeds up to 200 lack these features, because test/mutants/seeds.json relies on the runs of those seeds.
+ */
 const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
 const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
 const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
@@ -99,8 +112,8 @@ const often = (many: number) => [0, 0, 1, 2, many];
 const noise = (levels: readonly number[]) => (random: Random) => (random.chance(0.5) ? 0 : random.pick(levels));
 
 /**
- * Each option has its own random sequence, so pinning one changes only the options that depend on it. Most runs have many faults of
- * some kinds and none of the others. Such runs find more bugs than runs with a few faults of every kind.
+ * Each option has its own random sequence, so pinning one changes only the options that depend on it. Most runs have
+ * many faults of some kinds and none of the others. Such runs find more bugs than runs with a few faults of every kind.
  */
 export function drawOptions(seed: number, pins: Pins): PlanOptions {
   const quiet = new Random(seed, "quiet").chance(0.12);
@@ -111,7 +124,8 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     ...pins,
   };
   const { protocol = DEFAULT_PROTOCOL } = given;
-  // A protocol that tolerates only crashes guarantees nothing if there are liars. So it gets liars only if the user pins them.
+  // A protocol that tolerates only crashes guarantees nothing if there are liars.
+  // So it gets liars only if the user pins them.
   const { toleratesLies, hasFastReads, isHosted, replicasFor } = protocolNamed(protocol);
   // In a contested run, leaders change often: replicas crash, and messages take about as long as the timeouts.
   const contested = !quiet && new Random(seed, "contested").chance(toleratesLies ? 0.15 : 0.4);

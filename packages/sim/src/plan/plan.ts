@@ -30,7 +30,10 @@ export interface Plan {
   readonly network: NetworkPlan;
   /** Replicas that lie from the start. There can be more than `faults` of them, to show how safety breaks. */
   readonly liars: readonly { readonly replica: number; readonly behaviour: string }[];
-  /** Replicas that run as two copies with one key, and count as liars. The second copies have the ids from `replicas` on. */
+  /**
+   * Replicas that run as two copies with one key, and count as liars.
+   * The second copies have the ids from `replicas` on.
+   */
   readonly twins: Ids;
   readonly lyingClients: readonly { readonly client: number; readonly behaviour: string }[];
   /** Sorted by time. */
@@ -39,8 +42,8 @@ export interface Plan {
 }
 
 /**
- * The end of the faults. From `at` on, all links and the replicas in `core` work. Within `withinMs`, clients must get all answers,
- * and the core must catch up.
+ * The end of the faults. From `at` on, all links and the replicas in `core` work.
+ * Within `withinMs`, clients must get all answers, and the core must catch up.
  */
 export interface Heal {
   readonly at: number;
@@ -48,15 +51,23 @@ export interface Heal {
   readonly withinMs: number;
   /** By default, each client submits one or a few more requests. `busy` clients always have an open request. */
   readonly clients?: "idle" | "busy";
-  /** Replicas outside the core that keep running, but receive nothing. The other correct replicas outside the core stop. */
+  /**
+   * Replicas outside the core that keep running, but receive nothing. The other correct replicas outside the core stop.
+   */
   readonly deaf?: Ids;
-  /** Further faults. Each happens once the core has recovered from the previous one, and has its own limit of `withinMs`. */
+  /**
+   * Further faults.
+   * Each happens once the core has recovered from the previous one, and has its own limit of `withinMs`.
+   */
   readonly trials?: readonly Trial[];
   /** If true, replicas of the core can stay behind. */
   readonly answersOnly?: true;
 }
 
-/** After `wipe`, the replica restarts at once. After `kill`, it restarts when the others have recovered. A `blackout` hits all replicas. */
+/**
+ * After `wipe`, the replica restarts at once. After `kill`, it restarts when the others have recovered.
+ * A `blackout` hits all replicas.
+ */
 export type Trial = Readonly<{ kind: "wipe" | "kill"; replica: number } | { kind: "blackout" }>;
 
 type Pace = "checkpointInterval" | "pipelineDepth" | "clientWindow" | "viewChangeTimeoutMs" | "statusIntervalMs";
@@ -90,7 +101,10 @@ export interface NetworkPlan {
   readonly echo: number;
   /** If false, links preserve the order, as TCP does. */
   readonly reorder: boolean;
-  /** If true, a link loses every repetition of a message, so retransmissions don't help. Only repeated requests still arrive. */
+  /**
+   * If true, a link loses every repetition of a message, so retransmissions don't help.
+   * Only repeated requests still arrive.
+   */
   readonly once?: true;
 }
 
@@ -103,7 +117,10 @@ export type Deed = Readonly<
   | { kind: "crash" | "power-cut"; replica: number; effects: number; torn: number }
   /** A restart does nothing if the replica is up. While a replica is paused, its inputs wait. */
   | { kind: "restart" | "pause" | "resume" | "wipe"; replica: number }
-  /** The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after `ms`. */
+  /**
+   * The next correct replica that reaches `moment` crashes after `changes` more changes to its disk, and restarts after
+   * `ms`.
+   */
   | { kind: "ambush"; moment: (typeof MOMENTS)[number]; changes: number; torn: number; ms: number }
   | { kind: "damage"; replica: number; part: Part }
   /** The replica does not start with the others. This action is its first start. */

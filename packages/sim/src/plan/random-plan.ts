@@ -15,7 +15,10 @@ import { largestWork, nextWork } from "./workload.js";
 export const HEALED_WITHIN_MS = 240_000;
 /** The time limit is also at least this many message delays, which matters over slow links. */
 const HEALED_WITHIN_DELAYS = 200;
-/** Protocols that `own/host` runs get more time, because Tendermint begins each batch with short timeouts (line 54 of its algorithm). */
+/**
+ * Protocols that `own/host` runs get more time, because Tendermint begins each batch with short timeouts (line 54 of
+ * its algorithm).
+ */
 const HEALED_WITHIN_DELAYS_HOSTED = 500;
 
 /** @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
@@ -67,7 +70,10 @@ export function randomPlan(seed: number, pins: Pins): Plan {
   };
 }
 
-/** If many clients stay busy, a replica that fetches missed batches in such small answers never catches up. `healOf` avoids that case. */
+/**
+ * If many clients stay busy, a replica that fetches missed batches in such small answers never catches up.
+ * `healOf` avoids that case.
+ */
 const SMALL_ANSWER_BYTES = 1_000;
 const BUSY_CLIENTS_MAX = 3;
 
@@ -87,7 +93,8 @@ function healOf(draft: Draft): Heal {
   if (core.length === 0 || isOfUser(protocol)) return usual;
   const random = new Random(seed, "healing");
   const deaf = random.chance(0.3) ? without(correct, ...core) : [];
-  // Wiped replicas outside the core never join again, so they stay faulty. A trial may wipe another one only if f allows that.
+  // Wiped replicas outside the core never join again, so they stay faulty.
+  // A trial may wipe another one only if f allows that.
   const mayWipe = liars + without(wiped, ...core).length < f;
   const mayKill = core.length > protocolNamed(protocol).quorums(replicas, f).quorum;
   const kinds = mayWipe ? (["wipe", "wipe", "kill"] as const) : (["kill"] as const);
@@ -103,7 +110,10 @@ function healOf(draft: Draft): Heal {
   return { ...usual, ...(deaf.length > 0 && { deaf }), ...(trials.length > 0 && { trials }) };
 }
 
-/** Some lies need a view change or a state transfer, which rarely happen by chance. So half of the plans with such a lie force one. */
+/**
+ * Some lies need a view change or a state transfer, which rarely happen by chance.
+ * So half of the plans with such a lie force one.
+ */
 function staged(draft: Draft, pins: Pins) {
   const { seed, protocol, replicas, trouble, lying, correct } = draft;
   const events = lying.map(({ behaviour }) => behaviourOf(protocol, behaviour).occasion.needs);
@@ -120,7 +130,8 @@ function staged(draft: Draft, pins: Pins) {
     if (primary === undefined) return { draft, extra: [] };
     return { draft, extra: during(random.below(trouble / 3), kill(primary, random.below(12)), restart(primary)) };
   }
-  // A replica fetches a state only if the others have discarded the batches that it missed. Frequent checkpoints make them do so.
+  // A replica fetches a state only if the others have discarded the batches that it missed.
+  // Frequent checkpoints make them do so.
   const checkpoint = pins.checkpoint ?? new Random(seed, "staged checkpoint").pick([1, 2]);
   const changed = { ...draft, checkpoint, requests: pins.requests ?? Math.max(40, draft.requests) };
   if (correct.length === 0) return { draft: changed, extra: [] };
@@ -236,8 +247,8 @@ function powerFailure(random: Random, time: number, all: Ids, later: () => numbe
 }
 
 /**
- * Adds one of two tests to each blackout (a power cut of all replicas). In the first, a client writes just
- * before it and reads just after it. In the second, links fail beforehand, so that the power fails during a view change.
+ * Adds one of two tests to each blackout (a power cut of all replicas). In the first, a client writes just before it
+ * and reads just after it. In the second, links fail beforehand, so that the power fails during a view change.
  */
 function aroundBlackouts(draft: Draft, faults: readonly Action[]): Action[] {
   const { seed, replicas, clients, requests, "delay-ms": delayMs, "timeout-ms": timeoutMs, "retry-ms": retryMs } = draft;
@@ -275,7 +286,8 @@ function mishapsOf(draft: Draft, changes: readonly Action[]): Action[] {
   const soonAfter = (time: number) => Math.min(trouble, time + 1 + random.below(trouble / 5));
   const absent = without(correct, ...core);
   const some = absent.length > 0 ? absent : random.sample(correct, f);
-  // A crash-tolerant cluster on several machines waits for all replicas to start. So each late replica must start in the end.
+  // A crash-tolerant cluster on several machines waits for all replicas to start.
+  // So each late replica must start in the end.
   const mayBeLate = absent.length === 0 || protocolNamed(protocol).toleratesLies;
   // Until it has started, a replica counts as one of the f faulty ones.
   const late = mayBeLate && random.chance(0.7) ? some.slice(0, f - faulty.length) : [];
@@ -312,7 +324,10 @@ function hiccups(draft: Draft, work: readonly Action[]): Action[] {
   });
 }
 
-/** The operator orders two changes of the service's code, which can fail (world/clusters.ts). Clients also replay some of these orders. */
+/**
+ * The operator orders two changes of the service's code, which can fail (world/clusters.ts).
+ * Clients also replay some of these orders.
+ */
 function ordersOf({ seed, changes, clients, trouble }: Draft): readonly Action[] {
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
@@ -336,7 +351,8 @@ function changesOf({ seed, changes, mishaps, protocol, f, replicas, trouble, fau
     const smaller = replicasFor(now.f - 1);
     const mayShrink = now.f > 1 && faulty.filter((id) => id < smaller).length < now.f;
     const any = truthy<Change["kind"]>(["replace", "replace", now.f < FAULTS_MAX && "grow", mayShrink && "shrink"]);
-    // In a plan with mishaps, the cluster grows after it shrank, and the reverse. New replicas then reuse the ids of former members.
+    // In a plan with mishaps, the cluster grows after it shrank, and the reverse.
+    // New replicas then reuse the ids of former members.
     const back = truthy<Change["kind"]>([last === "shrink" && "grow", last === "grow" && mayShrink && "shrink"]);
     const kind = random.pick(mishaps > 0 && back.length > 0 ? back : any);
     last = kind;

@@ -11,8 +11,8 @@ import type { Ids, Plan } from "./plan.js";
 export type Draft = ReturnType<typeof withRoles>;
 
 /**
- * Draws the liars and these sets of replicas: `wiped` will lose their disks, `faulty` lie or are wiped, only `struck` suffer crashes and
- * broken links, and the `core` must recover after the faults.
+ * Draws the liars and these sets of replicas: `wiped` will lose their disks, `faulty` lie or are wiped, only `struck`
+ * suffer crashes and broken links, and the `core` must recover after the faults.
  */
 export function withRoles(seed: number, options: PlanOptions) {
   const { protocol, scene, f, replicas, clients, liars, behaviour } = options;
@@ -65,7 +65,10 @@ function coreOf(random: Random, options: PlanOptions, correct: Ids, wiped: Ids):
   return ascending(random.sample(firm, quorums(replicas, f).quorum));
 }
 
-/** Often makes the first liar the primary that its lie needs: replica 0 leads the first view, and replica 1 leads the next one. */
+/**
+ * Often makes the first liar the primary that its lie needs: replica 0 leads the first view, and replica 1 leads the
+ * next one.
+ */
 function withBestSeat(random: Random, protocol: ProtocolName, liars: Plan["liars"]): Plan["liars"] {
   const [first, ...others] = liars;
   if (first === undefined) return liars;

@@ -1,11 +1,17 @@
 import { getOrCreate } from "@bft/core";
 import { Random } from "../random.js";
 
-/** Seeds come in blocks of this size. Steering a seed uses only results from at least two blocks earlier, so threads rarely wait. */
+/**
+ * Seeds come in blocks of this size.
+ * Steering a seed uses only results from at least two blocks earlier, so threads rarely wait.
+ */
 const BLOCK = 64;
 const DRAWN = 8;
 
-/** Steers a search towards rare situations in which replicas drop messages. A steered seed copies options from a run that had one. */
+/**
+ * Steers a search towards rare situations in which replicas drop messages.
+ * A steered seed copies options from a run that had one.
+ */
 export class Steering {
   readonly situations = new Set<string>();
   readonly #from: number;
@@ -20,7 +26,9 @@ export class Steering {
     this.#steers = steers;
   }
 
-  /** Before it calls `choose(next)`, the caller must have passed all seeds below the returned one to `learn`, in order. */
+  /**
+   * Before it calls `choose(next)`, the caller must have passed all seeds below the returned one to `learn`, in order.
+   */
   needs(next: number): number {
     const block = Math.floor((next - this.#from) / BLOCK);
     return this.#from + (block - 1) * BLOCK;

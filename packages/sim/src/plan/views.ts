@@ -24,7 +24,10 @@ const CLUSTER: Pins = { scene: "none", clients: 4, checkpoint: 8, pipeline: 4, b
 const WORKLOAD: Pins = { service: "kv", bursts: 0, keys: 5, values: 0, gets: 0.25, "value-bytes": 0, steps: 0, healed: "few" };
 const LIMITS: Pins = { compact: true, "batch-bytes": 8_192, "answer-bytes": 1 << 20, digests: 200 };
 
-/** A long run whose only faults are f liars and perhaps a lying client. It shows whether the replicas' timeouts keep growing. */
+/**
+ * A long run whose only faults are f liars and perhaps a lying client.
+ * It shows whether the replicas' timeouts keep growing.
+ */
 function long(random: Random): Pins {
   const behaviour = random.pick(["silent", "habits", "ignore-client"]);
   const lies = { behaviour, "lying-clients": random.pick([0, 1]), "client-behaviour": "accomplice" };
@@ -32,9 +35,10 @@ function long(random: Random): Pins {
 }
 
 /**
- * In each view and phase, every replica hears only some of the others, but usually a quorum. So replicas make progress with different
- * knowledge, and leaders do not know what others have locked. Twins (Bano et al., OPODIS '21) and ByzzFuzz (Winter et al., OOPSLA '23)
- * also choose the links of each round. Everything else is quick, so a short run has many views.
+ * In each view and phase, every replica hears only some of the others, but usually a quorum.
+ * So replicas make progress with different knowledge, and leaders do not know what others have locked.
+ * Twins (Bano et al., OPODIS '21) and ByzzFuzz (Winter et al., OOPSLA '23) also choose the links of each round.
+ * Everything else is quick, so a short run has many views.
  */
 export function viewsPlan(seed: number, pins: Pins): Plan {
   const random = new Random(seed, "views");
@@ -42,12 +46,14 @@ export function viewsPlan(seed: number, pins: Pins): Plan {
   const f = pins.f ?? 1;
   // If clients ask only the leader, the leader is stable: it is replaced only if a request waits too long.
   const isStable = clientRules(quorums(replicasFor(f), f), "ordered").asks !== "all";
-  // Clients often retry early, because a restarted replica or a stable leader's backup learns of requests only from retries.
+  // Clients often retry early, because a restarted replica or a stable leader's backup learns of requests only from
+  // retries.
   const early = isStable ? { share: 0.9, ms: 50 } : { share: 0.4, ms: 20 };
   const retryMs = new Random(seed, "retries in views").chance(early.share) ? early.ms : 1_000;
   const size = { f, replicas: replicasFor(f), requests: isStable ? 24 : 16, "retry-ms": retryMs };
   const links = {
-    // Even this small delay lets requests reach the replicas in different orders, so correct leaders propose different batches.
+    // Even this small delay lets requests reach the replicas in different orders, so correct leaders propose different
+    // batches.
     "delay-ms": 2,
     "timeout-ms": random.pick(isStable ? [24, 40, 40, 100] : [24, 40, 200]),
     trouble: isStable ? 2_000 : 1_200,
@@ -81,7 +87,10 @@ function preferences({ clients, replicas }: Plan, random: Random): readonly Acti
   return range(clients).flatMap((client) => at(0, cutClient(client, ...some())));
 }
 
-/** Submits half of the requests `haste` times as early, to keep replicas busy. Moves a quarter to just before the faults end. */
+/**
+ * Submits half of the requests `haste` times as early, to keep replicas busy.
+ * Moves a quarter to just before the faults end.
+ */
 function retimed({ actions, heal, settings }: Plan, haste: number): readonly Action[] {
   return actions.map((each, index) => {
     if (each.kind !== "submit" || index % 4 === 1) return each;
@@ -108,9 +117,11 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
   return range(VIEWS).flatMap((view) => {
     const one = random.pick(correct);
     const lose = (message: string, from: Ids, to: Ids): Action => ({ at: 0, kind: "lose", message, from, to, view });
-    // Each replica in `to` misses one correct vote. It then reaches a quorum only if the liars vote like the correct replicas.
+    // Each replica in `to` misses one correct vote.
+    // It then reaches a quorum only if the liars vote like the correct replicas.
     const missing = (votes: string, to: Ids) => to.map((id) => lose(votes, [random.pick(othersOf(id))], [id]));
-    // Hides the last phase's votes from the liars. A liar that learns of a decision moves on, and tells no more lies about that batch.
+    // Hides the last phase's votes from the liars.
+    // A liar that learns of a decision moves on, and tells no more lies about that batch.
     const unaware = () => (hasTwoVotes && random.chance(0.7) ? [lose(lastVotes, othersOf(random.pick(correct)), lying)] : []);
     const divided = () => [...missing(lastVotes, correct), ...unaware()];
     const decidedByOne = () => [...missing(lastVotes, othersOf(one)), ...unaware()];
@@ -120,14 +131,16 @@ function losses({ protocol, replicas, liars }: Plan, random: Random, isStable: b
       ...(random.chance(0.5) ? divided() : unaware()),
     ];
     const witnessed = () => {
-      // The witness is usually cut off in the next view, so it must not lead that view. In most protocols, replica `view % n` leads.
+      // The witness is usually cut off in the next view, so it must not lead that view.
+      // In most protocols, replica `view % n` leads.
       witness = random.pick(othersOf((view + 1) % replicas));
       return [lose(firstVotes, all, othersOf(witness)), ...(random.chance(0.8) ? [lose(firstVotes, all, lying)] : [])];
     };
     const whole = () => [];
     const noProposal = () => [lose(proposal, all, random.chance(0.3) ? [one] : all)];
     const alone = () => [random.chance(0.5) ? lose(ANY_MESSAGE, all, [one]) : lose(ANY_MESSAGE, [one], all)];
-    // If the previous view locked a batch, often lose this view's proposal. A liar can then lead before that batch is proposed again.
+    // If the previous view locked a batch, often lose this view's proposal.
+    // A liar can then lead before that batch is proposed again.
     const isSilent = isLocked && random.chance(0.3);
     const absent = witness;
     witness = null;

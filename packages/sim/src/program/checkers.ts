@@ -6,7 +6,8 @@ import type { Knowledge } from "../checkers/knowledge.js";
 type Who = number;
 
 /**
- * A replica must not execute a request before a quorum has heard of it. Otherwise, the others could decide on another request (§4.2).
+ * A replica must not execute a request before a quorum has heard of it.
+ * Otherwise, the others could decide on another request (§4.2).
  * The checker can't read messages, so it assumes that each message carries everything that its sender had heard.
  */
 export function tooEarly(knowledge: Knowledge): Checker {
@@ -22,7 +23,9 @@ export function tooEarly(knowledge: Knowledge): Checker {
     known.set(request, (known.get(request) ?? 0) | who | (1 << replica));
   }
 
-  /** A liar can pass on everything that any replica knows, and even a request that no correct replica has received yet. */
+  /**
+   * A liar can pass on everything that any replica knows, and even a request that no correct replica has received yet.
+   */
   function everything(): ReadonlyMap<string, Who> {
     const all = new Map<string, Who>([...asked].map((request) => [request, 0]));
     for (const known of heard.values()) for (const [request, who] of known) all.set(request, (all.get(request) ?? 0) | who);

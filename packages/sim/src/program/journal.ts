@@ -47,7 +47,10 @@ export class Journal {
     this.#requests.add(request.id);
   }
 
-  /** Guesses the view, because the grader can't read messages. The first replica to mention a new request counts as the leader. */
+  /**
+   * Guesses the view, because the grader can't read messages.
+   * The first replica to mention a new request counts as the leader.
+   */
   spoke(replica: number, replicas: number, body: Json): void {
     if (this.#unmentioned.length === 0) return;
     const texts = new Set(found(body, (part) => typeof part === "string"));

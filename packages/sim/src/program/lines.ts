@@ -31,12 +31,17 @@ export function idOf({ client, timestamp }: RequestName): string {
   return `c${client}.${timestamp}`;
 }
 
-/** Any object with both `sig` and `from` counts as a signed line. So a program's own objects must not use both names. */
+/**
+ * Any object with both `sig` and `from` counts as a signed line. So a program's own objects must not use both names.
+ */
 export function isSigned(value: Json): value is JsonObject & { readonly from: Json; readonly sig: string } {
   return isObject(value) && typeof value["sig"] === "string" && value["from"] !== undefined;
 }
 
-/** True if a program could mistake the value for a line. `withMarks` removes `valid` from such values, so a liar can't fake it. */
+/**
+ * True if a program could mistake the value for a line.
+ * `withMarks` removes `valid` from such values, so a liar can't fake it.
+ */
 function looksLikeLine(value: JsonObject): boolean {
   return isSigned(value) || value["op"] !== undefined || value["body"] !== undefined;
 }

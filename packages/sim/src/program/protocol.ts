@@ -38,7 +38,10 @@ export function whyUnusable(program: Program): string | null {
 
 type ProgramCore = Protocol<ProgramMessage>;
 
-/** Random worlds keep the promises of docs/course/protocol.md: disks are never lost, and correct clients send one request at a time. */
+/**
+ * Random worlds keep the promises of docs/course/protocol.md: disks are never lost, and correct clients send one
+ * request at a time.
+ */
 function pinsFor({ replicasFor }: ProgramCore, random: Random, { f = random.pick([1, 1, 1, 2]) }: Pins): Pins {
   const requests = { service: "kv", clients: 1 + random.below(3), requests: random.pick([8, 20]), window: 1, batch: 1, bulk: 0 };
   const never = { "lying-clients": 0, "client-restarts": 0, wipes: 0, hiccups: 0, trials: 0 };

@@ -18,7 +18,10 @@ export interface Trouble {
   readonly liars?: Plan["liars"];
   readonly twins?: readonly number[];
   readonly happens?: readonly Action[];
-  /** The replicas that must keep the cluster working after `endsAt`. By default, all correct ones that the script doesn't leave dead. */
+  /**
+   * The replicas that must keep the cluster working after `endsAt`.
+   * By default, all correct ones that the script doesn't leave dead.
+   */
   readonly core?: readonly number[];
   /** The speed of each replica's clock: 2 is twice as fast as it should be. */
   readonly clockRates?: readonly number[];
@@ -45,7 +48,8 @@ export function worldOf(protocol: string, seed: number, trouble: Trouble): Plan 
     actions.findLast((each) => (each.kind === "crash" || each.kind === "restart") && each.replica === id);
   const alive = range(replicas).filter((id) => lastChange(id)?.kind !== "crash");
   const oneAtATime = { pipelineDepth: 1, batchOperationsMax: 1, clientWindow: 1 };
-  // Programs choose their own timeouts. A `viewChangeTimeoutMs` of 1 turns off the checkers that judge how long programs wait.
+  // Programs choose their own timeouts.
+  // A `viewChangeTimeoutMs` of 1 turns off the checkers that judge how long programs wait.
   const times = { viewChangeTimeoutMs: 1, statusIntervalMs: 200, clientRetryMs: retryMs, clockRates };
   return {
     ...quiet,

@@ -12,7 +12,10 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   /** The first lie is the default. */
   readonly lies: readonly Lie<M>[];
   readonly checkers: readonly ((knowledge: Knowledge) => Checker)[];
-  /** The most that a correct replica keeps in memory, whatever others send. `leadersMax` bounds the number of leaders so far. */
+  /**
+   * The most that a correct replica keeps in memory, whatever others send.
+   * `leadersMax` bounds the number of leaders so far.
+   */
   readonly bounds: (facts: ClusterFacts, leadersMax: number) => Retained;
   /** Options of all random plans, unless the user has chosen other values. */
   readonly pins?: (random: Random, pinned: Pins) => Pins;
@@ -27,7 +30,10 @@ export interface SimProtocol<M extends MessageBase = MessageBase> {
   /** Random plans leave out faults that can't affect this protocol. */
   readonly canHappen?: (action: Action) => boolean;
   readonly begin?: (plan: Plan) => void;
-  /** Calls `repeat` to run the latest plan again, and says what the replicas did differently. Deterministic replicas don't need this. */
+  /**
+   * Calls `repeat` to run the latest plan again, and says what the replicas did differently.
+   * Deterministic replicas don't need this.
+   */
   readonly whyDifferent?: (repeat: () => void) => string | null;
   /** Ends the programs that the replicas of a run have started. */
   readonly end?: () => void;

@@ -27,7 +27,10 @@ export interface Submission {
   readonly by: string | null;
   readonly operations: readonly string[];
   readonly as: string | null;
-  /** The step waits for an answer, which must come (`now`), must not come (`none`) or can come (`maybe`). `later` doesn't wait. */
+  /**
+   * The step waits for an answer, which must come (`now`), must not come (`none`) or can come (`maybe`).
+   * `later` doesn't wait.
+   */
   readonly answer: "now" | "none" | "maybe" | "later";
   /** The result that the request's last operation must have, or must not have. */
   readonly gives: { readonly kind: "any" } | { readonly kind: "value" | "not"; readonly value: string | null };
@@ -43,7 +46,10 @@ export interface Entry {
   readonly say: string | null;
   /** What was done or observed, such as `replica 0 is killed`. */
   readonly did: string;
-  /** `done` means that the step expected nothing. `skipped` means that the step needs a lie, but this run leaves the lies out. */
+  /**
+   * `done` means that the step expected nothing.
+   * `skipped` means that the step needs a lie, but this run leaves the lies out.
+   */
   readonly verdict: "done" | "held" | "failed" | "skipped";
   /** Says what was expected and what happened instead, or quotes a checker. */
   readonly why: string | null;

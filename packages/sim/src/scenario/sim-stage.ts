@@ -8,7 +8,9 @@ import type { Answer, Judgement, Stage } from "./scenario.js";
 const CHANGE_WITHIN_MS = 30_000;
 const CHANGE_LOOK_MS = 25;
 
-/** A simulated cluster, whose time passes only during `wait`. The same options and steps always cause the same events. */
+/**
+ * A simulated cluster, whose time passes only during `wait`. The same options and steps always cause the same events.
+ */
 export class SimStage implements Stage {
   readonly protocol: ProtocolName;
   readonly #cluster: SimulatedCluster;
@@ -75,7 +77,8 @@ export class SimStage implements Stage {
 
   #follow(event: TraceEvent): void {
     if (event.kind !== "invoked" && event.kind !== "answered") return;
-    // A client submits its requests in order, so an `invoked` event belongs to its first request that has no timestamp yet.
+    // A client submits its requests in order, so an `invoked` event belongs to its first request that has no timestamp
+    // yet.
     const timestamp = event.kind === "invoked" ? null : event.timestamp;
     const request = this.#requests.find((each) => each.client === event.client && each.timestamp === timestamp);
     if (request === undefined) return;

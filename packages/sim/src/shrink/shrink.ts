@@ -17,7 +17,10 @@ export interface Shrunk {
   readonly minimal: boolean;
 }
 
-/** Searches for the smallest plan that breaks the same rule. The caller runs each candidate, and gives its violation to `next`. */
+/**
+ * Searches for the smallest plan that breaks the same rule.
+ * The caller runs each candidate, and gives its violation to `next`.
+ */
 export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number): Generator<ShrinkStep, Shrunk, Violation | null> {
   const best = { plan, violation };
   let runs = 0;
@@ -43,13 +46,18 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number):
   }
 }
 
-/** The search can switch from the rule `certificates` to `agreement`, because broken agreement is easier to understand. */
+/**
+ * The search can switch from the rule `certificates` to `agreement`, because broken agreement is easier to understand.
+ */
 function isSameViolation(sought: Violation, found: Violation): boolean {
   return found.checker === sought.checker || (sought.checker === "certificates" && found.checker === "agreement");
 }
 
 type Change = Partial<Plan>;
-/** Changes that make `best.plan` smaller. If a changed plan still fails, it becomes `best.plan` before the pass continues. */
+/**
+ * Changes that make `best.plan` smaller.
+ * If a changed plan still fails, it becomes `best.plan` before the pass continues.
+ */
 type Pass = Iterable<Change>;
 
 type Best = { readonly plan: Plan };
@@ -70,7 +78,10 @@ function* allPasses(best: Best, { checker, at }: Violation): Pass {
   yield* shorterTime(best);
 }
 
-/** Delta debugging: removes smaller and smaller chunks. Starts at the end, because later items can depend on earlier ones. */
+/**
+ * Delta debugging: removes smaller and smaller chunks.
+ * Starts at the end, because later items can depend on earlier ones.
+ */
 function* withoutSome<T>(list: () => readonly T[], changeTo: (items: readonly T[]) => Change, least = 0): Pass {
   for (let size = list().length; size >= 1; size = Math.floor(size / 2)) {
     for (let end = list().length; end > 0; end -= size) {
@@ -256,7 +267,10 @@ const REPLICA_FIELDS = ["replica", "receiver", "from", "to", "replicas", "accomp
 
 const renumbered = (ids: Ids, stay: Ids) => ids.map((id) => stay.indexOf(id)).filter((id) => id !== -1);
 
-/** Replaces each id in `fields` with its position in `stay`. Drops an item if a field other than `accomplices` becomes empty. */
+/**
+ * Replaces each id in `fields` with its position in `stay`.
+ * Drops an item if a field other than `accomplices` becomes empty.
+ */
 function renumberedIn<T extends object>(items: readonly T[], fields: readonly string[], stay: Ids): T[] {
   return items.flatMap((item) => {
     const changed = Object.fromEntries(Object.entries(item));

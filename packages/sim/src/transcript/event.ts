@@ -20,7 +20,10 @@ export function formatterFor(protocol: string): (event: TraceEvent) => string | 
 /** A message that a replica sends or receives, in a line of `formatEvent`. */
 const MESSAGE = /^(.*? ms {2}replica \d+ +(?:to [\d, ]+: |receives ))([a-z-]+)/;
 
-/** In traces, all protocols that `own/host` runs use the same names for messages. This puts in the protocol's own name, such as `vote`. */
+/**
+ * In traces, all protocols that `own/host` runs use the same names for messages.
+ * This puts in the protocol's own name, such as `vote`.
+ */
 export function inWordsOf(protocol: string, line: string): string {
   if (!isHosted(protocol)) return line;
   const names: Readonly<Record<string, string | undefined>> = wordsOf(protocol).messages;

@@ -32,7 +32,10 @@ export interface Member {
   take(input: Input, cluster: Cluster): void;
 }
 
-/** A change of the members ends a cluster, and the next cluster continues with its state (core/src/replication/succession.ts). */
+/**
+ * A change of the members ends a cluster, and the next cluster continues with its state
+ * (core/src/replication/succession.ts).
+ */
 export interface Cluster extends Pick<ReplicaConfig, "replicas" | "faults" | "start"> {
   readonly number: number;
   readonly id: string;
@@ -142,7 +145,10 @@ export function signatureFor(cluster: number): string {
   return `operator-of-cluster-${cluster}`;
 }
 
-/** A simulated change of the code installs the same service again. Its migration fails on purpose if the store has fewer entries. */
+/**
+ * A simulated change of the code installs the same service again.
+ * Its migration fails on purpose if the store has fewer entries.
+ */
 const ENTRIES_MIN = 3;
 
 /** The plan's service, which also executes the operator's orders for this cluster. */

@@ -5,7 +5,8 @@ import { sha256 } from "#sha256";
 const SIGNATURE_BYTES = 64;
 
 /**
- * Provides real SHA-256, but checksums instead of signatures, because checksums are hundreds of times as fast as Ed25519.
+ * Provides real SHA-256, but checksums instead of signatures, because checksums are hundreds of times as fast as
+ * Ed25519.
  * A signature is valid only in the cluster with the number `cluster`.
  */
 export function simPorts(self: Principal, cluster = 0, carriesMac: MacRule = null): Ports {

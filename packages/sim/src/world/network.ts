@@ -90,7 +90,9 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
   }
 
   return {
-    /** Maps a sequence number to a time in ms. The first replica that executes this number is isolated for that time. */
+    /**
+     * Maps a sequence number to a time in ms. The first replica that executes this number is isolated for that time.
+     */
     isolations: new Map<number, number>(),
     /** Calls `arrive` once for each copy that gets through. */
     send(from: number, to: number, kind: string, arrive: () => void, about?: About): Fate {

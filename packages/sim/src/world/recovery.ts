@@ -67,7 +67,10 @@ function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
   return trial.kind === "kill" ? finishOn(world, trial.replica, comeBack) : comeBack();
 }
 
-/** Calls `next` once the core, except `down`, has caught up, and all clients have their answers. Ends the run if time is up. */
+/**
+ * Calls `next` once the core, except `down`, has caught up, and all clients have their answers.
+ * Ends the run if time is up.
+ */
 function finishOn(world: World, down: number | null, next: () => void): void {
   const { scheduler, plan } = world;
   const { withinMs, clients: load, answersOnly } = plan.heal;
@@ -95,12 +98,16 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   if (isBusy) keepBusy();
 
   function lookLater(executed: number): void {
-    // A run can end while a replica lacks the batches of the last pause. So no pause may exceed the lag that the liveness checker allows.
+    // A run can end while a replica lacks the batches of the last pause.
+    // So no pause may exceed the lag that the liveness checker allows.
     const pauseMs = clamp(PAUSE_SHARE * (scheduler.now - began), LOOK_AFTER_MS, lagMsOf(withinMs));
     scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => look(executed));
   }
 
-  /** Under load, some replica is always behind. So each only has to reach `executed`, the highest sequence number at the last look. */
+  /**
+   * Under load, some replica is always behind.
+   * So each only has to reach `executed`, the highest sequence number at the last look.
+   */
   function look(executed: number): void {
     const core = coreNow();
     for (const replica of world.replicas) replica.followOperator();

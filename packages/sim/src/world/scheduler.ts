@@ -76,7 +76,10 @@ function isBefore(a: Task, b: Task): boolean {
 
 export type Timers = ReturnType<typeof timersOf>;
 
-/** The named timers of one process, whose clock runs at `rate` times the true speed. Starting a running timer restarts it. */
+/**
+ * The named timers of one process, whose clock runs at `rate` times the true speed.
+ * Starting a running timer restarts it.
+ */
 export function timersOf(scheduler: Scheduler, rate: number, onFired: (name: string) => void) {
   /** A timer's earlier tasks stay in the scheduler, but do nothing. */
   const running = new Map<string, Pick<Task, "due">>();

@@ -162,8 +162,8 @@ export class SimClient {
       }
     }
     if (next !== null) return this.#succeed(next);
-    // The client machine gives up on a request if another program might have used its key. Only the cancelled retry timer shows that. The
-    // simulator then restarts the client, and submits the request again.
+    // The client machine gives up on a request if another program might have used its key.
+    // Only the cancelled retry timer shows that. The simulator then restarts the client, and submits the request again.
     const cancelled = effects.flatMap((effect) => (effect.kind === "cancel-timer" ? effect.timer : []));
     const lost = [...this.#open].flatMap(([timestamp, open]) => (cancelled.includes(`retry ${timestamp}`) ? [open] : []));
     if (lost.length === 0 || this.isLying) return;

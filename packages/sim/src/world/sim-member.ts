@@ -31,7 +31,10 @@ export class SimMember extends SimReplica implements Member {
     super.stop();
   }
 
-  /** A new replica on its own machine can start before its cluster begins. Its disk then records that it has never voted. */
+  /**
+   * A new replica on its own machine can start before its cluster begins.
+   * Its disk then records that it has never voted.
+   */
   waitIn({ id, earlier }: Cluster): void {
     this.identity.enter({ id, earlier, key: null }, true);
   }
@@ -40,10 +43,11 @@ export class SimMember extends SimReplica implements Member {
   #begin(isNew: boolean | null): void {
     const { clusters, isSpread } = this.world;
     this.world.reached(this, "enter");
-    // On one machine, all processes share `cluster.json`. So a replica finds the newest cluster that any replica has seen.
+    // On one machine, all processes share `cluster.json`.
+    // So a replica finds the newest cluster that any replica has seen.
     if (!isSpread) this.#follow(clusters.adoptedAfter(this));
-    // A replica that the others don't consider new acts as if it had lost its disk, even if this is its first start. Tell the checkers now,
-    // because later starts don't ask the others again.
+    // A replica that the others don't consider new acts as if it had lost its disk, even if this is its first start.
+    // Tell the checkers now, because later starts don't ask the others again.
     if (isNew === false && !this.#hasLost) this.#noteLoss();
     if (isNew === true && clusters.isUnheard(this)) this.tell({ kind: "never-heard-of", replica: this.id });
     for (;;) {
@@ -54,7 +58,8 @@ export class SimMember extends SimReplica implements Member {
       if (decision.role === "leaves") return this.#leave(this.cluster);
       if (decision.role === "waits") return this.tell({ kind: "cluster-left", replica: this.id });
       if (decision.role === "outdated") {
-        // The disk is in a later cluster than `cluster.json`. A real replica then catches up with the proofs in its folder.
+        // The disk is in a later cluster than `cluster.json`.
+        // A real replica then catches up with the proofs in its folder.
         this.#follow(clusters.between(this.cluster, clusters.named(decision.cluster)));
         continue;
       }
@@ -120,8 +125,8 @@ export class SimMember extends SimReplica implements Member {
   }
 
   /**
-   * The operator tells the replica about the next cluster if nobody else can. That is the case if no running correct replica has moved
-   * on, and the replicas in the old cluster are no longer a quorum.
+   * The operator tells the replica about the next cluster if nobody else can. That is the case if no running correct
+   * replica has moved on, and the replicas in the old cluster are no longer a quorum.
    */
   followOperator(): void {
     const { cluster } = this;
@@ -132,7 +137,8 @@ export class SimMember extends SimReplica implements Member {
     if (left.length + 1 >= cluster.system.quorum || others.some((each) => each.earlier.left.has(cluster))) return;
     if (this.machine !== null) return this.moveTo(next, this.machine, this.#signedAgain(next.proof));
     if (this.#asked === null) return;
-    // The replica still asks whether it is new, but the others have moved on. So the operator restarts it in the next cluster.
+    // The replica still asks whether it is new, but the others have moved on.
+    // So the operator restarts it in the next cluster.
     this.stop();
     this.#follow([next]);
     this.start();
@@ -157,7 +163,10 @@ export class SimMember extends SimReplica implements Member {
     if (this.up) this.world.link(this.id, true);
   }
 
-  /** Leaves as a real replica does (replica/src/replica/run-replica.ts). On one machine, the replacement takes over the disk. */
+  /**
+   * Leaves as a real replica does (replica/src/replica/run-replica.ts).
+   * On one machine, the replacement takes over the disk.
+   */
   #leave(next: Cluster): void {
     this.disk.keyFiles.delete(this.key);
     const { id, earlier, keys } = next;
@@ -174,7 +183,8 @@ export class SimMember extends SimReplica implements Member {
     this.die();
     this.disk.wipe();
     this.earlier.left.clear();
-    // On several machines, the key and `cluster.json` are lost too. The operator restores the files that the replica first had.
+    // On several machines, the key and `cluster.json` are lost too.
+    // The operator restores the files that the replica first had.
     if (this.world.isSpread) {
       this.disk.keyFiles.clear();
       this.disk.keyFiles.add(this.key);
@@ -195,7 +205,10 @@ export class SimMember extends SimReplica implements Member {
     this.#noteLoss();
   }
 
-  /** Stops the replica. Either its next start finds an old `cluster.json`, or one start fails because the key is missing. */
+  /**
+   * Stops the replica.
+   * Either its next start finds an old `cluster.json`, or one start fails because the key is missing.
+   */
   mislay(file: Mislaid): void {
     if (this.isLying) return;
     this.die();

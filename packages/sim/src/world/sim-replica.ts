@@ -31,12 +31,18 @@ const LONG_LOG = 256;
 const BUSY_DISK_MS_MAX = 20;
 /** In this share of its crashes, a replica was about to stop anyway, and has begun to hand over its role as leader. */
 const PLANNED_STOPS = 1 / 4;
-/** `life` never gets this high. A replica's session numbers start at a multiple of this, so they differ from its predecessor's. */
+/**
+ * `life` never gets this high.
+ * A replica's session numbers start at a multiple of this, so they differ from its predecessor's.
+ */
 const LIVES_MAX = 1_000_000;
 
 class Crashed extends Error {}
 
-/** A replica's process: it gives inputs to the machine, carries out the effects, and crashes. `SimMember` starts the process. */
+/**
+ * A replica's process: it gives inputs to the machine, carries out the effects, and crashes.
+ * `SimMember` starts the process.
+ */
 export abstract class SimReplica {
   readonly id: ReplicaId;
   readonly principal: Principal;
@@ -64,7 +70,10 @@ export abstract class SimReplica {
   readonly #recoveries: Random;
   readonly #busyDisk: Random;
   readonly #stops: Random;
-  /** A liar's memory is stored under this object (protocols/hosted/lies/speaker.ts). So replace it only when the cluster changes. */
+  /**
+   * A liar's memory is stored under this object (protocols/hosted/lies/speaker.ts).
+   * So replace it only when the cluster changes.
+   */
   #config: ReplicaConfig;
   #isFlushing = false;
   #behaviour: Behaviour | null = null;
@@ -269,7 +278,10 @@ export abstract class SimReplica {
     this.tell({ kind: "retained", replica: this.id, retained: machine.inspect().retained });
   }
 
-  /** A restart must work at any moment, but few crashes hit a critical one. So test that a machine can be built from the disk now. */
+  /**
+   * A restart must work at any moment, but few crashes hit a critical one.
+   * So test that a machine can be built from the disk now.
+   */
   #tryToRecover(): void {
     // Skip liars, whose disks can contain anything, and users' programs, which are slow to start.
     if (this.lies > 0 || this.world.protocol.end !== undefined) return;
@@ -359,7 +371,10 @@ export abstract class SimReplica {
       if (to !== this.id) this.world.send(sender, replicaPrincipal(to as ReplicaId), effect.signed);
   }
 
-  /** A new replica has taken over this id. On several machines, the old replica keeps running, but its events no longer enter the trace. */
+  /**
+   * A new replica has taken over this id.
+   * On several machines, the old replica keeps running, but its events no longer enter the trace.
+   */
   retire(): void {
     this.#isRetired = true;
     // On one machine, the new replica starts only after the old one has ended.
@@ -405,9 +420,11 @@ export function settingsOf(
   { seed, clients, settings }: Plan,
   self: ReplicaId,
 ): Omit<ReplicaConfig, "replicas" | "faults" | "start"> {
-  // Most runs keep no batches below the stable checkpoint. Otherwise, a replica that is behind would rarely have to fetch a state.
+  // Most runs keep no batches below the stable checkpoint.
+  // Otherwise, a replica that is behind would rarely have to fetch a state.
   const intervalsKept = seed % 4 === 0 ? 4 : 0;
-  // Above this size, a primary sends a short form of its new-view. Simulated new-views are small, so some runs set the limit to 0.
+  // Above this size, a primary sends a short form of its new-view.
+  // Simulated new-views are small, so some runs set the limit to 0.
   const wholeNewViewBytes = seed % 8 === 7 ? 0 : 1 << 16;
   const macs = settings.auth === "macs";
   return { self, clients, ...settings, macs, intervalsKept, wholeNewViewBytes, operationBytesMax: OPERATION_BYTES_MAX };

@@ -14,14 +14,20 @@ import { SimClient } from "./sim-client.js";
 import { SimMember } from "./sim-member.js";
 import type { Sender, Surroundings } from "./surroundings.js";
 
-/** The probability that a liar hands new replicas a false copy of the state. True copies are not simulated: they would only save time. */
+/**
+ * The probability that a liar hands new replicas a false copy of the state.
+ * True copies are not simulated: they would only save time.
+ */
 const COPIES_FROM_LIARS = 0.5;
 
 type Letter = Readonly<{ from: Principal; to: Principal; signed: Signed }>;
 export type Flight = Letter & Readonly<{ sentAt: number; fate: Fate }>;
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A cluster and its clients in virtual time. Processes are numbered in this order: replicas, second copies of twins, clients. */
+/**
+ * A cluster and its clients in virtual time.
+ * Processes are numbered in this order: replicas, second copies of twins, clients.
+ */
 export class World implements Surroundings {
   readonly plan: Plan;
   readonly protocol: SimProtocol;
@@ -47,7 +53,9 @@ export class World implements Surroundings {
   readonly #fields = new WeakMap<object, Fields>();
   /** New replicas that `#recruit` will start in a moment. Until then, no action can start them. */
   readonly #expected = new Set<SimMember>();
-  /** For the id of each sent message, a function that delivers it. Only plans whose network loses everything need this. */
+  /**
+   * For the id of each sent message, a function that delivers it. Only plans whose network loses everything need this.
+   */
   readonly #sent: Map<string, (receiver: ReplicaId) => void> | null;
   readonly ambushes: Extract<Deed, { kind: "ambush" }>[] = [];
   #hasBegun = false;
@@ -81,7 +89,8 @@ export class World implements Surroundings {
   begin(): void {
     const later = this.plan.actions.flatMap((each) => (each.kind === "install" ? [each.replica] : []));
     for (const replica of this.replicas) if (!later.includes(replica.id)) this.start(replica);
-    // Before any fault, each replica must learn that it is new. All ask twice, as the first answer is often "I'm asking too".
+    // Before any fault, each replica must learn that it is new.
+    // All ask twice, as the first answer is often "I'm asking too".
     for (let round = 0; round < 2; round++) for (const replica of this.replicas) replica.askOthers();
     this.#hasBegun = true;
   }
@@ -342,7 +351,8 @@ export class World implements Surroundings {
     // Replicas that are down also count as faulty, because they might have lost their disks.
     let faulty = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {
-      // Most new replicas start before their cluster does (`waitIn`). One that starts later seems to have lost its disk, and so is faulty.
+      // Most new replicas start before their cluster does (`waitIn`).
+      // One that starts later seems to have lost its disk, and so is faulty.
       const waits = faulty >= cluster.faults || new Random(this.plan.seed, `new replica ${id} of ${cluster.id}`).chance(0.9);
       const replica = this.#recruit(id, cluster);
       if (!waits) faulty += 1;

@@ -29,7 +29,10 @@ export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "p
   return append(feed, { atMs, tone, key, replicas: [], text, executed: null });
 }
 
-/** All replicas reconnect when the members change. The feed omits reconnections for this long before and after the change. */
+/**
+ * All replicas reconnect when the members change.
+ * The feed omits reconnections for this long before and after the change.
+ */
 const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
@@ -50,12 +53,14 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   const { key, text, tone } = describeEvent(replica, event, protocol);
   const isChanging = feed.entries.some((entry) => entry.key === MEMBERS && Math.abs(atMs - entry.atMs) <= CHANGES_WITHIN_MS);
   if (isChanging && isReconnection(key)) return feed;
-  // If a link goes down, up and down again, the feed must show two outages. So merge only with the latest entry about that link.
+  // If a link goes down, up and down again, the feed must show two outages.
+  // So merge only with the latest entry about that link.
   const same = feed.entries.findLast((entry) => topicOf(entry.key) === topicOf(key));
   if (same?.key !== key || atMs - same.atMs > MERGE_WITHIN_MS)
     return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
   const replicas = ascending(new Set([...same.replicas, replica]));
-  // A text such as `2 replicas ask for …` does not say why the view change began. So it must not replace the entry's text.
+  // A text such as `2 replicas ask for …` does not say why the view change began.
+  // So it must not replace the entry's text.
   const joins = /: \d+ replicas ask for /.test(text);
   return replace(feed, same, { ...same, replicas, text: joins ? same.text : text });
 }

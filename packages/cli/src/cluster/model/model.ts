@@ -75,7 +75,10 @@ export interface ClusterModel {
   readonly replicas: readonly Observation[];
   readonly feed: Feed;
   readonly nowMs: number;
-  /** When the cluster last made progress, or when requests began to wait if that was later. Null if no request is waiting. */
+  /**
+   * When the cluster last made progress, or when requests began to wait if that was later.
+   * Null if no request is waiting.
+   */
   readonly waitingSinceMs: number | null;
   readonly changingSinceMs: number | null;
   readonly past: Past;

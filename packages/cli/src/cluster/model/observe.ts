@@ -23,7 +23,9 @@ export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { 
 
 const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
-/** Statuses within this time count as one sample, because many arrive at once when this program resumes after Ctrl-Z. */
+/**
+ * Statuses within this time count as one sample, because many arrive at once when this program resumes after Ctrl-Z.
+ */
 const TOGETHER_MS = 100;
 /** The model keeps more slots per replica than a status contains, so that users can look at older ones. */
 const REMEMBERED_MAX = 256;

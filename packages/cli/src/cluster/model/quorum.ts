@@ -13,7 +13,8 @@ const LOSSY = 0.3;
 
 /**
  * Says whether a quorum can vote. Nobody can know what a liar, a lossy link or an unreachable replica does next.
- * A quorum is `certain` if it can do without all of these. It is `impossible` if votes are missing even in the best case.
+ * A quorum is `certain` if it can do without all of these.
+ * It is `impossible` if votes are missing even in the best case.
  */
 export function quorumOutlook(model: ClusterModel) {
   const { replicas } = model;
@@ -50,7 +51,8 @@ export function coreOf(model: ClusterModel): readonly Reporter[] {
 type Broken = ReadonlyMap<Reporter, readonly Reporter[]>;
 
 /**
- * Returns the largest group of voters whose links all work in both directions. PBFT promises progress only to such a quorum (§2).
+ * Returns the largest group of voters whose links all work in both directions.
+ * PBFT promises progress only to such a quorum (§2).
  * Prefers a quorum that includes the primary, because such a quorum needs no view change.
  * In Raft and Multi-Paxos, the voters of that quorum need links only to the leader.
  */
@@ -71,7 +73,8 @@ function connectedGroup({ replicas, facts }: ClusterModel, works: typeof isSound
 function largestGroup(voters: readonly Reporter[], broken: Broken): readonly Reporter[] {
   const counts = voters.map((voter) => broken.get(voter)?.filter((other) => voters.includes(other)).length ?? 0);
   const single = voters[counts.indexOf(1)];
-  // If a replica has exactly one broken link, a largest group exists that includes this replica and omits the link's other end.
+  // If a replica has exactly one broken link, a largest group exists that includes this replica and omits the link's
+  // other end.
   if (single !== undefined) return largestGroup(reachedBy(single, voters, broken), broken);
   const most = Math.max(0, ...counts);
   const worst = voters[counts.indexOf(most)];
@@ -96,7 +99,9 @@ function mightReach(from: Observation, to: Observation): boolean {
   return !isCut(from, to) && !isSilent(from, to) && (linkOf(from, to)?.fault?.delayMs ?? 0) < PATIENCE_MS;
 }
 
-/** These errors mean that the network discards the messages of a link. A replica that only restarts causes other errors. */
+/**
+ * These errors mean that the network discards the messages of a link. A replica that only restarts causes other errors.
+ */
 const SILENCE = ["ETIMEDOUT", "peer-silent", "EHOSTUNREACH", "ENETUNREACH"];
 
 function isSilent(from: Observation, to: Observation): boolean {

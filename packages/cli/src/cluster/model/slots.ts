@@ -31,7 +31,8 @@ export function slotView(replicas: readonly Observation[], seq: number) {
   if (furthest === undefined) return null;
   const { slot, status } = furthest;
   const sameView = reports.filter((each) => each.slot.view === slot.view);
-  // In Multi-Paxos and Raft, only the leader knows all votes. If the leader does not answer, combine what the followers know.
+  // In Multi-Paxos and Raft, only the leader knows all votes.
+  // If the leader does not answer, combine what the followers know.
   const areVotesMissing = slot.committed && slot.commits.length < status.machine.quorum;
   const known = sameView.flatMap((each) => (each.slot.digest === slot.digest ? each.slot.commits : []));
   const commits = areVotesMissing ? ascending(new Set(known)) : slot.commits;
@@ -98,7 +99,8 @@ export function tallyOf(
     return { ids: executedBy, of: replicas.length, areEnough: executedBy.length >= facts.quorum, areKnown: true };
   const ids = slot[step];
   const areEnough = step === "prepares" ? slot.prepared : slot.committed;
-  // In Raft and Multi-Paxos, a follower learns that there were enough votes, but not always who voted. `areKnown` is false then.
+  // In Raft and Multi-Paxos, a follower learns that there were enough votes, but not always who voted.
+  // `areKnown` is false then.
   return { ids, of: facts.quorum, areEnough, areKnown: step === "prepares" || !areEnough || ids.length >= facts.quorum };
 }
 
@@ -137,7 +139,8 @@ export function selectableRange(replicas: readonly Observation[], quorum: number
   const latest = replicas.map(latestOf).sort((a, b) => b - a);
   const highest = latest[0] ?? 0;
   if (highest === 0) return null;
-  // Replicas report at different times, so one can seem far ahead. Slots that no quorum has reached get at most a quarter of the columns.
+  // Replicas report at different times, so one can seem far ahead.
+  // Slots that no quorum has reached get at most a quarter of the columns.
   const agreed = latest[quorum - 1] || highest;
   const last = Math.min(highest, agreed + Math.max(1, Math.floor(columns / 4)));
   return { first: Math.max(1, last - BACK_MAX), last };
@@ -195,7 +198,8 @@ function splitAt(replicas: readonly Observation[], seq: number): ReadonlyMap<num
   const liedHere = (id: number) => {
     if (id === primary) return true;
     const own = slotIn(replicas[id], seq);
-    // A liar changes only its messages, and never its own log. So if its log has a different batch, it got that batch from the primary.
+    // A liar changes only its messages, and never its own log.
+    // So if its log has a different batch, it got that batch from the primary.
     const wasDeceived = own?.prePrepared && own.view === usual.view && own.digest !== usual.digest;
     if (wasDeceived || !(replicas[id]?.hasLied || isProven(id))) return false;
     return isProven(id) || !isProven(primary);

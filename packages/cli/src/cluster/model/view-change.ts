@@ -15,7 +15,10 @@ export type ViewChange = NonNullable<ReturnType<typeof viewChangeOf>>;
 
 const TIMERS: readonly string[] = ["view-change", "election", "silence"];
 
-/** Returns the highest view that a replica of `group` is changing to. Returns null if a quorum of them stays in its view. */
+/**
+ * Returns the highest view that a replica of `group` is changing to.
+ * Returns null if a quorum of them stays in its view.
+ */
 export function awaitedView(group: readonly Reporter[], quorum: number): number | null {
   const wanted = group.flatMap(({ status }) => status.machine.viewChange?.view ?? []);
   return group.length - wanted.length >= quorum ? null : Math.max(...wanted);

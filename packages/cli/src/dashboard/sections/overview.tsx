@@ -21,7 +21,8 @@ export const Overview = section<Height>(({ cluster }, { rows }) => {
   const below = spare > 11 ? 1 : 0;
   const progress = progressLines(cluster);
   const left = Math.max(0, spare - 1 - gap - progress.length - below);
-  // If Ink divided an odd number of rows between slots and events, each would get half a row, and the newest event would be hidden.
+  // If Ink divided an odd number of rows between slots and events, each would get half a row, and the newest event
+  // would be hidden.
   const slots = Math.min(SLOTS_MAX + 1, spare > 5 ? Math.ceil(left / 2) : left);
   return (
     <>

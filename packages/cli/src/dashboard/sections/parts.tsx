@@ -14,7 +14,10 @@ export type Height = { readonly rows: number };
 
 export const Shown = createContext<DashboardState | null>(null);
 
-/** Makes a component from `draw`. If `draw` returns the same as last time, the component returns the old elements, which React skips. */
+/**
+ * Makes a component from `draw`.
+ * If `draw` returns the same as last time, the component returns the old elements, which React skips.
+ */
 export function section<P extends object>(draw: (state: DashboardState, props: P) => ReactNode) {
   return (props: P): ReactNode => {
     const state = use(Shown);

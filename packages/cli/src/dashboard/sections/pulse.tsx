@@ -8,7 +8,10 @@ import { bar, type Height, Rows, section, Texts } from "./parts.js";
 
 const SECONDS = 120;
 const CHECKPOINT_FROM = 140;
-/** The columns that the graphs leave free: `TEXTS` for their labels, and `CHECKPOINT` for the progress bar of the next checkpoint. */
+/**
+ * The columns that the graphs leave free: `TEXTS` for their labels, and `CHECKPOINT` for the progress bar of the next
+ * checkpoint.
+ */
 const TEXTS = 53;
 const CHECKPOINT = 50;
 const WIDTH_MAX = 60;

@@ -2,7 +2,9 @@ import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 
 /** The longest pause within a body. The whole body can take longer. */
 const SILENCE_MS = 10_000;
-/** Some programs read the answer only after sending everything. So read and discard an oversized body, up to this size. */
+/**
+ * Some programs read the answer only after sending everything. So read and discard an oversized body, up to this size.
+ */
 const IGNORED_BYTES_MAX = 64 << 20;
 export const SLOW = 408;
 

@@ -132,7 +132,10 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
     throw new Refusal(409, "idempotency-key-refused", why);
   }
 
-  /** A program that hangs up while the cluster is stuck might retry. So drop its unsent operations, or they could execute twice. */
+  /**
+   * A program that hangs up while the cluster is stuck might retry.
+   * So drop its unsent operations, or they could execute twice.
+   */
   async function ask(socket: Socket, operations: readonly string[]): Promise<Answer> {
     const since = performance.now();
     const from = {};
@@ -188,7 +191,8 @@ function refusalOf(error: unknown): Refusal {
 }
 
 function targetOf({ url = "/", headers, headersDistinct }: IncomingMessage) {
-  // RFC 9112, §3.2: a server must reject a request with several hosts. A proxy might have checked a different host than we would use.
+  // RFC 9112, §3.2: a server must reject a request with several hosts.
+  // A proxy might have checked a different host than we would use.
   if ((headersDistinct["host"]?.length ?? 0) > 1) throw new Refusal(400, "bad-request", "the request has several Host headers");
   // RFC 9112, §3.2.2: if the target is a whole URL, its host overrides the Host header.
   const [, address, rest = "/"] = /^https?:\/\/([^/?#]*)(.*)$/i.exec(url) ?? [];

@@ -80,7 +80,10 @@ export function operating(operation: string, reply: OperationStep["reply"], dead
 /** The values that keys must have for an operation to take effect. Null means that the key must not exist. */
 export type Expected = Readonly<Record<string, string | null>>;
 
-/** The operations are atomic. If a key does not have its `expected` value, no operation runs, and `reply` gets an empty list. */
+/**
+ * The operations are atomic.
+ * If a key does not have its `expected` value, no operation runs, and `reply` gets an empty list.
+ */
 export function together(
   operations: readonly string[],
   reply: (values: readonly (string | null)[]) => Reply,

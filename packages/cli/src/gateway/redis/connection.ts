@@ -31,10 +31,16 @@ export class Connection implements Peer {
   #isWorking = false;
   /** True if no more commands will arrive. */
   #isComplete = false;
-  /** True if the program stopped waiting while the cluster did not answer. Its remaining commands must not take effect later. */
+  /**
+   * True if the program stopped waiting while the cluster did not answer.
+   * Its remaining commands must not take effect later.
+   */
   #isAbandoned = false;
   #isEnding = false;
-  /** When the latest commands were done. The socket can be paused until then, so `endIfSlow` ignores any silence before this time. */
+  /**
+   * When the latest commands were done.
+   * The socket can be paused until then, so `endIfSlow` ignores any silence before this time.
+   */
   #workedAt = 0;
   #commandBytes = 0;
 
@@ -113,7 +119,8 @@ export class Connection implements Peer {
         const wanted = replies.filter((_, i) => taken[i]?.isSilent !== true);
         this.#write(wanted, first.protocol);
         if (taken.some(({ step }) => step.kind === "reply" && step.isLast)) return this.#close();
-        // Wait until the program has taken its replies. An empty write calls back once all earlier data is sent, or the socket closes.
+        // Wait until the program has taken its replies.
+        // An empty write calls back once all earlier data is sent, or the socket closes.
         if (socket.writableNeedDrain) await new Promise((resolve) => socket.write("", resolve));
       }
       if (this.#isComplete) this.#close();
@@ -139,7 +146,8 @@ export class Connection implements Peer {
       if (next === null) break;
       const { step, protocol } = next;
       if (step.kind === "operation") bytes += Buffer.byteLength(JSON.stringify(step.operation)) + 1;
-      // HELLO can change the version of the Redis protocol. All replies to `taken` are written in one version, so stop at a change.
+      // HELLO can change the version of the Redis protocol.
+      // All replies to `taken` are written in one version, so stop at a change.
       const fits = step.kind !== "pages" && bytes <= TOGETHER_BYTES_MAX && protocol === taken[0]?.protocol;
       if (taken.length > 0 && !fits) {
         this.#waiting.unshift(next);
@@ -218,7 +226,10 @@ export class Connection implements Peer {
       this.socket.write(Buffer.concat(parts.map((part) => (typeof part === "string" ? Buffer.from(part) : part))));
   }
 
-  /** Keeps reading for a while. Closing a socket with unread data would reset it, and the program might lose the last reply. */
+  /**
+   * Keeps reading for a while.
+   * Closing a socket with unread data would reset it, and the program might lose the last reply.
+   */
   #close(): void {
     this.#isEnding = true;
     this.socket.end();

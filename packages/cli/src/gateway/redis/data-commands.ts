@@ -165,7 +165,9 @@ function countKeys(_: Args, isQueued = false): Step {
   });
 }
 
-/** SCAN cursors are numbers, but the cluster needs the last key of the previous page. So remember a key for each number. */
+/**
+ * SCAN cursors are numbers, but the cluster needs the last key of the previous page. So remember a key for each number.
+ */
 function scan(): Command {
   const cursors = new Map<string, string>();
   /** Start at a random number, so that a cursor from another gateway process is almost certainly refused as invalid. */

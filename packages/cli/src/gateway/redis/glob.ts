@@ -3,11 +3,14 @@ import { asciiOf, type Word } from "./words.js";
 /** A pattern with more parts than this matches nothing, because no key is that long. */
 const PARTS_MAX = 1000;
 
-/** One part of a pattern: `*`, `?`, a set such as `[^a-z]`, or one byte, which `\` can escape. A final `]` can be missing. */
+/**
+ * One part of a pattern: `*`, `?`, a set such as `[^a-z]`, or one byte, which `\` can escape.
+ * A final `]` can be missing.
+ */
 const PART = /\*+|\?|\[(\^?)((?:\\.|[^\]]-.|[^\]])*)\]?|\\?(.)/gs;
 const PART_OF_CLASS = /\\(.)|(.)-(.)|./gs;
 
-/** Matches keys against a Redis pattern such as `user:*`, in a time proportional to the pattern's length times the key's. */
+/** Matches keys against a Redis pattern such as `user:*`, in a time proportional to the product of their lengths. */
 export function matcher(pattern: Word): (key: Uint8Array | string) => boolean {
   const parts = Array.from(asciiOf(pattern).matchAll(PART), ([part, not, listed, byte]) => {
     if (byte !== undefined) return escaped(byte);

@@ -141,7 +141,10 @@ function inlineWords(line: string): readonly Buffer[] {
   return words;
 }
 
-/** A web page can make a browser send an HTTP request to this port. The lines of its body must not run as Redis commands. */
+/**
+ * A web page can make a browser send an HTTP request to this port.
+ * The lines of its body must not run as Redis commands.
+ */
 function isHttp(line: string): boolean {
   return / HTTP\/\d\.\d$/.test(line) || /^(?:post|host:)(?:\s|$)/i.test(line);
 }

@@ -6,7 +6,9 @@ export class Pause {
   readonly #resumes: (() => void)[] = [];
   waiting = 0;
 
-  /** The pause begins after the current command. Otherwise, a transaction with CLIENT PAUSE would block its own writes. */
+  /**
+   * The pause begins after the current command. Otherwise, a transaction with CLIENT PAUSE would block its own writes.
+   */
   start(milliseconds: number, onlyWrites: boolean): void {
     queueMicrotask(() => {
       this.stop();

@@ -58,7 +58,9 @@ function recognised(script: string): Use | null {
 /** A program sends its script again if the gateway has forgotten it. */
 const LOADED_MAX = 1000;
 
-/** Services can't run Lua, but libraries release locks with Lua scripts. So the gateway recognizes the usual scripts. */
+/**
+ * Services can't run Lua, but libraries release locks with Lua scripts. So the gateway recognizes the usual scripts.
+ */
 export function scriptCommands(now: Now): Commands {
   const loaded = new Map<string, Use>();
   const find = (digest: string) => KNOWN.get(digest) ?? loaded.get(digest);

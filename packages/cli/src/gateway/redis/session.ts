@@ -150,7 +150,10 @@ export class Session {
     return word === "watch" || Object.hasOwn(this.gateway.commands, word);
   }
 
-  /** A program might ignore that its SELECT failed. Without this check, it would then change other programs' data in database 0. */
+  /**
+   * A program might ignore that its SELECT failed.
+   * Without this check, it would then change other programs' data in database 0.
+   */
   #checkDatabase(word: string): void {
     if (this.database !== 0 && this.usesData(word))
       throw new ReplyError(`ERR there is no database ${this.database}, only database 0; send SELECT 0 to use it`);
@@ -188,7 +191,8 @@ export class Session {
     if (this.#watched.size + keys.length > WATCHED_MAX)
       throw new ReplyError(`ERR ${WATCHED_MAX} keys are the most that can be watched`);
     return paging(async (ask) => {
-      // Join `watching` before the read, so that `forget` finds and removes the session if the connection closes during the read.
+      // Join `watching` before the read, so that `forget` finds and removes the session if the connection closes during
+      // the read.
       this.gateway.watching.add(this);
       const values = JSON.parse((await ask(multiText({ do: keys.map((key) => `get ${key}`) }))) ?? "[]") as (string | null)[];
       // If a key was already watched, the value from the earlier WATCH wins.
@@ -205,7 +209,8 @@ export class Session {
     const transaction = this.transaction;
     if (transaction === null) throw new ReplyError("ERR EXEC without MULTI");
     if (this.#watched.size === 0) return this.#stepOf(transaction, {});
-    // A `paging` step runs only after all earlier commands are answered. That matters, as one of them might write a watched key.
+    // A `paging` step runs only after all earlier commands are answered.
+    // That matters, as one of them might write a watched key.
     return paging(async (ask) => {
       const expected = Object.fromEntries(this.#watched);
       const isTouched = this.#isTouched;
@@ -234,7 +239,10 @@ export class Session {
 /** The kv operations that write a single key. */
 const WRITING = new Set(["set", "put", "del", "cas", "incr", "add", "sum", "append", "overwrite", "expire", "prolong"]);
 
-/** A write must abort a watcher's EXEC even if the value stays the same. The cluster only compares values, so note writes here. */
+/**
+ * A write must abort a watcher's EXEC even if the value stays the same.
+ * The cluster only compares values, so note writes here.
+ */
 export function noteWrites(sessions: ReadonlySet<Session>, operation: string, value: string | null): void {
   // An operation that returns null has written nothing.
   if (sessions.size === 0 || value === null) return;

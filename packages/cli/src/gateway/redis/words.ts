@@ -49,7 +49,10 @@ export function isExpiryOption(word: string): word is ExpiryOption {
 /** Returns milliseconds since 1970, on the cluster's clock. @throws ReplyError if that time is unknown */
 export type Now = () => number;
 
-/** Returns when a key expires, in milliseconds since 1970, or 0 if that time has passed. `isPositive` refuses amounts below 1. */
+/**
+ * Returns when a key expires, in milliseconds since 1970, or 0 if that time has passed.
+ * `isPositive` refuses amounts below 1.
+ */
 export function deadlineOf(now: Now, option: ExpiryOption, word: Word, name: string, isPositive: boolean): number {
   const { unit, fromNow } = EXPIRIES[option];
   const amount = integerOf(word);

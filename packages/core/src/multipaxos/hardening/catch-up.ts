@@ -180,7 +180,8 @@ export function onPart(r: PaxosState, from: ReplicaId, message: SnapshotPart): P
   }
   const complete = state.finish(stateDigest, r);
   if (typeof complete === "string") return complete;
-  // The snapshot might contain values that a higher ballot chose in place of this leader's proposals. So this replica must stop leading.
+  // The snapshot might contain values that a higher ballot chose in place of this leader's proposals.
+  // So this replica must stop leading.
   if (r.leading !== null) stepDown(r);
   for (const each of complete.parts) r.save({ kind: "leaves", seq, leaves: each });
   r.save({ kind: "installed", seq, stateDigest });

@@ -21,7 +21,10 @@ export class Memory {
   readonly #earlier: Map<string, unknown>;
   /** The cells of each sequence number. The key null is for `remember`. */
   readonly #cells = new Map<number | null, readonly Cell[]>();
-  /** The n-th field of every remembered object uses the n-th getter and setter, because new functions for each object are slow. */
+  /**
+   * The n-th field of every remembered object uses the n-th getter and setter, because new functions for each object
+   * are slow.
+   */
   readonly #accessors: PropertyDescriptor[] = [];
   #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;

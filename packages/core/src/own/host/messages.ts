@@ -44,7 +44,10 @@ export const codec = codecOf<HostMessage>({ ...CLIENT_MESSAGES, ...SHAPES }, { d
 const MAX = Number.MAX_SAFE_INTEGER;
 
 const RECORDS = {
-  /** Everything that one event has changed, in one record, so that a crash keeps all of it or nothing. `batches` has only new batches. */
+  /**
+   * Everything that one event has changed, in one record, so that a crash keeps all of it or nothing.
+   * `batches` has only new batches.
+   */
   step: shape(1, {
     epoch,
     body: text(MAX),

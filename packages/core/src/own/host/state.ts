@@ -9,7 +9,10 @@ import type { Places } from "./values.js";
 
 const SPARE_BATCHES = 16;
 
-/** The message `because` proves the decision to other replicas. `epoch` is the epoch of the votes that made the decision. */
+/**
+ * The message `because` proves the decision to other replicas.
+ * `epoch` is the epoch of the votes that made the decision.
+ */
 export type Decision = Readonly<{ seq: number; epoch: number; batch: Batch; because: Message | null }>;
 export type Executed = Decision & Readonly<{ view: number }>;
 export type Context = Pick<HostState, "config" | "system" | "ports" | "service">;
@@ -44,7 +47,10 @@ export class HostState extends CheckpointingReplica<HostMessage, HostRecord> {
     this.places = new Set(["batch", ...this.tallies.map(({ name }) => name)]);
   }
 
-  /** Whether to stop waiting for `leader` because it is about to stop. Never if more than f are stopping: most views would end at once. */
+  /**
+   * Whether to stop waiting for `leader` because it is about to stop.
+   * Never if more than f are stopping: most views would end at once.
+   */
   isLeaving(leader: number | null): boolean {
     return this.leaving.size <= this.config.faults && this.leaving.has(leader as ReplicaId);
   }

@@ -37,7 +37,10 @@ export class Certified implements Certificate {
 const BATCH = "(batch)";
 export const CERTIFICATE = "(certificate)";
 
-/** The field in which a message must carry `value`: `batch` for a batch, or a certificate's name. Null if any field will do. */
+/**
+ * The field in which a message must carry `value`: `batch` for a batch, or a certificate's name.
+ * Null if any field will do.
+ */
 function placeOf(value: unknown): string | null {
   if (typeof value !== "object") return null;
   if (value instanceof Batch) return "batch";
@@ -156,7 +159,10 @@ function withParts(value: object, change: (field: string, part: unknown) => unkn
 
 let latest: { readonly own: Own; readonly fields: Message | null } | null = null;
 
-/** Decodes an untrusted message, except for its batches and certificates. Caches the last result, which is needed up to four times. */
+/**
+ * Decodes an untrusted message, except for its batches and certificates.
+ * Caches the last result, which is needed up to four times.
+ */
 export function fieldsOf(own: Own): Message | null {
   if (latest?.own === own) return latest.fields;
   const body = fieldsIn(own.body);

@@ -8,7 +8,10 @@ import type { ReplicaState } from "../state.js";
 /** What each message costs its sender (recovery/budget.ts). */
 export const COSTS = {
   ...STATE_COSTS,
-  /** Free, but listed: after a forged request has used up the primary's budget (pre-prepares.ts), its next pre-prepares are refused. */
+  /**
+   * Free, but listed: after a forged request has used up the primary's budget (pre-prepares.ts), its next pre-prepares
+   * are refused.
+   */
   "pre-prepare": 0,
   "fetch-batch": 2,
   "fetch-committed": 4,
@@ -20,10 +23,16 @@ export const COSTS = {
   "short-new-view": 32,
 } satisfies Partial<Record<PbftMessage["kind"], number>>;
 
-/** All fast reads together can use this many service steps per millisecond. That takes at most 0.8 ms, and leaves time for other work. */
+/**
+ * All fast reads together can use this many service steps per millisecond.
+ * That takes at most 0.8 ms, and leaves time for other work.
+ */
 const READ_STEPS_PER_MS = 16_000;
 
-/** A client can read until it has used as many steps as remain: half of them, if it reads alone. It then sends ordered reads instead. */
+/**
+ * A client can read until it has used as many steps as remain: half of them, if it reads alone.
+ * It then sends ordered reads instead.
+ */
 export function mayRead({ reads, config }: ReplicaState, client: ClientId): boolean {
   return (reads.byClient.get(client) ?? 0) < READ_STEPS_PER_MS * config.statusIntervalMs - reads.steps;
 }
@@ -36,7 +45,10 @@ export function spendReading({ reads }: ReplicaState, client: ClientId, steps: n
 /** A correct primary has at most `pipelineDepth` batches in progress, but a backup can be a little behind. */
 const BATCHES_BEHIND = 6;
 
-/** Limits the size of the batches that a backup has not executed, because a lying primary could fill the window with large ones. */
+/**
+ * Limits the size of the batches that a backup has not executed, because a lying primary could fill the window with
+ * large ones.
+ */
 export function hasRoom(r: ReplicaState, seq: SeqNum, attachment: Uint8Array | null): boolean {
   const { pipelineDepth } = r.config;
   if (seq <= r.lastExecuted + pipelineDepth) return true;

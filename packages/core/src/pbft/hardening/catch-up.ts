@@ -83,7 +83,10 @@ function refuseBatch(r: ReplicaState, from: ReplicaId, reason: DropReason): void
   r.drop(replicaPrincipal(from), "committed", reason);
 }
 
-/** Like view 0, the first view of an epoch (replication/epochs.ts) needs no new-view, because everything before it is decided. */
+/**
+ * Like view 0, the first view of an epoch (replication/epochs.ts) needs no new-view, because everything before it is
+ * decided.
+ */
 export function enterEpoch(r: ReplicaState): void {
   const { number, start } = r.state.epoch;
   if (epochOf(r.view) >= number) return;
@@ -101,8 +104,8 @@ export function enterEpoch(r: ReplicaState): void {
   relayWaiting(r);
 }
 
-// Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind waits until f+1 replicas say that a batch committed,
-// because at least one of them is correct.
+// Commits with MACs prove nothing to a third replica (docs/adr/0078). So a replica that is behind waits until f+1
+// replicas say that a batch committed, because at least one of them is correct.
 
 const BATCHES_TOLD_MAX = 256;
 
@@ -125,10 +128,11 @@ function decidedAfter(r: ReplicaState, after: SeqNum): Decided {
 }
 
 /**
- * An epoch ends with the batch in which a replica joins again (replication/epochs.ts). After executing that batch, a replica no longer
- * votes in the epoch, so it cannot help slower replicas to commit the batch. With MACs, it cannot prove the commits either.
- * So it executes the batch only once a quorum says that it has committed. That quorum has f+1 correct replicas, which have saved the batch
- * and can confirm it to the slower ones, even after a restart.
+ * An epoch ends with the batch in which a replica joins again (replication/epochs.ts).
+ * After executing that batch, a replica no longer votes in the epoch, so it cannot help slower replicas to commit the
+ * batch. With MACs, it cannot prove the commits either.
+ * So it executes the batch only once a quorum says that it has committed. That quorum has f+1 correct replicas, which
+ * have saved the batch and can confirm it to the slower ones, even after a restart.
  */
 export function mayEndEpoch(r: ReplicaState, seq: SeqNum, batch: Batch): boolean {
   if (!r.config.macs) return true;

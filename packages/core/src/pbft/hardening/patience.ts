@@ -6,10 +6,13 @@ import type { Patience, ReplicaState } from "../state.js";
 
 /**
  * Three rules decide when a backup gives up on its primary (docs/maintainers/patience.md):
- * 1. The timer (§4.4) runs for the oldest waiting request. In a view change, it runs from a quorum of view-changes until the new-view.
- * 2. The limit (not in the paper): a backup starts a view change once any request has waited for `TIMEOUTS_MAX` timeouts. Otherwise,
- *    a lying primary could starve a request: it would execute a lying client's older requests one by one, and each would restart the timer.
- * 3. The pace (from Aardvark, NSDI '09 §5.2): a backup replaces a primary that proposes each request just before the timer fires.
+ * 1. The timer (§4.4) runs for the oldest waiting request.
+ *    In a view change, it runs from a quorum of view-changes until the new-view.
+ * 2. The limit (not in the paper): a backup starts a view change once any request has waited for `TIMEOUTS_MAX`
+ *    timeouts. Otherwise, a lying primary could starve a request: it would execute a lying client's older requests one
+ *    by one, and each would restart the timer.
+ * 3. The pace (from Aardvark, NSDI '09 §5.2): a backup replaces a primary that proposes each request just before the
+ *    timer fires.
  */
 
 export const VIEW_CHANGE_TIMER = "view-change";
@@ -24,12 +27,18 @@ const TIMEOUTS_MAX = 4;
 const REQUESTS_JUDGED = 16;
 const LATE_SHARE = 0.75;
 
-/** §4.5.2: each view change doubles the timeout. The first one does not, because its cause is usually a crash, not a slow link. */
+/**
+ * §4.5.2: each view change doubles the timeout.
+ * The first one does not, because its cause is usually a crash, not a slow link.
+ */
 function timeoutMs({ config, patience }: ReplicaState): number {
   return config.viewChangeTimeoutMs * 2 ** clamp(patience.failedViews - 1, 0, DOUBLINGS_MAX);
 }
 
-/** Rule 1. Unlike in the paper (§4.4), the timer runs for the oldest request. Otherwise, a primary could ignore one client forever. */
+/**
+ * Rule 1. Unlike in the paper (§4.4), the timer runs for the oldest request.
+ * Otherwise, a primary could ignore one client forever.
+ */
 export function adjustTimer(r: ReplicaState): void {
   if (!isBehind(r)) r.patience.wasUpToDate = true;
   const wanted = waitsFor(r);
@@ -41,8 +50,10 @@ export function adjustTimer(r: ReplicaState): void {
 }
 
 /**
- * With MACs, the primary's timer runs, too. Replicas then cannot prove to others that a batch committed (docs/adr/0078).
- * So just f+1 correct replicas might be left waiting for a request. A view change needs them all, even if one is the primary.
+ * With MACs, the primary's timer runs, too.
+ * Replicas then cannot prove to others that a batch committed (docs/adr/0078).
+ * So just f+1 correct replicas might be left waiting for a request.
+ * A view change needs them all, even if one is the primary.
  */
 function waitsFor(r: ReplicaState): Patience["timedFor"] {
   if (r.abstaining) return null;
@@ -58,7 +69,8 @@ export function onViewChangeTimer(r: ReplicaState): string | null {
   r.forgetExecuted();
   if (waitedFor === null || (r.inView && waitsFor(r) !== waitedFor)) return null;
   if (!r.inView) return `no new-view from replica ${r.primary} within ${timeoutMs(r)} ms`;
-  // A replica that is behind does not blame the primary: the request might have been executed long ago. Rule 2 still applies.
+  // A replica that is behind does not blame the primary: the request might have been executed long ago.
+  // Rule 2 still applies.
   if (isBehind(r)) return null;
   return `request ${waitedFor} was not executed within ${timeoutMs(r)} ms`;
 }
@@ -71,7 +83,8 @@ export function onInterval(r: ReplicaState): string | null {
   const counts = patience.wasUpToDate;
   patience.wasUpToDate = !isBehind(r);
   if (!r.inView) return null;
-  // An interval is calm if no request waits, or if this view has executed a request. Otherwise, the timeout might still be too short.
+  // An interval is calm if no request waits, or if this view has executed a request.
+  // Otherwise, the timeout might still be too short.
   if (r.pool.size === 0 || patience.hasViewWorked) patience.calmIntervals += 1;
   const idle = isIdle(r);
   if (patience.calmIntervals >= CALM_INTERVALS) {

@@ -6,11 +6,15 @@ import type { Slot } from "../log.js";
 import type { Commit, PbftSigned, Prepare } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
-// A backup checks two things that a lying primary could get wrong: the clients' signatures, and whether all backups got the same batch.
+// A backup checks two things that a lying primary could get wrong: the clients' signatures, and whether all backups got
+// the same batch.
 
 export const VOUCH_TIMER = "vouch";
 
-/** Trusts the clients' signatures in the slot's batch once f+1 replicas have proposed it or voted for it (recovery/vouching.ts). */
+/**
+ * Trusts the clients' signatures in the slot's batch once f+1 replicas have proposed it or voted for it
+ * (recovery/vouching.ts).
+ */
 export function takeVouched(r: ReplicaState, slot: Slot): void {
   const { unproven } = slot;
   if (unproven === null) return;
@@ -46,7 +50,9 @@ function accept(slot: Slot, batch: Batch): void {
   slot.batches.set(batch.digest, batch);
 }
 
-/** Shows the accepted pre-prepare to a replica that voted for another digest. Two proposals prove that the primary lied. */
+/**
+ * Shows the accepted pre-prepare to a replica that voted for another digest. Two proposals prove that the primary lied.
+ */
 export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }: Signed<Prepare | Commit>): void {
   const { prePrepare, digest, shown } = slot;
   const voter = signer.id as ReplicaId;
@@ -57,7 +63,10 @@ export function showPrePrepare(r: ReplicaState, slot: Slot, { signer, message }:
   r.send(voter, prePrepare);
 }
 
-/** Any replica may relay a new-view, which contains its own proof (§4.4), or a conflicting pre-prepare, which convicts the primary. */
+/**
+ * Any replica may relay a new-view, which contains its own proof (§4.4), or a conflicting pre-prepare, which convicts
+ * the primary.
+ */
 export function mayBeRelayed(r: ReplicaState, { kind, message }: PbftSigned): boolean {
   if (message.kind !== "pre-prepare") return kind === "new-view";
   const accepted = r.log.peek(message.seq)?.prePrepare?.message;

@@ -27,7 +27,10 @@ const SMALL_BATCH_BYTES = 2048;
 /** This limit per status interval keeps the asker within its budget (recovery/budget.ts). */
 const BATCHES_ASKED_MAX = 24;
 
-/** TOCS '02 §5.2: in each status interval, a replica reports its progress (recovery/catch-up.ts) and asks for what it lacks. */
+/**
+ * TOCS '02 §5.2: in each status interval, a replica reports its progress (recovery/catch-up.ts) and asks for what it
+ * lacks.
+ */
 export function onStatusTimer(r: ReplicaState): void {
   r.emit({ kind: "start-timer", timer: STATUS_TIMER, delayMs: r.config.statusIntervalMs });
   renewBudgets(r);
@@ -43,7 +46,10 @@ export function lastUsed({ log, stable }: ReplicaState): SeqNum {
   return log.slots().findLast((slot) => slot.prePrepare !== null || slot.committed !== null)?.seq ?? stable.seq;
 }
 
-/** §4.4: asks for the missing batches of pre-prepares. Skips those that a state transfer or `fetch-committed` will bring. */
+/**
+ * §4.4: asks for the missing batches of pre-prepares.
+ * Skips those that a state transfer or `fetch-committed` will bring.
+ */
 export function fetchMissingBatches(r: ReplicaState): void {
   const { transfer, pull } = r.catchUp;
   const executed = pull === null ? 0 : (r.heard.get(pull.source)?.lastExecuted ?? 0);
@@ -52,7 +58,10 @@ export function fetchMissingBatches(r: ReplicaState): void {
   for (const slot of missing.slice(0, BATCHES_ASKED_MAX)) fetchBatch(r, slot);
 }
 
-/** A batch can be large. So the first attempt asks one replica, and each later attempt twice as many. Its voters are asked first. */
+/**
+ * A batch can be large. So the first attempt asks one replica, and each later attempt twice as many.
+ * Its voters are asked first.
+ */
 function fetchBatch(r: ReplicaState, slot: Slot): void {
   const { seq, digest } = slot;
   if (digest === undefined) return;
@@ -65,7 +74,10 @@ function fetchBatch(r: ReplicaState, slot: Slot): void {
   for (const id of likely.slice(0, 2 ** attempts)) r.send(id, fetch);
 }
 
-/** Call this once per status interval. Returns the number of earlier attempts, or null if an answer might still be on its way. */
+/**
+ * Call this once per status interval.
+ * Returns the number of earlier attempts, or null if an answer might still be on its way.
+ */
 function attemptsFor(r: ReplicaState, slot: Slot, digest: Digest): number | null {
   const intervals = slot.asked.get(digest) ?? 0;
   slot.asked.set(digest, intervals + 1);
@@ -112,7 +124,8 @@ export function onStatus(r: ReplicaState, { message: status, payload }: Signed<S
 
 /** Returns the size of the batch that was sent with the votes. */
 function resend(r: ReplicaState, to: ReplicaId, slot: Slot, status: Status): number {
-  // `to` fetches committed batches with their proofs (catch-up.ts). With MACs, there are no proofs, so `to` still needs the votes.
+  // `to` fetches committed batches with their proofs (catch-up.ts).
+  // With MACs, there are no proofs, so `to` still needs the votes.
   if (slot.committed !== null && !r.config.macs) return 0;
   if (!r.inView || status.view !== r.view || slot.prePrepare === null) return 0;
   const batch = r.isPrimary ? slot.batch?.bytes : undefined;
@@ -154,8 +167,8 @@ export function onBatch(r: ReplicaState, { signer, message, attachment }: Signed
 }
 
 /**
- * Unlike in the paper (§4.4), a new primary ignores a view-change whose P names a batch that might be unavailable. A liar could name an old
- * batch that all other replicas have discarded, and the new view could then execute nothing.
+ * Unlike in the paper (§4.4), a new primary ignores a view-change whose P names a batch that might be unavailable.
+ * A liar could name an old batch that all other replicas have discarded, and the new view could then execute nothing.
  * Correct replicas keep the batches that they name, and their view-changes are enough for a new-view.
  */
 export function withKnownBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]): readonly Signed<ViewChange>[] {
@@ -172,7 +185,10 @@ export function fetchNamedBatches(r: ReplicaState, V: readonly Signed<ViewChange
     }
 }
 
-/** Each view-change's batches above min-s that this replica lacks. If f+1 name a batch, it is not listed: a correct replica has it. */
+/**
+ * Each view-change's batches above min-s that this replica lacks.
+ * If f+1 name a batch, it is not listed: a correct replica has it.
+ */
 function missingBatches(r: ReplicaState, V: readonly Signed<ViewChange>[]) {
   const min = minSeq(r, V);
   const namedIn = ({ message }: Signed<ViewChange>) =>

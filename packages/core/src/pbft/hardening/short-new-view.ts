@@ -6,7 +6,8 @@ import { claimOf, type NewView, pbftCodec } from "../messages.js";
 import type { ReplicaState } from "../state.js";
 
 // With 32 replicas, a new-view can take megabytes, and the next timeout would come before all replicas have it.
-// So most replicas get only the digests of its view-changes, as in TOCS '02. They rebuild it from the view-changes that they have received.
+// So most replicas get only the digests of its view-changes, as in TOCS '02.
+// They rebuild it from the view-changes that they have received.
 
 export function sendNewView(r: ReplicaState, signed: Signed<NewView>): void {
   if (!isLarge(r, signed)) return r.broadcast(signed);
@@ -29,13 +30,15 @@ export function wholeNewView(r: ReplicaState): Signed<NewView> | null {
   if (viewChanges.some(({ payload }, i) => r.ports.hash(payload) !== named[i]?.digest)) return null;
   const message: NewView = { kind: "new-view", view, viewChanges, prePrepares };
   const payload = pbftCodec.encode(message);
-  // This fails if a liar gave the primary another signature for its view-change. The whole new-view then comes in answer to a status.
+  // This fails if a liar gave the primary another signature for its view-change.
+  // The whole new-view then comes in answer to a status.
   if (!r.ports.verify(short.signer, payload, signature)) return null;
   return { kind: "new-view", signer: short.signer, message, payload, signature, attachment: null };
 }
 
 /**
- * Whether to resend a view-change or new-view. One copy of a large message is enough, and that copy might still be on its way.
+ * Whether to resend a view-change or new-view.
+ * One copy of a large message is enough, and that copy might still be on its way.
  * So the replicas take turns: first the signer, then the next replica, then the next two, the next four and so on.
  */
 export function isTurnToRepeat(r: ReplicaState, to: ReplicaId, announcement: Signed): boolean {

@@ -12,8 +12,8 @@ const encoder = new TextEncoder();
 /** A key is one word of an operation, so it has no spaces and isn't empty. */
 const isPlainKey = (text: string) => text !== "" && !text.includes(" ");
 /**
- * A plain value has no control characters except tab, CR and LF, because JSON would make most of them six times as long. It also doesn't
- * begin with a byte order mark, because the store refuses that.
+ * A plain value has no control characters except tab, CR and LF, because JSON would make most of them six times as
+ * long. It also doesn't begin with a byte order mark, because the store refuses that.
  */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: finding control characters is what it is for
 const isPlainValue = (text: string) => !/^\ufeff|[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/.test(text);

@@ -5,8 +5,9 @@ import type { Entry } from "../../store/trie.js";
 import { type Operation, operation, wrongUse } from "./operation.js";
 
 /**
- * The state has no clock, so an expired key stays until `purge <now>` removes it. For a key x, the entry " x" holds the deadline,
- * and the entry "  <deadline>x" sorts the keys by deadline. No operation can name these entries, because keys have no spaces.
+ * The state has no clock, so an expired key stays until `purge <now>` removes it.
+ * For a key x, the entry " x" holds the deadline, and the entry "  <deadline>x" sorts the keys by deadline.
+ * No operation can name these entries, because keys have no spaces.
  */
 const MARK = " ";
 const LIST = "  ";
@@ -20,8 +21,9 @@ const PURGED_MAX = 500;
 const SWEEP_STEPS_LEFT = 500_000;
 
 /**
- * A deadline is `never` or a number of milliseconds since 1970; 0 deletes the key at once. `put` also accepts `keep`. `<when>` is
- * `always`, or Redis's nx or xx. For `expire`, it can also be gt, lt, or several of these, separated by commas.
+ * A deadline is `never` or a number of milliseconds since 1970; 0 deletes the key at once. `put` also accepts `keep`.
+ * `<when>` is `always`, or Redis's nx or xx.
+ * For `expire`, it can also be gt, lt, or several of these, separated by commas.
  */
 export const DEADLINES: readonly Operation[] = [
   operation("put <key> <deadline> <when> <value>", (store, key, until, when, value) => {
@@ -72,7 +74,8 @@ export const DEADLINES: readonly Operation[] = [
     return succeeded(next === null ? null : String(next));
   }),
   {
-    // Returns how many expired keys it has removed, and the next deadline or `never`. If expired keys are left, it uses up the request's steps.
+    // Returns how many expired keys it has removed, and the next deadline or `never`.
+    // If expired keys are left, it uses up the request's steps.
     // The request's later operations are then refused, so none of them can see an expired key.
     usage: "sweep <now>",
     run(store, now, { steps }) {

@@ -10,7 +10,9 @@ import { STRINGS } from "./strings.js";
 const PAGE = 16;
 /** `keys` and `clear` stop once only this many steps are left, so that the request's other operations can still run. */
 const STEPS_LEFT = 500_000;
-/** Approximate limits: the total length of the names that `keys` returns, and the number of keys that `clear` deletes. */
+/**
+ * Approximate limits: the total length of the names that `keys` returns, and the number of keys that `clear` deletes.
+ */
 const NAMES_LENGTH_MAX = 30_000;
 const CLEARED_MAX = 500;
 
@@ -139,7 +141,9 @@ function multi(store: Store, rest: string, context: OperationContext): Operation
   return succeeded(JSON.stringify(results));
 }
 
-/** A StoreError fails only this operation. There is nothing to undo, because operations fail before their first write. */
+/**
+ * A StoreError fails only this operation. There is nothing to undo, because operations fail before their first write.
+ */
 function orRefused(work: () => OperationResult): OperationResult {
   try {
     return work();

@@ -8,7 +8,9 @@ export interface Operation {
   run(store: Store, rest: string, context: OperationContext, given: string): OperationResult;
 }
 
-/** Parameters are single words, except a final `<value>`. `run` must not fail after a write: `multi` would not undo it. */
+/**
+ * Parameters are single words, except a final `<value>`. `run` must not fail after a write: `multi` would not undo it.
+ */
 export function operation(usage: string, run: (store: Store, ...args: string[]) => OperationResult): Operation {
   const count = usage.split(" ").length - 1;
   return {

@@ -112,7 +112,9 @@ export const EDITS = {
   }),
 };
 
-/** `undefined` removes the field or the whole body. "%" catches programs that use a received text as a format string. */
+/**
+ * `undefined` removes the field or the whole body. "%" catches programs that use a received text as a format string.
+ */
 const NONSENSE: readonly (Json | undefined)[] = [null, [null], {}, "%", undefined];
 
 /** Each copy has nonsense in place of the whole message or of one part. `seen` prevents repetitions. */

@@ -13,7 +13,8 @@ export const ALL_COME_BACK = [
   test("written down before it is said", { points: 3 }, [
     rules("A replica saves what was prepared before it says so.", [1, 2, 3], cutShort),
     rules("With seven replicas, too.", [1, 2, 3], (world, effects) => cutShort(world, effects, 2, [1, 2])),
-    // The first primary is cut off. In the next view, only replica 1 executes a request, and dies. Replicas 2 and 3 restart.
+    // The first primary is cut off. In the next view, only replica 1 executes a request, and dies.
+    // Replicas 2 and 3 restart.
     // Then the old primary is back, with another request.
     rule("A replica that comes back is still in its view.", (world) => {
       world.has({ network: IN_STEPS });
@@ -53,7 +54,8 @@ export const ALL_COME_BACK = [
       world.at(complained + 3, world.deafen(backups));
       world.at(complained + 7, MEND, cutClient(1, 0));
     }),
-    // Only the primary executes a request, and dies. The backups hear no more votes, ask for view 1, and restart at once.
+    // Only the primary executes a request, and dies.
+    // The backups hear no more votes, ask for view 1, and restart at once.
     // Afterwards, replica 1 hears only the client of another request, so it might give that request the same number.
     rule("A replica that comes back knows whether its view had begun.", (world) => {
       const decided = lastWords(world, 1, []);
@@ -64,12 +66,14 @@ export const ALL_COME_BACK = [
       world.has({ endsAt: asked + 1_500 });
     }),
     // Replica 0 misses view 1, in which only the witness learns that a request was prepared. All backups are killed.
-    // The two other backups restart. If they begin view 1 again, only replica 0 executes another request there, and dies.
+    // The two other backups restart.
+    // If they begin view 1 again, only replica 0 executes another request there, and dies.
     // Then the witness restarts. Replica 2 leads view 2, and hears its own view change first.
     rules("A view that has begun does not begin again after a restart.", [2, 3], (world, witness) => {
       const rest = without(BACKUPS, witness);
       const unheard = [0, ...rest].map((id) => cutClient(1, id));
-      // This world must deliver repeated messages, because the replicas ask for the same view again after their restart.
+      // This world must deliver repeated messages, because the replicas ask for the same view again after their
+      // restart.
       world.has({ network: STEADY, clockRates: [1, 1, HASTIER, 1] });
       world.at(0, part([0], BACKUPS), cutClient(1, 0));
       world.at(5, ask(1, "set a 1"));
@@ -83,8 +87,10 @@ export const ALL_COME_BACK = [
       // Allow extra time: the timeouts have grown with each view change, and one of the next views has a dead leader.
       world.has({ endsAt: executed + 100, withinMs: 10_000 + 20 * world.patience });
     }),
-    // Replica 1 begins view 1, but the others hear of that only after they have asked for view 2. The start of view 2 is late too.
-    // Meanwhile, replicas 0 and 3 restart. Then they hear both starts, one after the other, each with a different request.
+    // Replica 1 begins view 1, but the others hear of that only after they have asked for view 2.
+    // The start of view 2 is late too.
+    // Meanwhile, replicas 0 and 3 restart.
+    // Then they hear both starts, one after the other, each with a different request.
     rule("A replica that comes back knows the last view that it has asked for.", (world) => {
       const begins = world.patience + 20;
       world.has({ endsAt: 4 * world.viewChanged, network: { ...IN_STEPS, reorder: true }, clockRates: [1, 0.1, 1, 1] });

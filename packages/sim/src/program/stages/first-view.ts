@@ -17,7 +17,8 @@ export const ONE_REPLICA = [
     }),
   ]),
   test("it is killed, starts again and continues", { points: 3 }, [
-    // The replica is killed before it hears of the second request, or right before, while or after it executes that request.
+    // The replica is killed before it hears of the second request, or right before, while or after it executes that
+    // request.
     rules("What was executed before a crash is not executed again.", [null, 0, 1, 2], (world, later) => {
       const time = 100 + world.random.below(600);
       world.has({ faults: 0 });
@@ -84,7 +85,8 @@ export const ONE_LIES = [
       twoStories(world, 1, [late]);
       world.has({ core: [] });
     }),
-    // The primary runs twice. Its first copy gets a request decided without replica `late`. Its second copy then reuses the number.
+    // The primary runs twice. Its first copy gets a request decided without replica `late`.
+    // Its second copy then reuses the number.
     rules("For each number, only the first proposal counts.", BACKUPS, (world, late) => {
       world.has({ twins: [0], core: [], endsAt: 900 });
       world.at(0, part([COPY], FOUR), part([late], without(FOUR, late)), cutClient(0, COPY));
@@ -107,7 +109,8 @@ export const ONE_LIES = [
   test("a backup lies, and nobody even waits", { points: 4, hasLiars: true, promptMs: 300 }, [
     ...[1, 2].flatMap((round) => [
       rule("A single false vote changes nothing.", { ...CROWD, ...lying(round, "change") }),
-      // All clients ask at once, because an impostor does harm only if it orders the requests differently from the primary.
+      // All clients ask at once, because an impostor does harm only if it orders the requests differently from the
+      // primary.
       rule("Only the primary proposes.", manyAtOnce, round + 1, "impostor"),
       rule("A single replica cannot replace the primary.", { ...CROWD, ...lying(round === 1 ? 3 : 1, "hasty") }),
       rule("Each replica speaks only for itself.", { ...CROWD, ...lying(round, "parrot") }),

@@ -24,7 +24,8 @@ export const LYING_PRIMARY = [
     rule("A primary that says nothing is replaced.", lying(0, "silent")),
     rule("So is one that speaks only to some.", lying(0, "some")),
     rule("A silent backup does not matter.", lying(1, "silent")),
-    // The primary ignores client 1, while client 0 keeps asking. A timer that restarts at each execution then never fires.
+    // The primary ignores client 1, while client 0 keeps asking.
+    // A timer that restarts at each execution then never fires.
     rule("A primary that ignores one client is replaced, although the others get their answers.", (world) => {
       world.has({ ...lying(0, "deaf"), endsAt: 250, busy: true, withinMs: 5_000 });
       world.at(10, ask(0, "set a 1"));
@@ -36,7 +37,8 @@ export const LYING_PRIMARY = [
       clockRates: [1, 1, 1, 0.01],
     }),
     rule("A primary begins its view only if enough replicas have asked for exactly this view.", lying(0, "restless")),
-    // The replaced primary keeps proposing. Many clients ask at once, so its proposals contradict those of the new primary.
+    // The replaced primary keeps proposing.
+    // Many clients ask at once, so its proposals contradict those of the new primary.
     rule("Nobody listens to a primary that has been replaced.", (world) => {
       const replaced = world.viewChanged;
       world.has({ ...lying(0, "dethroned"), clients: 4, endsAt: replaced + 250, withinMs: 250 });
@@ -46,7 +48,8 @@ export const LYING_PRIMARY = [
       for (const time of [0, 60, 120, 180].map((later) => Math.round(replaced) + later))
         for (const client of FOUR) world.at(time, ask(client, `set a ${time + client}`));
     }),
-    // Nobody hears replica 0, so all replicas ask for view 1. The liar 3 collects a quorum for that view before its primary, replica 1.
+    // Nobody hears replica 0, so all replicas ask for view 1.
+    // The liar 3 collects a quorum for that view before its primary, replica 1.
     // The liar announces the start of view 1, but only to replica 1.
     // If replica 1 accepts this announcement, it sends none of its own, and the clients must wait for view 2.
     rule("Only its primary begins a view.", (world) => {
@@ -92,8 +95,10 @@ export const LYING_PRIMARY = [
       world.at(300, kill(0));
     }),
     // Only replica 6 gets a proof in view 0. View 1 decides another request while replicas 5 and 6 are away.
-    // Then replica 1 dies, and replica 6 claims that its proof is from a later view. View 2 fails, because replica 2 is cut off.
-    // This test needs replica 5 not to learn the decision by asking. So it is deaf at first, and its slow clock keeps it from asking again.
+    // Then replica 1 dies, and replica 6 claims that its proof is from a later view.
+    // View 2 fails, because replica 2 is cut off.
+    // This test needs replica 5 not to learn the decision by asking.
+    // So it is deaf at first, and its slow clock keeps it from asking again.
     rule("A proof is about the view in which the votes were cast.", (world) => {
       const { viewChanged } = world;
       const secondIsAway = [MEND, ...part([2], without(SEVEN, 2))];
@@ -114,7 +119,8 @@ export const LYING_PRIMARY = [
       world.at(decided + 5, MEND, part([0], BACKUPS), lie(1, "forgetful"));
     }),
     rule("A proof with one vote too few proves nothing.", twoVotes, "echoing"),
-    // Only replica 0 executes the request of view 1, and is cut off. The liar 2 begins view 2 with the messages that asked for view 1.
+    // Only replica 0 executes the request of view 1, and is cut off.
+    // The liar 2 begins view 2 with the messages that asked for view 1.
     rule("What a replica said when it asked for an earlier view does not count when this one begins.", (world) => {
       rivals(world);
       const decided = secretDecision(world, 0, [1, 2], part([0], BACKUPS), lie(2, "antiquary"));
@@ -133,8 +139,10 @@ export const LYING_PRIMARY = [
       world.has({ endsAt: third + world.viewChanged + 8_000, core: [] });
     }),
     rule("A view begins only once.", twoBeginnings, 1),
-    // In view 1, only replica 2 executes a request, and is cut off. The liar 3 asks for a view far ahead, and then forgets everything.
-    // Replica 0 has a slow clock, so it asks for view 1 after that view has begun. Replica 1 must not begin that view a second time.
+    // In view 1, only replica 2 executes a request, and is cut off.
+    // The liar 3 asks for a view far ahead, and then forgets everything.
+    // Replica 0 has a slow clock, so it asks for view 1 after that view has begun.
+    // Replica 1 must not begin that view a second time.
     rule("A primary does not begin its view again.", (world) => {
       world.has({ clockRates: [0.6, 1, 1, 1], retryMs: 100, core: [] });
       lonelyPrimary(world);
@@ -155,13 +163,15 @@ export const LYING_PRIMARY = [
     rule("The others check the last proof that a new primary shows, too.", falseStart, "latecomer"),
     rule("A view begins only once, whoever speaks first in the next one.", twoBeginnings, HASTIER),
     rule("A vote survives a restart, whoever speaks first in the next view.", forgottenVote, 1 / HASTIER),
-    // Only replica 3 learns that a request was prepared. It is always the first to ask for the next view, and shows its proof only to some.
+    // Only replica 3 learns that a request was prepared.
+    // It is always the first to ask for the next view, and shows its proof only to some.
     rule("All begin a view with what its primary has heard.", (world) => {
       const decided = unknownRequest(world);
       world.at(decided - 25, world.deafen([0, 1, 2]), lie(3, "confide"));
       world.has({ endsAt: decided, core: [0, 1, 2], clockRates: [1, 1, 1, HASTIER] });
     }),
-    // Replica 3 misses the start of view 1. Some programs help it by relaying signed messages, and the liar 1 learns that format.
+    // Replica 3 misses the start of view 1.
+    // Some programs help it by relaying signed messages, and the liar 1 learns that format.
     // Later, only replica 3 hears the liar, which relays forged votes in the same format.
     rule("A line that somebody passes on counts only if it is genuine.", (world) => {
       world.has({ ...lying(1, "courier"), endsAt: world.viewChanged + 300, core: [] });
@@ -183,7 +193,8 @@ export const LYING_PRIMARY = [
       world.at(asked + 5, lag([2], [1], 0));
       world.at(asked + 45, MEND, apart);
     }),
-    // Each copy of replica 1 proposes another request. Both proposals reach replicas 0 and 3 before the start of view 1 does.
+    // Each copy of replica 1 proposes another request.
+    // Both proposals reach replicas 0 and 3 before the start of view 1 does.
     // A wrong program votes once before the start, and once after it. Then both copies get a proof for the same number.
     // Replica 2 leads view 2, and hears the `slow` replica last.
     rules("Nobody votes in a view before it has begun.", [3, COPY], (world, slow) => {
@@ -201,7 +212,8 @@ export const LYING_PRIMARY = [
     }),
     // Only replica 1 learns that number 2 was prepared. So it begins view 1 with a no-op at number 1.
     // Its second copy begins view 1 for replica 3 without any proposals. So replica 3 has not accepted the no-op.
-    // If replica 3 commits the no-op anyway, because others voted for it, it skips number 1. But view 2 puts a request there.
+    // If replica 3 commits the no-op anyway, because others voted for it, it skips number 1.
+    // But view 2 puts a request there.
     rule("A replica confirms only what it has accepted, even if the number is empty.", (world) => {
       const third = world.patience + 260;
       const clients = [cutClient(0, COPY), cutClient(1, COPY)];
@@ -223,8 +235,8 @@ function wrongNumbers(world: Script, behaviour: string): void {
 }
 
 /**
- * The other replicas decide two requests, while replica 1 hears nothing. Then the primary is cut off, replica 1 leads, and `liar` lies to it
- * about what was decided. The message of replica 2 arrives first, and that of replica 3 last.
+ * The other replicas decide two requests, while replica 1 hears nothing. Then the primary is cut off, replica 1 leads,
+ * and `liar` lies to it about what was decided. The message of replica 2 arrives first, and that of replica 3 last.
  */
 function falseEvidence(world: Script, behaviour: string, liar = 2): void {
   world.has({ endsAt: world.viewChanged, core: [] });
@@ -238,8 +250,8 @@ function falseEvidence(world: Script, behaviour: string, liar = 2): void {
 }
 
 /**
- * The primary is cut off after it alone has executed a request, of which replica 3 knows nothing. Replica 1 is the next primary, and lies
- * about what replica 2 knows.
+ * The primary is cut off after it alone has executed a request, of which replica 3 knows nothing.
+ * Replica 1 is the next primary, and lies about what replica 2 knows.
  */
 function falseStart(world: Script, behaviour: string): void {
   lastWords(world, 1, [3], [part([0], BACKUPS), lag([2], [1], LATER_MS), lie(1, behaviour)]);
@@ -247,8 +259,10 @@ function falseStart(world: Script, behaviour: string): void {
 }
 
 /**
- * The primary proposes one request to replica 1, and another one to replicas 2 and 3. Only replica 2 executes the second request.
- * In view 1, the old primary shows two votes for the first request: its own and replica 1's. But a proof needs three votes.
+ * The primary proposes one request to replica 1, and another one to replicas 2 and 3.
+ * Only replica 2 executes the second request.
+ * In view 1, the old primary shows two votes for the first request: its own and replica 1's.
+ * But a proof needs three votes.
  */
 function twoVotes(world: Script, behaviour: string): void {
   const decided = 10 + world.decisionMs;
@@ -272,7 +286,8 @@ function onlyHeardBy(world: Script, replica: number) {
 }
 
 /**
- * Replica 1 runs twice, and leads the second view. Its first copy begins this view with the request that replica 2 knows, which replica 2 then executes.
+ * Replica 1 runs twice, and leads the second view.
+ * Its first copy begins this view with the request that replica 2 knows, which replica 2 then executes.
  * Then the second copy begins the same view with what replicas 0 and 3 know.
  */
 function twoBeginnings(world: Script, clockRate: number): void {
@@ -286,8 +301,10 @@ function twoBeginnings(world: Script, clockRate: number): void {
 }
 
 /**
- * The primary runs twice. Its first copy proposes a request to replicas 2 and 3. Only replica 3 learns that it was prepared.
- * Replica 2 restarts after its vote. Then the second copy proposes another request with the same number to replicas 1 and 2.
+ * The primary runs twice. Its first copy proposes a request to replicas 2 and 3.
+ * Only replica 3 learns that it was prepared.
+ * Replica 2 restarts after its vote.
+ * Then the second copy proposes another request with the same number to replicas 1 and 2.
  * If replica 2 votes again, replica 1 executes the second request, and is cut off.
  */
 function forgottenVote(world: Script, clockRate: number): void {

@@ -15,7 +15,8 @@ export const PRIMARY_DIES = [
       world.has({ requests: 2, network: { delayMsMin: 8, delayMsMax: 8 }, clockRates: FOUR.map(() => 40) });
       dies(world);
     }),
-    // One proposal is lost, and another one after a long quiet time. A wrong program keeps changing the view during that time.
+    // One proposal is lost, and another one after a long quiet time.
+    // A wrong program keeps changing the view during that time.
     // Each change doubles its timeout, so it then waits much too long for the second proposal.
     rule("A replica stops waiting when it has what it waited for.", (world) => {
       const { patience } = world;
@@ -41,7 +42,8 @@ export const PRIMARY_DIES = [
       world.at(100, kill(0));
       world.at(150, ask(0, "set a 1"), isAlone ? [] : ask(1, "set b 2"));
     }),
-    // After a view change, replica 3 is cut off, and its clock is much too fast. With a wrong program, replica 3 keeps changing views.
+    // After a view change, replica 3 is cut off, and its clock is much too fast.
+    // With a wrong program, replica 3 keeps changing views.
     // Then replica 0 dies. Replicas 1 and 2 need replica 3 for a quorum, but it is many views ahead.
     rule("A replica that nobody answers does not go from view to view alone.", (world) => {
       const alone = world.patience + 200;
@@ -59,7 +61,8 @@ export const PRIMARY_DIES = [
       world.has({ ...CROWD, clients: 8 });
       world.at(0, kill(0));
     }),
-    // Several proposals are lost, with quiet times in between. If a program only ever doubles its timeout, clients finally wait too long.
+    // Several proposals are lost, with quiet times in between.
+    // If a program only ever doubles its timeout, clients finally wait too long.
     rule("When all is well again, the timeout becomes short again.", (world) => {
       for (const index of range(1 + Math.ceil(Math.log2(WAIT_MS_MAX / world.patience)))) {
         const time = 200 + 1_000 * index + world.patience * (2 ** index - 1);
@@ -74,7 +77,8 @@ export const PRIMARY_DIES = [
       world.has({ clients: 3, requests: 9, network: { delayMsMax: 20, reorder: true } });
       world.at(world.random.below(800), kill(0, 1 + world.random.below(12)));
     }),
-    // Nobody hears the primary's first proposal, but everybody hears the second one. So nobody can execute anything in this view.
+    // Nobody hears the primary's first proposal, but everybody hears the second one.
+    // So nobody can execute anything in this view.
     rule("A number for which nobody remembers anything does not stop the next ones.", (world) => {
       world.has({ endsAt: 3_000, network: IN_STEPS });
       world.at(5, ask(0, "set a 1"));
@@ -82,7 +86,8 @@ export const PRIMARY_DIES = [
       world.at(32, MEND);
       world.at(40, ask(1, "set a 2"));
     }),
-    // Replica 3 misses view 1, in which only replica 1 executes the request. Then replica 0 dies. The client needs f+1 answers.
+    // Replica 3 misses view 1, in which only replica 1 executes the request. Then replica 0 dies.
+    // The client needs f+1 answers.
     // Replica 1 is done, so it asks for no new view, and replica 2 can't begin a view alone.
     rule("A replica that has missed the beginning of a view is not left waiting.", (world) => {
       world.has({ clients: 1, network: IN_STEPS, core: BACKUPS });
@@ -113,7 +118,8 @@ export const PRIMARY_DIES = [
       lastWords(world, 2, [5, 6]);
       world.at(0, kill(1));
     }),
-    // Replica 1 has heard nothing of what the other replicas have executed. Then the primary dies, and replica 1 must lead.
+    // Replica 1 has heard nothing of what the other replicas have executed.
+    // Then the primary dies, and replica 1 must lead.
     rule("What was executed in earlier views stays in its place.", (world) => {
       world.has({ endsAt: 300 });
       world.at(0, cutClient(0, 1), world.deafen([1]));
@@ -121,7 +127,8 @@ export const PRIMARY_DIES = [
       world.at(200, MEND, kill(0));
       world.at(220, ask(1, "set a 2"));
     }),
-    // In view 0, only replica 3 learns that a request was prepared, and is cut off. View 1 decides another request for that number.
+    // In view 0, only replica 3 learns that a request was prepared, and is cut off.
+    // View 1 decides another request for that number.
     // Then replica 1 dies, and replica 3 comes back with its outdated proof.
     rule("Of two requests for one number, the one of the later view can have been executed.", (world) => {
       const decided = unknownRequest(world);
@@ -142,7 +149,8 @@ export const PRIMARY_DIES = [
       world.at(world.patience + 18, world.deafen(BACKUPS));
       world.at(world.patience + 22, MEND, cutClient(1, 0));
     }),
-    // The primary of view 1 proposes the prepared request again, but dies before the other replicas hear each other's votes.
+    // The primary of view 1 proposes the prepared request again, but dies before the other replicas hear each other's
+    // votes.
     rule("A replica remembers what was prepared until the next view has prepared it again.", (world) => {
       const others = without(SEVEN, 0, 1);
       const decided = lastWords(world, 2, [5, 6]);
@@ -155,13 +163,15 @@ export const PRIMARY_DIES = [
       const clockRates = FOUR.map(() => 4 * 2 ** world.random.below(5));
       world.has({ clients: 3, requests: 16, endsAt: 800, core: [], network: { delayMsMax: 25, reorder: true }, clockRates });
     }),
-    // Views 0 and 1 prepare different requests for one number. Only replica 0 executes the request of view 1, and then it dies.
+    // Views 0 and 1 prepare different requests for one number.
+    // Only replica 0 executes the request of view 1, and then it dies.
     rules("The later view wins, whoever speaks first.", [HASTIER, 1 / HASTIER], (world, clockRate) => {
       rivals(world, clockRate);
       const decided = secretDecision(world, 0, [1, 2], kill(0));
       world.has({ endsAt: decided + 6_000 });
     }),
-    // Only replica 1 executes the request of view 1, and dies. Replica 0 comes back with its proof for another request from view 0.
+    // Only replica 1 executes the request of view 1, and dies.
+    // Replica 0 comes back with its proof for another request from view 0.
     rule("It also wins if the first primary remembers something else.", (world) => {
       lonelyPrimary(world);
       const decided = secretDecision(world, 1, [2, 3], kill(1));
@@ -169,7 +179,8 @@ export const PRIMARY_DIES = [
     }),
     // In view 0, only replica 6 learns that a request was prepared. Replicas 0 and 6 are then cut off.
     // In view 1, only replica 1 executes another request, and dies. Then replica 6 comes back with its outdated proof.
-    // Replicas 4 and 5 never heard the proposal of view 0, so the other backups can't get a quorum by repeating their votes for it.
+    // Replicas 4 and 5 never heard the proposal of view 0, so the other backups can't get a quorum by repeating their
+    // votes for it.
     rule("It also wins if most replicas have heard nothing of the earlier one.", (world) => {
       world.has({ faults: 2, core: without(SEVEN, 0, 1) });
       const prepared = unknownRequest(world) - STEP_MS;
@@ -179,7 +190,8 @@ export const PRIMARY_DIES = [
       const decided = secretDecision(world, 1, [2, 3, 4, 5], part([0], without(SEVEN, 0)), resume(6), kill(1));
       world.has({ endsAt: decided + 6_000 });
     }),
-    // In view 2, only replica 1 executes the request of view 0, and dies. Only then does replica 1's vote from view 0 arrive.
+    // In view 2, only replica 1 executes the request of view 0, and dies.
+    // Only then does replica 1's vote from view 0 arrive.
     // Replica 0 comes back with its proof for the request of view 1.
     rule("A late vote does not replace what a replica knows of a later view.", (world) => {
       const sent = rivals(world) - 25;

@@ -36,7 +36,10 @@ export function rules<T>(text: string, cases: readonly T[], story: Story<[T]>): 
 
 const SEEDS_PER_CLASS = 1_000;
 
-/** A teacher can give each school class its own `seed`. The worlds then test the same rules, but differ in their details. */
+/**
+ * A teacher can give each school class its own `seed`.
+ * The worlds then test the same rules, but differ in their details.
+ */
 export function planOf(protocol: ProgramProtocol, test: StageTest, world: number, seed: number): Plan {
   const own = seed * SEEDS_PER_CLASS + world;
   if (test.isRandom) return drawPlan(own, { protocol: protocol.core.name });
@@ -55,7 +58,10 @@ export const HASTIER = 1.3;
 
 export const STEP_MS = 10;
 export const STEADY = { delayMsMin: STEP_MS, delayMsMax: STEP_MS } as const;
-/** Each message takes one step, and the network drops repeated messages. Otherwise, a retransmission would undo a planned loss. */
+/**
+ * Each message takes one step, and the network drops repeated messages.
+ * Otherwise, a retransmission would undo a planned loss.
+ */
 export const IN_STEPS = { ...STEADY, once: true } as const;
 
 /** The grader assumes this many steps if a program executes nothing. Such a program fails anyway. */
@@ -66,7 +72,8 @@ const PATIENCE_MS_MAX = 6_000;
 const REQUEST = at(0, ask(0, "set a 1"));
 
 /**
- * Describes a world, one event after the other. A script measures the program's timing, to inject a fault at the decisive moment.
+ * Describes a world, one event after the other.
+ * A script measures the program's timing, to inject a fault at the decisive moment.
  * Set `faults` first, because the measured times depend on the number of replicas.
  */
 export class Script {
@@ -93,7 +100,10 @@ export class Script {
     return range(3 * faults + 1 + twins.length);
   }
 
-  /** The time from a request to its execution, if each message takes one step. PBFT needs four: request, pre-prepare, prepare and commit. */
+  /**
+   * The time from a request to its execution, if each message takes one step.
+   * PBFT needs four: request, pre-prepare, prepare and commit.
+   */
   get decisionMs(): number {
     const { faults = 1 } = this.trouble;
     return this.#once(`decision ${faults}`, () => {
@@ -115,7 +125,9 @@ export class Script {
     });
   }
 
-  /** In a cluster of one replica: how many other actions the program takes before `execute`, in answer to the same line. */
+  /**
+   * In a cluster of one replica: how many other actions the program takes before `execute`, in answer to the same line.
+   */
   get actionsBeforeExecution(): number {
     return this.#once("actions", () => {
       this.#trial({ faults: 0, happens: [...REQUEST, ...at(100, ask(0, "set a 2"))], core: [], endsAt: 200 });

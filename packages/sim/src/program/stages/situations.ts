@@ -6,7 +6,10 @@ import { BACKUPS, HASTIER, IN_STEPS, type Script } from "./script.js";
 export const LATER_MS = 15;
 export const CROWD = { clients: 4, requests: 16, endsAt: 400 };
 
-/** The backups hear two requests. The primary hears only the later one, and proposes it. Returns the expected time of execution. */
+/**
+ * The backups hear two requests. The primary hears only the later one, and proposes it.
+ * Returns the expected time of execution.
+ */
 export function unknownRequest(world: Script): number {
   world.has({ network: IN_STEPS });
   // The primary hears no backup either, so it can't learn of the first request from them.
@@ -17,7 +20,10 @@ export function unknownRequest(world: Script): number {
   return 50 + world.decisionMs;
 }
 
-/** `replica` executes something, but the `deaf` replicas miss the last votes. Then the links work again. Returns the time of the execution. */
+/**
+ * `replica` executes something, but the `deaf` replicas miss the last votes. Then the links work again.
+ * Returns the time of the execution.
+ */
 export function secretDecision(world: Script, replica: number, deaf: readonly number[], ...then: Deeds): number {
   const decided = world.executes(replica);
   world.missCommits(decided, deaf);
@@ -38,7 +44,10 @@ export function lastWords(world: Script, faults: number, deaf: readonly number[]
   return decided;
 }
 
-/** Only the first primary learns that its request was prepared, and then it is cut off. In the next view, the backups execute another request. */
+/**
+ * Only the first primary learns that its request was prepared, and then it is cut off.
+ * In the next view, the backups execute another request.
+ */
 export function lonelyPrimary(world: Script): void {
   const decided = unknownRequest(world);
   world.missPrepares(decided, BACKUPS);
@@ -46,7 +55,8 @@ export function lonelyPrimary(world: Script): void {
 }
 
 /**
- * In view 0, only replica 3 learns that a request was prepared. Afterwards, replica 3 has no link to replica 1, which leads view 1.
+ * In view 0, only replica 3 learns that a request was prepared.
+ * Afterwards, replica 3 has no link to replica 1, which leads view 1.
  * So view 1 gives the same number to another request. Returns the time at which view 0 would have executed its request.
  */
 export function rivals(world: Script, clockRate = HASTIER): number {
@@ -71,7 +81,10 @@ export function thirdView(world: Script): void {
   world.has({ endsAt: second + world.viewChanged });
 }
 
-/** Two copies of the primary lead different replicas, and each copy hears a different client. The first copy leads the replicas in `first`. */
+/**
+ * Two copies of the primary lead different replicas, and each copy hears a different client.
+ * The first copy leads the replicas in `first`.
+ */
 export function twoStories(world: Script, faults: number, first: readonly number[], primary = 0): void {
   world.has({ faults, twins: [primary], endsAt: 900 });
   const copy = world.all.length - 1;

@@ -48,7 +48,10 @@ export function promises(knowledge: Knowledge): Checker {
   });
 }
 
-/** In each view, a leader proposes only one value per sequence number (Paxos Made Simple, §2.2; Raft, §5.3, Leader Append-Only). */
+/**
+ * In each view, a leader proposes only one value per sequence number (Paxos Made Simple, §2.2; Raft, §5.3, Leader
+ * Append-Only).
+ */
 export function oneValue(knowledge: Knowledge): Checker {
   return checkerOf("one-value", {
     sent({ replica, statement }) {
@@ -80,7 +83,9 @@ export function logMatching(knowledge: Knowledge): Checker {
   });
 }
 
-/** A later leader must propose what was chosen before (Paxos Made Simple, §2.2, P2b; Raft, §5.4, Leader Completeness). */
+/**
+ * A later leader must propose what was chosen before (Paxos Made Simple, §2.2, P2b; Raft, §5.4, Leader Completeness).
+ */
 export function leaderCompleteness(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
   return checkerOf("leader-completeness", {

@@ -20,8 +20,10 @@ function crashProtocol(name: string, messages: CrashMessages): SimProtocol {
 }
 
 export function crashBounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts, leadersMax: number): Retained {
-  // A replica keeps 16 checkpoint intervals before its snapshot, to help replicas that are behind (KEPT in crash/state.ts).
-  // After the snapshot, a Raft follower accepts 8 intervals, and one no-op per leader, up to 1,024 (raft/replication.ts).
+  // A replica keeps 16 checkpoint intervals before its snapshot, to help replicas that are behind (KEPT in
+  // crash/state.ts).
+  // After the snapshot, a Raft follower accepts 8 intervals, and one no-op per leader, up to 1,024
+  // (raft/replication.ts).
   const slots = 24 * checkpointInterval + Math.min(leadersMax, 1_024);
   return {
     slots,
@@ -36,7 +38,10 @@ export function crashBounds({ replicas, clients, checkpointInterval, clientWindo
   };
 }
 
-/** Lies are named as in PBFT; pbft/index.ts says how to add one. `holds` says what each lie breaks, and how PBFT prevents that. */
+/**
+ * Lies are named as in PBFT; pbft/index.ts says how to add one.
+ * `holds` says what each lie breaks, and how PBFT prevents that.
+ */
 function liesIn(messages: CrashMessages): readonly Lie[] {
   const silent = "nothing: it looks like a crash; the others continue, and elect another leader if necessary";
   const asLeader = { seat: 0, onlyLeaders: true } as const;

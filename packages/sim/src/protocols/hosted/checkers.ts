@@ -39,7 +39,8 @@ function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string 
 export function contradictions(knowledge: Knowledge): Checker {
   const said = new Map<string, LatestMap<string, string>>();
   return checkerOf("contradictions", {
-    // This replica lost its disk, but its earlier votes reached too few replicas to decide anything. So it starts anew (docs/adr/0024).
+    // This replica lost its disk, but its earlier votes reached too few replicas to decide anything.
+    // So it starts anew (docs/adr/0024).
     "never-heard-of"({ replica }) {
       for (const key of said.keys()) if (key.startsWith(`${replica} `)) said.delete(key);
     },
@@ -95,13 +96,16 @@ export function finality(knowledge: Knowledge): Checker {
 }
 
 /**
- * If a protocol has two rounds of votes, a quorum in the second round decides a batch, even before any replica executes it.
+ * If a protocol has two rounds of votes, a quorum in the second round decides a batch, even before any replica executes
+ * it.
  * A replica executes only decided batches, and each epoch decides at most one batch per number (docs/adr/0024).
  */
 export function decisions(knowledge: Knowledge): Checker {
   const { viewWord } = knowledge;
   const votes = new Tally();
-  /** The last number that each restarted replica has executed. The crash might have lost its votes up to that number. */
+  /**
+   * The last number that each restarted replica has executed. The crash might have lost its votes up to that number.
+   */
   const restarted = new Map<number, number>();
   return deferred(knowledge, "decisions", {
     started: ({ replica, lastExecuted }) => void restarted.set(replica, lastExecuted),
@@ -139,7 +143,8 @@ export function decisions(knowledge: Knowledge): Checker {
 }
 
 /**
- * If a protocol has two rounds of votes, a replica votes in the second round only after a quorum has agreed in the first.
+ * If a protocol has two rounds of votes, a replica votes in the second round only after a quorum has agreed in the
+ * first.
  * This rule has its own checker, because breaking it only rarely leads to a disagreement.
  */
 export function agreements(knowledge: Knowledge): Checker {
@@ -149,7 +154,8 @@ export function agreements(knowledge: Knowledge): Checker {
   return deferred(knowledge, "agreements", {
     sent({ replica, statement }) {
       if (knowledge.lies(replica) || !is(statement, "pre-prepare", "prepare", "commit")) return null;
-      // A commit also counts as a first-round vote. The replica might have saved that vote, and crashed before sending it.
+      // A commit also counts as a first-round vote.
+      // The replica might have saved that vote, and crashed before sending it.
       const { view, seq, digest, signers } = supporters.add(statement, replica);
       const more = missing(knowledge, view, signers.size);
       if (statement.kind !== "commit" || more <= 0) return null;

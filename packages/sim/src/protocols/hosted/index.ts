@@ -16,7 +16,9 @@ export function hostedProtocol(core: Protocol): SimProtocol {
   return { core, lies: LIES, checkers: [failed, lostDisk, contradictions, agreements, decisions, finality, ...own], bounds };
 }
 
-/** The limits of `core/src/own/host`. Slots can exceed a window, because a chained protocol decides many blocks at once. */
+/**
+ * The limits of `core/src/own/host`. Slots can exceed a window, because a chained protocol decides many blocks at once.
+ */
 function bounds({ replicas, clients, checkpointInterval, clientWindow }: ClusterFacts): Retained {
   const slots = 8 * checkpointInterval + 256;
   return {

@@ -4,7 +4,9 @@ import type { Selector } from "../../selector.js";
 import { expected, quoted } from "./mistakes.js";
 import { fields, listOf, oneOf, reads } from "./schemas.js";
 
-/** The phases of a slot at a replica, in order (PBFT §4.2). Raft skips `prepared`, and Multi-Paxos skips `pre-prepared`. */
+/**
+ * The phases of a slot at a replica, in order (PBFT §4.2). Raft skips `prepared`, and Multi-Paxos skips `pre-prepared`.
+ */
 export const PHASES = ["nothing", "pre-prepared", "prepared", "committed", "executed"] as const;
 export type Phase = (typeof PHASES)[number];
 
@@ -37,7 +39,10 @@ export function conditionSchemas(replicas: v.GenericSchema<unknown, Selector>, r
     "not executed": v.optional(nameOrSeq),
     /** The phase of the latest request's slot. */
     phase: v.optional(oneOf("a phase", PHASES)),
-    /** `known`: most replicas follow one running primary. `changed`: in addition, the view has increased since the latest fault. */
+    /**
+     * `known`: most replicas follow one running primary.
+     * `changed`: in addition, the view has increased since the latest fault.
+     */
     primary: v.optional(oneOf("known or changed", ["known", "changed"])),
     on: v.optional(replicas),
   };

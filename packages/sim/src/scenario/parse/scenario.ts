@@ -11,7 +11,10 @@ import { expected, notOneOf, quoted } from "./mistakes.js";
 import { fields, identifier, isIdentifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "./schemas.js";
 import { type Path, YamlFile } from "./yaml-file.js";
 
-/** A scenario says what happens to a cluster, and what must then be true (docs/scenarios.md). Each protocol has its own steps. */
+/**
+ * A scenario says what happens to a cluster, and what must then be true (docs/scenarios.md).
+ * Each protocol has its own steps.
+ */
 export type Scenario = Extract<ReturnType<typeof parseScenario>, { readonly ok: true }>["scenario"];
 
 const STEPS_MAX = 100;
@@ -32,7 +35,9 @@ const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field
   }),
 });
 
-/** Reads an untrusted scenario. `guest` is one more protocol to play; if it tolerates lies, it gets the steps for PBFT. */
+/**
+ * Reads an untrusted scenario. `guest` is one more protocol to play; if it tolerates lies, it gets the steps for PBFT.
+ */
 export function parseScenario(source: string, guest: ProtocolName | null = null) {
   const file = new YamlFile(source, "a scenario needs name, about and steps");
   const head = file.problems.length > 0 ? null : file.read([], SCENARIO);
@@ -204,8 +209,8 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
 }
 
 /**
- * Translates the syntax of the first release: `lie: { replica: 2, behaviour: silent }`, `honest: 2`, `partition: [[0, 1], [2]]`,
- * `kill: [0, 1]` and `heal: all`.
+ * Translates the syntax of the first release: `lie: { replica: 2, behaviour: silent }`, `honest: 2`,
+ * `partition: [[0, 1], [2]]`, `kill: [0, 1]` and `heal: all`.
  */
 function inPresentWords([word, value]: readonly [string, unknown]): readonly [string, unknown] {
   if (word === "lie" && isObject(value)) {

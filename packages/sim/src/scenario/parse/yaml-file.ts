@@ -15,7 +15,10 @@ const LENGTH_MAX = 32 * 1024;
 const DEPTH_MAX = 12;
 const INDENT_MAX = 100;
 
-/** A choice has a value for each protocol, as in `{ pbft: held, others: broken }`. This key stands for all unnamed protocols. */
+/**
+ * A choice has a value for each protocol, as in `{ pbft: held, others: broken }`.
+ * This key stands for all unnamed protocols.
+ */
 const OTHERS = "others";
 
 export type Path = readonly (string | number)[];
@@ -75,7 +78,8 @@ export class YamlFile {
   }
 
   /**
-   * Returns a copy in which each choice is replaced by its value for `protocol`, or else by its value for the protocol `like`.
+   * Returns a copy in which each choice is replaced by its value for `protocol`, or else by its value for the protocol
+   * `like`.
    * The copy adds its problems to this file's problems.
    */
   forProtocol(protocol: ProtocolName, like: ProtocolName): YamlFile {
@@ -109,7 +113,8 @@ export class YamlFile {
 
   #add(offset: number, message: string): void {
     const { line, col } = this.#lines.linePos(offset);
-    // Each step is read once per protocol. Its problem can then repeat with other numbers, such as the cluster size, so ignore digits.
+    // Each step is read once per protocol.
+    // Its problem can then repeat with other numbers, such as the cluster size, so ignore digits.
     const key = `${line}:${col} ${message.replaceAll(/\d+/g, "")}`;
     if (!this.#problems.has(key)) this.#problems.set(key, { line: Math.max(1, line), column: Math.max(1, col), message });
   }

@@ -86,7 +86,10 @@ async function observePrimary(wanted: "known" | "changed", on: Selector, situati
 export interface Verdict extends Observation {
   readonly expected: string;
   readonly what: string | null;
-  /** False if it is worth asking the checkers again: the expected violation or evidence might still appear, or become clearer. */
+  /**
+   * False if it is worth asking the checkers again: the expected violation or evidence might still appear, or become
+   * clearer.
+   */
   readonly isFinal: boolean;
 }
 

@@ -9,7 +9,10 @@ export const FOLLOWER: CrashLies = {
     holds:
       "agreement: it can be the only replica in both majorities, so a chosen value is lost; in PBFT two quorums share a correct replica",
     occasion: { needs: "view-change" },
-    /** The liar doesn't ask for votes until it has forgotten its values. As leader, it would propose them again, and so do no harm. */
+    /**
+     * The liar doesn't ask for votes until it has forgotten its values.
+     * As leader, it would propose them again, and so do no harm.
+     */
     create(liar) {
       const { messages } = liar;
       let forgetful: ReturnType<typeof secondReplica> | null = null;
@@ -98,7 +101,9 @@ export const ELECTIONS: CrashLies = {
   },
 };
 
-/** Whenever a view gets a leader, asks for votes in a view higher than `above(view)`. If the liar wins, it stays silent. */
+/**
+ * Whenever a view gets a leader, asks for votes in a view higher than `above(view)`. If the liar wins, it stays silent.
+ */
 function requestingVotes(liar: CrashLiar, above: (view: number) => number): Behaviour {
   const { messages } = liar;
   const abstain = liar.replacing(({ message }) => (messages.isCandidacy(message) || messages.isLeaders(message) ? [] : null));

@@ -47,7 +47,8 @@ export function leaderLies(leaderCompares: boolean): CrashLies {
         });
       },
     },
-    // A leader that compares acknowledgements needs a majority for its true proposal, so the liar deceives only half of the followers.
+    // A leader that compares acknowledgements needs a majority for its true proposal, so the liar deceives only half of
+    // the followers.
     // The halves would get different values, so `repeatRequest` would break agreement, just like `equivocate`.
     ...(leaderCompares ? {} : { "repeat-request": repeatRequest }),
     "commit-early": {
@@ -179,7 +180,10 @@ function executing({ context }: CrashLiar) {
 
 const SWAP_TIMER = "lie: wait for another command";
 
-/** Once the liar has lied, it sends no snapshots to the deceived half, because a snapshot has the state of the other half. */
+/**
+ * Once the liar has lied, it sends no snapshots to the deceived half, because a snapshot has the state of the other
+ * half.
+ */
 export const equivocate: CrashLies[string] = {
   summary:
     "as leader orders commands one way for half of the others and another way for the rest, and tells each client that it came first",
@@ -194,7 +198,10 @@ export const equivocate: CrashLies[string] = {
     let held: Content | null = null;
     let lied = false;
 
-    /** Returns the message for the second half. Null means the true message. "open" means that a replacement isn't known yet. */
+    /**
+     * Returns the message for the second half.
+     * Null means the true message. "open" means that a replacement isn't known yet.
+     */
     const otherwise = (content: Content): Content | "open" | null => {
       let isOpen = false;
       const lie = liar.replaceValues(content, (value, place) => {
@@ -244,12 +251,18 @@ export const equivocate: CrashLies[string] = {
   },
 };
 
-/** Makes the "other order", which the deceived half gets, by swapping neighbouring commands. Each real command appears in it once. */
+/**
+ * Makes the "other order", which the deceived half gets, by swapping neighbouring commands.
+ * Each real command appears in it once.
+ */
 export function otherValues(ports: Ports) {
   const others = new LatestMap<string, Value>(VALUES_MAX);
   /** A value with a single command, which waits to swap places with the next value. */
   let waiting: { readonly place: string; readonly value: Value } | null = null;
-  /** `command` was moved forward in the other order. When the true order reaches `command`, the other order gets `instead` there. */
+  /**
+   * `command` was moved forward in the other order.
+   * When the true order reaches `command`, the other order gets `instead` there.
+   */
   let swapped: { readonly command: string; readonly instead: Command } | null = null;
   /** Commands that waited in vain for a swap. The other order appends them to the next value. */
   let late: readonly Command[] = [];
@@ -285,7 +298,10 @@ export function otherValues(ports: Ports) {
       waiting = null;
     },
 
-    /** No second command arrived in time. So the other order gets an empty value here, and gets the waiting command later. */
+    /**
+     * No second command arrived in time.
+     * So the other order gets an empty value here, and gets the waiting command later.
+     */
     giveUp(): void {
       if (waiting === null) return;
       replace(waiting.place, []);

@@ -17,7 +17,9 @@ export interface CrashMessages<M extends MessageBase = MessageBase> {
   /** True if the message asks for votes or promises. */
   isCandidacy(message: M): boolean;
   isSnapshot(message: M): boolean;
-  /** Replaces each encoded value in the message with the result of `change`, which is null if the value is unreadable. */
+  /**
+   * Replaces each encoded value in the message with the result of `change`, which is null if the value is unreadable.
+   */
   replaceValues(content: Content<M>, change: (bytes: Uint8Array, seq: number) => Value | null): Content<M> | null;
   /** Makes a leader's message say that its values are chosen. Null if it has no values. */
   declaringChosen(message: M): M | null;

@@ -48,7 +48,8 @@ const DECEITS: ContentLies = {
         if (speaker.isProposal(truth, toAll)) {
           const lie = speaker.withOtherRequests(truth);
           proposals = [truth, lie];
-          // Some replicas hear both proposals, at once or later. They must vote only once, even if they restart in between.
+          // Some replicas hear both proposals, at once or later.
+          // They must vote only once, even if they restart in between.
           const both = others.filter(() => random.chance(0.3));
           const [forTruth, forLie] = [speaker.votesFor(truth), speaker.votesFor(lie)];
           return (to) => {
@@ -310,14 +311,18 @@ function saysOnlyNumbers(said: Said): boolean {
 }
 
 /**
- * Sends proposals for the next views in advance, and ignores locks. So a proposal arrives in time even if the liar enters its view late.
+ * Sends proposals for the next views in advance, and ignores locks.
+ * So a proposal arrives in time even if the liar enters its view late.
  * The liar proposes for all of those views. Replicas simply refuse the proposals for views that it doesn't lead.
  */
 function hasty({ random, config }: Liar, speaker: Speaker) {
   const [view, seq] = [speaker.word("view"), speaker.word("seq")];
   const planned = new LatestMap<string, { readonly proposal: Said; readonly newest: Certificate | undefined }>(256);
   const latest = { view: 0, seq: 0 };
-  /** True if only view and number together identify a proposal: the views restart with each number, or a view has several numbers. */
+  /**
+   * True if only view and number together identify a proposal: the views restart with each number, or a view has
+   * several numbers.
+   */
   let areApart = false;
   const keyOf = (number: unknown, inView: unknown) => (areApart ? `${number} ${inView}` : `${inView}`);
 
@@ -335,7 +340,10 @@ function hasty({ random, config }: Liar, speaker: Speaker) {
     return speaker.changed(moved(old), proofFor(speaker, old));
   }
 
-  /** In some protocols, a leader must prove that its view has begun. Half of the time, returns an old proof, relabelled as `inView`. */
+  /**
+   * In some protocols, a leader must prove that its view has begun.
+   * Half of the time, returns an old proof, relabelled as `inView`.
+   */
   function opening(inView: number): readonly Said[] {
     const isOpening = (said: Said) => listsIn(said).length === 0 && speaker.isReport(said);
     const earlier = [...speaker.heard.values()].flat().findLast(isOpening);
@@ -351,7 +359,8 @@ function hasty({ random, config }: Liar, speaker: Speaker) {
         const key = keyOf(number, each);
         const known = planned.get(key);
         const newest = speaker.certificates.at(-1);
-        // The liar sometimes repeats its proposal, for replicas that have restarted. After a new certificate, it might plan a better one.
+        // The liar sometimes repeats its proposal, for replicas that have restarted.
+        // After a new certificate, it might plan a better one.
         if (known !== undefined && (known.newest === newest || random.chance(0.5)))
           return random.chance(0.3) ? [known.proposal] : [];
         const proposal = plan(number, each);
@@ -359,7 +368,10 @@ function hasty({ random, config }: Liar, speaker: Speaker) {
         return [...opening(each), proposal];
       });
     },
-    /** Returns what the liar has proposed in advance for the view of `truth`. From now on, the liar votes for that proposal. */
+    /**
+     * Returns what the liar has proposed in advance for the view of `truth`.
+     * From now on, the liar votes for that proposal.
+     */
     instead(truth: Said): Said | null {
       const { proposal } = planned.get(keyOf(truth[seq], truth[view])) ?? {};
       return proposal === undefined ? null : speaker.insisting(truth, proposal);

@@ -4,7 +4,10 @@ import type { Random } from "../../../random.js";
 import { Certificate, certificatesIn, type Fields, fieldsWith, isHash, listsIn, type Said } from "./said.js";
 import type { Speaker } from "./speaker.js";
 
-/** Hides what the liar knows from the next leader: empties the message's lists, and chooses other signers for its certificates. */
+/**
+ * Hides what the liar knows from the next leader: empties the message's lists, and chooses other signers for its
+ * certificates.
+ */
 export function forgetting(speaker: Speaker, truth: Said): Said {
   const forget = (value: unknown) => {
     if (Array.isArray(value)) return [];

@@ -39,7 +39,8 @@ export const [BATCH, CERTIFICATE] = ["(batch)", "(certificate)"];
 
 export function read(own: Own, { plain, codec }: Protocol, ports: Ports): Said {
   const batches = own.batches.map((bytes) => readBatch(bytes, ports.hash(bytes)));
-  // A protocol doesn't declare which fields the votes for a checkpoint share. Those votes are identical, so use the first one's fields.
+  // A protocol doesn't declare which fields the votes for a checkpoint share.
+  // Those votes are identical, so use the first one's fields.
   const checkpointIn = ({ payloads: [payload] }: PackedCertificate): Fields => {
     const vote = payload && codec.decode(payload);
     return vote?.ok ? { ...vote.message } : {};

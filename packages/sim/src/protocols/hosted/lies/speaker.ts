@@ -16,9 +16,11 @@ type Vote = Pick<Signed, "payload" | "signature">;
 const SPEAKERS = new WeakMap<Liar["config"], Speaker>();
 
 /**
- * A liar that understands the messages of any protocol with certificates. It can combine all batches and votes that it has seen.
+ * A liar that understands the messages of any protocol with certificates.
+ * It can combine all batches and votes that it has seen.
  * With its own vote, it can build a certificate that nobody else knows, and show that certificate much later.
- * If a message contains a hash of other fields, such as the id of a block, the liar learns to compute that hash for its lies.
+ * If a message contains a hash of other fields, such as the id of a block, the liar learns to compute that hash for its
+ * lies.
  */
 export class Speaker extends Liar {
   readonly rules = this.protocol.plain?.certificates ?? {};
@@ -42,7 +44,10 @@ export class Speaker extends Liar {
   /** Maps each true hash to the hash that replaced it in a lie. */
   readonly #falsified = new LatestMap<string, string>(256);
   readonly #insisted = new LatestMap<string, true>(256);
-  /** Set when the liar sees a last-round vote for its false proposal. Its own replica lacks that batch, and must fetch the decision. */
+  /**
+   * Set when the liar sees a last-round vote for its false proposal.
+   * Its own replica lacks that batch, and must fetch the decision.
+   */
   #isBehind = false;
   #questions = 0;
 
@@ -195,7 +200,10 @@ export class Speaker extends Liar {
     this.#requests.set(`${request.signerId} ${request.message.timestamp}`, request);
   }
 
-  /** Applies `changes`, and updates the digests and hashes that depend on the changed fields. Certificates stay as they are. */
+  /**
+   * Applies `changes`, and updates the digests and hashes that depend on the changed fields.
+   * Certificates stay as they are.
+   */
   changed(said: Said, changes: Fields): Said {
     const [before, after] = [said["batch"], changes["batch"]];
     const renamed = (value: unknown): unknown => {
@@ -256,7 +264,10 @@ export class Speaker extends Liar {
     return hashes.flatMap((hash) => this.#batches.get(hash) ?? [])[0] ?? null;
   }
 
-  /** Makes a vote for this proposal in each phase: the latest vote heard in that phase, with the proposal's numbers and hashes. */
+  /**
+   * Makes a vote for this proposal in each phase: the latest vote heard in that phase, with the proposal's numbers and
+   * hashes.
+   */
   votesFor(proposal: Said): readonly Said[] {
     return this.#phases.slice(1).flatMap((phase) => {
       const like = this.heardOf(phase).at(-1);

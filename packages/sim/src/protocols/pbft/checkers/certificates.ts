@@ -7,7 +7,10 @@ import { LatestMap } from "../../../collections.js";
 
 type Certificate = Readonly<{ view: number; digest: string; signers: readonly number[] }>;
 
-/** At most one digest is prepared per view and number. At most one is committed per number (§4.5.1) in each epoch (docs/adr/0024). */
+/**
+ * At most one digest is prepared per view and number.
+ * At most one is committed per number (§4.5.1) in each epoch (docs/adr/0024).
+ */
 export function certificates(knowledge: Knowledge): Checker {
   const judge = ({ kind, view, seq, digest }: VoteStatement): Finding | null => {
     const phase = kind === "commit" ? "committed" : "prepared";
@@ -26,12 +29,16 @@ export function certificates(knowledge: Knowledge): Checker {
   return deferred(knowledge, "certificates", { sent: ({ statement }) => votesIn(statement).map(judge) });
 }
 
-/** After a batch is committed, no correct replica votes for another digest at that sequence number in a later view (§4.5.1). */
+/**
+ * After a batch is committed, no correct replica votes for another digest at that sequence number in a later view
+ * (§4.5.1).
+ */
 export function carryOver(knowledge: Knowledge): Checker {
   const judge = (vote: VoteStatement, replica: number) => {
     if (knowledge.votes.views(vote.seq).size < 2) return null;
     const committed = committedAt(knowledge, vote.seq);
-    // A late commit can complete its certificate after replicas have voted in a later view. So check those later votes now.
+    // A late commit can complete its certificate after replicas have voted in a later view.
+    // So check those later votes now.
     const own = committed.find(({ view, digest }) => view === vote.view && digest === vote.digest);
     const later = vote.kind === "commit" && own ? contraryLaterVote(knowledge, own, vote.seq) : null;
     if (later !== null) return later;
@@ -61,7 +68,10 @@ function notKept({ digest, view, signers }: Certificate, vote: VoteStatement, re
   return sentBut(replica, vote, `${committed}: the new view did not carry it over`);
 }
 
-/** A view-change includes each batch that its sender voted to commit, until a checkpoint or a later batch replaces it (§4.4). */
+/**
+ * A view-change includes each batch that its sender voted to commit, until a checkpoint or a later batch replaces it
+ * (§4.4).
+ */
 export function carryOverInViewChanges(knowledge: Knowledge): Checker {
   /** Each correct replica's commit with the highest view, by sequence number. */
   const commits = new Map<number, Map<number, VoteStatement>>();
@@ -166,7 +176,10 @@ export function proof(knowledge: Knowledge): Checker {
   });
 }
 
-/** A replica needs a quorum of votes before its commit: the primary's pre-prepare and matching prepares from backups (§4.2). */
+/**
+ * A replica needs a quorum of votes before its commit: the primary's pre-prepare and matching prepares from backups
+ * (§4.2).
+ */
 function commitUnproven(knowledge: Knowledge, commit: VoteStatement, replica: number) {
   const { view, seq, digest } = commit;
   const { votes } = knowledge;

@@ -5,7 +5,8 @@ import { votesIn } from "../../../checkers/votes.js";
 import { LatestMap } from "../../../collections.js";
 
 /**
- * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one new-view.
+ * In each view, a correct replica votes at most once per slot and phase, and sends at most one view-change and one
+ * new-view.
  * It never goes back to an old view (§4.2, §4.4).
  * After it loses its disk, it can contradict its earlier view-changes and new-views, but not its votes (docs/adr/0024).
  */
@@ -14,7 +15,10 @@ export function equivocation(knowledge: Knowledge): Checker {
   /** The latest view-changes and new-views, by kind and replica, then by view. */
   const announced = new Map<string, LatestMap<number, Statement>>();
   const forgetful = new Set<number>();
-  /** A real cluster's trace can show evidence before it shows that the accused is a liar. So the checker judges evidence at the end. */
+  /**
+   * A real cluster's trace can show evidence before it shows that the accused is a liar.
+   * So the checker judges evidence at the end.
+   */
   let accusation: EventOf<"evidence"> | null = null;
 
   function sent({ replica, statement }: EventOf<"sent">) {

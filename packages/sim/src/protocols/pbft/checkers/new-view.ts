@@ -5,18 +5,28 @@ import { LatestMap } from "../../../collections.js";
 import { isSame } from "./equivocation.js";
 
 const VIEWS_KEPT = 1_000;
-/** A liar's view-change can contain any sequence number. So the checker refuses to compute an O that is longer than this (§4.4). */
+/**
+ * A liar's view-change can contain any sequence number.
+ * So the checker refuses to compute an O that is longer than this (§4.4).
+ */
 const PLAN_LENGTH_MAX = 100_000;
 
-/** A new-view contains a quorum of view-changes (V) that were really sent. Its pre-prepares (O) follow from V (§4.4). */
+/**
+ * A new-view contains a quorum of view-changes (V) that were really sent. Its pre-prepares (O) follow from V (§4.4).
+ */
 export function newView(knowledge: Knowledge): Checker {
   /** The view-changes that correct replicas sent, by view and replica. */
   const viewChanges = new LatestMap<number, Map<number, ViewChangeClaim>>(VIEWS_KEPT);
   /** For each view, what is wrong with each new-view that its primary sent. Null stands for a valid new-view. */
   const verdicts = new LatestMap<number, (string | null)[]>(VIEWS_KEPT);
-  /** Liars that sent a short new-view, which doesn't show its view-changes (core/src/pbft/hardening/short-new-view.ts). */
+  /**
+   * Liars that sent a short new-view, which doesn't show its view-changes (core/src/pbft/hardening/short-new-view.ts).
+   */
   const unclear = new Set<number>();
-  /** The number at which each epoch began (docs/adr/0024). Everything up to that number is decided, so O begins above it. */
+  /**
+   * The number at which each epoch began (docs/adr/0024).
+   * Everything up to that number is decided, so O begins above it.
+   */
   const epochs = new Map([[0, 0]]);
 
   return checkerOf("new-view", {

@@ -81,7 +81,9 @@ function givingNodes(liar: PbftLiar, lie: (nodes: Nodes) => Nodes): PbftBehaviou
   return liar.rewriting({ "state-nodes": (truth) => ({ ...truth, nodes: lie(truth.nodes) }) });
 }
 
-/** A multiple of the checkpoint interval K: just beyond the window L = 2K, far beyond it, or the largest possible one. */
+/**
+ * A multiple of the checkpoint interval K: just beyond the window L = 2K, far beyond it, or the largest possible one.
+ */
 function farFrom({ config, random }: PbftLiar, seq: SeqNum): SeqNum {
   const interval = config.checkpointInterval;
   const last = Math.floor(Number.MAX_SAFE_INTEGER / interval);

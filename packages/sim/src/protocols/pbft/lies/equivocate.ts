@@ -57,7 +57,10 @@ export const collude: PbftLie = {
       answers.set(digest, { kind: "reply", view, client, session, timestamp, seq, ordered: true, results });
     };
 
-    /** A correct replica that commits will soon answer the client. The liar sends the same answer, so the client gets closer to f+1. */
+    /**
+     * A correct replica that commits will soon answer the client.
+     * The liar sends the same answer, so the client gets closer to f+1.
+     */
     const confirm = ({ message: { digest }, signer }: Signed<Vote>): PbftEffects => {
       const reply = answers.get(digest);
       if (reply === undefined || !victims.some((id) => id === signer.id)) return [];
@@ -124,7 +127,9 @@ export const collude: PbftLie = {
   },
 };
 
-/** Turns each batch into a different one. Backups would accept either, because both contain only signed client requests. */
+/**
+ * Turns each batch into a different one. Backups would accept either, because both contain only signed client requests.
+ */
 export class SecondBatches {
   /** A client's request that has not been proposed yet. */
   waiting: Claimed<Request> | null = null;
@@ -157,7 +162,9 @@ export class SecondBatches {
 const TIMER = "lie: wait for another request";
 const WAIT_IN_TIMEOUTS = 0.02;
 
-/** Briefly holds back a proposal with a single request. If another request arrives, each half can get a different one. */
+/**
+ * Briefly holds back a proposal with a single request. If another request arrives, each half can get a different one.
+ */
 function awaitingAnother(liar: PbftLiar, batches: SecondBatches, lie: PbftBehaviour): PbftBehaviour {
   let held: { readonly effect: PbftEffects[number]; readonly batch: Batch } | null = null;
   return (input, honest) => {

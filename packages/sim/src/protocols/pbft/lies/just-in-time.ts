@@ -28,14 +28,23 @@ function drawTactics(random: Random) {
     lead: random.pick([0.04, 0.1, 0.2]),
     /** The content of batches that the primary orders just to look busy. */
     filler: random.pick(["empty batches", "old requests", "waiting requests"] as const),
-    /** The pause between fillers, in status intervals. With null, the primary orders them only when it leaves out a backup. */
+    /**
+     * The pause between fillers, in status intervals.
+     * With null, the primary orders them only when it leaves out a backup.
+     */
     fillsEvery: random.pick([null, 0.4, 0.8]),
-    /** If true, the primary orders a client's second request before its first one. The replicas then skip the second request. */
+    /**
+     * If true, the primary orders a client's second request before its first one.
+     * The replicas then skip the second request.
+     */
     ordersTooEarly: random.chance(0.3),
   };
 }
 
-/** Estimates when backups will give up on the primary. A backup's timer runs for the oldest request that it relayed (§4.4). */
+/**
+ * Estimates when backups will give up on the primary.
+ * A backup's timer runs for the oldest request that it relayed (§4.4).
+ */
 export function backupTimers(timeoutMs: number) {
   /** The requests that each backup waits for, oldest first, and when its timer started. */
   const timers = new Map<ReplicaId, { readonly requests: Set<string>; since: number }>();
@@ -69,7 +78,9 @@ export function backupTimers(timeoutMs: number) {
   };
 }
 
-/** The primary of one view. It can order anything at any time, but sends only what a correct primary could also send. */
+/**
+ * The primary of one view. It can order anything at any time, but sends only what a correct primary could also send.
+ */
 function steeredPrimary(liar: PbftLiar, view: View, next: number) {
   /** K in §4.3. The window is 2K. */
   const interval = liar.config.checkpointInterval;
@@ -104,9 +115,14 @@ function steeredPrimary(liar: PbftLiar, view: View, next: number) {
 const TICK = "lie: tick";
 const TICKS_PER_TIMEOUT = 50;
 const REQUESTS_MAX = 256;
-/** With endless fillers, new checkpoints would keep replacing old ones, and a replica might never finish fetching a state. */
+/**
+ * With endless fillers, new checkpoints would keep replacing old ones, and a replica might never finish fetching a
+ * state.
+ */
 const FILLERS_MAX = 1000;
-/** A left-out backup does not get these messages. It can tell that the others make progress, but not what they execute. */
+/**
+ * A left-out backup does not get these messages. It can tell that the others make progress, but not what they execute.
+ */
 const NEWS: ReadonlySet<string> = new Set(["pre-prepare", "committed", "batch", "state-nodes"]);
 
 export const justInTime: PbftLie = {
@@ -208,7 +224,8 @@ export function delaying(liar: PbftLiar, tactics: Tactics): PbftBehaviour {
           // If the liar left out more than f backups, there would be no quorum.
           if (leftOut.size >= faults) return [];
           leftOut.set(backup, at);
-          // Order fillers until the other replicas have passed a checkpoint. Then the left-out backup knows that it is behind.
+          // Order fillers until the other replicas have passed a checkpoint.
+          // Then the left-out backup knows that it is behind.
           return Array.from({ length: primary?.acrossCheckpoint() ?? 0 }, fill).flat();
         default:
           return [];

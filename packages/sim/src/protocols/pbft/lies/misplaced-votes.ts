@@ -67,7 +67,9 @@ function oneOfEachSigner<V extends MessageBase>(votes: readonly Claimed<V>[], si
   return chosen.size < size ? null : [...chosen.values()];
 }
 
-/** All signatures are valid, and all quorums complete. So a replica must check what each vote was for (§4.2 to §4.4). */
+/**
+ * All signatures are valid, and all quorums complete. So a replica must check what each vote was for (§4.2 to §4.4).
+ */
 export const misplacedVotes: PbftLie = {
   summary:
     "supports false claims with genuine votes for something else, in view-changes, in new-views, and to replicas that are behind",
@@ -126,7 +128,8 @@ export const misplacedVotes: PbftLie = {
       if (later === undefined) return null;
       const { seq, stateDigest } = later.message;
       const proof = misplaced(all, { seq, stateDigest }, quorums.quorum, random);
-      // Put the highest sequence number first, because a replica ignores the proof unless its first message is about a new checkpoint.
+      // Put the highest sequence number first, because a replica ignores the proof unless its first message is about a
+      // new checkpoint.
       return proof?.toSorted((a, b) => b.message.seq - a.message.seq) ?? null;
     }
 
@@ -134,7 +137,8 @@ export const misplacedVotes: PbftLie = {
     function falseViewChange(truth: ViewChange): ViewChange | null {
       if (truth.checkpoints.length > 0 && random.chance(0.3))
         return { ...liar.oneCheckpointLater(truth), checkpoints: falseCheckpoints(truth.stableSeq) ?? truth.checkpoints };
-      // If the liar proposed a prepared batch itself, it can sign a null request for that slot, and show the true prepares with it.
+      // If the liar proposed a prepared batch itself, it can sign a null request for that slot, and show the true
+      // prepares with it.
       const own = truth.prepared
         .map(({ prePrepare }) => prePrepare.message)
         .filter(({ view }) => liar.leads(view))
@@ -152,7 +156,10 @@ export const misplacedVotes: PbftLie = {
       return { ...truth, prepared: prepared.sort((a, b) => a.prePrepare.message.seq - b.prePrepare.message.seq) };
     }
 
-    /** Adds the liar's prepare for its own proposal. Replicas must not count it, because the pre-prepare is the primary's vote (§4.2). */
+    /**
+     * Adds the liar's prepare for its own proposal.
+     * Replicas must not count it, because the pre-prepare is the primary's vote (§4.2).
+     */
     function withOwnPrepare({ message }: Claimed<PrePrepare>, prepares: readonly Claimed<Prepare>[]) {
       if (!liar.leads(message.view) || random.chance(0.5)) return null;
       const right = prepares.filter(({ message: vote }) => vote.view === message.view && vote.digest === message.digest);

@@ -96,7 +96,10 @@ export const PRIMARY: PbftLies = {
   "invent-operation": {
     summary: "as primary proposes operations that no client signed",
     holds: "backups check each request's signature, so replicas execute only real requests",
-    /** The liar also sends a commit for each proposal. Sometimes one backup gets the true proposal; its vote must not count for the lie. */
+    /**
+     * The liar also sends a commit for each proposal.
+     * Sometimes one backup gets the true proposal; its vote must not count for the lie.
+     */
     create(liar) {
       const { random } = liar;
       const propose = proposing(liar, (truth) => {
@@ -135,7 +138,10 @@ export const PRIMARY: PbftLies = {
   censor: {
     summary: "ignores one client's requests: does not propose them as primary, nor relay them as backup",
     holds: "the client sends its request to all replicas, and they depose a primary that never proposes it",
-    /** Catches backups that restart their timer after any executed request: they would wait forever for the censored one (§4.4). */
+    /**
+     * Catches backups that restart their timer after any executed request: they would wait forever for the censored one
+     * (§4.4).
+     */
     create(liar) {
       let victim: ClientId | null = null;
       const propose = proposing(liar, (truth) => {

@@ -26,7 +26,9 @@ export const REPLIES: PbftLies = {
   "stale-read": {
     summary: "answers writes correctly, but reads from an older state",
     holds: "a read needs a quorum of matching replies, and a correct replica in it knows every answered write",
-    /** If a fast read needed fewer replies than a quorum (TOCS '02 §5.1.3), the client could miss an acknowledged write. */
+    /**
+     * If a fast read needed fewer replies than a quorum (TOCS '02 §5.1.3), the client could miss an acknowledged write.
+     */
     create(liar) {
       const states = new EarlierStates(liar.context.service);
       const staggered = staggering(liar);
@@ -48,7 +50,8 @@ export const REPLIES: PbftLies = {
         const effects = liar.changeReplies(staggered.hold(input, honest), (reply) => {
           const { client, timestamp } = reply;
           const isFast = fastRead?.client === client && fastRead.timestamp === timestamp;
-          // The harm comes when one read returns the new value and the next read the old one. So half of the answers are true.
+          // The harm comes when one read returns the new value and the next read the old one.
+          // So half of the answers are true.
           const stale = isFast && liar.random.chance(0.5) ? states.before(client, fastRead.operations, reply.results) : null;
           const results = stale ?? staleResults.get(requestText(reply));
           return results === undefined ? reply : { ...reply, results };
@@ -60,12 +63,18 @@ export const REPLIES: PbftLies = {
   },
 };
 
-/** The chance that the liar lets some backups catch up after a read. It is low, so that their states differ for several reads. */
+/**
+ * The chance that the liar lets some backups catch up after a read.
+ * It is low, so that their states differ for several reads.
+ */
 const STEP_CHANCE = 0.2;
 
 type HeldSlot = Readonly<{ seq: number; effects: PbftEffects[number][] }>;
 
-/** Keeps correct replicas in different states: f of them (`middle`) get commits late, and f (`lower`) also get pre-prepares late. */
+/**
+ * Keeps correct replicas in different states: f of them (`middle`) get commits late, and f (`lower`) also get
+ * pre-prepares late.
+ */
 function staggering(liar: PbftLiar) {
   const { faults } = liar.config;
   const correct = liar.others.filter((replica) => !liar.context.accomplices.includes(replica));

@@ -74,7 +74,8 @@ export const VIEW_CHANGE: PbftLies = {
     // The lie is strongest if the liar leads the enormous view. That can be any replica.
     occasion: { seat: null },
     create(liar) {
-      // If replicas entered the last view of an epoch, they could not change the view again without a new epoch (docs/adr/0024).
+      // If replicas entered the last view of an epoch, they could not change the view again without a new epoch
+      // (docs/adr/0024).
       const lastOfEpoch = (view: View) => (epochOf(view) + 1) * VIEWS_PER_EPOCH - 1;
       const huge = (view: View) => (liar.random.chance(0.5) ? lastOfEpoch(view) : liar.random.pick(ENORMOUS));
       const ask = askingFor(liar, (view) => Math.max(view, huge(view)));
@@ -129,7 +130,10 @@ export const VIEW_CHANGE: PbftLies = {
   "two-new-views": {
     summary: "as primary of a new view sends two different, valid new-views, one to each half of the replicas",
     holds: "no two correct replicas execute different batches; at worst the view changes again",
-    /** In the second new-view, the liar's own view-change has an empty P. So O can lack a batch that only the liar had (§4.4). */
+    /**
+     * In the second new-view, the liar's own view-change has an empty P.
+     * So O can lack a batch that only the liar had (§4.4).
+     */
     create: (liar) =>
       liar.replacing((signed, to) => {
         if (signed.kind !== "new-view") return null;
@@ -142,7 +146,10 @@ export const VIEW_CHANGE: PbftLies = {
   "new-view-forged": {
     summary: "as primary of a new view starts it alone, with copies of its own view-change in place of a quorum",
     holds: "a new-view needs the signed view-changes of a quorum, so the view begins only when they really ask",
-    /** The copies in V all name the liar as their signer, or each names another replica. Sometimes their P is empty (§4.4). */
+    /**
+     * The copies in V all name the liar as their signer, or each names another replica.
+     * Sometimes their P is empty (§4.4).
+     */
     create(liar) {
       const { random, config } = liar;
       return liar.rewriting({
@@ -201,14 +208,18 @@ function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour
     });
 }
 
-/** Falsifies the liar's view-changes, also inside its new-views (V in §4.4). `falsify` returns null to tell the truth. */
+/**
+ * Falsifies the liar's view-changes, also inside its new-views (V in §4.4). `falsify` returns null to tell the truth.
+ */
 function falsifying(liar: PbftLiar, falsify: (truth: ViewChange) => ViewChange | null): PbftBehaviour {
   return liar.rewriting({ "view-change": falsify, "new-view": (truth) => liar.withFalseViewChange(truth, falsify) });
 }
 
 /**
- * In half of the runs, the liar never starts the views that it leads. Then no correct replica has certificates from those views.
- * So a false certificate from such a view would be the latest one, and would determine O if it were accepted (§4.4, case 1).
+ * In half of the runs, the liar never starts the views that it leads.
+ * Then no correct replica has certificates from those views.
+ * So a false certificate from such a view would be the latest one, and would determine O if it were accepted (§4.4,
+ * case 1).
  */
 function claimingPrepared(
   liar: PbftLiar,
