@@ -27,7 +27,16 @@ describe("bft bench", () => {
   });
   after(() => lab.close());
 
-  const short = ["--duration", "800ms", "--warm-up", "100ms"];
+  /** Measures briefly. On a busy machine, nothing might be answered in that time, so it then measures again for longer. */
+  async function measured(...args: readonly string[]): Promise<BenchJson> {
+    const run = (duration: string) => lab.run("bench", "--json", "--duration", duration, "--warm-up", "100ms", ...args);
+    const brief = await run("800ms");
+    if (brief.code === 0 && JSON.parse(brief.stdout).perOperation) return JSON.parse(brief.stdout);
+    await lab.restart(3);
+    const { code, stdout, stderr } = await run("10s");
+    expect(code, stdout + stderr).to.equal(0);
+    return JSON.parse(stdout);
+  }
 
   it("measures a running cluster during a fault, and writes CSV and SVG files", async () => {
     const [csv, svg] = [join(lab.dir, "run.csv"), join(lab.dir, "run.svg")];
@@ -45,7 +54,7 @@ describe("bft bench", () => {
       "--svg",
       svg,
     ];
-    const report = JSON.parse(await lab.ok("bench", "--json", ...short, ...args)) as BenchJson;
+    const report = await measured(...args);
     expect(report.clients.operations).to.be.above(0);
     expect(report.clients.latencyMs?.max).to.be.at.least(report.clients.latencyMs?.p50 ?? Number.POSITIVE_INFINITY);
     expect(report.perOperation?.messages).to.be.above(0);
@@ -79,7 +88,7 @@ describe("bft bench", () => {
       "--trace",
       "off",
     ];
-    const report = JSON.parse(await lab.ok("bench", "--json", ...short, ...args)) as BenchJson;
+    const report = await measured(...args);
     expect(report.cluster).to.deep.include({ protocol: "raft", replicas: 3, trace: "off" });
     expect(report.clients.operations).to.be.above(0);
     expect(readdirSync(lab.dir), "no new files").to.deep.equal(folders);
@@ -87,9 +96,7 @@ describe("bft bench", () => {
 
   it("--fresh measures a protocol from a file", async () => {
     const page = inProject("packages", "core", "src", "pbft", "pbft.js");
-    const report = JSON.parse(
-      await lab.ok("bench", "--json", ...short, "--fresh", "--protocol", page, "--clients", "1"),
-    ) as BenchJson;
+    const report = await measured("--fresh", "--protocol", page, "--clients", "1");
     expect(report.cluster).to.deep.include({ protocol: page, replicas: 4 });
     expect(report.clients.operations).to.be.above(0);
   });

@@ -121,7 +121,9 @@ export function plotLines(timeline: BenchReport["clients"]["timeline"], faults: 
 export function benchCsv({ clients: { timeline }, faults }: BenchReport): string {
   const { sliceMs, operationsPerSecond, medianMs, p99Ms } = timeline;
   const lines = operationsPerSecond.map((rate, slice) => {
-    const [from, to] = [slice * sliceMs, (slice + 1) * sliceMs];
+    const from = slice * sliceMs;
+    // A slow fault can take effect after the end of the measurement.
+    const to = slice === operationsPerSecond.length - 1 ? Number.POSITIVE_INFINITY : from + sliceMs;
     const made = faults.filter(({ atMs, failed }) => failed === null && atMs >= from && atMs < to).map(({ text }) => text);
     const quoted = made.length === 0 ? "" : `"${made.join("; ").replaceAll('"', '""')}"`;
     const [median, p99] = [medianMs, p99Ms].map((values) => values[slice]?.toFixed(3) ?? "");

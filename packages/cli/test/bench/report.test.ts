@@ -93,4 +93,9 @@ describe("the benchmark report", () => {
       ].join("\n"),
     );
   });
+
+  it("lists a fault that took effect after the end in the last line of the CSV", () => {
+    const late = faults.map((fault) => ({ ...fault, atMs: 4500 }));
+    expect(benchCsv({ ...report, faults: late })).to.match(/^3000,.*"kill 0"/m);
+  });
 });
