@@ -1,6 +1,6 @@
 // @ts-check
 import { spawn } from "node:child_process";
-import { statfsSync } from "node:fs";
+import { statfsSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { filesIn, inRoot, packageNames, root } from "./paths.mjs";
 import { say } from "./say.mjs";
@@ -8,7 +8,17 @@ import { say } from "./say.mjs";
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 
 /** The files with the longest tests start first, so all processes are busy until the end. */
-const longest = [/mutants\.test/, /hunt\.test/, /e2e\/(?:upgrade|play|package|own-protocol|node-versions|user-service)\.test/];
+const longest = [/mutants\.test/, /e2e\/(?:upgrade|play|package|own-protocol|node-versions|user-service)\.test/];
+
+/**
+ * Each pattern selects files that run in one process; the first pattern that matches wins. V8 then optimizes the simulator and the protocols once for
+ * all of them, which saves a third of their processor time.
+ */
+const together = [
+  /^packages\/(?:play|sim\/test\/(?:program|explore|perf|linearizability|world))\//,
+  /^packages\/sim\//,
+  /^packages\/core\//,
+];
 
 /** Tests of real clusters often wait for a timer. Meanwhile, the other tests use the processor. */
 const withClusters = /e2e/;
@@ -17,7 +27,7 @@ const withClusters = /e2e/;
  * Many tests wait for a timer or for another process, so the processors need more than two tests each. With too many, clusters become
  * so slow that they change views.
  */
-const jobs = Math.ceil(availableParallelism() * 2.5);
+const jobs = Math.ceil(availableParallelism() * 3);
 
 /**
  * Makes V8 optimize functions much later than usual, because most tests call each function only a few times. The simulator's
@@ -60,14 +70,32 @@ function allTests() {
   const files = folders
     .flatMap((folder) => filesIn(inRoot(folder)).map((file) => `${folder}/${file}`))
     .filter((file) => isTest.test(file));
+  const groupOf = (/** @type {string} */ file) => together.findIndex((pattern) => pattern.test(file));
+  const joined = together.map((_, group) =>
+    joinedFile(
+      group,
+      files.filter((file) => groupOf(file) === group),
+    ),
+  );
   const first = longest.flatMap((pattern) => files.filter((file) => pattern.test(file)));
-  const others = files.filter((file) => !first.includes(file));
+  const others = files.filter((file) => groupOf(file) < 0 && !first.includes(file));
   // Spread both kinds evenly.
   const spread = [true, false].flatMap((hasClusters) => {
     const group = others.filter((file) => withClusters.test(file) === hasClusters);
     return group.map((file, index) => ({ file, place: index / group.length }));
   });
-  return [...first, ...spread.sort((a, b) => a.place - b.place).map(({ file }) => file)].map(compiledPath);
+  return [...joined, ...first, ...spread.sort((a, b) => a.place - b.place).map(({ file }) => file)].map(compiledPath);
+}
+
+/**
+ * Writes a file that loads these test files, and returns its path.
+ * @param {number} group
+ * @param {readonly string[]} files
+ */
+function joinedFile(group, files) {
+  const file = `build/test/together-${group}.js`;
+  writeFileSync(inRoot(file), files.map((each) => `await import("../../${compiledPath(each)}");\n`).join(""));
+  return file;
 }
 
 /**
