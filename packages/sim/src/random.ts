@@ -36,7 +36,7 @@ export class Random {
   }
 }
 
-/** Hashes the name of a stream with FNV-1a. */
+/** The hash of the name (FNV-1a) makes a seed's streams independent. */
 function mixed(seed: number, stream: string): number {
   let hash = seed ^ 0x811c9dc5;
   for (let i = 0; i < stream.length; i++) hash = Math.imul(hash ^ stream.charCodeAt(i), 0x01000193);

@@ -29,7 +29,7 @@ export function livenessOf(first: ClusterModel, now: ClusterModel, waitedMs: num
   const current = inView[0]?.view ?? 0;
   const view = `${words.view} ${viewName(current)}`;
   // Up to f replicas can't make the others leave their view (§4.5.2).
-  // They wait in a later view until a request times out.
+  // So these few wait in a later view, until a request times out at the others too.
   const ahead = core.filter((machine) => (machine.viewChange ?? machine).view > current).length;
   if (inView.length + (trustsLeader(protocol) || ahead > faults ? 0 : ahead) < quorum)
     return late(`fewer than ${quorum} of ${replicasNamed(core)} are in the same ${words.view}`);

@@ -202,7 +202,7 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
   return { config, created: true };
 }
 
-/** Even --fresh must not delete the folder, because it might hold the only copy of a key. */
+/** On several machines, even --fresh must not delete the folder, because it might hold the only copy of a key. */
 function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
   if (config === null ? !isOfOneMachine(dir) : !isSpread(config)) return;
   const isOperators = existsSync(new ClusterPaths(dir).operatorKey);

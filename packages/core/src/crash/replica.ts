@@ -8,13 +8,14 @@ import type { CrashState } from "./state.js";
 
 export type ProtocolStatus = Pick<MachineStatus, "viewChange" | "transfer" | "slots" | "retained">;
 
-/** `M` is the type of the messages between replicas. */
+/** `M` is the type of the messages between replicas. `reasonToDrop` and `onMessage` return null to accept. */
 interface Rules<M extends MessageBase, R extends MessageBase> {
   leadership(): Leadership;
   reasonToDrop?(from: ReplicaId, message: ClientMessage | M): string | null;
   onMessage(from: ReplicaId, signed: Signed<M>): string | null;
   /** `timer` is null when the replica starts. */
   onTimer(timer: string | null): void;
+  /** Takes every possible step. */
   advance(): void;
   /** Lets a replica that lost its disk vote again, from `view` on. Without `join`, such a replica never votes again. */
   join?(view: View): void;

@@ -15,7 +15,7 @@ export function due(ticks: number): boolean {
 
 const isPowerOfTwo = (count: number) => (count & (count - 1)) === 0;
 
-/** The first item always fits. */
+/** Takes the first item even if it exceeds `bytesMax`. */
 export function fitting<T>(items: Iterable<T>, most: number, bytesMax: number, bytesOf: (item: T) => Uint8Array): T[] {
   const taken: T[] = [];
   let bytes = 0;

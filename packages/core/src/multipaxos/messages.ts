@@ -36,6 +36,7 @@ const SHAPES = {
    * Only the leader hears of it, as the distinguished learner (§2.3).
    */
   accepted: shape(36, { ballot, seq, digest }),
+  /** Every instance up to `chosen` is chosen. */
   heartbeat: shape(37, { ballot, chosen: seq }),
   /** Answers a heartbeat. */
   alive: shape(42, { ballot, executed: seq }),

@@ -74,7 +74,7 @@ export function pbftReplica(
       const message = pbftCodec.kindOf(payload);
       if (message === null || via.role !== "replica") return null;
       if (attachment !== null && attachment.length > proposalBytesMax(config)) return { message, reason: "batch-too-large" };
-      // Only the primary accepts a client's request from a replica.
+      // Only the primary accepts a relayed request of a client.
       // A request to join (recovery/joining.ts) is for all replicas.
       if (message === "request" && signer.role === "client" && !r.isPrimary) return { message, reason: "not-primary" };
       const isCheap = isInBudget(r, via.id, message) && payload.length <= payloadBytesMax(r, message);

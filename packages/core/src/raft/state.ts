@@ -96,7 +96,7 @@ interface Incoming {
 export class Progress {
   nextIndex: Index;
   matchIndex = 0 as Index;
-  /** False if the follower has lost its disk. */
+  /** The follower counts towards a majority, unless it has lost its disk. */
   counts = true;
   /** True while the logs do not match. The leader then sends only one message per heartbeat or answer. */
   probing = false;

@@ -36,7 +36,7 @@ export interface Transfer {
   readonly state: StateFetch;
   /** The open request to each replica, and its age in status intervals. */
   readonly asked: Map<ReplicaId, { readonly paths: readonly string[]; waited: number }>;
-  /** The replicas that have sent parts since `waited` was last reset. */
+  /** The replicas that have sent parts. Only f+1 of them reset `waited`, because f could all be liars. */
   readonly sources: Set<ReplicaId>;
   waited: number;
   /** True once a replica has sent a part. That replica then keeps the target state for a while (`lent`). */

@@ -89,7 +89,7 @@ export class PublicKeys {
     return publicKey !== null && this.scheme.verify(publicKey, this.toSign(domain, payload), signature);
   }
 
-  /** Use the result at once, because the next call overwrites it. */
+  /** Binds a signature to its domain and cluster. Use the result at once, because the next call overwrites it. */
   protected toSign(domain: SigningDomain, payload: Uint8Array): Uint8Array {
     this.#prefixes[domain] ??= Buffer.concat([Buffer.from(domain), Uint8Array.of(PROTOCOL_VERSION), this.clusterId]);
     const prefix = this.#prefixes[domain];

@@ -21,7 +21,7 @@ export interface SignatureScheme {
   verify(publicKey: Uint8Array, bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/** This hash replaces the signature of an unsigned message, because traces identify messages by their signatures. */
+/** Traces identify messages by their signatures. If a message has no signature, this hash takes its place. */
 export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
   const name = new Uint8Array(SIGNATURE_BYTES);
   name.set(hash("sha256", bytes, "buffer"));

@@ -92,7 +92,7 @@ const clusterConfigSchema = settings({
    * The state that this cluster took over when the members changed (docs/adr/0077). Null if they have never changed.
    */
   start: v.nullish(settings({ seq: natural, stateDigest: hex32 }), null),
-  /** The ids of the clusters that changes of the members have ended, oldest first. */
+  /** The ids of the earlier clusters, oldest first. Each change of the members ends one. */
   earlier: v.optional(v.array(v.string()), []),
   faults: natural,
   replicas: v.pipe(

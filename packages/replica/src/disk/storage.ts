@@ -22,7 +22,7 @@ import { readOwnState, writeState } from "./state-file.js";
 const STATE = "state";
 const FETCHED_STATE = /^fetched-(\d+)$/;
 
-/** The size of the records since the last save, as a fraction of the state's size. */
+/** A checkpoint saves the state once the new records reach this fraction of its size. */
 const SAVE_AT_PART = 1 / 8;
 const SAVE_AT_CHECKPOINTS = 64;
 /** A restart has to repeat all execution since the last save. */

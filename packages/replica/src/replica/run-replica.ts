@@ -224,7 +224,7 @@ class RunningReplica {
     text.info("this replica is not a member of the cluster any more");
     this.hasLeft = true;
     removeKey(paths, id, old.replicas[id]?.publicKey);
-    // On one machine, keep the logs if a new replica gets this id, because it takes over the same folder.
+    // Give up the folder, unless a new replica with this id takes it over on the same machine.
     if (isSpread(next) || next.replicas[id] === undefined) identity.vacate(clusterHere(next, id));
     this.#end.resolve(null);
   }

@@ -159,7 +159,7 @@ export function replicasOf(plan: Plan, bound: Bound) {
     return words.length > 0 && said.length === 0 ? null : said;
   }
 
-  /** Null if the replica has left the bound without executing anything. */
+  /** Restarts the replica until that changes nothing. Null if it left the bound without executing anything. */
   function stepAfter(before: State, requests: readonly Cause[], live: Live, history: History): Step | null {
     const { replica } = before;
     const brokeIn = (effects: Effects) => effects.find((each) => each.kind === "broke")?.error ?? null;

@@ -36,7 +36,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
   const liars = new Set<number>();
   const reflected = new Set<HistoryOperation>();
   /**
-   * When a client first got an answer with a `seq` above `after`.
+   * The time at which a client first got an answer with a `seq` above `after`.
    * Requests invoked later are never left out: if one of them gets an older answer, the check must see that violation.
    */
   let firstLater = Number.POSITIVE_INFINITY;
@@ -46,7 +46,7 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
     switch (event.kind) {
       case "invoked": {
         const { client, timestamp: id, operations, readOnly } = event;
-        // An order of the operator ends the cluster, but does not change the service.
+        // The operator's last request ends the cluster, but does not change the service.
         if (isSuccession(operations)) break;
         const request = { client, id, operations, readOnly, invoked: place, returned: null, results: null };
         requests.push(request);

@@ -11,7 +11,7 @@ const ENTRIES_MAX = 200;
 const MERGE_WITHIN_MS = 10_000;
 /** Batches executed within this time share an entry, because a busy cluster executes hundreds per second. */
 const RANGE_WITHIN_MS = 700;
-/** This is enough, because a replica's status has at most 32 slots. */
+/** Enough for every slot that the dashboard shows: a replica's status has at most 32. */
 const FIRSTS_MAX = 48;
 
 export const emptyFeed: Feed = { entries: [], executedTo: 0, firsts: [] };

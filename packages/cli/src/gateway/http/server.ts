@@ -91,7 +91,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
   async function answer(request: IncomingMessage, accept: (() => void) | null): Promise<Reply> {
     const { path, host } = targetOf(request);
     const { origin, authorization } = request.headers;
-    // With a token, programs can use any name for this machine, such as a proxy's.
+    // A token replaces the checks of Host and Origin, so that a proxy's name works.
     const foreign = isToken === null ? whyForeign(host, origin) : null;
     if (foreign !== null) throw new Refusal(403, "foreign", foreign);
     if (isToken !== null && !isToken(bearerOf(authorization))) {

@@ -26,7 +26,7 @@ export class Connection implements Peer {
   readonly socket: Socket;
   readonly #parser = new CommandParser();
   readonly #waiting: Read[] = [];
-  /** How many commands can share a request. The number halves if a request is too large. */
+  /** How many commands can share a request. The number halves if a request is too large, and doubles otherwise. */
   #most = TOGETHER_MAX;
   #isWorking = false;
   /** True if no more commands will arrive. */

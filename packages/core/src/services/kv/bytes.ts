@@ -1,6 +1,6 @@
 import { decodeUtf8 } from "../../wire/text.js";
 
-/** Bytes that aren't plain text are stored as `base64:` and their base64 form. Each value has exactly one text form. */
+/** Bytes that aren't plain text are stored in base64, after this mark. Each value has exactly one text form. */
 const MARK = "base64:";
 
 // Node.js and browsers both have these globals.

@@ -73,7 +73,7 @@ function notKept({ digest, view, signers }: Certificate, vote: VoteStatement, re
  * (§4.4).
  */
 export function carryOverInViewChanges(knowledge: Knowledge): Checker {
-  /** Each correct replica's commit with the highest view, by sequence number. */
+  /** Each correct replica's commit with the highest view, by replica and sequence number. */
   const commits = new Map<number, Map<number, VoteStatement>>();
   return checkerOf("carry-over", {
     "checkpoint-stable"({ replica, seq }) {
