@@ -31,9 +31,10 @@ describe("bft bench", () => {
   async function measured(...args: readonly string[]): Promise<BenchJson> {
     const run = (duration: string) => lab.run("bench", "--json", "--duration", duration, "--warm-up", "100ms", ...args);
     const brief = await run("800ms");
-    if (brief.code === 0 && JSON.parse(brief.stdout).perOperation) return JSON.parse(brief.stdout);
-    await lab.restart(3);
-    const { code, stdout, stderr } = await run("10s");
+    const isEmpty = brief.stdout !== "" && JSON.parse(brief.stdout).clients?.operations === 0;
+    // The first run might have killed replica 3.
+    if (isEmpty) await lab.restart(3);
+    const { code, stdout, stderr } = isEmpty ? await run("10s") : brief;
     expect(code, stdout + stderr).to.equal(0);
     return JSON.parse(stdout);
   }

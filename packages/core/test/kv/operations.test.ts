@@ -166,10 +166,12 @@ describe("the kv service: `empty`", () => {
 
 describe("the kv service: `add`", () => {
   it("`add` quickly rejects a long string of digits that ends with a letter", () => {
-    // A pattern that backtracks would need longer than a test may take.
-    const long = `${"1".repeat(1_000_000)}x`;
+    const long = `${"1".repeat(60_000)}x`;
+    const before = process.cpuUsage();
     expect(new Kv().last(`add x ${long}`)).to.equal("refused: value is not a valid float");
-    expect(new Kv().last(`set x ${long.slice(-60_000)}`, "add x 1")).to.equal("refused: value is not a valid float");
+    expect(new Kv().last(`set x ${long}`, "add x 1")).to.equal("refused: value is not a valid float");
+    // A pattern that backtracks needs seconds. Unlike the time on a clock, processor time doesn't grow on a busy machine.
+    expect(process.cpuUsage(before).user / 1000, "milliseconds").to.be.below(1000);
   });
 });
 
