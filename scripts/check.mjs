@@ -18,40 +18,44 @@ const mistakes = [
 
 const folders = ["bench", "docs", "test", ...packageNames.flatMap((name) => [`packages/${name}/src`, `packages/${name}/test`])];
 
-function checkEnglish() {
-  const files = [...folders.flatMap((folder) => filesIn(inRoot(folder)).map((file) => path.join(folder, file))), "README.md"];
-  // Files from earlier releases stay as they were.
-  const present = files.filter((file) => !file.startsWith(path.join("test", "releases")));
-  const output = present.flatMap((file) =>
+/**
+ * @param {readonly string[]} files
+ * @param {(line: string) => string | undefined} problemIn
+ */
+function checkLines(files, problemIn) {
+  const output = files.flatMap((file) =>
     readFileSync(inRoot(file), "utf8")
       .split("\n")
       .flatMap((line, index) => {
-        // The gateway repeats the errors of Redis word for word.
-        const mistake = line.includes('"ERR ') ? undefined : mistakes.find(({ found }) => found.test(line));
-        return mistake === undefined ? [] : [`${file}:${index + 1}: write ${mistake.write}: ${line.trim()}`];
+        const problem = problemIn(line);
+        return problem === undefined ? [] : [`${file}:${index + 1}: ${problem}: ${line.trim()}`];
       }),
   );
   return { code: output.length === 0 ? 0 : 1, output: output.join("\n") };
+}
+
+/** @param {string} folder */
+const pathsIn = (folder) => filesIn(inRoot(folder)).map((file) => path.join(folder, file));
+
+function checkEnglish() {
+  // Files from earlier releases stay as they were.
+  const files = [...folders.flatMap(pathsIn), "README.md"].filter((file) => !file.startsWith(path.join("test", "releases")));
+  return checkLines(files, (line) => {
+    // The gateway repeats the errors of Redis word for word.
+    const mistake = line.includes('"ERR ') ? undefined : mistakes.find(({ found }) => found.test(line));
+    return mistake && `write ${mistake.write}`;
+  });
 }
 
 const COMMENT_WIDTH = 120;
 
 /** The formatter doesn't wrap comments. */
 function checkComments() {
-  const files = packageNames.flatMap((name) =>
-    filesIn(inRoot("packages", name, "src")).map((file) => path.join("packages", name, "src", file)),
-  );
-  const isTooWide = (/** @type {string} */ line) => line.length > COMMENT_WIDTH && /^ *(?:\/\/|\/?\*+) (?!biome-)/.test(line);
-  const output = files
-    .filter((file) => /\.tsx?$/.test(file))
-    .flatMap((file) =>
-      readFileSync(inRoot(file), "utf8")
-        .split("\n")
-        .flatMap((line, index) =>
-          isTooWide(line) ? [`${file}:${index + 1}: wrap this comment at ${COMMENT_WIDTH} columns`] : [],
-        ),
-    );
-  return { code: output.length === 0 ? 0 : 1, output: output.join("\n") };
+  const files = packageNames.flatMap((name) => pathsIn(`packages/${name}/src`)).filter((file) => /\.tsx?$/.test(file));
+  return checkLines(files, (line) => {
+    const isComment = /^ *(?:\/\/|\/?\*+) (?!biome-)/.test(line);
+    return isComment && line.length > COMMENT_WIDTH ? `wrap this comment at ${COMMENT_WIDTH} columns` : undefined;
+  });
 }
 
 /** @type {Record<string, () => Promise<import("./lib/child.mjs").Outcome>>} */

@@ -11,8 +11,8 @@ import { say } from "./say.mjs";
 const longest = [/mutants\.test/, /e2e\/(?:upgrade|play|package|own-protocol|node-versions|user-service)\.test/];
 
 /**
- * Each pattern selects files that run in one process; the first pattern that matches wins. V8 then optimizes the simulator and the protocols once for
- * all of them, which saves a third of their processor time.
+ * All files that match a pattern run in the same process. A file belongs to the first pattern that it matches.
+ * V8 then optimizes the simulator only once for each group, which saves almost a third of the processor time.
  */
 const together = [
   /^packages\/(?:play|sim\/test\/(?:program|explore|perf|linearizability|world))\//,
