@@ -1,18 +1,19 @@
 // @ts-check
+import { format } from "node:util";
 import Mocha from "mocha";
 
-/** Prints Mocha's usual report, and sends the counts to the process that started Mocha. */
+const { Base, Spec } = Mocha.reporters;
+
+/** Prints each test as Mocha usually does. Sends the counts and the failures to the process that started Mocha, which prints them last. */
 // biome-ignore lint/style/noDefaultExport: mocha loads a reporter by its default export
-export default class CountingReporter extends Mocha.reporters.Spec {
-  /**
-   * @param {Mocha.Runner} runner
-   * @param {Mocha.MochaOptions} options
-   */
-  constructor(runner, options) {
-    super(runner, options);
-    runner.once("end", () => {
-      const { passes, failures, pending } = runner.stats ?? { passes: 0, failures: 0, pending: 0 };
-      process.send?.({ passed: passes, failed: failures, skipped: pending });
-    });
+export default class CountingReporter extends Spec {
+  /** @override */
+  epilogue() {
+    let failures = "";
+    Base.consoleLog = (...parts) => {
+      failures += `${format(...parts)}\n`;
+    };
+    Base.list(this.failures);
+    process.send?.({ passed: this.stats.passes, failed: this.stats.failures, skipped: this.stats.pending, failures });
   }
 }

@@ -1,33 +1,24 @@
 // @ts-check
 import { spawn } from "node:child_process";
-import { statfsSync, writeFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { statfsSync } from "node:fs";
+import { availableParallelism, constants, setPriority } from "node:os";
 import { filesIn, inRoot, packageNames, root } from "./paths.mjs";
 import { say } from "./say.mjs";
 
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
+/** @typedef {Counts & { failures: string }} Report */
+
+/**
+ * These tests use only virtual time, so they can wait. They run with the lowest priority, and use the processors whenever the
+ * other tests leave them idle. Otherwise, they would slow down real clusters until these change views.
+ */
+const canWait = /^(?:packages\/(?:core|play|sim)\/|test\/mutants\/)/;
 
 /** The files with the longest tests start first, so all processes are busy until the end. */
-const longest = [/mutants\.test/, /e2e\/(?:upgrade|play|package|own-protocol|node-versions|user-service)\.test/];
+const longest = /(?:mutants|solution|hunt|e2e\/(?:hosts.*|own-protocol|package|play|scenario|upgrade)|experiment\/run)\.test/;
 
-/**
- * All files that match a pattern run in the same process. A file belongs to the first pattern that it matches.
- * V8 then optimizes the simulator only once for each group, which saves almost a third of the processor time.
- */
-const together = [
-  /^packages\/(?:play|sim\/test\/(?:program|explore|perf|linearizability|world))\//,
-  /^packages\/sim\//,
-  /^packages\/core\//,
-];
-
-/** Tests of real clusters often wait for a timer. Meanwhile, the other tests use the processor. */
-const withClusters = /e2e/;
-
-/**
- * Many tests wait for a timer or for another process, so the processors need more than two tests each. With too many, clusters become
- * so slow that they change views.
- */
-const jobs = Math.ceil(availableParallelism() * 3);
+/** Tests of real clusters often wait for a timer or for another process, so each processor needs more than one. */
+const JOBS_PER_PROCESSOR = 2;
 
 /**
  * Makes V8 optimize functions much later than usual, because most tests call each function only a few times. The simulator's
@@ -67,35 +58,10 @@ const isTest = /\.test\.tsx?$/;
 /** @returns {string[]} */
 function allTests() {
   const folders = ["test", ...packageNames.map((name) => `packages/${name}/test`)];
-  const files = folders
+  return folders
     .flatMap((folder) => filesIn(inRoot(folder)).map((file) => `${folder}/${file}`))
-    .filter((file) => isTest.test(file));
-  const groupOf = (/** @type {string} */ file) => together.findIndex((pattern) => pattern.test(file));
-  const joined = together.map((_, group) =>
-    joinedFile(
-      group,
-      files.filter((file) => groupOf(file) === group),
-    ),
-  );
-  const first = longest.flatMap((pattern) => files.filter((file) => pattern.test(file)));
-  const others = files.filter((file) => groupOf(file) < 0 && !first.includes(file));
-  // Spread both kinds evenly.
-  const spread = [true, false].flatMap((hasClusters) => {
-    const group = others.filter((file) => withClusters.test(file) === hasClusters);
-    return group.map((file, index) => ({ file, place: index / group.length }));
-  });
-  return [...joined, ...first, ...spread.sort((a, b) => a.place - b.place).map(({ file }) => file)].map(compiledPath);
-}
-
-/**
- * Writes a file that loads these test files, and returns its path.
- * @param {number} group
- * @param {readonly string[]} files
- */
-function joinedFile(group, files) {
-  const file = `build/test/together-${group}.js`;
-  writeFileSync(inRoot(file), files.map((each) => `await import("../../${compiledPath(each)}");\n`).join(""));
-  return file;
+    .filter((file) => isTest.test(file))
+    .sort((a, b) => Number(longest.test(b)) - Number(longest.test(a)));
 }
 
 /**
@@ -111,28 +77,46 @@ function compiledPath(arg) {
  * @param {readonly string[]} args Mocha's options and test files
  * @returns {Promise<Counts>}
  */
-export function runMocha(args) {
+export async function runMocha(args) {
   const given = args.map(compiledPath);
-  const files = given.some((arg) => arg.startsWith("build/test/")) ? [] : ["--parallel", `--jobs=${jobs}`, ...allTests()];
+  /** @type {(jobs: number, isChosen: (file: string) => boolean) => string[]} */
+  const part = (jobs, isChosen) => [...given, "--parallel", `--jobs=${jobs}`, ...allTests().filter(isChosen).map(compiledPath)];
+  const processors = availableParallelism();
+  const reports = await Promise.all(
+    given.some((arg) => arg.startsWith("build/test/"))
+      ? [startMocha(given)]
+      : [
+          startMocha(["--timeout=1h", ...part(processors, (file) => canWait.test(file))], constants.priority.PRIORITY_LOW),
+          startMocha(part(JOBS_PER_PROCESSOR * processors, (file) => !canWait.test(file))),
+        ],
+  );
+  for (const { failures } of reports) process.stdout.write(failures);
+  const total = (/** @type {keyof Counts} */ count) => reports.reduce((sum, report) => sum + report[count], 0);
+  return { passed: total("passed"), failed: total("failed"), skipped: total("skipped") };
+}
+
+/**
+ * @param {readonly string[]} args
+ * @param {number} [priority] Mocha's workers inherit it
+ * @returns {Promise<Report>}
+ */
+function startMocha(args, priority) {
   const ci = process.env.CI ? ["--forbid-only"] : [];
   const reporter = ["--reporter", inRoot("scripts", "lib", "counting-reporter.mjs")];
   const cli = inRoot("node_modules", "mocha", "bin", "mocha.js");
   return new Promise((resolve, reject) => {
-    const child = spawn(
-      process.execPath,
-      ["--enable-source-maps", ...lateOptimization, cli, ...reporter, ...ci, ...given, ...files],
-      {
-        cwd: root,
-        env: { ...process.env, ...temporaryFolder(), ...compileCache },
-        stdio: ["ignore", "inherit", "inherit", "ipc"],
-      },
-    );
-    /** @type {Counts | null} */
-    let counts = null;
+    const child = spawn(process.execPath, ["--enable-source-maps", ...lateOptimization, cli, ...reporter, ...ci, ...args], {
+      cwd: root,
+      env: { ...process.env, ...temporaryFolder(), ...compileCache },
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
+    });
+    if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);
+    /** @type {Report} */
+    let report = { passed: 0, failed: 0, skipped: 0, failures: "" };
     /** @type {NodeJS.Timeout | undefined} */
     let grace;
     child.on("message", (message) => {
-      counts = /** @type {Counts} */ (message);
+      report = /** @type {Report} */ (message);
       grace = setTimeout(() => {
         say(`Mocha is still running ${graceMs / 1000} s after the last test, because a test left something open; stopping it`);
         child.kill("SIGKILL");
@@ -141,9 +125,8 @@ export function runMocha(args) {
     child.on("error", reject);
     child.on("close", (code) => {
       clearTimeout(grace);
-      const { passed, failed, skipped } = counts ?? { passed: 0, failed: 0, skipped: 0 };
       // Mocha can also fail without a failed test, for example if a file does not load or the process hangs.
-      resolve({ passed, failed: code === 0 || failed > 0 ? failed : 1, skipped });
+      resolve(code === 0 || report.failed > 0 ? report : { ...report, failed: 1 });
     });
   });
 }

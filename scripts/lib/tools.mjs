@@ -5,7 +5,8 @@ import { accessSync, constants, existsSync } from "node:fs";
 import path from "node:path";
 import { say } from "./say.mjs";
 
-const browsers = ["chromium", "chromium-browser", "google-chrome"];
+/** The first one has no user interface, and needs much less processor time. */
+const browsers = ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"];
 
 const installer = "apt-get";
 
@@ -46,7 +47,7 @@ function succeeds(command, ...args) {
  * @type {readonly { name: string, tests: RegExp, isThere: () => boolean }[]}
  */
 const packages = [
-  { name: "chromium", tests: /e2e\/(?:play|site|trace)\.test/, isThere: () => findBrowser() !== undefined },
+  { name: "chromium-headless-shell", tests: /e2e\/(?:play|site|trace)\.test/, isThere: () => findBrowser() !== undefined },
   { name: "redis-server", tests: /like-redis\.test/, isThere: () => pathOf("redis-server") !== undefined },
   { name: "python3-redis", tests: /e2e\/gateway\.test/, isThere: () => succeeds("/usr/bin/python3", "-c", "import redis") },
   { name: "docker-compose", tests: /init\/deployment\.test/, isThere: () => pathOf("docker-compose") !== undefined },

@@ -59,8 +59,12 @@ export type AnyFunction = (...args: unknown[]) => unknown;
 export type AnyClass = { readonly prototype: object };
 export type AnyBreak = Break<AnyFunction, unknown>;
 
-/** Replaces a method or getter. `replace` gets and returns a function whose first argument is the object. @throws RangeError */
-export function replaceMember(type: AnyClass, name: string, replace: (original: AnyFunction) => AnyFunction): void {
+/**
+ * Replaces a method or getter, and returns a function that undoes this.
+ * `replace` gets and returns a function whose first argument is the object. @throws RangeError
+ */
+export function replaceMember(type: AnyClass, name: string, replace: (original: AnyFunction) => AnyFunction): () => void {
+  const own = Object.getOwnPropertyDescriptor(type.prototype, name);
   const { get, value } = memberOf(type.prototype, name) ?? {};
   const member = (get ?? value) as AnyFunction | undefined;
   if (typeof member !== "function") throw new RangeError(`there is no method or getter ${name}`);
@@ -68,7 +72,9 @@ export function replaceMember(type: AnyClass, name: string, replace: (original: 
   const method = function (this: unknown, ...args: unknown[]) {
     return replacement(this, ...args);
   };
-  Object.defineProperty(type.prototype, name, get === undefined ? { value: method } : { get: method });
+  Object.defineProperty(type.prototype, name, { configurable: true, [get === undefined ? "value" : "get"]: method });
+  return () =>
+    own === undefined ? Reflect.deleteProperty(type.prototype, name) : Object.defineProperty(type.prototype, name, own);
 }
 
 /** Also finds what a class inherits. */

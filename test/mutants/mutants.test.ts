@@ -13,7 +13,7 @@ import { itCatches } from "./repeating.js";
 describe("negative controls: seeded protocol bugs", function () {
   this.timeout(3_600_000);
   const recorded = readCatches();
-  itCatches(({ protocol }) => protocol === "pbft");
+  itCatches();
 
   it("every protocol has at least eight mutants", () => {
     expect(MUTANTS.length).to.be.at.least(25);

@@ -1,16 +1,14 @@
 import { expect } from "chai";
 import { HUNTED } from "../../packages/sim/test/support/hunted.js";
 import { INDEPENDENT, LATER, MUTANTS } from "./catalogue/index.js";
-import { type Catch, endHunting, type Ground, hunt, inParallel } from "./hunt.js";
+import { type Catch, endHunting, type Ground, hunt } from "./hunt.js";
 import type { Mutant } from "./mutant.js";
 import { groundBy, readCatches } from "./recorded.js";
 
-const JOBS = 1;
-
-/** Repeats the short recorded runs of these mutants. Call it inside `describe`. */
-export function itCatches(isChosen: (mutant: Mutant) => boolean): void {
+/** Repeats the short recorded runs of all mutants. Call it inside `describe`. */
+export function itCatches(): void {
   const recorded = readCatches();
-  const chosen = MUTANTS.filter((mutant) => isChosen(mutant) && recorded.get(mutant.name)?.isLong !== true);
+  const chosen = MUTANTS.filter(({ name }) => recorded.get(name)?.isLong !== true);
   const found = new Map<string, Catch | null>();
   /** Violations by the unchanged core at the same seeds and with the same pinned options. */
   const unmutated: (Catch | null)[] = [];
@@ -21,9 +19,8 @@ export function itCatches(isChosen: (mutant: Mutant) => boolean): void {
     const isHunted = (mutant: Mutant) =>
       seedOf(mutant) <= (HUNTED[mutant.protocol] ?? 0) && recorded.get(mutant.name)?.checker !== "liveness";
     const known = chosen.filter(({ name }) => recorded.has(name));
-    await inParallel(known, JOBS, async (mutant) => {
+    for (const mutant of known)
       found.set(mutant.name, await hunt(mutant, [seedOf(mutant)], groundBy(mutant, recorded.get(mutant.name))));
-    });
 
     // The unchanged core must break no rule until then. The simulator's own tests already cover some of these runs.
     const controls = new Map<string, { readonly seed: number; readonly ground: Ground; readonly endMs: number }>();
@@ -35,9 +32,7 @@ export function itCatches(isChosen: (mutant: Mutant) => boolean): void {
       const endMs = Math.max(found.get(mutant.name)?.atMs ?? 0, controls.get(key)?.endMs ?? 0);
       controls.set(key, { seed, ground, endMs });
     }
-    await inParallel([...controls.values()], JOBS, async ({ seed, ground, endMs }) => {
-      unmutated.push(await hunt(null, [seed], ground, endMs));
-    });
+    for (const { seed, ground, endMs } of controls.values()) unmutated.push(await hunt(null, [seed], ground, endMs));
   });
 
   after(endHunting);
