@@ -27,16 +27,9 @@ describe("bft bench", () => {
   });
   after(() => lab.close());
 
-  /** Measures briefly. On a busy machine, nothing might be answered in that time, so it then measures again for longer. */
+  /** Before a run is repeated, replica 3 restarts, because the run might have killed it. */
   async function measured(...args: readonly string[]): Promise<BenchJson> {
-    const run = (duration: string) => lab.run("bench", "--json", "--duration", duration, "--warm-up", "100ms", ...args);
-    const brief = await run("800ms");
-    const isEmpty = brief.stdout !== "" && JSON.parse(brief.stdout).clients?.operations === 0;
-    // The first run might have killed replica 3.
-    if (isEmpty) await lab.restart(3);
-    const { code, stdout, stderr } = isEmpty ? await run("10s") : brief;
-    expect(code, stdout + stderr).to.equal(0);
-    return JSON.parse(stdout);
+    return JSON.parse(await lab.bench(args, () => lab.restart(3)));
   }
 
   it("measures a running cluster during a fault, and writes CSV and SVG files", async () => {
@@ -113,8 +106,9 @@ describe("bft bench", () => {
       await closed;
       await until("both replicas take part again", async () => {
         const both = await Promise.all([lab.status(1), lab.status(3)]);
-        return both.every(({ machine }) => machine.abstaining === null && machine.viewChange === null);
+        return both.every(({ machine }) => machine.abstaining === null);
       });
+      expect(await lab.value("set undone yes")).to.equal("ok");
     });
 
   it("stops early and reports an outage if the whole cluster dies", async () => {

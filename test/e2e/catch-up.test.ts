@@ -31,7 +31,7 @@ describe("a replica that missed requests", () => {
     await lab.converge([0, 1, 2, 3], seq);
     await lab.pause(1);
     expect(await lab.value("get paused7"), "its vote is needed now").to.equal("7");
-    expect((await lab.submit("set counts-again yes")).agreed).to.include(3);
+    await until("it answers clients", async () => (await lab.submit("set counts-again yes")).agreed.some((id) => id === 3));
     await lab.resume(1);
   });
 

@@ -129,7 +129,7 @@ describe("bft check", () => {
     });
 
     it("names two replicas that executed different batches at the same sequence number", async () => {
-      const digest = /("kind":"executed","seq":2,"view":0,"digest":")[0-9a-f]{64}/;
+      const digest = /("kind":"executed","seq":2,"view":\d+,"digest":")[0-9a-f]{64}/;
       const checked = await tampered(traceFile(2), [[digest, `$1${"ab".repeat(32)}`]], check);
       expectVerdict(checked, "violated", 1);
       const agreement = named(checked, "agreement");

@@ -91,7 +91,12 @@ describe("the client library", () => {
       const file = await fileOf("web2");
       expect((await lab.run("client", "add", "web2")).stdout).to.equal(readFileSync(file, "utf8"));
       const first = await connect({ file, timeoutMs: PATIENCE_MS });
-      expect(await failure(connect({ file }))).to.include({ code: "client-in-use", mayHaveExecuted: false });
+      expect(await first.submit("incr n 0")).to.equal("0");
+      // If the refusals are late, `connect` succeeds, and the first call fails.
+      const intruding = connect({ file, timeoutMs: PATIENCE_MS }).then((other) =>
+        other.submit("incr n 1").finally(() => other.close()),
+      );
+      expect(await failure(intruding)).to.include({ code: "client-in-use", mayHaveExecuted: false });
       expect(await first.submit("incr n 1")).to.equal("1");
       await first.close();
       const second = await connect({ file, timeoutMs: PATIENCE_MS });
@@ -233,11 +238,13 @@ describe("the client library while primaries crash and lie", () => {
     const primary = (await lab.status(1)).machine.primary ?? 0;
     await lab.kill(primary);
     const before = answers.length;
-    await until("there are answers without the primary", () => answers.length > before + 5);
+    // The programs might have ended already.
+    await run(null);
+    expect(answers.length, "answers without the primary").to.be.above(before);
     await lab.restart(primary);
     const next = (await lab.status((primary + 2) % 4)).machine.primary ?? 0;
     await lab.lie(next, "equivocate");
-    await running;
+    await Promise.all([running, run(null)]);
 
     expect(answers.length).to.be.at.least(PROGRAMS * CALLS);
     expect(new Set(answers).size, "each addition is counted once").to.equal(answers.length);

@@ -23,13 +23,16 @@ for (const protocol of ["multipaxos", "raft"] as const) {
       expect(await lab.value("set x 1")).to.equal("ok");
       const read = await lab.submit("get x");
       expect(read.results).to.deep.equal([{ ok: true, value: "1" }]);
-      expect(read.agreed).to.deep.equal([await lab.leader()]);
       expect(read.silent).to.deep.equal([]);
+      await until("the leader has answered, and is still the leader", async () => {
+        const { agreed } = await lab.submit("get x");
+        return agreed.length === 1 && agreed[0] === (await lab.leader());
+      });
     });
 
     it("the cluster replaces a crashed leader without data loss", async () => {
-      first = await lab.leader();
       const { view } = await lab.submit("get x");
+      first = await lab.leader();
       await lab.kill(first);
       const written = await lab.submit("set x 2");
       expect(written.view, "another leader").to.be.greaterThan(view);

@@ -202,7 +202,7 @@ describe("bft gateway", () => {
       await Promise.race([all, until("there are answers without the primary", () => answers.length > before + 5)]);
       await lab.restart(primary);
       const next = (await lab.status((primary + 2) % 4)).machine.primary ?? 0;
-      await lab.ok("byzantine", `${next}`, "equivocate");
+      await lab.lie(next, "equivocate");
       const { evidence } = new ClusterPaths(lab.cluster);
       const isConvicted = () => existsSync(evidence) && readdirSync(evidence).length > 0;
       await Promise.race([all, until("the primary has lied to the replicas", isConvicted)]);

@@ -3,7 +3,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { ClusterClient, ClusterError, loadCluster } from "@bft/replica";
 import { expect } from "chai";
-import { Lab, until } from "../support/lab.js";
+import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
 /** Sends bytes to a replica's port, and resolves after the replica has closed the connection. */
 function sendBytes(port: number, bytes: Uint8Array): Promise<void> {
@@ -13,17 +13,6 @@ function sendBytes(port: number, bytes: Uint8Array): Promise<void> {
     socket.on("close", () => resolve());
     socket.resume();
   });
-}
-
-/** Expects that a client with the configuration in `dir` gets no answer. */
-async function expectNoAnswer(dir: string): Promise<void> {
-  const client = await ClusterClient.open(dir);
-  const failed = await client.submit(["set x stolen"], { timeoutMs: 300 }).then(
-    () => null,
-    (error: unknown) => error,
-  );
-  await client.close();
-  expect(failed).to.be.instanceOf(ClusterError);
 }
 
 describe("hostile connections", () => {
@@ -49,6 +38,15 @@ describe("hostile connections", () => {
     expect(await lab.ok("status")).to.match(reason);
   }
 
+  /** Expects that replica 0 refuses a client with the configuration in `dir`, and that its request has no effect. */
+  async function expectNoAnswer(dir: string, reason: RegExp): Promise<void> {
+    const client = await ClusterClient.open(dir);
+    const outcome = client.submit(["set x stolen"], { timeoutMs: PATIENCE_MS }).catch((error: unknown) => error);
+    await expectRefused(reason).finally(() => client.close());
+    expect(await outcome).to.be.instanceOf(ClusterError);
+    expect(await lab.value("get x")).to.equal(null);
+  }
+
   it("a replica rejects a frame that claims to be 4 GB long", async () => {
     await sendBytes(port, Uint8Array.of(0xff, 0xff, 0xff, 0xff, 1, 2, 3));
     await expectRefused(/frame-too-large/);
@@ -63,32 +61,28 @@ describe("hostile connections", () => {
   it("a replica rejects a client from another cluster", async () => {
     const other = await Lab.open();
     try {
-      await other.ok("up", "--detach", "--dir", other.cluster);
-      await other.down();
+      await other.create();
       const config = JSON.parse(readFileSync(join(other.cluster, "cluster.json"), "utf8")) as { replicas: { port: number }[] };
       for (const replica of config.replicas) replica.port = port;
       writeFileSync(join(other.cluster, "cluster.json"), JSON.stringify(config));
-      await expectNoAnswer(other.cluster);
+      await expectNoAnswer(other.cluster, /handshake-cluster/);
     } finally {
       await other.close();
     }
-    await expectRefused(/handshake-cluster/);
   });
 
   it("a replica rejects a client with the wrong key", async () => {
     const stranger = await Lab.open();
     try {
-      await stranger.up();
-      await stranger.down();
+      await stranger.create();
       const ours = JSON.parse(readFileSync(join(lab.cluster, "cluster.json"), "utf8")) as { clients: object[] };
       const theirs = JSON.parse(readFileSync(join(stranger.cluster, "cluster.json"), "utf8")) as { clients: object[] };
       writeFileSync(join(stranger.cluster, "cluster.json"), JSON.stringify({ ...ours, clients: theirs.clients }));
-      await expectNoAnswer(stranger.cluster);
+      await expectNoAnswer(stranger.cluster, /handshake-signature/);
     } finally {
       // The stranger's folder now lists the replicas of the first cluster. Closing the stranger must not stop them.
       writeFileSync(join(stranger.cluster, "cluster.json"), "{}");
       await stranger.close();
     }
-    await expectRefused(/handshake-signature/);
   });
 });

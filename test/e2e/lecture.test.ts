@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 /** A fenced code block of the document. */
@@ -87,6 +87,8 @@ describe("docs/lecture.md", () => {
   async function runAll(text: string): Promise<string> {
     const outputs: string[] = [];
     for (const { line, expected, words } of text.split("\n").map(commandOf)) {
+      // A reader is slower than the liar's last vote.
+      if (words[0] === "evidence") await until("there is a proof", async () => /^convicted: /m.test(await lab.ok("evidence")));
       // The test of bft compare runs the same comparison on real processes.
       const isReal = words[0] === "compare" && !words.includes("--sim");
       const { code, stdout, stderr } = await lab.run(...words, ...(isReal ? ["--sim"] : []));

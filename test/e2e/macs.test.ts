@@ -63,17 +63,17 @@ describe("bft up --auth macs", () => {
   it("a liar's contradictory commits don't convict it, but its prepares do", async () => {
     await lab.lie(2, "double-vote");
     await lab.submit("set c 3");
-    const { proofs } = JSON.parse(await lab.ok("evidence", "--json")) as { proofs: readonly { rule: string }[] };
-    expect(proofs.map(({ rule }) => rule))
-      .to.include("two-prepares")
-      .and.not.include("two-commits");
+    const rules = async (): Promise<string[]> =>
+      JSON.parse(await lab.ok("evidence", "--json")).proofs.map(({ rule }: { rule: string }) => rule);
+    await until("its prepares convict it", async () => (await rules()).includes("two-prepares"));
+    expect(await rules()).to.not.include("two-commits");
   });
 
   it("what happened can be checked, explained and replayed", async () => {
     await lab.ok("check");
     expect(await lab.ok("explain", "1")).to.include("commits and replies carry no signatures");
     await lab.ok("replay", "1");
-    const report = JSON.parse(await lab.ok("bench", "--clients", "2", "--duration", "1s", "--warm-up", "1s", "--json"));
+    const report = JSON.parse(await lab.bench(["--rate", "20"]));
     expect(report.cluster.auth).to.equal("macs");
   });
 

@@ -53,7 +53,8 @@ describe("the operator's folder of a cluster on several machines", () => {
   it("controls the replicas, and tells what nobody there can know", async () => {
     writeFileSync(join(lab.dir, "attack.js"), LIE);
     await ok("byzantine", "3", "./attack.js");
-    expect(await ok("submit", "set x 1")).to.match(/replica 3 answered: false/);
+    // A client waits only briefly for the last reply.
+    await until("the client sees the lie", async () => /replica 3 answered: false/.test(await ok("submit", "set x 1")));
     await ok("byzantine", "3", "--off");
     await ok("partition", "0");
     await ok("heal");

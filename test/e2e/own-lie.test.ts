@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
-import { Lab } from "../support/lab.js";
+import { Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
 /** A lie that gives clients a false answer, and sends nothing to replica 3. */
@@ -29,15 +29,14 @@ describe("a lie or a service defined by a user", () => {
     await lab.ok("byzantine", "1", "./attack.ts");
     await lab.value("vote bob");
     expect(await lab.value("result bob")).to.equal("1");
-    const { behaviour, liesTold } = await lab.status(1);
-    expect(behaviour).to.equal("./attack.ts");
-    expect(liesTold).to.be.above(0);
+    expect((await lab.status(1)).behaviour).to.equal("./attack.ts");
+    await until("it has lied", async () => (await lab.status(1)).liesTold > 0);
     await lab.lie(1, null);
   });
 
   it("the service that bft new creates can run and be benchmarked in a cluster", async () => {
     expect(await lab.ok("submit", "--quiet", "vote ann")).to.equal("ann has 1\n");
-    await lab.ok("bench", "--duration", "500ms", "--warm-up", "100ms");
+    await lab.bench(["--rate", "20"]);
   });
 
   it("a lie breaks Raft in a simulation that can be replayed", async () => {

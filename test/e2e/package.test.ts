@@ -76,10 +76,9 @@ describe("the npm package", () => {
   it("the installed program can run and benchmark a cluster", async () => {
     await bft("up", "--detach");
     expect(await bft("submit", "--quiet", "set x 1")).to.equal("ok\n");
-    // Even a busy machine answers some of so few requests.
-    const measured = JSON.parse(await bft("bench", "--rate", "20", "--duration", "1s", "--warm-up", "100ms", "--json")) as {
-      clients: { operationsPerSecond: number };
-    };
+    const bench = (duration: string) => bft("bench", "--rate", "20", "--duration", duration, "--warm-up", "100ms", "--json");
+    // A busy machine might answer nothing in a short time.
+    const measured = JSON.parse(await bench("1s").catch(() => bench("10s")));
     expect(measured.clients.operationsPerSecond).to.be.above(0);
   });
 
@@ -89,11 +88,11 @@ describe("the npm package", () => {
   });
 
   it("the installed program can create a new protocol, and run the first service in docs/services.md with it", async () => {
+    await bft("down");
     await bft("new", "protocol", "mine");
     await bft("sim", "run", "--protocol", "./mine.js", "--seeds", "1", "--jobs", "1");
     mkdirSync(join(dir, "own"));
     writeFileSync(join(dir, "own", "votes.js"), firstProgram("services.md"));
-    await bft("down");
     await bft("up", "--detach", "--fresh", "--protocol", "./mine.js", "--service", "./own/votes.js");
     expect(await bft("submit", "--quiet", "vote ann")).to.equal("ann has 1\n");
   });

@@ -142,7 +142,7 @@ describe("bft replay", () => {
   it("can stop at any recorded input", async () => {
     const refused = (...args: readonly string[]) => refusal(Replay, ...args, "--dir", lab.cluster);
     expect((await refused("0")).exitCode, "no cluster").to.equal(2);
-    await lab.up();
+    await lab.upTuned({}, {}, { viewChangeMs: 600_000 });
     await lab.submit("set x 1");
     await lab.restart(1);
     await lab.converge([0, 1, 2, 3], (await lab.submit("set x 2")).seq);

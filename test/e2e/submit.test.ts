@@ -102,6 +102,6 @@ describe("bft submit", () => {
     expect((await ended)[1]).to.equal("SIGINT");
     await lab.restart(1);
     await lab.restart(3);
-    expect(await lab.value("get p")).to.equal("1");
+    await until("it is executed", async () => (await lab.value("get p")) === "1");
   });
 });

@@ -108,7 +108,7 @@ describe("bft trace", () => {
     >;
     expect({ output, format }).to.deep.equal({ output: file, format: "events" });
     const normalCase = await lab.ok("trace", "--seq", "1");
-    expect(normalCase)
+    expect(normalCase, normalCase)
       .to.match(/^request +●─+▶│/m)
       .and.match(/^pre-prepare +│ +●─+[┼▶]/m);
     expect(await lab.ok("trace", "--file", file, "--seq", "1")).to.equal(normalCase);

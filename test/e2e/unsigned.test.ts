@@ -44,7 +44,7 @@ describe("message authentication", () => {
     expect(stderr).to.match(/^error: the cluster in .* uses --auth none, not signatures; .*\n$/);
   });
 
-  it("the default timeouts are long enough for --crypto noble", async () => {
+  it("a cluster with --crypto noble signs its messages, and answers", async () => {
     const up = await lab.run("up", "--detach", "--crypto", "noble");
     expect(up.stderr).to.not.include(WARNING);
     expect(await lab.value("set x 1")).to.equal("ok");

@@ -44,9 +44,10 @@ describe("a user's own service", () => {
   /** Submits operations until the next checkpoint, and expects the same state on all replicas. */
   async function expectOneState(operations: readonly string[]): Promise<void> {
     const client = await ClusterClient.open(lab.cluster);
-    let { seq } = await client.submit(["result ann"]);
-    for (const operation of operations) ({ seq } = await client.submit([operation]));
-    while (seq % CHECKPOINT_INTERVAL !== 0) ({ seq } = await client.submit(["vote ann"]));
+    const submit = (operation: string) => client.submit([operation], { timeoutMs: PATIENCE_MS, linger: false });
+    let { seq } = await submit("result ann");
+    for (const operation of operations) ({ seq } = await submit(operation));
+    while (seq % CHECKPOINT_INTERVAL !== 0) ({ seq } = await submit("vote ann"));
     await client.close();
     let checkpoints: readonly { readonly seq: number; readonly stateDigest: string }[] = [];
     await until("all four replicas have a stable checkpoint", async () => {

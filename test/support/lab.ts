@@ -113,6 +113,17 @@ export class Lab {
     return stdout;
   }
 
+  /** Runs `bft bench --json` briefly. A busy machine might answer nothing in that time, so it then measures again for longer. */
+  async bench(args: readonly string[], beforeRepeating: () => Promise<unknown> = async () => null): Promise<string> {
+    const run = (duration: string) => this.run("bench", "--json", "--duration", duration, "--warm-up", "100ms", ...args);
+    const brief = await run("800ms");
+    const isEmpty = brief.stdout !== "" && JSON.parse(brief.stdout).clients?.operations === 0;
+    if (isEmpty) await beforeRepeating();
+    const { code, stdout, stderr } = isEmpty ? await run("10s") : brief;
+    expect(code, stdout + stderr).to.equal(0);
+    return stdout;
+  }
+
   /** Starts the existing cluster, or creates one. This is much faster than `bft up --detach`, which has its own tests. */
   async up(options: Partial<CreateClusterOptions> = {}): Promise<void> {
     if (!existsSync(join(this.cluster, "cluster.json"))) await this.create(options);

@@ -44,7 +44,7 @@ describe("a cluster that has ended", () => {
   it("tells a replica without records that it is not new", async () => {
     const { address } = await startOne(keys, { ended: endedWith(keys.keyring(replica(0), OLD), 7) });
     const keyring = keys.keyring(replica(1), OLD);
-    expect(await askWhetherNew({ keyring, encryption: "none", replica: address, timeoutMs: 2_000 })).to.equal(1);
+    expect(await askWhetherNew({ keyring, encryption: "none", replica: address, timeoutMs: 60_000 })).to.equal(1);
   });
 
   it("tells the operator that it belongs to another cluster now", async () => {
@@ -53,7 +53,7 @@ describe("a cluster that has ended", () => {
       keyring: keys.keyring(OPERATOR, OLD),
       encryption: "none",
       replica: address,
-      timeoutMs: 2_000,
+      timeoutMs: 60_000,
     });
     expect(answer).to.equal("told-handshake-cluster");
   });

@@ -87,7 +87,7 @@ describe("the envelope codec", () => {
   }
 
   it("never throws an exception while decoding random bytes", () => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => void decodeEnvelope(bytes)));
+    fc.assert(fc.property(fc.uint8Array({ maxLength: 200, size: "max" }), (bytes) => void decodeEnvelope(bytes)));
     fc.assert(fc.property(fc.nat(good.length - 1), fc.nat(255), (at, value) => void decodeEnvelope(changed(good, at, value))));
   });
 

@@ -169,7 +169,7 @@ describe("host: resource limits", () => {
 
   it("survives random bytes before and after the handshake", async () => {
     const { host, address, machine, fatal } = await startOne(keys);
-    const bytes = fc.uint8Array({ minLength: 1, maxLength: 300 });
+    const bytes = fc.uint8Array({ minLength: 1, maxLength: 300, size: "max" });
     const one = async (garbage: Uint8Array, proven: boolean, framed: boolean): Promise<void> => {
       const peer = proven ? (await dialProven(address, keys.keyring(client(0)))).raw : await dialRaw(address);
       if (framed) peer.send(garbage);

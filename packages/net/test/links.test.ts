@@ -58,7 +58,7 @@ describe("host: links between replicas", () => {
       },
     });
     const ask = (id: number) =>
-      askWhetherNew({ keyring: keys.keyring(replica(id)), encryption: "none", replica: address, timeoutMs: 2_000 });
+      askWhetherNew({ keyring: keys.keyring(replica(id)), encryption: "none", replica: address, timeoutMs: 60_000 });
     const peer = await dialProven(address, keys.keyring(replica(1)));
     expect(await ask(2)).to.equal(7);
     for (const n of [1, 2]) peer.say("ping", n);

@@ -27,11 +27,13 @@ const FREE_PORTS = { first: 15_000, count: 17_000 } as const;
  * A free port next to a used one might belong to a stopped replica.
  */
 const DISTANCE = 16;
+const RESERVED_MS = 20_000;
 
 type PortFlag = "--port" | "--metrics";
 
 export async function freePorts(count: number, taken: readonly number[] = [], flag: PortFlag = "--port"): Promise<number[]> {
   const start = randomInt(FREE_PORTS.count);
+  const avoided = new Set(taken);
   for (const distance of [DISTANCE, 0]) {
     let inRow = 0;
     for (let i = 0; i < FREE_PORTS.count; i++) {
@@ -39,12 +41,21 @@ export async function freePorts(count: number, taken: readonly number[] = [], fl
       const port = FREE_PORTS.first + offset;
       // The search has wrapped around, so this port does not follow the previous one.
       if (offset === 0) inRow = 0;
-      const isFree = !taken.includes(port) && (await whyTaken(port)) === null;
+      const isFree = !avoided.has(port) && (await whyTaken(port)) === null;
       inRow = isFree ? inRow + 1 : 0;
-      if (inRow === count + 2 * distance) return range(count, port - distance - count + 1);
+      if (inRow < count + 2 * distance) continue;
+      if (distance > 0) await reserve(port - distance - count);
+      return range(count, port - distance - count + 1);
     }
   }
   throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; choose some with ${flag}`);
+}
+
+/** Occupies a neighbour of the chosen ports for a while. Other searches then avoid them, even if no replica listens yet. */
+async function reserve(port: number): Promise<void> {
+  const server = createServer((socket) => socket.destroy()).unref();
+  setTimeout(() => server.close(), RESERVED_MS).unref();
+  await listening(server.listen(port, LOOPBACK)).catch(() => undefined);
 }
 
 export async function givenPorts(basePort: number, count: number, flag: PortFlag = "--port"): Promise<readonly number[]> {

@@ -54,7 +54,7 @@ describe("copying a replica's files from another machine", () => {
 
   /** Returns the number of bytes that were copied. */
   async function copy(wanted: readonly Wanted[], timeoutMs = 60_000): Promise<number> {
-    const admin = await AdminClient.connect(host.dir, REPLICA);
+    const admin = await AdminClient.connect(host.dir, REPLICA, 60_000);
     let copied = 0;
     const onBytes = (arrived: number) => {
       copied += arrived;

@@ -42,7 +42,6 @@ describe("lies that cause no view change in a real cluster", () => {
   async function lie(name: string): Promise<LieReport> {
     const report = JSON.parse(await liars.lab.ok("byzantine", "client", name, "--requests", "5", "--json")) as LieReport;
     identities.push(report.client);
-    expect(report.liesTold).to.be.greaterThan(0);
     expect(report.messages).to.be.at.least(report.timestamps);
     expect(report.contradicted, "two true answers to one request").to.equal(0);
     return report;
@@ -53,8 +52,8 @@ describe("lies that cause no view change in a real cluster", () => {
       const [answered, reasons] = OUTCOMES[name] ?? expect.fail(`${name} has no outcome in this test`);
       let report = await lie(name);
       // The lying client waits only briefly, and a busy machine can take longer to answer.
-      await until("it is answered as often as it should be", async () => {
-        if (answered === null ? report.answered > 0 : report.answered === answered) return true;
+      await until("it lies, and is answered as often as it should be", async () => {
+        if (report.liesTold > 0 && (answered === null ? report.answered > 0 : report.answered === answered)) return true;
         report = await lie(name);
         return false;
       });

@@ -15,7 +15,7 @@ describe("a lying primary in a real cluster", () => {
 
   for (const behaviour of OCCASIONS.primary) {
     it(`clients get correct answers while the primary lies (${behaviour})`, async () => {
-      await liars.lie(behaviour, [await liars.primaryAmong(LIARS)], liars.workUntil);
+      await liars.lieAsPrimary(behaviour, [await liars.primaryAmong(LIARS)]);
     });
   }
 

@@ -1,7 +1,7 @@
 import { ClusterError } from "@bft/replica";
 import { expect } from "chai";
 import { until } from "../../support/lab.js";
-import { LiarLab } from "./support/liar-lab.js";
+import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.js";
 import { OCCASIONS } from "./support/occasions.js";
 
 /** Only these replicas ever lie, so `bft check` can judge the others. With f = 2, three liars are one too many. */
@@ -18,8 +18,7 @@ describe("colluding replicas", () => {
 
   for (const behaviour of OCCASIONS.together) {
     it(`clients get correct answers while two of seven replicas collude (${behaviour})`, async () => {
-      await liars.primaryAmong(ACCOMPLICES);
-      await liars.lie(behaviour, ACCOMPLICES, liars.workUntil);
+      await liars.lieAsPrimary(behaviour, ACCOMPLICES);
     });
   }
 
@@ -66,21 +65,28 @@ describe("colluding replicas", () => {
     expect(off.stderr).to.equal("");
     for (const id of [1, 2]) expect((await liars.lab.status(id)).behaviour).to.equal(null);
   });
+});
 
-  it("bft check detects that f+1 liars have broken agreement", async () => {
-    // If one of these primaries loses its view, the next one lies too.
-    await liars.primaryAmong([0, 1]);
-    await liars.behave(LIARS, "collude");
-    let found = "";
-    await until("bft check finds the disagreement", async () => {
-      // Any answer is allowed here, or none.
-      await liars.lab.run("submit", "--timeout", "300ms", "set x 1");
-      const { code, stdout } = await liars.lab.run("check");
-      found = stdout;
-      return code === 1;
+describe("f+1 colluding replicas", () => {
+  let liars: LiarLab;
+
+  // After a view change, the primary might be honest, and nobody would lie any more.
+  before(async () => {
+    liars = await LiarLab.open(1, NO_VIEW_CHANGE);
+  });
+  after(() => liars.close());
+
+  it("bft check detects that they have broken agreement", async () => {
+    await liars.behave([0, 1], "collude");
+    await liars.lab.submit("set x 1");
+    let stdout = "";
+    await until("both correct replicas have recorded their execution", async () => {
+      const checked = await liars.lab.run("check");
+      stdout = checked.stdout;
+      return checked.code === 1;
     });
-    expect(found).to.match(/agreement +violated/);
-    expect(found).to.match(/replica [3-6] executed .*\s+but\s+replica\s+[3-6]\s+had\s+executed/);
-    expect(found).to.match(/meet\s+only\s+in\s+the\s+liars\s+0,\s+1\s+and\s+2:\s+3\s+replicas\s+lie/);
+    expect(stdout).to.match(/agreement +violated/);
+    expect(stdout).to.match(/replica [23] executed .*\s+but\s+replica\s+[23]\s+had\s+executed/);
+    expect(stdout).to.match(/meet\s+only\s+in\s+the\s+liars\s+0\s+and\s+1:\s+2\s+replicas\s+lie/);
   });
 });

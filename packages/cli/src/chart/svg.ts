@@ -63,13 +63,20 @@ function stripParts(chart: Chart, layout: Layout): readonly string[] {
   // Among equal `entered-view` marks, only the first gets a label.
   const alike = groupBy(allMarks, (mark) => (mark.kind === "entered-view" ? mark.text : mark));
   const labels = [...messageLabels(chart, allMessages, looks), ...[...alike.values()].flatMap(([first]) => markLabel(first))];
-  return layout.strips.flatMap((strip) => {
+  const stripOfRow = layout.strips.flatMap(({ from, to }, index) => range(to - from).fill(index));
+  const marksIn = groupBy(allMarks, ({ row }) => stripOfRow[row]);
+  const labelsIn = groupBy(labels, ({ row }) => stripOfRow[row]);
+  // An arrow can begin or end in another strip.
+  const messagesIn = layout.strips.map((): typeof allMessages => []);
+  for (const message of allMessages) {
+    const last = stripOfRow[message.arrivedRow ?? message.sentRow + 1] ?? messagesIn.length - 1;
+    for (let index = stripOfRow[message.sentRow] ?? 0; index <= last; index++) messagesIn[index]?.push(message);
+  }
+  return layout.strips.flatMap((strip, place) => {
     const { from, to, top } = strip;
     const width = column * (to - from);
-    const isHere = ({ row }: Mark | Label) => row >= from && row < to;
-    // An arrow can begin or end in another strip.
-    const messages = allMessages.filter(({ sentRow, arrivedRow }) => sentRow < to && (arrivedRow ?? sentRow + 1) >= from);
-    const marks = allMarks.filter(isHere);
+    const messages = messagesIn[place] ?? [];
+    const marks = marksIn.get(place) ?? [];
     const [x1, x2] = [from * column, to * column];
     const lanes = chart.lanes.map((_, lane) => ({ start: { x: x1, y: y(lane) }, end: { x: x2, y: y(lane) } }));
     const bands = chart.bands
@@ -83,7 +90,7 @@ function stripParts(chart: Chart, layout: Layout): readonly string[] {
       ...chart.lanes.map((lane, index) => lanePart(lane, uptimes[index] ?? [], y(index), layout, strip)),
       ...messages.map((each) => arrow(each, outcomeOf(each), looks.ofMessage(each).fill, title(messageSentence(chart, each)))),
       ...marks.map((mark) => markPart(chart, mark, stripHeight, looks)),
-      drawLabels(labels.filter(isHere), [...lanes, ...messages], symbols, area),
+      drawLabels(labelsIn.get(place) ?? [], [...lanes, ...messages], symbols, area),
     ];
     const viewBox = `${x1.toFixed(2)} 0 ${width.toFixed(2)} ${stripHeight}`;
     return [

@@ -58,7 +58,9 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
     await setTimeout(waited() < SETTLE_MS ? SETTLE_MS : POLL_MS);
     const model = await lookAt(cluster);
     const line = livenessOf(first, model, waited());
-    if (line.verdict !== "violated" || waited() > withinMs)
+    // A busy replica might be the one that completes the quorum.
+    const isBusy = line.verdict === "unknown" && model.replicas.some(({ busy }) => busy);
+    if ((line.verdict !== "violated" && !isBusy) || waited() > withinMs)
       return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now)) };
   }
 }

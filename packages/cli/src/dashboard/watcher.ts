@@ -3,18 +3,13 @@ import { type Cluster, newMembers } from "../cluster/cluster.js";
 import { followedCluster } from "../cluster/followed-cluster.js";
 import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { factsOf } from "../cluster/model/model.js";
-import type { WatchAction } from "../cluster/model/observe.js";
+import { SILENT_AFTER_MS, type WatchAction } from "../cluster/model/observe.js";
 import { lookAtProcess, unreached, whyUnreached } from "../status/status.js";
 import { roundTripsIn } from "./round-trips.js";
 
 /** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
 export const TICK_MS = 500;
 const CONNECT_TIMEOUT_MS = 1000;
-/**
- * A machine that loses its power never closes its connections.
- * So the dashboard closes a connection that is silent for this long.
- */
-const SILENT_MS = 3000;
 
 export function watchCluster(given: Cluster, report: (action: WatchAction) => void) {
   const cluster = followedCluster(given);
@@ -37,7 +32,8 @@ export function watchCluster(given: Cluster, report: (action: WatchAction) => vo
     for (const { id } of cluster.config.replicas) {
       if (access[id] === "network") {
         if (!admins.has(id)) void connect(id);
-        else if (Date.now() - (heardAtMs.get(id) ?? Number.POSITIVE_INFINITY) > SILENT_MS) admins.get(id)?.close();
+        // A machine that loses its power never closes its connections.
+        else if (Date.now() - (heardAtMs.get(id) ?? Number.POSITIVE_INFINITY) > SILENT_AFTER_MS) admins.get(id)?.close();
         continue;
       }
       if (access[id] === "none") {

@@ -18,7 +18,7 @@ import { isAmong, type Subject } from "./subject.js";
 import { noTrace, readTrace } from "./trace-search.js";
 import { upcoming } from "./upcoming.js";
 
-const UNANSWERED_MS_MAX = 1_000;
+const UNANSWERED_MS_MAX = 2_000;
 const COLLECT_MS = 15_000;
 
 /** Also searches the clusters that ended when the members changed. */
@@ -78,7 +78,8 @@ export function subjectNow(replicas: readonly Observation[]): Subject | null {
 /** Never throws, because the caller already has an error to report. */
 export async function explainUnanswered(cluster: Cluster, request: RequestName): Promise<Explanation | null> {
   try {
-    const seen = await Promise.race([lookAt(cluster), setTimeout(UNANSWERED_MS_MAX, null, { ref: false })]);
+    const looking = lookAt(cluster, 0.9 * UNANSWERED_MS_MAX);
+    const seen = await Promise.race([looking, setTimeout(UNANSWERED_MS_MAX, null, { ref: false })]);
     if (seen === null) return null;
     return explainSlot(situationOf(cluster.config, seen, { kind: "request", ...request }, { ...noTrace(null), invoked: true }));
   } catch {

@@ -16,6 +16,7 @@ import { lookAt } from "../status/status.js";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;
+const BUSY_MS_MAX = 30_000;
 const ENTER_WITHIN_MS = 10_000;
 const ENTER_LOOK_MS = 50;
 
@@ -34,7 +35,8 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   const beganMs = performance.now();
 
   async function look(): Promise<readonly (MachineStatus | null)[]> {
-    const { replicas } = await lookAt(cluster);
+    // A replica without a status counts as down, which would change the next steps.
+    const { replicas } = await lookAt(cluster, BUSY_MS_MAX);
     for (const { status } of replicas) if (status !== null) processes.set(status.pid, status);
     return replicas.map(({ status }) => status?.machine ?? null);
   }

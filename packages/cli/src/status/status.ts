@@ -3,16 +3,15 @@ import { AdminClient, accessTo, reasonOf, replicaProcess, UnreachableError, whyS
 import type { Cluster } from "../cluster/cluster.js";
 import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { type ClusterModel, factsOf } from "../cluster/model/model.js";
-import { newModel, observe, type WatchAction } from "../cluster/model/observe.js";
+import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../cluster/model/observe.js";
 
-const ANSWER_TIMEOUT_MS = 800;
-
-export async function lookAt(cluster: Cluster): Promise<ClusterModel> {
-  const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id)));
+/** @param patienceMs how long to wait for a replica on this machine that is neither down nor paused */
+export async function lookAt(cluster: Cluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
+  const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
   return seen.flat().reduce(observe, newModel(factsOf(cluster)));
 }
 
-async function lookAtReplica({ dir, config }: Cluster, id: number): Promise<readonly WatchAction[]> {
+async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: number): Promise<readonly WatchAction[]> {
   const access = accessTo(dir, config, id);
   if (access === "none") return [unreached(id, ONLY_OPERATOR, false)];
   const ask = async (timeoutMs?: number): Promise<WatchAction> => {
@@ -22,8 +21,8 @@ async function lookAtReplica({ dir, config }: Cluster, id: number): Promise<read
   if (access === "network") return [await ask().catch((error) => unreached(id, whyUnreached(error), false))];
   const seen = lookAtProcess(dir, id);
   if (seen.process !== "running") return [seen];
-  const asking = ask(ANSWER_TIMEOUT_MS).catch(() => null);
-  const answer = await Promise.race([asking, setTimeout(ANSWER_TIMEOUT_MS, null, { ref: false })]);
+  const asking = ask(patienceMs).catch(() => null);
+  const answer = await Promise.race([asking, setTimeout(patienceMs, null, { ref: false })]);
   if (answer !== null) return [seen, answer];
   const after = lookAtProcess(dir, id);
   return after.process === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];

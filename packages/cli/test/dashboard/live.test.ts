@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
 import type { Cluster } from "../../src/cluster/cluster.js";
 import { isIsolated } from "../../src/cluster/model/links.js";
@@ -29,7 +30,8 @@ describe("the dashboard on a running cluster", () => {
 
   before(async () => {
     dir = await mkdtemp(path.join(tmpdir(), "bft-live-"));
-    const { config } = await prepareCluster({ dir, fresh: false });
+    // The tests expect that replica 0 stays the primary.
+    const { config } = await prepareCluster({ dir, fresh: false, timeouts: { ...DEFAULT_TIMEOUTS, viewChangeMs: 600_000 } });
     cluster = { dir, config };
     await startAll(cluster);
     const initial = initialState({
@@ -97,7 +99,10 @@ describe("the dashboard on a running cluster", () => {
   it("can save the chart page as a picture", async () => {
     const pictureFor = (slot: number) =>
       pictureOf(cluster, { columns: 100, rows: 40 }, 500, new Promise(() => {}), { page: "chart", cursor: slot });
-    const picture = await pictureFor(2);
+    // On a busy machine, some replicas answer too late for a picture.
+    const deadline = performance.now() + PATIENCE_MS;
+    let picture = "";
+    while (!/>AGREES<.*>executes</s.test(picture) && performance.now() < deadline) picture = await pictureFor(2);
     expect(picture)
       .to.match(/^<svg /)
       .and.contain(">pre-prepare<")

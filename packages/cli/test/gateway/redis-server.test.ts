@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
@@ -7,6 +8,7 @@ import fc from "fast-check";
 import { matcher } from "../../src/gateway/redis/glob.js";
 import { CommandParser, ProtocolError } from "../../src/gateway/redis/parser.js";
 import { type Gateway, Session } from "../../src/gateway/redis/session.js";
+import { GAVE_UP_MS } from "../../src/gateway/requests.js";
 import { encoded, lastWords, OneReplica, readReplies, replies, startRedis, transcript } from "./support.js";
 
 type Started = Awaited<ReturnType<typeof startRedis>>;
@@ -221,7 +223,7 @@ describe("the gateway's Redis port", () => {
 
   it("executes no command without the required token", async () => {
     const replica = new OneReplica();
-    const port = await start({ replica, token: "secret", patienceMs: 300 });
+    const port = await start({ replica, token: "secret" });
     const refused = await replies({ port }, ["get x", "hello 3", "auth wrong", "auth me secret", "multi", "config get *"]);
     expect(refused.map((reply) => reply.split(" ")[0])).to.deep.equal([
       "-NOAUTH",
@@ -250,7 +252,8 @@ describe("the gateway's Redis port", () => {
     ]);
     const [long] = await replies({ port }, [`auth ${"a".repeat(20_000)}`]);
     expect(long).to.equal("-ERR Protocol error: unauthenticated bulk length\r\n");
-    expect(await lastWords(connect(port, "127.0.0.1"))).to.match(/^-NOAUTH no token within/);
+    const impatient = await start({ token: "secret", patienceMs: 300 });
+    expect(await lastWords(connect(impatient, "127.0.0.1"))).to.match(/^-NOAUTH no token within/);
   });
 
   it("answers commands in order even if their values are large", async () => {
@@ -455,8 +458,11 @@ describe("the gateway's Redis port", () => {
 /** Sends a command, and closes our side of the connection before there is an answer. */
 async function giveUp(port: number, command: string): Promise<void> {
   const impatient = connect(port, "127.0.0.1");
+  await once(impatient, "connect");
   impatient.write(encoded(command));
-  for (const sentAt = performance.now(); performance.now() < sentAt + 150; ) await setImmediate();
+  // When this is answered, the gateway has read the command. Only then does the program begin to wait.
+  await replies({ port }, ["ping"]);
+  for (const readAt = performance.now(); performance.now() <= readAt + GAVE_UP_MS; ) await setImmediate();
   impatient.end().resume();
   // When this is answered, the gateway has noticed the end of the other connection.
   await replies({ port }, ["ping"]);

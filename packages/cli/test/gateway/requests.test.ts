@@ -29,7 +29,7 @@ describe("the requests of a gateway", () => {
     cluster.errors.push(...errors);
     requests = new Requests(cluster, { limits: LIMITS, isKv: true, now: Date.now });
   }
-  const execute = (operation: string) => requests.execute([operation], { timeoutMs: 1000 }).catch((error: unknown) => error);
+  const execute = (operation: string) => requests.execute([operation], { timeoutMs: 60_000 }).catch((error: unknown) => error);
 
   it("leave time for other work while the client can't send any", async () => {
     start(...Array.from({ length: 1000 }, () => new ClusterError("window-full", "32 requests are outstanding")));

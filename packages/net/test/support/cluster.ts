@@ -130,7 +130,9 @@ const open: ToyReplica[] = [];
 export async function listen(keys: ToyKeys, id: number, options: ToyReplicaOptions = {}): Promise<ToyReplica> {
   const { port = 0, log = memoryLog, ...rest } = options;
   // On a busy machine, a turn of the default length could end before it has handled all frames.
-  const limits = { turnMs: 60_000, ...options.limits };
+  // A handshake could time out, too, unless the test controls the clock.
+  const handshake = options.clock === undefined ? { handshakeTimeoutMs: 60_000 } : {};
+  const limits = { turnMs: 60_000, ...handshake, ...options.limits };
   const keyring = keys.keyring(replica(id));
   const machine = new ToyMachine(replica(id), portsOf(keyring));
   const fatal: unknown[] = [];

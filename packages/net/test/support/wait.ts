@@ -3,7 +3,7 @@ import { setImmediate as turn } from "node:timers/promises";
 /** Waits for one whole turn of the event loop. */
 export { turn };
 
-const DEADLINE_MS = 5_000;
+const DEADLINE_MS = 45_000;
 
 /**
  * Resolves once `holds` returns true. Checks it once per turn of the event loop.

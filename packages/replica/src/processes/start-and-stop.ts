@@ -173,6 +173,8 @@ export async function holdLifeline(dir: string, onBroken: () => void): Promise<{
   return { close: () => void socket.off("close", onBroken).destroy() };
 }
 
+const HANDSHAKE_MS = 3_000;
+
 /**
  * Throws if `dir` is a copy of a running cluster's folder.
  * If the copy ran too, two processes could vote with the same key.
@@ -182,6 +184,8 @@ export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfi
   if (!answers.some(Boolean)) return;
   // Only a handshake shows whether the ports belong to this cluster.
   const client = await ClusterClient.open(dir).catch(() => null);
+  // Busy replicas answer late.
+  for (let waitedMs = 0; client?.reachable === 0 && waitedMs < HANDSHAKE_MS; waitedMs += POLL_MS) await setTimeout(POLL_MS);
   const reachable = client?.reachable ?? 0;
   await client?.close();
   // The replicas that answered might have just started from this very folder.

@@ -73,19 +73,34 @@ describe("ports for metrics", () => {
 });
 
 describe("freePorts", () => {
+  const allPorts = Array.from({ length: 17_000 }, (_, i) => 15_000 + i);
+  // The search binds each port that is not taken for a moment, which could disturb the replicas of other tests.
+  const isNarrow = (port: number) => port >= 19_900 && port < 20_000 && port % 30 !== 0;
+
   it("avoids ports close to those in use", async () => {
-    const wide = (port: number) => port >= 20_000 && port < 25_000;
-    const taken = Array.from({ length: 17_000 }, (_, i) => 15_000 + i).filter((port) => port % 30 === 0 && !wide(port));
+    const taken = allPorts.filter((port) => !isNarrow(port) && (port < 20_000 || port >= 25_000));
     for (let i = 0; i < 5; i++) {
       const ports = await freePorts(4, taken);
-      const nearest = Math.min(...ports.flatMap((port) => taken.map((other) => Math.abs(other - port))));
-      expect(nearest, ports.join()).to.be.above(16);
+      expect(taken.filter((other) => ports.some((port) => Math.abs(other - port) <= 16))).to.deep.equal([]);
     }
   });
 
   it("returns ports close to those in use if necessary", async () => {
-    const taken = Array.from({ length: 17_000 }, (_, i) => 15_000 + i).filter((port) => port % 30 === 0);
-    expect(await freePorts(4, taken)).to.have.length(4);
+    expect(
+      await freePorts(
+        4,
+        allPorts.filter((port) => !isNarrow(port)),
+      ),
+    ).to.have.length(4);
+  });
+
+  it("avoids ports that it has just returned, even if nothing listens there yet", async () => {
+    const first = await freePorts(4);
+    const [base = 0] = first;
+    // Only the ports around the first ones are left, and a range far from them.
+    const far = base < 23_000 ? 25_000 : 16_000;
+    const taken = allPorts.filter((port) => (port < base - 16 || port > base + 19) && (port < far || port >= far + 500));
+    for (let i = 0; i < 10; i++) expect((await freePorts(1, taken))[0]).to.be.within(far, far + 500);
   });
 });
 

@@ -98,12 +98,17 @@ export class LiarLab {
     const { pid, machine } = await this.lab.status(primary);
     process.kill(pid, "SIGSTOP");
     const working = this.work(1);
-    // The `await` below handles a failure.
-    working.catch(() => undefined);
+    // A single replica can be in a later view for good, so the answer counts, too. The `await` below handles a failure.
+    let isAnswered = false;
+    working
+      .then(() => {
+        isAnswered = true;
+      })
+      .catch(() => undefined);
     const others = this.replicas.filter((id) => id !== primary);
     try {
       await until("the others are in a new view", async () => {
-        if (await enough(primary)) return true;
+        if (isAnswered || (await enough(primary))) return true;
         const seen = await Promise.all(others.map(async (id) => (await this.lab.status(id)).machine));
         return seen.every(({ viewChange, view }) => viewChange === null && view > machine.view);
       });
@@ -154,6 +159,21 @@ export class LiarLab {
     await provoke(async () => (await this.#liesTold(liars)) > before);
     expect(await this.#liesTold(liars), `lies told by ${behaviour}`).to.be.greaterThan(before);
     expect(this.#wrong, "wrong answers").to.deep.equal([]);
+  }
+
+  /** Like `lie`, for a lie that needs the primary. If the view changes before the lie, one of the liars becomes the primary again. */
+  async lieAsPrimary(behaviour: string, liars: readonly number[]): Promise<void> {
+    await this.primaryAmong(liars);
+    await this.lie(behaviour, liars, async (hasLied) => {
+      for (let requests = 0; requests < REQUESTS_MAX; requests += 3) {
+        await this.work();
+        if (await hasLied()) return;
+        if (liars.includes(await this.primary())) continue;
+        await this.behave(liars, null);
+        await this.primaryAmong(liars);
+        await this.behave(liars, behaviour);
+      }
+    });
   }
 
   /** Submits requests until `hasLied` returns true. */

@@ -21,7 +21,8 @@ type Observed =
 
 export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { kind: Kind }> & { atMs: number }>;
 
-const SILENT_AFTER_MS = 3000;
+/** A replica that runs, but says nothing for this long, counts as busy. */
+export const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
 /**
  * Statuses within this time count as one sample, because many arrive at once when this program resumes after Ctrl-Z.
