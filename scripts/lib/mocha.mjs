@@ -18,7 +18,7 @@ const canWait = /^(?:packages\/(?:core|play|sim)\/|test\/mutants\/)/;
 const longest = /(?:mutants|solution|hunt|e2e\/(?:hosts.*|own-protocol|package|play|scenario|upgrade)|experiment\/run)\.test/;
 
 /** Tests of real clusters often wait for a timer or for another process, so each processor needs more than one. */
-const JOBS_PER_PROCESSOR = 2;
+const JOBS_PER_PROCESSOR = 1.5;
 
 /**
  * Makes V8 optimize functions much later than usual, because most tests call each function only a few times. The simulator's
@@ -87,7 +87,7 @@ export async function runMocha(args) {
       ? [startMocha(given)]
       : [
           startMocha(["--timeout=1h", ...part(processors, (file) => canWait.test(file))], constants.priority.PRIORITY_LOW),
-          startMocha(part(JOBS_PER_PROCESSOR * processors, (file) => !canWait.test(file))),
+          startMocha(part(Math.ceil(JOBS_PER_PROCESSOR * processors), (file) => !canWait.test(file))),
         ],
   );
   for (const { failures } of reports) process.stdout.write(failures);

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { isAlive, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
-const INNER = ["test/e2e/clean-end.test.ts", "--grep", "after bft down"];
+/** If a test file is named, `npm test` skips the checks. */
+const INNER = ["test/soak/plan.test.ts", "build/test/test/support/endless-test.js", "--grep", "until it is interrupted"];
 
 describe("interrupting npm test", () => {
   let lab: Lab;
@@ -28,10 +29,13 @@ describe("interrupting npm test", () => {
       env: { ...process.env, TMPDIR: lab.dir },
       stdio: "ignore",
     });
-    await until("three replicas are up", () => replicas().length === 3);
+    try {
+      await until("three replicas are up", () => replicas().length === 3);
+      process.kill(replicas()[0] as number, "SIGSTOP");
+    } finally {
+      run.kill("SIGTERM");
+    }
     const pids = replicas();
-    process.kill(pids[0] ?? 0, "SIGSTOP");
-    run.kill("SIGTERM");
     try {
       await until("all replicas have ended", () => !pids.some(isAlive));
     } finally {

@@ -51,7 +51,7 @@ export async function freePorts(count: number, taken: readonly number[] = [], fl
   throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; choose some with ${flag}`);
 }
 
-/** Occupies a neighbour of the chosen ports for a while. Other searches then avoid them, even if no replica listens yet. */
+/** Occupies a neighbour of the chosen ports, so that other searches avoid them until the replicas listen. */
 async function reserve(port: number): Promise<void> {
   const server = createServer((socket) => socket.destroy()).unref();
   setTimeout(() => server.close(), RESERVED_MS).unref();

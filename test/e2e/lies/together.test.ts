@@ -78,9 +78,10 @@ describe("f+1 colluding replicas", () => {
 
   it("bft check detects that they have broken agreement", async () => {
     await liars.behave([0, 1], "collude");
-    await liars.lab.submit("set x 1");
     let stdout = "";
-    await until("both correct replicas have recorded their execution", async () => {
+    await until("bft check finds the disagreement", async () => {
+      // The primary waits for a second request, so that each half can get another one. Any answer is allowed here, or none.
+      await Promise.all(["set x 1", "set x 2"].map((operation) => liars.lab.run("submit", "--timeout", "2s", operation)));
       const checked = await liars.lab.run("check");
       stdout = checked.stdout;
       return checked.code === 1;

@@ -51,8 +51,9 @@ export function fateText(message: ChartMessage): string {
 }
 
 export function uptimeOf({ rows, states }: Chart, { role, id }: Lane): readonly boolean[] {
+  const own = states.filter(({ replica }) => role === "replica" && replica === id);
   const isUp = rows.map(() => true);
-  for (const { row, replica, state } of states)
-    if (role === "replica" && replica === id) isUp.fill(state.up ?? true, Math.max(0, row));
+  for (const [index, { row, state }] of own.entries())
+    isUp.fill(state.up ?? true, Math.max(0, row), Math.max(0, own[index + 1]?.row ?? rows.length));
   return isUp;
 }
