@@ -67,11 +67,14 @@ describe("a chapter", () => {
           const guess = step.guesses?.[0];
           lesson.take(step, guess);
           const watched = watch(lesson);
+          let shown = "";
           for (let count = 0; ; count++) {
             const isMoving = frame(lesson, count);
             if (!player.isAtRest)
               expect([lesson.next, lesson.why, lesson.prediction], "too early").to.deep.equal([null, null, null]);
-            mistakes.push(...watched.flatMap((each) => mistakesIn(lesson, each)));
+            // During a pause, the page stays the same.
+            if (shown !== `${player.t} ${player.isAtRest}`) mistakes.push(...watched.flatMap((each) => mistakesIn(lesson, each)));
+            shown = `${player.t} ${player.isAtRest}`;
             if (!isMoving && player.isAtRest) break;
           }
           expect(lesson.prediction === null).to.equal(guess === undefined);

@@ -1,6 +1,8 @@
 import { ascending, happeningText, type ProtocolWords, readTraceEvent, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
+import { SOUND_LINK } from "@bft/net";
 import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/play";
+import { faultWords } from "../cluster/model/links.js";
 import { operationsText, operationText } from "../cluster/operation-text.js";
 import { counted, plural } from "../terminal/text.js";
 import { type Arranged, arrange, processOf } from "./arrange.js";
@@ -138,10 +140,16 @@ const MARKS: Marks = {
   "client-restarted": "note",
   "client-behaves": "lies",
   evidence: ({ accused }) => ["evidence", `has evidence against replica ${accused}`],
-  "link-fault": "link",
+  "link-fault": (event) => ["link", happeningText({ ...event, fault: event.fault && inWords(event.fault) })],
   fault: "note",
   healed: () => ["note", "the network heals"],
 };
+
+/** A trace says `delayMs 50, drop 0.1`. A chart says `50 ms late, 10% dropped`. */
+function inWords(fault: string): string {
+  const fields = [...fault.matchAll(/(\w+) (\d[^,]*)/g)].map(([, name, value]) => [name, Number(value)]);
+  return fields.length === 0 ? fault : faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields) });
+}
 
 function markOf(event: TraceEvent, table: Marks, words: ProtocolWords): ReturnType<Describe<TraceEvent>> {
   const mark = table[event.kind] as MarkKind | Describe<TraceEvent> | undefined;

@@ -51,7 +51,8 @@ function nothingJudged(history: readonly TraceEvent[], executedTo: number): stri
   return executedTo <= 0 ? ", but there has been no request yet" : "";
 }
 
-async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number) {
+async function watchLiveness(cluster: Cluster, start: ClusterModel, withinMs: number) {
+  let first = start;
   const began = performance.now();
   const waited = () => performance.now() - began;
   for (;;) {
@@ -62,6 +63,8 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
     const isBusy = line.verdict === "unknown" && model.replicas.some(({ busy }) => busy);
     if ((line.verdict !== "violated" && !isBusy) || waited() > withinMs)
       return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now)) };
+    // Measure the progress of a busy replica from its first answer.
+    first = { ...first, replicas: model.replicas.map((now, id) => (first.replicas[id]?.status ? first.replicas[id] : now)) };
   }
 }
 

@@ -2,14 +2,12 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { isOwnModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import { SOUND_LINK } from "@bft/net";
-import { type Chart, factsOf, type Mark, type Recording } from "@bft/play";
+import { type Chart, factsOf, type Recording } from "@bft/play";
 import { builtModule } from "@bft/replica";
 import type { Violation } from "@bft/sim";
 import { behaviourOf } from "@bft/sim/byzantine";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
-import { faultWords } from "../cluster/model/links.js";
 import { bundled } from "../command-line/bundled.js";
 import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
@@ -24,25 +22,10 @@ export function chartPage(chart: Chart, violation: Violation | null = null): str
   } catch (error) {
     throw new CliError("bad-trace", `a page cannot show this cluster: ${reasonOf(error)}`, 2);
   }
-  const recording: Recording = {
-    facts,
-    violation: violation?.what ?? null,
-    chart: { ...chart, marks: chart.marks.map(inWords) },
-  };
+  const recording: Recording = { facts, violation: violation?.what ?? null, chart };
   // Escape `<`, so that a hostile operation from a client cannot close the script element.
   const data = JSON.stringify(recording).replaceAll("<", "\\u003c");
   return pageWith(`<script type="application/json" id="recording">${data}</script>`);
-}
-
-/**
- * A trace lists the faults of a link as fields, such as `delayMs 50, drop 0.1`.
- * The page says `50 ms late, 10% dropped`.
- */
-function inWords(mark: Mark): Mark {
-  const [links, fault = ""] = mark.text.split(": ");
-  const fields = [...fault.matchAll(/(\w+) (\d[^,]*)/g)].map(([, name, value]) => [name, Number(value)]);
-  if (mark.kind !== "link" || fields.length === 0) return mark;
-  return { ...mark, text: `${links}: ${faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields) })}` };
 }
 
 /** Calls `replay` twice. @throws CliError if nothing was ordered, or the file cannot be written */

@@ -16,7 +16,7 @@ import { lookAt } from "../status/status.js";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;
-const BUSY_MS_MAX = 30_000;
+const BUSY_MS_MAX = 10_000;
 const ENTER_WITHIN_MS = 10_000;
 const ENTER_LOOK_MS = 50;
 

@@ -236,6 +236,18 @@ describe("the chart of a hostile trace", () => {
   const { facts, events } = simRun();
   const chart = chartIn({ facts, events }, { kind: "seq", seq: 1 });
 
+  it("describes the faults of a link in words", () => {
+    const faults = ["delayMs 50", "delayMs 50, jitterMs 20, drop 0.1", "cut", null];
+    const index = events.findIndex(({ kind }) => kind === "executed");
+    const changes = faults.map((fault) => ({ at: events[index]?.at, kind: "link-fault", replica: 0, towards: [1], fault }));
+    const { marks } = chartIn(
+      { facts, events: events.toSpliced(index, 0, ...(changes as TraceEvent[])) },
+      { kind: "seq", seq: 1 },
+    );
+    const shown = marks.filter(({ kind }) => kind === "link").map(({ text }) => text.split(": ")[1]);
+    expect(shown).to.deep.equal(["50 ms late", "50 ms to 70 ms late, 10% dropped", "cut", "no faults"]);
+  });
+
   it("ignores malformed events", () => {
     const nonsense = [
       { at: 1, kind: "sent", replica: 0, id: "x", to: [1], statement: { kind: "prepare", view: -1, seq: 1, digest: "d" } },

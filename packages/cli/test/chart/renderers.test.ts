@@ -89,15 +89,6 @@ describe("a chart of maximum size", () => {
     });
 });
 
-describe("the log on a page", () => {
-  it("describes the faults of a link in words", () => {
-    const faults = ["delayMs 50", "delayMs 50, jitterMs 20, drop 0.1", "cut", "no faults"];
-    const marks = faults.map((fault) => ({ row: 0, lane: 0, kind: "link", text: `links to 1, 2: ${fault}` }) as const);
-    const shown = [...page(drawnChart({ marks })).matchAll(/"links to 1, 2: ([^"]*)"/g)].map(([, fault]) => fault);
-    expect(shown).to.deep.equal(["50 ms late", "50 ms to 70 ms late, 10% dropped", "cut", "no faults"]);
-  });
-});
-
 describe("an SVG chart", () => {
   for (const [name, chart] of charts)
     it(`draws ${name} as well-formed XML, without scripts or external references`, () => {

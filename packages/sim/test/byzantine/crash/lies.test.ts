@@ -1,4 +1,4 @@
-import type { TraceEvent } from "@bft/core";
+import { getOrCreate, type TraceEvent } from "@bft/core";
 import { type SimulationReport, simulate } from "@bft/sim";
 import { behavioursOf } from "@bft/sim/byzantine";
 import { expect } from "chai";
@@ -62,7 +62,14 @@ const SEED = 1;
 /** Lies with random effects. They can break anything, but must not cause an exception. */
 const RANDOM = ["edge-values", "fuzz-small", "fuzz-any"];
 
+/** Several tests look at the same run. */
+const runs = new Map<string, Ran>();
+
 function run(protocol: Crash | "pbft", name: string, lies = true): Ran {
+  return getOrCreate(runs, `${protocol} ${name} ${lies}`, () => simulated(protocol, name, lies));
+}
+
+function simulated(protocol: Crash | "pbft", name: string, lies: boolean): Ran {
   const { liar, situation, core } = CASES[name] ?? expect.fail(`${name} has no case`);
   const events: TraceEvent[] = [];
   const theirs = protocol === "pbft" && core.length > 0 ? [...core, 3] : core;
@@ -92,6 +99,8 @@ const executed = ({ events }: Ran, replica: number) =>
   new Map(events.flatMap((event) => (event.kind === "executed" && event.replica === replica ? [[event.seq, event]] : [])));
 
 describe("lies in different protocols", () => {
+  after(() => runs.clear());
+
   for (const protocol of PROTOCOLS) {
     it(`every lie has a test and a description (${protocol})`, () => {
       const lies = behavioursOf(protocol);
