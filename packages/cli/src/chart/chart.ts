@@ -53,7 +53,7 @@ export function fateText(message: ChartMessage): string {
 export function uptimeOf({ rows, states }: Chart, { role, id }: Lane): readonly boolean[] {
   const own = states.filter(({ replica }) => role === "replica" && replica === id);
   const isUp = rows.map(() => true);
-  for (const [index, { row, state }] of own.entries())
-    isUp.fill(state.up ?? true, Math.max(0, row), Math.max(0, own[index + 1]?.row ?? rows.length));
+  const starts = own.map(({ row }) => Math.max(0, row));
+  for (const [i, { state }] of own.entries()) isUp.fill(state.up ?? true, starts[i], starts[i + 1]);
   return isUp;
 }

@@ -51,8 +51,7 @@ function nothingJudged(history: readonly TraceEvent[], executedTo: number): stri
   return executedTo <= 0 ? ", but there has been no request yet" : "";
 }
 
-async function watchLiveness(cluster: Cluster, start: ClusterModel, withinMs: number) {
-  let first = start;
+async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number) {
   const began = performance.now();
   const waited = () => performance.now() - began;
   for (;;) {
@@ -64,7 +63,8 @@ async function watchLiveness(cluster: Cluster, start: ClusterModel, withinMs: nu
     if ((line.verdict !== "violated" && !isBusy) || waited() > withinMs)
       return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now)) };
     // Measure the progress of a busy replica from its first answer.
-    first = { ...first, replicas: model.replicas.map((now, id) => (first.replicas[id]?.status ? first.replicas[id] : now)) };
+    const replicas = first.replicas.map((then) => (then.status ? then : (model.replicas[then.id] ?? then)));
+    first = { ...first, replicas };
   }
 }
 

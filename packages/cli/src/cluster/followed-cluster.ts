@@ -42,8 +42,6 @@ export function followedCluster({ dir, config }: Cluster) {
 
 export type FollowedCluster = ReturnType<typeof followedCluster>;
 
-/** This is short, because every command waits this long if all hosts are down. */
-const ANSWER_TIMEOUT_MS = 800;
 const CHANGE_TIMEOUT_MS = 5_000;
 
 /**
@@ -65,7 +63,7 @@ export async function followed(dir: string, config: ClusterConfig): Promise<Clus
 
 /** True if no replica answers as a member, and at least one says that it belongs to another cluster. */
 async function hasEndedElsewhere(dir: string, { replicas }: ClusterConfig): Promise<boolean> {
-  const answers = replicas.map(({ id }) => AdminClient.use(dir, id, async () => undefined, ANSWER_TIMEOUT_MS));
+  const answers = replicas.map(({ id }) => AdminClient.use(dir, id, async () => undefined));
   try {
     await Promise.any(answers);
     return false;

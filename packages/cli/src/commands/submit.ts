@@ -16,7 +16,7 @@ export default folderCommand({
     "Several operations in one command form one request: the cluster executes them in order, with nothing in between.",
     "With -, the operations come from standard input, one per line, and each line is a separate request. The requests are executed in order. If one of them is not answered in time, the command stops and reports how many were executed.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader.",
-    "With --json, the command prints one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, explanation}}, where explanation is the output of bft explain --json or null.",
+    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, explanation}}, where explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
   ],
   examples: [

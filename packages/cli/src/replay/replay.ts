@@ -119,7 +119,7 @@ function divergenceLines({ life, lastDone }: ReplayedLife, report: ReplayReport,
     ...paragraph(`differs: run ${life}, input ${number}: ${inputText(input, report)}`, width, "bad"),
     ...texts.flatMap((text) => paragraph(text, width, "plain", span("  "))),
     ...paragraph(
-      `The same inputs must always have the same effects. Unless bft or Node.js has changed since the recording, this is a bug in bft. Please report it with the output of bft --version and of: bft replay ${replica} --run ${life} --to ${number} --json${dirFlag}. Keep the cluster's folder to reproduce the bug, but do not publish it, because it contains secret keys.`,
+      `The same inputs must always have the same effects. Unless bft or Node.js has changed since the recording, this is a bug in bft. Please report it with the output of bft --version and of: bft replay ${replica} --run ${life} --to ${number} --json${dirFlag}. Keep the cluster's folder, but do not publish it: it contains secret keys.`,
       width,
     ),
     [],

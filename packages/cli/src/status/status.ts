@@ -5,7 +5,7 @@ import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { type ClusterModel, factsOf } from "../cluster/model/model.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../cluster/model/observe.js";
 
-/** @param patienceMs how long to wait for a replica on this machine that is neither down nor paused */
+/** @param patienceMs how long to wait for a busy replica on this machine */
 export async function lookAt(cluster: Cluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
   return seen.flat().reduce(observe, newModel(factsOf(cluster)));

@@ -21,7 +21,7 @@ type Observed =
 
 export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { kind: Kind }> & { atMs: number }>;
 
-/** A replica that runs, but says nothing for this long, counts as busy. */
+/** A replica that is silent for this long counts as busy. */
 export const SILENT_AFTER_MS = 3000;
 const RATE_OVER_MS = 2000;
 /**
