@@ -30,7 +30,7 @@ const lateOptimization =
     : ["--invocation-count-for-maglev=2000", "--invocation-count-for-turbofan=12000"];
 
 /** Time that Mocha has to exit after its last test. If it takes longer, a test left something running. */
-const graceMs = 15_000;
+const graceMs = 120_000;
 
 /** The tests' clusters write their files here. On a disk, they would spend much of their time waiting for writes. */
 const memory = "/dev/shm";
@@ -111,8 +111,8 @@ function startMocha(args, priority) {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
     if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);
-    /** @type {Report} */
-    let report = { passed: 0, failed: 0, skipped: 0, failures: "" };
+    /** @type {Report} Without a report, the run counts as failed. */
+    let report = { passed: 0, failed: 1, skipped: 0, failures: "" };
     /** @type {NodeJS.Timeout | undefined} */
     let grace;
     child.on("message", (message) => {

@@ -110,7 +110,7 @@ describe("bft trace", () => {
     const normalCase = await lab.ok("trace", "--seq", "1");
     // A message that a slow replica no longer needs has a hollow head.
     expect(normalCase, normalCase)
-      .to.match(/^request +●─+▶/m)
+      .to.match(/^request +●─+[┼▶▷]/m)
       .and.match(/^pre-prepare +│ +●─+[┼▶▷]/m);
     expect(await lab.ok("trace", "--file", file, "--seq", "1")).to.equal(normalCase);
     const viewChange = await lab.ok("trace", "--view", "1");

@@ -84,9 +84,8 @@ describe("f+1 colluding replicas", () => {
       await Promise.all(["set x 1", "set x 2"].map((operation) => liars.lab.run("submit", "--timeout", "2s", operation)));
       const checked = await liars.lab.run("check");
       stdout = checked.stdout;
-      return checked.code === 1;
+      return checked.code === 1 && /agreement +violated/.test(stdout);
     });
-    expect(stdout).to.match(/agreement +violated/);
     expect(stdout).to.match(/replica [23] executed .*\s+but\s+replica\s+[23]\s+had\s+executed/);
     expect(stdout).to.match(/meet\s+only\s+in\s+the\s+liars\s+0\s+and\s+1:\s+2\s+replicas\s+lie/);
   });

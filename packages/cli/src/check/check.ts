@@ -52,19 +52,18 @@ function nothingJudged(history: readonly TraceEvent[], executedTo: number): stri
 }
 
 async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number) {
-  const began = performance.now();
+  let began = performance.now();
+  const busyUntil = began + withinMs;
   const waited = () => performance.now() - began;
   for (;;) {
     await setTimeout(waited() < SETTLE_MS ? SETTLE_MS : POLL_MS);
     const model = await lookAt(cluster);
     const line = livenessOf(first, model, waited());
-    // A busy replica might be the one that completes the quorum.
-    const isBusy = line.verdict === "unknown" && model.replicas.some(({ busy }) => busy);
-    if ((line.verdict !== "violated" && !isBusy) || waited() > withinMs)
+    const isBusy = [...first.replicas, ...model.replicas].some(({ busy }) => busy);
+    // A busy replica might complete the quorum, so begin again.
+    if (isBusy && line.verdict !== "holds" && performance.now() < busyUntil) [first, began] = [model, performance.now()];
+    else if (line.verdict !== "violated" || waited() > withinMs)
       return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now)) };
-    // Measure the progress of a busy replica from its first answer.
-    const replicas = first.replicas.map((then) => (then.status ? then : (model.replicas[then.id] ?? then)));
-    first = { ...first, replicas };
   }
 }
 

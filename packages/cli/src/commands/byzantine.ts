@@ -30,7 +30,7 @@ export default folderCommand({
   description: [
     "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan. A restarted replica is honest again.",
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
-    "With --json: {replica, replicas, behaviour, liars}, where liars contains all replicas that are lying now. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
+    "With --json: {replica, replicas, behaviour, liars}, where liars lists all current liars. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
   ],
   examples: [
     "bft byzantine 0 # while replica 0 is the primary, it sends conflicting proposals",

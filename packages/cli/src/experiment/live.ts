@@ -11,7 +11,7 @@ import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { makeFault, whenPossible } from "../faults/faults.js";
-import { lookAt } from "../status/status.js";
+import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { counted, timeSpan } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/own-service.js";
 import type { Store } from "./store.js";
@@ -83,7 +83,7 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
   });
   await until(0);
   const before = await statusesOf(cluster);
-  const machines = async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine ?? null);
+  const machines = async () => (await lookAt(cluster, BRIEFLY_MS)).replicas.map(({ status }) => status?.machine ?? null);
   const liars = new Set<number>();
   const causeFaults = async () => {
     for (const { atMs, fault } of plannedFaults(setting)) {
@@ -111,7 +111,7 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
 }
 
 /** Asks again if a running replica is too busy to answer. Otherwise, that replica's counters would be taken as 0. */
-async function statusesOf(cluster: Cluster, attempts = 20): Promise<readonly (ReplicaStatus | null)[]> {
+async function statusesOf(cluster: Cluster, attempts = 6): Promise<readonly (ReplicaStatus | null)[]> {
   const { replicas } = await lookAt(cluster);
   const silent = replicas.find(({ process, status }) => process === "running" && status === null);
   if (silent === undefined) return replicas.map(({ status }) => status);

@@ -22,7 +22,7 @@ import type { StartReport } from "../cluster/replicas.js";
 import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
-import { lookAt } from "../status/status.js";
+import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { replicasNamed } from "../terminal/text.js";
 import { heal, impair, linksBetween, partition, planPartition } from "./link-faults.js";
 
@@ -40,7 +40,7 @@ export async function whenPossible(
   isOver: () => boolean,
 ): Promise<Parsed<Fault>> {
   for (;;) {
-    const { replicas } = await lookAt(cluster);
+    const { replicas } = await lookAt(cluster, BRIEFLY_MS);
     const statuses = replicas.map(({ status }) => status?.machine ?? null);
     const chosen = faultAt(fault, statuses, liars);
     if (chosen.ok || isOver()) return chosen;

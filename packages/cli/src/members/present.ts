@@ -4,7 +4,7 @@ import { type Cluster, newMembers } from "../cluster/cluster.js";
 import { currentPrimary } from "../cluster/model/model.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
-import { lookAt } from "../status/status.js";
+import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
 import { idsOf, replicasThat } from "../terminal/text.js";
 
@@ -32,7 +32,7 @@ export async function presentIn(
   leaving: readonly number[] = [],
 ): Promise<{ readonly leader: number | null; readonly up: readonly number[] }> {
   for (let looks = 1; ; looks++) {
-    const { replicas } = await lookAt(cluster);
+    const { replicas } = await lookAt(cluster, BRIEFLY_MS);
     refuseIfOld(replicas, ability, leaving);
     const up = idsOf(replicas.filter(({ status }) => status !== null));
     // Replicas are silent for a moment after a change of the members.

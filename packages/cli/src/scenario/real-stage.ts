@@ -16,8 +16,8 @@ import { lookAt } from "../status/status.js";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;
-const SILENT_MS_MAX = 10_000;
-const POLL_MS = 50;
+const ENTER_WITHIN_MS = 10_000;
+const ENTER_LOOK_MS = 50;
 
 export function realStage({ cluster: first, close }: TemporaryCluster, keep: boolean): Stage {
   let cluster = first;
@@ -34,8 +34,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
   const beganMs = performance.now();
 
   async function look(): Promise<readonly (MachineStatus | null)[]> {
-    // A replica without a status counts as down, which would change the next steps.
-    const { replicas } = await lookAt(cluster, SILENT_MS_MAX);
+    const { replicas } = await lookAt(cluster);
     for (const { status } of replicas) if (status !== null) processes.set(status.pid, status);
     return replicas.map(({ status }) => status?.machine ?? null);
   }
@@ -86,8 +85,8 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         throw error instanceof ClusterError || error instanceof CliError ? new RangeError(error.message) : error;
       });
       // Replicas do not answer for a moment while the members change.
-      const end = performance.now() + SILENT_MS_MAX;
-      while ((await countDown()) > downBefore && performance.now() < end) await setTimeout(POLL_MS);
+      const end = performance.now() + ENTER_WITHIN_MS;
+      while ((await countDown()) > downBefore && performance.now() < end) await setTimeout(ENTER_LOOK_MS);
     },
     look,
     wait: (ms) => setTimeout(ms),

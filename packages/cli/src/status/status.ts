@@ -5,6 +5,9 @@ import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { type ClusterModel, factsOf } from "../cluster/model/model.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../cluster/model/observe.js";
 
+/** For callers that keep to a schedule, or that look again. */
+export const BRIEFLY_MS = 800;
+
 /** @param patienceMs how long to wait for a busy replica on this machine */
 export async function lookAt(cluster: Cluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));

@@ -182,9 +182,8 @@ const HANDSHAKE_MS = 3_000;
 export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
   const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
   if (!answers.some(Boolean)) return;
-  // Only a handshake shows whether the ports belong to this cluster.
+  // Only a handshake shows whose ports these are. Busy replicas answer it late.
   const client = await ClusterClient.open(dir).catch(() => null);
-  // Busy replicas answer late.
   for (let waitedMs = 0; client?.reachable === 0 && waitedMs < HANDSHAKE_MS; waitedMs += POLL_MS) await setTimeout(POLL_MS);
   const reachable = client?.reachable ?? 0;
   await client?.close();

@@ -9,7 +9,7 @@ import { changeAlone } from "../../up/lock.js";
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",
   description: [
-    "The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports a function migrate(store), it first converts the data; if that fails, the old code stays (docs/services.md).",
+    "The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports migrate(store), that first converts the data; if that fails, the old code stays (docs/services.md).",
     "With --json: {version, seq}. The new code executes everything after the sequence number seq.",
   ],
   examples: ["bft service upgrade ./shop.js"],
