@@ -1,4 +1,4 @@
-import { ClusterError } from "@bft/replica";
+import { ClusterClient, ClusterError } from "@bft/replica";
 import { expect } from "chai";
 import { until } from "../../support/lab.js";
 import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.js";
@@ -79,9 +79,10 @@ describe("f+1 colluding replicas", () => {
   it("bft check detects that they have broken agreement", async () => {
     await liars.behave([0, 1], "collude");
     let stdout = "";
+    // The primary waits for a second request, so that each half can get another one. Any answer is allowed here, or none.
+    await using client = await ClusterClient.open(liars.lab.cluster);
     await until("bft check finds the disagreement", async () => {
-      // The primary waits for a second request, so that each half can get another one. Any answer is allowed here, or none.
-      await Promise.all(["set x 1", "set x 2"].map((operation) => liars.lab.run("submit", "--timeout", "2s", operation)));
+      await Promise.allSettled(["set x 1", "set x 2"].map((operation) => client.submit([operation], { timeoutMs: 2_000 })));
       const checked = await liars.lab.run("check");
       stdout = checked.stdout;
       return checked.code === 1 && /agreement +violated/.test(stdout);

@@ -22,7 +22,7 @@ const DRAIN_MS = 2000;
 export default folderCommand({
   summary: "let programs in any language use the cluster, over HTTP or the Redis protocol",
   description: [
-    "The gateway is a client of the cluster: in PBFT it waits for f+1 equal answers, so a replica's lie never reaches your program. HTTP works with every service, the Redis protocol only with kv. docs/gateway.md lists the Redis commands and the limits.",
+    "The gateway is a client of the cluster: in PBFT it waits for f+1 equal answers, so a replica's lie never reaches your program. HTTP works with every service, the Redis protocol only with kv. docs/gateway.md lists Redis commands and limits.",
     "Only programs on this machine can connect. With --host others can too, and then they need a token. Ctrl-C ends the gateway; the cluster keeps running.",
     'With --json: {event: "up", host, http, redis} with the ports, once the gateway is ready.',
   ],

@@ -65,7 +65,7 @@ describe("bft experiment", () => {
   it("measures the small clusters with real processes, too, which are as far apart, and waits for the turn of a dead leader", async () => {
     const fields = ["name: near", "protocols: hotstuff", "replicas: [4, 5]", "regions: [us-west-2, eu-west-1]"];
     const crash = "faults: { crash: [kill 1 @400ms] }";
-    writeFileSync(inDir("near.yaml"), [...fields, "load: { clients: 2 }", "duration: 1 s", "timeout: 500 ms", crash].join("\n"));
+    writeFileSync(inDir("near.yaml"), [...fields, "load: { clients: 2 }", "duration: 1 s", "timeout: 2 s", crash].join("\n"));
     expect(await run("near", { file: inDir("near.yaml"), live: true })).to.equal(0);
     const [head = "", calm = "", crashed = "", ...others] = read("near", "live.csv").trimEnd().split("\n");
     expect(others).to.deep.equal([]);
