@@ -70,7 +70,7 @@ describe("bft experiment", () => {
     for (let attempts = 1; attempts <= 5; attempts++) {
       rmSync(inDir("near"), { recursive: true, force: true });
       expect(await run("near", { file: inDir("near.yaml"), live: true })).to.equal(0);
-      if (read("near", "live.csv").endsWith(",yes\n")) break;
+      if (/@\d+ms,yes/.test(read("near", "live.csv"))) break;
     }
     const [head = "", calm = "", crashed = "", ...others] = read("near", "live.csv").trimEnd().split("\n");
     expect(others).to.deep.equal([]);
