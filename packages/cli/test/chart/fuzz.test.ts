@@ -9,6 +9,8 @@ import { chartLines } from "../../src/chart/text.js";
 import { lineWidth } from "../../src/terminal/line.js";
 
 // There are only a few ids, sequence numbers and views, so the events often contradict each other.
+/** In a chart, these words must come only from mistakes. */
+const text = fc.string().filter((each) => !/NaN|undefined/.test(each));
 const replica = fc.nat(4);
 const id = fc.constantFrom("a", "b", "c");
 const seq = fc.nat(3);
@@ -24,7 +26,7 @@ const name = fc.oneof(
 );
 const some = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: null });
 const kind = <K extends string>(...kinds: K[]) => fc.constantFrom(...kinds);
-const request = fc.record({ client, timestamp, operations: fc.array(fc.string()), results: fc.constant([]) });
+const request = fc.record({ client, timestamp, operations: fc.array(text), results: fc.constant([]) });
 
 const statement = fc.oneof(
   fc.record({ kind: kind("pre-prepare", "prepare", "commit", "accepted"), view, seq, digest }),
@@ -60,7 +62,7 @@ const event = fc
         id: some(id),
         from: name,
         message: kind("request", "commit"),
-        reason: fc.string(),
+        reason: text,
       }),
       fc.record({
         kind: kind("replied"),
@@ -74,17 +76,17 @@ const event = fc
         results: fc.constant([]),
       }),
       fc.record({ kind: kind("executed"), replica, seq, view, digest, requests: fc.array(request, { maxLength: 2 }) }),
-      fc.record({ kind: kind("view-change-started"), replica, view, because: fc.string() }),
+      fc.record({ kind: kind("view-change-started"), replica, view, because: text }),
       fc.record({ kind: kind("view-entered"), replica, view, primary: replica }),
       fc.record({ kind: kind("started"), replica, view, lastExecuted: seq, lowWaterMark: seq, abstaining: fc.boolean() }),
       fc.record({ kind: kind("crashed", "power-lost", "disk-lost"), replica }),
-      fc.record({ kind: kind("behaves"), replica, behaviour: some(fc.string()) }),
+      fc.record({ kind: kind("behaves"), replica, behaviour: some(text) }),
       fc.record({ kind: kind("timer-fired"), replica, timer: kind("view-change", "status") }),
       fc.record({ kind: kind("link-fault"), replica, towards: to, fault: some(kind("cut", "late")) }),
-      fc.record({ kind: kind("invoked"), client, timestamp, operations: fc.array(fc.string()), readOnly: fc.boolean() }),
+      fc.record({ kind: kind("invoked"), client, timestamp, operations: fc.array(text), readOnly: fc.boolean() }),
       fc.record({ kind: kind("answered"), client, timestamp, seq, results: fc.constant([]) }),
-      fc.record({ kind: kind("delivered", "lost"), id, from: name, to: name, message: fc.string(), because: fc.string() }),
-      fc.record({ kind: kind("fault"), what: fc.string() }),
+      fc.record({ kind: kind("delivered", "lost"), id, from: name, to: name, message: text, because: text }),
+      fc.record({ kind: kind("fault"), what: text }),
     ),
   )
   .map(([at, happening]) => ({ at, ...happening }) as unknown as TraceEvent);
