@@ -64,4 +64,15 @@ describe("a cluster with a slow replica", () => {
     expect(await lab.ok("check", "--within", "1m")).to.match(/^liveness +holds +2 of 3 replicas/m);
     expect(connections).to.be.above(2);
   });
+
+  it("bft replace waits for a busy replica that it needs, even if others answer", async () => {
+    await lab.restart(2);
+    const path = new ClusterPaths(lab.cluster).adminSocket(0);
+    renameSync(path, `${path}2`);
+    let connections = 0;
+    const busy = proxy({ path: `${path}2` }, (forward) => ++connections > 1 && forward());
+    await once(busy.listen(path), "listening");
+    await lab.ok("replace", "2");
+    expect(await lab.value("get x")).to.equal("1");
+  });
 });

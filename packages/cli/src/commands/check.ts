@@ -9,9 +9,9 @@ import { outputWidth } from "../command-line/output.js";
 export default folderCommand({
   summary: "check whether the cluster has behaved correctly so far",
   description: [
-    "The command reads what all replicas and clients have recorded, and asks the running replicas for their state. It checks agreement, linearizability, liveness and other properties. It changes nothing, and it does not judge replicas that have lied.",
-    'The recordings have a size limit. If the oldest entries have been deleted, the verdict is "unknown".',
-    "If the members of the cluster have changed, the command judges the time since then. For the time before, use --dir .bft/earlier/1 (docs/members.md).",
+    "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It changes nothing, and does not judge replicas that have lied.",
+    'If the oldest records have been deleted to save space, the verdict is "unknown".',
+    "It judges the time since the last change of the members. For the time before, use --dir .bft/earlier/1 (docs/members.md).",
     'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". With --history, dir and auth are null.',
     "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, or for a usage error.",
   ],

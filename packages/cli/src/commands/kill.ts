@@ -5,7 +5,7 @@ import { actingOn, kill } from "../faults/faults.js";
 export default clusterCommand({
   summary: "kill a replica immediately, as if it had crashed (SIGKILL)",
   description: [
-    "The other replicas continue as long as enough of them are up. To bring the replica back, use bft restart. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",
+    "The others continue if enough of them are up. bft restart brings the replica back. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",
     'With --json: {replica, did: "killed"}.',
   ],
   examples: ["bft kill 0", "bft kill 0,1"],

@@ -6,7 +6,7 @@ import { lookAt } from "../status/status.js";
 export default clusterCommand({
   summary: "show the state of each replica, and whether the cluster is working",
   description: [
-    'Each row shows a replica. h is its last stable checkpoint, and H the highest sequence number that it accepts. docs/dashboard.md describes each column. The last line says whether the cluster serves, and if not, why. It says "might serve" if nobody can know, for example because a liar\'s vote decides.',
+    'Each row shows a replica. h is its last stable checkpoint, and H the highest sequence number that it accepts. docs/dashboard.md describes each column. The last line says whether the cluster serves, or why not. It says "might serve" if nobody can know, for example because a liar\'s vote decides.',
     "With --json: {dir, clusterId, protocol, service, faults, quorum, auth, crypto, view, primary, verdict: {kind, serves, up, of, quorum, headline, why}, replicas: [{id, address, state, role, pid, replay, whyDown, status}]}. All protocols use these names: view also holds the ballot or term, and primary the leader. status is null if a replica does not answer, and serves is null if it cannot be known.",
   ],
   examples: ["bft status", "bft status --json"],

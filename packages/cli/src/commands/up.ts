@@ -6,7 +6,7 @@ import { regionsOf, runCluster, startFlags } from "../up/up.js";
 export default folderCommand({
   summary: "start a cluster of replicas and watch it",
   description: [
-    "The command resumes the cluster in the folder, or creates a new one. PBFT, the default protocol, runs 3f+1 replicas, of which f can crash or lie. Multi-Paxos and Raft run 2f+1 replicas, of which f can crash. An existing cluster keeps settings that you omit.",
+    "It resumes the cluster in the folder, or creates a new one. PBFT, the default protocol, runs 3f+1 replicas, of which f can crash or lie. Multi-Paxos and Raft run 2f+1 replicas, of which f can crash. An existing cluster keeps settings that you omit.",
     "In a terminal, you see the dashboard. Ctrl-C or q stops all replicas, and the next bft up continues with their data. If some replicas cannot start, the others run without them.",
     'With --json, the command prints one object per line. The first is {event: "up", ..., replicas: [{id, pid, address, metrics, recovers}], failed: [{id, why}]}. With --detach, it is the only one.',
     "Exit codes: 0 after an orderly stop; 1 if no replica could start or, with --detach, if too few are running to answer requests.",

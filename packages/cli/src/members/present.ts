@@ -1,4 +1,5 @@
 import { setTimeout } from "node:timers/promises";
+import { without } from "@bft/core";
 import type { ClusterConfig, ReplicaStatus } from "@bft/replica";
 import { type Cluster, newMembers } from "../cluster/cluster.js";
 import { currentPrimary } from "../cluster/model/model.js";
@@ -26,17 +27,16 @@ export function refuseIfOld(replicas: readonly Seen[], ability: Ability, leaving
   throw new CliError("earlier-release", `${what}; ${next}`);
 }
 
-export async function presentIn(
-  cluster: Cluster,
-  ability: Ability,
-  leaving: readonly number[] = [],
-): Promise<{ readonly leader: number | null; readonly up: readonly number[] }> {
+export async function presentIn(cluster: Cluster, ability: Ability, leaving: readonly number[] = []) {
   for (let looks = 1; ; looks++) {
     const { replicas } = await lookAt(cluster, BRIEFLY_MS);
     refuseIfOld(replicas, ability, leaving);
     const up = idsOf(replicas.filter(({ status }) => status !== null));
     // Replicas are silent for a moment after a change of the members.
-    if (up.length > cluster.config.faults || looks === LOOKS_MAX) return { leader: currentPrimary(replicas)?.id ?? null, up };
+    const running = idsOf(replicas.filter(({ process }) => process === "running" || process === "starting"));
+    const late = without(running, ...up, ...leaving);
+    const isReady = up.length > cluster.config.faults && late.length === 0;
+    if (isReady || looks === LOOKS_MAX) return { leader: currentPrimary(replicas)?.id ?? null, up };
     await setTimeout(LOOK_EVERY_MS);
   }
 }

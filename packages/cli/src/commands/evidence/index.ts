@@ -8,7 +8,7 @@ import { evidenceLines, gatherEvidence } from "../../evidence/evidence.js";
 export default clusterCommand({
   summary: "show which replicas lied, with proof",
   description: [
-    "A proof is a pair of signed messages that contradict each other. A correct replica never signs both, so it cannot be convicted. The command compares what the replicas have recorded, and saves each proof to the cluster's folder. The cluster need not run.",
+    "A proof is a pair of signed messages that contradict each other. A correct replica never signs both, so it is never convicted. The command compares what the replicas have recorded, and saves each proof to the cluster's folder. The cluster need not run.",
     "With --json: {proofs: [{accused, rule, view, seq, first, second, file, foundAtMs}], messages, witnesses}.",
     "Exit codes: 0 whether or not a proof was found; 2 if the cluster does not sign its messages (bft up --auth none).",
   ],

@@ -7,9 +7,9 @@ import { shardFlag } from "../../experiment/shard.js";
 export default command({
   summary: "measure protocols in simulated clusters of up to 256 replicas",
   description: [
-    "The file names protocols, cluster sizes, network, load and faults. The simulator runs the same replica code as bft up in virtual time, and charges for distances, bandwidth, processors and disks. The results are the same on every machine.",
+    "The file names protocols, cluster sizes, network, load and faults. The simulator runs the same replica code as bft up in virtual time, and charges for distances, bandwidth, processors and disks. Every machine gets the same results.",
     "The results are a folder: runs.csv has a row for each run, summary.md the main figures, and each plot is there as SVG and PNG. If you interrupt the command, run it again: it continues where it stopped.",
-    "With --live, the command then repeats the runs with real processes on this machine, and delays their messages as if they were in the regions of the experiment. These results depend on the machine. They are in live.csv, and in the same plots.",
+    "With --live, it then repeats the runs with real processes on this machine, and delays their messages as if they were in the regions of the experiment. These results depend on the machine. They are in live.csv, and in the same plots.",
     "With --json: {folder, files, runs, withoutAnswers, limits: [{protocol, replicas, highest, half}]}.",
     "Exit codes: 0 for success; 1 if a run failed; 2 for a usage error; 130 if you interrupted the command.",
   ],
