@@ -91,7 +91,7 @@ export class LiarLab {
   }
 
   /**
-   * Submits requests while the primary is paused. Resumes it as soon as the others are in a new view or `enough` returns true.
+   * Submits requests while the primary is paused. Resumes it once they are answered, the others are in a new view, or `enough` returns true.
    * If one of the others lies, two of four replicas are faulty until then, and the cluster might not answer.
    */
   async depose(primary: number, enough: (primary: number) => Promise<boolean>): Promise<void> {
