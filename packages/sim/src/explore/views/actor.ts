@@ -60,6 +60,7 @@ const ROUNDS_MAX = 100;
 /** A real window is longer, but two requests never need more. */
 const WINDOW = 6;
 const NONE: readonly never[] = [];
+const NOBODY: ReadonlyMap<number, Message> = new Map();
 
 /**
  * Runs a protocol's rules on plain objects, without bytes, signatures or a disk.
@@ -83,6 +84,8 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
   readonly state: ActorState;
   /** The value that `state.first` gets if it is still open. */
   leaning = 0;
+  /** A twin can take another certificate for each one of this name that it forms. */
+  confusion: Readonly<{ name: string; instead: Certificate }> | null = null;
   /** The messages that prove this actor's decisions. */
   readonly proofs: Message[] = [];
   readonly #setting: Setting;
@@ -306,12 +309,15 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
   }
 
   heard(fields: Fields): ReadonlyMap<number, Message> {
-    const found = new Map<number, Message>();
+    let found: Map<number, Message> | null = null;
     const { kind } = fields;
-    const names = Object.keys(fields);
-    for (const envelopes of kind === undefined ? Object.values(this.#heard) : [this.#heard[kind as string] ?? NONE])
-      for (const { from, message } of this.#matching(envelopes, names, fields)) found.set(from, message);
-    return found;
+    const envelopes = kind === undefined ? NONE.concat(...(Object.values(this.#heard) as never[])) : this.#heard[kind as string];
+    if (envelopes === undefined) return NOBODY;
+    for (const { from, message } of this.#matching(envelopes, Object.keys(fields), fields)) {
+      found ??= new Map();
+      found.set(from, message);
+    }
+    return found ?? NOBODY;
   }
 
   /** Most envelopes are about another view or number, which is quick to see. */
@@ -338,6 +344,11 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
   }
 
   certificate(name: string, fields: Fields, isUsable?: Filter): Certificate | null {
+    const certificate = this.#certificate(name, fields, isUsable);
+    return certificate !== null && this.confusion?.name === name ? this.confusion.instead : certificate;
+  }
+
+  #certificate(name: string, fields: Fields, isUsable?: Filter): Certificate | null {
     const known = this.#formed(name, fields, isUsable);
     if (known !== null) return known;
     const tally = this.#setting.tallies.find((each) => each.name === name);

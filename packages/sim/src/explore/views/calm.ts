@@ -59,7 +59,7 @@ export class CalmView {
     const send = (lie: Envelope, to: number, timing: Timing) => this.#sendLie(lie, to, timing);
     this.#liars =
       adversary !== null && from.cast.liars.length > 0 && habits?.chance(0.9)
-        ? new Liars(this.#scene, { ...adversary, sides: null, lateness: habits.pick([0.4, 0.8]) }, send)
+        ? new Liars(this.#scene, { tactic: adversary.tactic, sides: null, lateness: habits.pick([0.4, 0.8]) }, send)
         : null;
     if (adversary !== null) this.#scene.lean(adversary.random);
   }

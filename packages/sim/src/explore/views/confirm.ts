@@ -5,7 +5,7 @@ import type { ActorState } from "./actor.js";
 import { CALM_FROM_MS, CalmView, calmed } from "./calm.js";
 import { portraitOf, repeats } from "./likeness.js";
 import { type Retraced, retraced, shortened } from "./retrace.js";
-import { type Calm, type Ending, type Situation, type Step, stepsOf } from "./scene.js";
+import { type Calm, type Ending, type Situation, type Step, stepsOf, type Trail } from "./scene.js";
 import { type Aftermath, scriptOf, timelyScriptOf } from "./script.js";
 import type { Cast } from "./setting.js";
 import { tensionOf } from "./tension.js";
@@ -25,6 +25,26 @@ export function stallViews({ setting }: Cast): number {
 
 export function retracedTo({ cast, actors, trail }: Situation, steps: readonly Step[] = stepsOf(trail)): Retraced {
   return retraced({ cast, firsts: actors.map(({ first }) => first ?? 0), steps });
+}
+
+/**
+ * Between two views, the search keeps only what is in `remember()` and what has arrived. If a protocol has more, real
+ * replicas must restart there to do the same.
+ */
+function runThat(shows: (run: Retraced) => boolean, end: Situation): Retraced | null {
+  for (const steps of [stepsOf(end.trail), withRestarts(end.trail, end.cast)]) {
+    const run = retracedTo(end, steps);
+    if (shows(run)) return run;
+  }
+  return null;
+}
+
+/** Before each view, all correct replicas restart, and get their requests and messages again. */
+function withRestarts(trail: Trail | null, cast: Cast): readonly Step[] {
+  if (trail === null || trail.before === null) return stepsOf(trail);
+  const restarts = cast.correct.flatMap((to) => (["restart", "requests"] as const).map((kind) => ({ kind, to, at: 0 })));
+  const again = stepsOf(trail.before).filter(({ kind }) => kind === "letter");
+  return [...withRestarts(trail.before, cast), ...restarts, ...again, ...trail.steps];
 }
 
 /** Whether all correct replicas have executed the same number of batches, and a request still waits. */
@@ -69,10 +89,10 @@ function simulated(run: Retraced, aftermath: Aftermath): Finding | null {
 
 /** For a run in which correct replicas have executed different batches, or in which the rules have thrown. */
 export function confirmEnding(end: Situation, ending: Ending): Finding | null {
-  const whole = retracedTo(end);
-  if (whole.ending !== ending) return null;
-  const short = shortened(whole, (run) => run.ending === ending);
-  return simulated(short, aftermathOf(short.end));
+  const shows = (run: Retraced) => run.ending === ending;
+  const whole = runThat(shows, end);
+  const short = whole && shortened(whole, shows);
+  return short && simulated(short, aftermathOf(short.end));
 }
 
 /** For a situation from which the cluster doesn't decide, even if nobody disturbs it. */
@@ -110,9 +130,9 @@ export function confirmLivelock(end: Situation): Finding | null {
 export function confirmOverruling(end: Situation): Finding | null {
   const shows = (run: Retraced) => tensionOf(run.end).isOverruled;
   const confirm = (run: Retraced) => simulated(run, aftermathOf(run.end));
-  const whole = retracedTo(end);
-  const found = shows(whole) ? confirm(whole) : null;
-  return found && (confirm(shortened(whole, shows)) ?? found);
+  const whole = runThat(shows, end);
+  const found = whole && confirm(whole);
+  return whole && found && (confirm(shortened(whole, shows)) ?? found);
 }
 
 /** For any situation: the checkers see the run to it, and the cluster must recover. */

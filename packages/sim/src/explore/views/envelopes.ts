@@ -68,7 +68,8 @@ export function areEqual(a: unknown, b: unknown): boolean {
   return true;
 }
 
-function isPlain(value: unknown): value is Fields {
+/** Whether the value is a list or an object, but no batch or certificate. */
+export function isPlain(value: unknown): value is Fields {
   return typeof value === "object" && value !== null && !(value instanceof Batch) && !(value instanceof Certificate);
 }
 

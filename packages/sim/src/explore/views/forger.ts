@@ -1,8 +1,8 @@
-import { isObject, type Tally } from "@bft/core";
+import { isObject, type Tally, without } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import type { Random } from "../../base/random.js";
 import { Inventor } from "../../lies/one-file/inventor.js";
-import { areAlike, areEqual, Certificate, type Envelope, type Fields, type Message } from "./envelopes.js";
+import { areAlike, areEqual, Certificate, type Envelope, type Fields, isPlain, type Message, textOf } from "./envelopes.js";
 import { isPublic, type Scene } from "./scene.js";
 import type { Setting } from "./setting.js";
 
@@ -27,7 +27,7 @@ export class Forger {
     const { setting } = scene.cast;
     const stock = {
       heardOf: (kind: string) => this.#lettersOf(kind, RECENT).map(({ message }) => message),
-      certificatesNamed: (name: string) => this.#certificatesNamed(name),
+      certificatesNamed: (name: string) => this.certificatesNamed(name),
       batchBesides: (truth: unknown) => random.pick(setting.batches.filter((batch) => batch !== truth)),
     };
     this.#scene = scene;
@@ -87,6 +87,7 @@ export class Forger {
   #changed(truth: Message): Message {
     const random = this.#random;
     const { table, viewField, seqField } = this.#setting;
+    if (random.chance(0.2)) return this.#aboutAnotherBatch(truth);
     const fields = [...(table.get(truth.kind)?.fields ?? [])];
     // A message about another view or number is usually just ignored.
     const claims = fields.filter(([field]) => field !== viewField && field !== seqField);
@@ -99,6 +100,23 @@ export class Forger {
       if (value !== undefined) lie = { ...lie, ...this.#following(lie, field, value), [field]: value };
     }
     return this.#rehashed(lie);
+  }
+
+  /** Wherever the message names one batch outside of its certificates, it names another one. */
+  #aboutAnotherBatch(truth: Message): Message {
+    const { batches } = this.#setting;
+    const text = textOf(truth);
+    const before = this.#random.pick(batches.filter(({ digest }) => text.includes(digest)));
+    if (before === undefined) return truth;
+    const after = this.#random.pick(without(batches, before));
+    const swapped = (value: unknown): unknown => {
+      if (value === before || value === before.digest) return value === before ? after : after.digest;
+      if (Array.isArray(value)) return value.map(swapped);
+      if (!isPlain(value)) return value;
+      const fields = Object.entries(value).map(([field, part]) => [field, swapped(part)] as const);
+      return fields.every(([field, part]) => part === value[field]) ? value : this.#rehashed(Object.fromEntries(fields));
+    };
+    return swapped(truth) as Message;
   }
 
   /**
@@ -127,7 +145,7 @@ export class Forger {
   }
 
   /** If a field is a hash of other fields, such as the id of a block, this computes it again. */
-  #rehashed(message: Message): Message {
+  #rehashed<T extends Fields>(message: T): T {
     let lie = message;
     for (const [field, value] of Object.entries(message)) {
       const hashed = typeof value === "string" ? this.#setting.hashed.get(value) : undefined;
@@ -139,7 +157,7 @@ export class Forger {
   }
 
   /** One certificate, if the liars can form one or have seen one. */
-  #certificatesNamed(name: string): readonly Certificate[] {
+  certificatesNamed(name: string): readonly Certificate[] {
     const tally = this.#setting.tallies.find((each) => each.name === name);
     if (tally === undefined) return [];
     const votes = this.#lettersOf(tally.of);

@@ -1,10 +1,10 @@
-import { getOrCreate, range } from "@bft/core";
+import { getOrCreate } from "@bft/core";
 import type { Random } from "../../base/random.js";
-import { Actor, UNBORN } from "./actor.js";
 import { areEqual, type Envelope, type Post, votesIn } from "./envelopes.js";
 import { Forger } from "./forger.js";
 import { isPublic, type Scene } from "./scene.js";
 import type { Tactic } from "./tactic.js";
+import { mislead } from "./twins.js";
 
 /** A lie arrives at once, or just before or after the receiver's next timer fires. */
 export type Timing = "now" | "before" | "after";
@@ -21,7 +21,6 @@ const LATE: readonly Timing[] = ["before", "before", "before", "after"];
 
 interface Habits {
   readonly tactic: Tactic;
-  readonly random: Random;
   /** If the cluster is split, the side of each actor. Each side then hears its own twin. */
   readonly sides: readonly number[] | null;
   /** The probability that the liars' votes of one kind wait for a timer. */
@@ -46,38 +45,21 @@ export class Liars {
   readonly #said: Envelope[][];
   #forger: Forger | null = null;
 
-  constructor(
-    scene: Scene,
-    { tactic, random, sides, lateness }: Habits,
-    send: (lie: Envelope, to: number, timing: Timing) => void,
-  ) {
+  constructor(scene: Scene, { tactic, sides, lateness }: Habits, send: (lie: Envelope, to: number, timing: Timing) => void) {
     const style = tactic.choice("style of lies");
     this.#scene = scene;
-    this.#random = random;
+    this.#random = tactic.choice("forgeries");
     this.#tactic = tactic;
     this.#send = send;
     this.#said = scene.actors.map(() => []);
     this.#forging = style.pick([0, 0, 0.2, 0.4]);
     this.#lateness = lateness;
-    const faces = style.chance(0.25) ? this.#forEachReplica(() => style.pick(SOURCES)) : null;
+    // For the replicas that a liar has misled, a decision often needs all of its messages.
+    const face = style.chance(0.5) ? style.pick(["first", "second"] as const) : null;
+    const faces = style.chance(0.4) ? this.#forEachReplica(() => face ?? style.pick(SOURCES)) : null;
     this.#faces = sides?.map((side) => (side === 0 ? "first" : "second")) ?? faces;
-    for (const twin of scene.actors) if (twin !== null && !scene.isCorrect(twin.index) && random.chance(0.08)) this.#forget(twin);
-  }
-
-  /** The twin forgets some of what it remembers, such as its lock. Its messages are then still well formed. */
-  #forget(twin: Actor): void {
-    const { setting } = this.#scene.cast;
-    const initial = new Actor(setting, twin.id, twin.index, UNBORN).snapshot().memory;
-    const state = twin.snapshot();
-    const memory = new Map(state.memory);
-    for (const [key, fields] of state.memory) {
-      const first = initial.get(key);
-      const forgotten = Object.entries(first ?? {}).filter(([, value]) => value !== 0 && this.#random.chance(0.7));
-      if (first === undefined) memory.delete(key);
-      else memory.set(key, { ...fields, ...Object.fromEntries(forgotten) });
-    }
-    const first = this.#random.below(2);
-    this.#scene.actors[twin.index] = new Actor(setting, twin.id, twin.index, { ...state, memory, first });
+    for (const twin of scene.actors)
+      if (twin !== null && !scene.isCorrect(twin.index)) mislead(scene, twin, tactic, () => this.#forge);
   }
 
   get #forge(): Forger {
@@ -87,8 +69,8 @@ export class Liars {
 
   /** Whether a twin gets this message, which is addressed to it. */
   hears(twin: number, { message, from }: Envelope): boolean {
-    const { correct } = this.#scene.cast;
-    const name = `twin ${twin} hears ${message.kind}`;
+    const { correct, setting } = this.#scene.cast;
+    const name = `twin ${Number(twin >= setting.plan.replicas)} hears ${message.kind}`;
     const unheard = getOrCreate(this.#deafness, name, () => {
       const random = this.#tactic.choice(name);
       return random.chance(0.75) ? [] : random.sample(correct, random.pick([1, correct.length]));
@@ -154,8 +136,7 @@ export class Liars {
   /** Draws for the leader first, so that a tactic means the same in each view. The result is ordered by ids. */
   #forEachReplica<T>(draw: (id: number) => T): readonly T[] {
     const drawn: T[] = [];
-    for (const id of range(this.#scene.cast.setting.plan.replicas).map((distance) => this.#scene.afterLeader(distance)))
-      drawn[id] = draw(id);
+    for (const id of this.#scene.fromLeader) drawn[id] = draw(id);
     return drawn;
   }
 

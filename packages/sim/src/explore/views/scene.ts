@@ -1,3 +1,4 @@
+import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "../../base/random.js";
 import { Actor, type ActorState, UNBORN } from "./actor.js";
@@ -96,7 +97,8 @@ export class Scene {
 
   /** Draws which request each actor gets first, if that is still open. The twins of a liar get different ones. */
   lean(random: Random): void {
-    const leanings = this.actors.map(() => random.below(2));
+    const leanings: number[] = [];
+    for (const id of this.fromLeader) leanings[id] = random.below(2);
     for (const actor of this.actors)
       if (actor !== null) actor.leaning = (leanings[actor.id] as number) ^ Number(actor.index !== actor.id);
   }
@@ -104,6 +106,24 @@ export class Scene {
   /** The replica at this distance from the leader. */
   afterLeader(distance: number): number {
     return (this.leader + distance) % this.cast.setting.plan.replicas;
+  }
+
+  /** All replicas, in the order of their distance from the leader. */
+  get fromLeader(): readonly number[] {
+    return range(this.cast.setting.plan.replicas).map((distance) => this.afterLeader(distance));
+  }
+
+  /** How many batches all correct replicas have executed. */
+  get decided(): number {
+    let least = Number.POSITIVE_INFINITY;
+    for (const id of this.cast.correct) least = Math.min(least, this.actor(id).executed);
+    return least;
+  }
+
+  /** The correct replicas that have executed more than another one. */
+  get ahead(): readonly number[] {
+    const { decided } = this;
+    return this.cast.correct.filter((id) => this.actor(id).executed > decided);
   }
 
   isCorrect(index: number): boolean {

@@ -25,6 +25,11 @@ import { tensionOf } from "./tension.js";
 const ROUGH_VIEWS_MAX = 14;
 /** The share of the tries in which an adversary delays a timely cluster. */
 const FOR_LIVELOCKS = 0.3;
+/**
+ * The share of the other tries that play the last view of a situation again, with a few changes, instead of the next
+ * one.
+ */
+const VARIED = 0.35;
 /** The checkers see one run after this many views, but none in the beginning, when a fork would tell more. */
 const INSPECTED = { every: 1_500, after: 30_000 };
 /** After each suspicion that the simulator refutes, it gets no further one of that kind for this many more views. */
@@ -93,28 +98,35 @@ export class ViewSearch {
   /** Plays a few views. Returns a finding that the ordinary simulator has confirmed, or null. */
   next(): Finding | null {
     const random = this.#random;
+    for (const front of this.#fronts) {
+      const stall = front.stalls.promising();
+      if (stall !== null) return this.#playCalm(front, stall);
+    }
     const front = pickWeighted(random, this.#fronts, ({ share }) => share) as Front;
     const known = random.chance(this.views < 10_000 ? 0.15 : 0.05) ? null : front.archive.pick();
     if (known === null) return this.#playRough(front, beginningOf(random.pick(front.casts)));
+    const { situation } = known;
     if (this.views >= this.#nextInspection) {
       this.#nextInspection = this.views + INSPECTED.every;
-      return inspect(known);
+      return inspect(situation);
     }
-    if (!this.#checksLiveness || !random.chance(FOR_LIVELOCKS)) return this.#playRough(front, known);
+    if (!this.#checksLiveness || !random.chance(FOR_LIVELOCKS))
+      return random.chance(VARIED) ? this.#playRough(front, known.from, known.tactic) : this.#playRough(front, situation);
     const stall = front.stalls.pick();
     if (stall !== null) return this.#playCalm(front, stall);
-    return isOpen(known) ? this.#playCalm(front, calmed(known, this.#crashed(known.cast))) : null;
+    return isOpen(situation) ? this.#playCalm(front, calmed(situation, this.#crashed(situation.cast))) : null;
   }
 
-  #playRough({ archive }: Front, from: Situation): Finding | null {
-    const { next, ending } = new RoughView(from, this.#random).play();
+  #playRough({ archive }: Front, from: Situation, like?: Tactic): Finding | null {
+    const tactic = new Tactic(this.#random, like);
+    const { next, ending } = new RoughView(from, tactic).play();
     this.#count(next);
     if (ending === "spoiled") return null;
     if (ending !== null) return this.#suspect(ending, () => confirmEnding(next, ending));
     const isOver = next.cast.correct.every((id) => (next.actors[id]?.executed.length ?? 0) >= 3 || hasAnswered(next, id));
     if (isOver || (next.trail?.depth ?? 0) > ROUGH_VIEWS_MAX) return null;
     const tension = tensionOf(next);
-    const isNew = archive.add(next, tension, cellOf(portraitOf(next)));
+    const isNew = archive.add({ situation: next, from, tactic }, tension, cellOf(portraitOf(next)));
     if (isNew && tension.isOverruled) return this.#suspect(OVERRULED, () => confirmOverruling(next));
     return this.#random.chance(isNew ? 0.4 : 0.03) ? this.#leaveAlone(next, this.#crashed(next.cast)) : null;
   }
