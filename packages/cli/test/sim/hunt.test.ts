@@ -28,6 +28,7 @@ function outcome(seed: number, failing: readonly number[], like: number | null =
     stats,
     situations,
     undecided: seed === 4,
+    fruitlessViews: 0,
     violation: failing.includes(seed) ? violation : null,
   };
 }

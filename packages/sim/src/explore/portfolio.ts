@@ -86,7 +86,8 @@ export class Portfolio {
     const share = (elapsedMs: number) => {
       if (aloneMs !== undefined) return Number(elapsedMs < aloneMs);
       if (elapsedMs < headStartMs) return 0;
-      if (!usesRuntime || options.hasHelp === true) return 2;
+      if (!usesRuntime) return 2;
+      if (options.hasHelp === true) return elapsedMs < QUICK_MS / 4 ? 0.25 : 2;
       return elapsedMs < QUICK_MS ? 0.12 : 1;
     };
     this.#add("complete", share, () => this.#complete(search));

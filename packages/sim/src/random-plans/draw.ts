@@ -33,10 +33,7 @@ function planOfMode(seed: number, { like, ...given }: Pins): Plan {
     case "random":
       return randomPlan(seed, pins);
     case "twins":
-      // The scenarios need four replicas. A protocol with 2f+1 replicas doesn't tolerate even a single twin.
-      if (protocol !== DEFAULT_PROTOCOL)
-        throw new RangeError(`mode=twins supports only ${DEFAULT_PROTOCOL}, not ${protocol}; omit mode or protocol`);
-      return { ...twinsPlan(seed - 1, rounds), seed };
+      return { ...twinsPlan(seed - 1, rounds, protocol), seed };
     case "views":
       if (protocolNamed(protocol).usesRuntime !== true)
         throw new RangeError(`mode=views supports only protocols with certificates, such as hotstuff, and not ${protocol}`);
@@ -75,37 +72,44 @@ function optionsLike(seed: number, other: number, pins: Pins): Pins {
   return { ...Object.fromEntries(kept), ...(liar && { behaviour: liar.behaviour }), ...pins };
 }
 
-const REPLICAS = 4;
 /** A little longer than the view-change timeout. */
 const ROUND_MS = 1_500;
 const REQUESTS_PER_ROUND = 4;
-/** The number of ways to split the four replicas and the twin's second copy into two groups. One group can be empty. */
-const SPLITS = 2 ** REPLICAS;
 
-export function twinsScenarios(rounds: number): number {
-  return REPLICAS * SPLITS ** rounds;
+/** The cluster is the smallest one that tolerates one fault. */
+const replicasOf = (protocol: string) => protocolNamed(protocol).replicasFor(1);
+/** The number of ways to split the replicas and the twin's second copy into two groups. One group can be empty. */
+const splitsOf = (replicas: number) => 2 ** replicas;
+
+export function twinsScenarios(rounds: number, protocol = DEFAULT_PROTOCOL): number {
+  const replicas = replicasOf(protocol);
+  return replicas * splitsOf(replicas) ** rounds;
 }
 
 /**
- * A scenario of Twins (Bano et al., OPODIS '21): one of four replicas runs as two copies, and each round splits the
- * cluster.
+ * A scenario of Twins (Bano et al., OPODIS '21): one replica runs as two copies, and each round splits the cluster.
+ * A twin is a liar, so it can break a protocol that tolerates only crashes.
  */
-export function twinsPlan(index: number, rounds: number): Plan {
-  const total = twinsScenarios(rounds);
+export function twinsPlan(index: number, rounds: number, protocol = DEFAULT_PROTOCOL): Plan {
+  const replicas = replicasOf(protocol);
+  const choices = splitsOf(replicas);
+  const total = twinsScenarios(rounds, protocol);
   if (!Number.isSafeInteger(index) || index < 0 || index >= total)
     throw new RangeError(`with ${rounds} rounds, the Twins scenarios have the numbers 0 to ${total - 1}, got ${index}`);
   // Multiplying by a prime spreads even the first thousand indices over all scenarios.
   const scenario = (index * 7_919) % total;
-  const twin = scenario % REPLICAS;
-  const splits = range(rounds).flatMap((round) => split(round, Math.floor(scenario / REPLICAS / SPLITS ** round) % SPLITS));
-  const cluster = { service: "kv", f: 1, replicas: REPLICAS, clients: 2, requests: 0, "delay-ms": 20, reorder: true };
+  const twin = scenario % replicas;
+  const splits = range(rounds).flatMap((round) =>
+    split(replicas, round, Math.floor(scenario / replicas / choices ** round) % choices),
+  );
+  const cluster = { protocol, service: "kv", f: 1, replicas, clients: 2, requests: 0, "delay-ms": 20, reorder: true };
   const settings = { checkpoint: 4, pipeline: 4, batch: 4, window: 4, reads: "ordered", compact: true, digests: 200 } as const;
   return {
     ...randomPlan(0, { ...CALM, ...cluster, ...settings }),
     seed: index,
     twins: [twin],
     actions: [...splits, ...requests(rounds)].sort((a, b) => a.at - b.at),
-    heal: { at: rounds * ROUND_MS, core: without(range(REPLICAS), twin), withinMs: HEALED_WITHIN_MS },
+    heal: { at: rounds * ROUND_MS, core: without(range(replicas), twin), withinMs: HEALED_WITHIN_MS },
   };
 }
 
@@ -113,11 +117,11 @@ export function twinsPlan(index: number, rounds: number): Plan {
  * The bits of `choice` name the replicas of one group.
  * The twin's second copy is always in the other, so that no split occurs twice.
  */
-function split(round: number, choice: number): Action[] {
-  const away = range(REPLICAS).filter((replica) => ((choice >> replica) & 1) === 1);
+function split(replicas: number, round: number, choice: number): Action[] {
+  const away = range(replicas).filter((replica) => ((choice >> replica) & 1) === 1);
   return at(
     round * ROUND_MS,
-    away.length === 0 ? HEAL_LINKS : actionsOfFault({ kind: "partition", groups: [away] }, REPLICAS + 1),
+    away.length === 0 ? HEAL_LINKS : actionsOfFault({ kind: "partition", groups: [away] }, replicas + 1),
   );
 }
 

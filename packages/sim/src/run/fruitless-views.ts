@@ -37,6 +37,11 @@ export class FruitlessViews {
     this.#viewsMax = toleratesLies ? Math.max(VIEWS_MAX, 4 * plan.replicas) : VIEWS_MAX * plan.replicas;
   }
 
+  get count(): number {
+    // The latest view isn't over yet.
+    return Math.max(0, this.#views.size - 1);
+  }
+
   watch(world: World): void {
     this.#world = world;
   }
@@ -84,8 +89,7 @@ export class FruitlessViews {
   /** Call this at the end of the run, with what the checkers have found then. */
   judge(found: Violation | null): Violation | null {
     if (this.#world === null || (found !== null && found.checker !== "liveness")) return found;
-    // The latest view isn't over yet.
-    const count = this.#views.size - 1;
+    const { count } = this;
     const { words, hasSecretViews } = this.#world.protocol.core;
     // The checker for liveness has already counted the rounds of a program.
     if (hasSecretViews && !this.isHopeless) return found;

@@ -22,6 +22,8 @@ export interface SimulationReport {
   readonly violation: Violation | null;
   /** True if the linearizability check ran out of steps. */
   readonly undecided: boolean;
+  /** How many views have ended without a decision after the faults, since the last decision. */
+  readonly fruitlessViews: number;
   readonly stats: SimulationStats;
   /** The situations that the run has covered. */
   readonly situations: readonly string[];
@@ -114,7 +116,14 @@ export function simulate(
     ...(tested && { tested }),
     clientLies: sum(clients, ({ lies }) => lies),
   };
-  return { plan, violation, undecided: history.undecided, stats, situations: [...coverage.situations] };
+  return {
+    plan,
+    violation,
+    undecided: history.undecided,
+    fruitlessViews: fruitless.count,
+    stats,
+    situations: [...coverage.situations],
+  };
 }
 
 function requireCheckers({ protocol, without = [] }: Plan, known: readonly string[]): void {

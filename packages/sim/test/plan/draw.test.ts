@@ -134,7 +134,6 @@ describe("the plan generator", () => {
       { liars: 1, behaviour: "fib" },
       /unknown behaviour "fib"; list the known ones with: bft byzantine --list/,
     ],
-    ["Twins scenarios for Raft", { mode: "twins", protocol: "raft" }, /mode=twins supports only pbft, not raft/],
     ["links for each view in PBFT", { mode: "views" }, /mode=views supports only protocols with certificates/],
     ["fewer than 2f+1 replicas for Raft", { protocol: "raft", f: 2, replicas: 4 }, />= 2f\+1 = 5/],
   ] as const)

@@ -125,6 +125,13 @@ describe("the Twins scenarios", () => {
     expect(views, "scenarios with view changes").to.be.greaterThan(10);
   });
 
+  it("work for other protocols, in their smallest cluster, and one twin is enough to break Raft", () => {
+    const { violation, plan, stats } = simulate(twinsPlan(1, 2, "tendermint"));
+    expect([violation, plan.replicas, stats.answered > 0]).to.deep.equal([null, 4, true]);
+    expect(twinsScenarios(2, "raft")).to.equal(3 * 8 * 8);
+    expect([0, 1, 2, 3].map((index) => simulate(twinsPlan(index, 3, "raft")).violation?.checker)).to.include("agreement");
+  });
+
   it("can break agreement if two of four replicas have twins", () => {
     let found: string | undefined;
     for (let index = 0; index < 400 && found === undefined; index++) {

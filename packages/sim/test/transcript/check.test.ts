@@ -21,7 +21,7 @@ const crashed: TraceEvent = { at: 1, kind: "crashed", replica: 2 };
 const delivered: TraceEvent = { at: 2, kind: "delivered", id: "ab12", from: "replica 0", to: "replica 1", message: "prepare" };
 
 function report(found: Violation | null): SimulationReport {
-  return { plan: SAMPLE, violation: found, undecided: false, stats, situations: [] };
+  return { plan: SAMPLE, violation: found, undecided: false, fruitlessViews: 0, stats, situations: [] };
 }
 
 describe("the comparison of a run with its transcript", () => {

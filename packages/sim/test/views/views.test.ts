@@ -1,3 +1,4 @@
+import type { TraceEvent } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, parseTranscript, Random, simulate, ViewSearch, writeTranscript } from "@bft/sim";
@@ -8,9 +9,11 @@ import { retracedTo } from "../../src/explore/views/confirm.js";
 import { votesIn } from "../../src/explore/views/envelopes.js";
 import { retraced } from "../../src/explore/views/retrace.js";
 import { RoughView } from "../../src/explore/views/rough.js";
-import { beginningOf, type Situation, stepsOf } from "../../src/explore/views/scene.js";
+import { beginningOf, NOBODY, type Situation, stepsOf } from "../../src/explore/views/scene.js";
 import { scriptOf } from "../../src/explore/views/script.js";
 import { Setting } from "../../src/explore/views/setting.js";
+import { Tactic } from "../../src/explore/views/tactic.js";
+import type { Flight } from "../../src/world/world.js";
 
 function added(name: string, protocol: unknown): string {
   addProtocol(`./views-${name}.js`, protocol as CustomProtocol);
@@ -33,8 +36,14 @@ function played(setting: Setting, seed: number): Situation {
   const liars = setting.protocol.toleratesLies ? [1] : [];
   const random = new Random(seed);
   let situation = beginningOf({ setting, liars, correct: setting.planWith(liars).heal.core });
-  for (let view = 0; view < 4; view++) situation = new RoughView(situation, random).play().next;
+  for (let view = 0; view < 4; view++) situation = new RoughView(situation, new Tactic(random)).play().next;
   return situation;
+}
+
+/** A message without its batches and certificates. */
+function gistOf(from: number, message: object): string {
+  const simple = Object.entries(message).filter(([, value]) => typeof value !== "object");
+  return JSON.stringify([from, simple.sort()]);
 }
 
 describe("the search view by view", () => {
@@ -45,12 +54,21 @@ describe("the search view by view", () => {
       for (const seed of [1, 2, 3]) {
         const end = played(setting, seed);
         const plan = scriptOf(retracedTo(end), { down: [], withinMs: 0 }, 0);
-        const real = end.cast.correct.map((): string[] => []);
-        simulate({ ...plan, heal: { ...plan.heal, core: [] } }, (event) => {
-          if (event.kind === "executed") real[end.cast.correct.indexOf(event.replica)]?.push(event.digest);
-        });
-        expect(real, `seed ${seed}`).to.deep.equal(
-          end.cast.correct.map((id) => end.actors[id]?.executed.map(({ digest }) => digest)),
+        const { correct } = end.cast;
+        const real = correct.map((): string[] => []);
+        const said = new Set<string>();
+        const onEvent = (event: TraceEvent) =>
+          event.kind === "executed" && real[correct.indexOf(event.replica)]?.push(event.digest);
+        const onFlight = ({ signed: { signer, message } }: Flight) => {
+          const fields = setting.protocol.plain?.read(message) ?? {};
+          if (message.kind === "own" && correct.includes(signer.id)) said.add(gistOf(signer.id, fields));
+        };
+        simulate({ ...plan, heal: { ...plan.heal, core: [] } }, onEvent, [], { onFlight });
+        const executed = correct.map((id) => end.actors[id]?.executed.map(({ digest }) => digest));
+        const posts = end.log.filter(({ author, to }) => correct.includes(author) && to !== author && to !== NOBODY);
+        expect(real, `seed ${seed}`).to.deep.equal(executed);
+        expect(said, `seed ${seed}`).to.deep.equal(
+          new Set(posts.map(({ author, envelope }) => gistOf(author, envelope.message))),
         );
         executions += real.flat().length;
       }
@@ -84,6 +102,12 @@ describe("the search view by view", () => {
     expect(searched(protocol, search.views, { liars: 0, crashes: 0 }, ["liveness"]).found).to.equal(null);
   });
 
+  for (const name of ["ibft-seal", "dbft-lock"])
+    it(`finds the flaw of ${name} without a hint`, () => {
+      const { found } = searched(added(name, FLAWED[name]?.(false)), 5_000);
+      expect(found?.violation.checker).to.be.oneOf(name === "dbft-lock" ? ["liveness"] : ["agreement", "finality", "decisions"]);
+    });
+
   /** All replicas choose the same batch, so a view change can't cause a fork. */
   function agreedOrder(replica: Parameters<CustomProtocol["start"]>[0]) {
     const first = replica.waiting + replica.executed < 2 ? null : replica.take();
@@ -92,12 +116,13 @@ describe("the search view by view", () => {
   }
 
   /** The leader of a view proposes, and a quorum of votes decides. No view fails unless a liar makes it. */
-  const toy = (rules: { readonly believes?: true; readonly follows?: true }): CustomProtocol => ({
+  const toy = (rules: { readonly believes?: true; readonly follows?: true; readonly forgets?: true }): CustomProtocol => ({
     tolerates: "lies",
     clientsAsk: "all",
     certificates: { voted: { of: "vote", same: ["seq", "view", "digest"] } },
     start(replica) {
-      const my = replica.remember({ view: 0, voted: -1 });
+      const initial = { view: 0, voted: -1 };
+      const my = rules.forgets === true ? initial : replica.remember(initial);
       return {
         accepts: ({ kind, seq, batch, voted }) =>
           kind !== "decided" || (voted.seq === seq && (rules.believes === true || voted.digest === batch.digest)),
@@ -132,8 +157,13 @@ describe("the search view by view", () => {
     expect(searched(added("careful", toy({})), 300, {}, ["liveness"]).found).to.equal(null);
   });
 
+  it("finds a vote that is not on the disk, and restarts a replica to show it", () => {
+    const { found } = searched(added("forgetful", toy({ forgets: true })), 5_000, { seed: 5 }, ["liveness"]);
+    expect(found?.plan.actions.map(({ kind }) => kind)).to.include("restart");
+  });
+
   it("confirms a livelock in a network whose delays the simulator itself bounds", () => {
-    const { found } = searched(added("following", toy({ follows: true })), 5_000);
+    const { found } = searched(added("following", toy({ follows: true })), 5_000, { seed: 2 });
     expect(found?.violation.checker).to.equal("liveness");
     const { network, heal, actions } = (found as Finding).plan;
     expect(network.delayMsMax).to.equal(DELAY_MS_MAX);

@@ -18,6 +18,8 @@ type Round = number | string | undefined;
 type Filter = (vote: Message, from: number) => boolean;
 type Remembered = Record<string, unknown>;
 
+type Arrivals = Readonly<{ envelope: Envelope; before: Arrivals | null }>;
+
 export type Timer = Readonly<{ name: string; round: Round; ms: number; due: number; fired: boolean }>;
 
 /** Everything that a replica knows. No part is changed in place, so a shallow copy is a snapshot. */
@@ -25,6 +27,8 @@ export interface ActorState {
   /** The objects of `remember` and `rememberEach`, by the number of the call and the sequence number. */
   memory: ReadonlyMap<string, Fields>;
   heard: Readonly<Record<string, readonly Envelope[]>>;
+  /** The same messages in the order of their arrival, except for those of a `window`. */
+  latest: Arrivals | null;
   formed: readonly Certificate[];
   /** The latest message of each kind to each receiver. */
   told: readonly Post[];
@@ -44,6 +48,7 @@ export interface ActorState {
 export const UNBORN: Readonly<ActorState> = {
   memory: new Map(),
   heard: {},
+  latest: null,
   formed: [],
   told: [],
   timers: [],
@@ -124,11 +129,16 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
 
   /** A new actor that has only what this one has on its disk. */
   restarted(): Actor {
-    const heard: Record<string, readonly Envelope[]> = {};
-    for (const { envelope, to } of this.state.told)
-      if (to === null || to === this.id) heard[envelope.message.kind] = [...(heard[envelope.message.kind] ?? NONE), envelope];
     const { memory, told, executed, first } = this.snapshot();
-    return new Actor(this.#setting, this.id, this.index, { ...UNBORN, memory, told, executed, first, heard });
+    const next = new Actor(this.#setting, this.id, this.index, { ...UNBORN, memory, told, executed, first });
+    for (const { envelope, to } of told) if (to === null || to === this.id) next.#hear(envelope);
+    return next;
+  }
+
+  #hear(envelope: Envelope): void {
+    const { kind } = envelope.message;
+    this.#heard[kind] = [...(this.#heard[kind] ?? NONE), envelope];
+    if (!this.#setting.slotKinds.includes(kind)) this.state.latest = { envelope, before: this.state.latest };
   }
 
   accepts({ message, from }: Envelope): boolean {
@@ -158,8 +168,7 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
       if (inbox.length > 0) this.#inbox = [];
       this.#asked = [];
       for (const envelope of inbox.length > 0 ? inbox : NONE) {
-        const { kind } = envelope.message;
-        this.#heard[kind] = [...(this.#heard[kind] ?? NONE), envelope];
+        this.#hear(envelope);
         this.#rules.onMessage?.(envelope.message, envelope.from, envelope);
       }
       this.#rules.advance?.();
@@ -311,7 +320,7 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
   heard(fields: Fields): ReadonlyMap<number, Message> {
     let found: Map<number, Message> | null = null;
     const { kind } = fields;
-    const envelopes = kind === undefined ? NONE.concat(...(Object.values(this.#heard) as never[])) : this.#heard[kind as string];
+    const envelopes = kind === undefined ? inOrder(this.state.latest) : this.#heard[kind as string];
     if (envelopes === undefined) return NOBODY;
     for (const { from, message } of this.#matching(envelopes, Object.keys(fields), fields)) {
       found ??= new Map();
@@ -384,4 +393,10 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
     if (batch === null && !this.state.wanted.includes(digest)) this.state.wanted = [...this.state.wanted, digest];
     return batch;
   }
+}
+
+function inOrder(latest: Arrivals | null): readonly Envelope[] {
+  const envelopes: Envelope[] = [];
+  for (let each = latest; each !== null; each = each.before) envelopes.push(each.envelope);
+  return envelopes.reverse();
 }

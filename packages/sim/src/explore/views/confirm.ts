@@ -1,5 +1,6 @@
 import { ascending } from "@bft/core";
 import { HEALED_WITHIN_MS } from "../../random-plans/random-plan.js";
+import { simulate } from "../../run/simulate.js";
 import { type Finding, failing } from "../finding.js";
 import type { ActorState } from "./actor.js";
 import { CALM_FROM_MS, CalmView, calmed } from "./calm.js";
@@ -29,22 +30,22 @@ export function retracedTo({ cast, actors, trail }: Situation, steps: readonly S
 
 /**
  * Between two views, the search keeps only what is in `remember()` and what has arrived. If a protocol has more, real
- * replicas must restart there to do the same.
+ * replicas must restart there to do the same, and might need their messages again.
  */
 function runThat(shows: (run: Retraced) => boolean, end: Situation): Retraced | null {
-  for (const steps of [stepsOf(end.trail), withRestarts(end.trail, end.cast)]) {
-    const run = retracedTo(end, steps);
+  const restarts = end.cast.correct.flatMap((to) => (["restart", "requests"] as const).map((kind) => ({ kind, to, at: 0 })));
+  const letters = (trail: Trail) => stepsOf(trail).filter(({ kind }) => kind === "letter");
+  for (const between of [() => [], () => restarts, (trail: Trail) => [...restarts, ...letters(trail)]]) {
+    const run = retracedTo(end, interrupted(end.trail, between));
     if (shows(run)) return run;
   }
   return null;
 }
 
-/** Before each view, all correct replicas restart, and get their requests and messages again. */
-function withRestarts(trail: Trail | null, cast: Cast): readonly Step[] {
+/** The steps of the trail, with further ones between each two views. */
+function interrupted(trail: Trail | null, between: (before: Trail) => readonly Step[]): readonly Step[] {
   if (trail === null || trail.before === null) return stepsOf(trail);
-  const restarts = cast.correct.flatMap((to) => (["restart", "requests"] as const).map((kind) => ({ kind, to, at: 0 })));
-  const again = stepsOf(trail.before).filter(({ kind }) => kind === "letter");
-  return [...withRestarts(trail.before, cast), ...restarts, ...again, ...trail.steps];
+  return [...interrupted(trail.before, between), ...between(trail.before), ...trail.steps];
 }
 
 /** Whether all correct replicas have executed the same number of batches, and a request still waits. */
@@ -74,10 +75,11 @@ function aftermathOf({ actors, calm }: Situation, down: readonly number[] = []):
   return { down, withinMs: Math.max(HEALED_WITHIN_MS, needed) };
 }
 
-/** A timer that starts after the faults can be longer than the time limit. So a stall counts only if it lasts. */
+/** A timer that starts after the faults can be longer than the time limit. So a stall of few views must last. */
 function lasting(run: Retraced, aftermath: Aftermath, stepMs: number): Finding | null {
-  const found = failing(scriptOf(run, aftermath, stepMs));
-  if (found?.violation.checker !== "liveness") return found;
+  const { plan, violation, fruitlessViews } = simulate(scriptOf(run, aftermath, stepMs));
+  const found = violation && { plan, violation, cycle: null };
+  if (violation?.checker !== "liveness" || fruitlessViews >= stallViews(run.run.cast) - 1) return found;
   const longer = { ...aftermath, withinMs: STALL_FACTOR * aftermath.withinMs };
   return failing(scriptOf(run, longer, stepMs)) && found;
 }
@@ -126,9 +128,9 @@ export function confirmLivelock(end: Situation): Finding | null {
   return found !== null && hasFollowed ? { ...found, cycle: cycleIn(end) } : null;
 }
 
-/** For a situation in which enough votes seem to contradict a decision (`Tension`). */
-export function confirmOverruling(end: Situation): Finding | null {
-  const shows = (run: Retraced) => tensionOf(run.end).isOverruled;
+/** For a situation whose votes seem to break a rule (`Tension`). */
+export function confirmAlarm(end: Situation): Finding | null {
+  const shows = (run: Retraced) => tensionOf(run.end).isAlarming;
   const confirm = (run: Retraced) => simulated(run, aftermathOf(run.end));
   const whole = runThat(shows, end);
   const found = whole && confirm(whole);

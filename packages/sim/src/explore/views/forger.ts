@@ -3,7 +3,7 @@ import { Batch } from "@bft/core/pbft";
 import type { Random } from "../../base/random.js";
 import { Inventor } from "../../lies/one-file/inventor.js";
 import { areAlike, areEqual, Certificate, type Envelope, type Fields, isPlain, type Message, textOf } from "./envelopes.js";
-import { isPublic, type Scene } from "./scene.js";
+import { isPublic, NOBODY, type Scene } from "./scene.js";
 import type { Setting } from "./setting.js";
 
 const ATTEMPTS = 6;
@@ -57,6 +57,17 @@ export class Forger {
     });
   }
 
+  /** A false proof of a decision, made from a true one. */
+  proof(liar: number, view: number): Envelope | null {
+    const proofs = this.#scene.log.filter(({ to }) => to === NOBODY);
+    if (proofs.length === 0) return null;
+    return this.#accepted(liar, view, () => {
+      const truth = this.#random.pick(proofs).envelope.message;
+      const lie = this.#random.chance(0.3) ? this.#renumbered(truth) : this.#changed(truth);
+      return areEqual(lie, truth) ? null : lie;
+    });
+  }
+
   /** A message of any kind that no rule has asked for. */
   unasked(liar: number, view: number): Envelope | null {
     const kind = this.#random.pick([...this.#setting.table.keys()]);
@@ -81,7 +92,15 @@ export class Forger {
     const { viewField } = this.#setting;
     const message = this.#random.pick(this.#lettersOf(kind))?.message;
     if (message === undefined) return null;
-    return viewField in message ? this.#rehashed({ ...message, [viewField]: view }) : message;
+    const recent = this.#random.chance(0.5) ? this.#renumbered(message) : message;
+    return viewField in message ? this.#rehashed({ ...recent, [viewField]: view }) : recent;
+  }
+
+  /** The same message about the next number of some correct replica. */
+  #renumbered(message: Message): Message {
+    const { seqField } = this.#setting;
+    const { executed } = this.#scene.actor(this.#random.pick(this.#scene.cast.correct));
+    return seqField in message ? this.#rehashed({ ...message, [seqField]: executed + 1 }) : message;
   }
 
   #changed(truth: Message): Message {

@@ -37,6 +37,8 @@ export class Liars {
   readonly #forging: number;
   /** If not null, each receiver gets all kinds of messages from the same source. */
   readonly #faces: readonly Source[] | null;
+  /** Whether the liars second each vote of a correct replica, even for a forged proposal. */
+  readonly #isEager: boolean;
   readonly #lateness: number;
   readonly #plots = new Map<string, readonly Plot[]>();
   readonly #deafness = new Map<string, readonly number[]>();
@@ -54,6 +56,7 @@ export class Liars {
     this.#said = scene.actors.map(() => []);
     this.#forging = style.pick([0, 0, 0.2, 0.4]);
     this.#lateness = lateness;
+    this.#isEager = tactic.choice("eagerness").chance(0.25);
     // For the replicas that a liar has misled, a decision often needs all of its messages.
     const face = style.chance(0.5) ? style.pick(["first", "second"] as const) : null;
     const faces = style.chance(0.4) ? this.#forEachReplica(() => face ?? style.pick(SOURCES)) : null;
@@ -119,7 +122,8 @@ export class Liars {
     const { plan, module } = this.#scene.cast.setting;
     // A vote has little to lie about, and the twins already vote for different batches. But it matters when it arrives.
     const isVote = (module.phases?.indexOf(kind) ?? 0) > 0;
-    const isForged = random.chance(isVote ? this.#forging : 2 * this.#forging);
+    const isProposal = kind === module.phases?.[0];
+    const isForged = random.chance((isVote ? this.#forging : 2 * this.#forging) + (isProposal ? 0.15 : 0));
     const draw = (): Plot => ({
       source: random.pick(SOURCES),
       echoed: this.#scene.afterLeader(random.below(plan.replicas)),
@@ -129,6 +133,7 @@ export class Liars {
     const forAll = random.chance(0.5) ? draw() : null;
     return this.#forEachReplica((id) => {
       const plot = forAll ?? draw();
+      if (isVote && this.#isEager) return { ...plot, source: "any", forgery: null };
       return this.#faces === null ? plot : { ...plot, source: this.#faces[id] as Source };
     });
   }
@@ -144,8 +149,9 @@ export class Liars {
   improvise(view: number): void {
     const random = this.#random;
     const { liars, correct } = this.#scene.cast;
-    while (liars.length > 0 && random.chance(this.#forging / 2)) {
-      const lie = this.#forge.unasked(random.pick(liars), view);
+    while (liars.length > 0 && random.chance(this.#forging * 0.8)) {
+      const liar = random.pick(liars);
+      const lie = (random.chance(0.5) ? this.#forge.proof(liar, view) : null) ?? this.#forge.unasked(liar, view);
       const receivers = random.chance(0.6) ? correct : random.sample(correct, 1 + random.below(correct.length));
       if (lie !== null) for (const receiver of receivers) this.#send(lie, receiver, "now");
     }

@@ -30,8 +30,8 @@ export class RoughView {
   /** The actors that have sent a message about a later view. */
   readonly #leaving = new Set<number>();
   #view: number;
-  /** Whether all further messages of this view are lost, because one replica has executed a batch. */
-  #isCutShort = false;
+  /** The kinds of messages that are lost from now on, because one replica has executed a batch. */
+  #isCut: (kind: string) => boolean = () => false;
 
   constructor(from: Situation, tactic: Tactic) {
     this.#from = from;
@@ -62,19 +62,36 @@ export class RoughView {
     for (let event = 0; event < EVENTS_MAX && scene.ending === null && scene.decided === decided; event++) {
       if (event === surprise) this.#surprise(surprises);
       if (this.#queue.length > 0) {
-        this.#happen(this.#queue.splice(isFifo ? 0 : random.below(this.#queue.length), 1)[0] as Step);
+        this.#happen(this.#nextStep(isFifo));
       } else if (!hasImprovised) {
         hasImprovised = true;
         this.#liars.improvise(this.#view);
       } else if (!this.#fireTimer() && !this.#flush() && !(releases && this.#release())) break;
     }
     // In many protocols, each decision begins a new count of views.
-    const view = scene.decided === decided ? this.#view + 1 : this.#lowestView;
+    const view = scene.decided === decided ? this.#nextView : this.#lowestView;
     const pending = [
       ...this.#pending,
       ...this.#queue.filter((step) => step.kind === "letter" && scene.isCorrect(step.envelope.from)),
     ];
     return { next: scene.close({ pending, view, calm: null }), ending: scene.ending };
+  }
+
+  #nextStep(isFifo: boolean): Step {
+    const queue = this.#queue;
+    const { favourite } = this.#weather;
+    const usual = isFifo || favourite !== null ? 0 : this.#random.below(queue.length);
+    const preferred = favourite === null ? -1 : queue.findIndex(({ to }) => to === favourite);
+    return queue.splice(preferred === -1 ? usual : preferred, 1)[0] as Step;
+  }
+
+  /** The view goes on unless a correct replica has left it, or wants to. */
+  get #nextView(): number {
+    const scene = this.#scene;
+    const isLater = ({ view }: { readonly view: number }) => view > this.#view;
+    const hasLeft = (id: number) =>
+      isLater(scene.actor(id)) || scene.actor(id).state.told.some(({ envelope }) => isLater(envelope));
+    return this.#view + Number(scene.cast.correct.some(hasLeft));
   }
 
   get #lowestView(): number {
@@ -103,18 +120,19 @@ export class RoughView {
     const executed = scene.actors[step.to]?.executed ?? 0;
     for (const post of scene.happen(step)) this.#post(post);
     const isFirst = scene.isCorrect(step.to) && scene.actor(step.to).executed > executed && scene.ahead.length === 1;
-    if (isFirst && this.#weather.endsWithDecision) this.#cutShort();
+    if (isFirst && step.kind === "letter") this.#cutAfter(step.envelope.message.kind);
     for (const errand of scene.errandsOf(step.to, 0, this.#weather.isMild ? liars : correct))
       if (!this.#queue.some(({ kind, to }) => kind === errand.kind && to === errand.to)) this.#queue.push(errand);
   }
 
-  #cutShort(): void {
-    this.#isCutShort = true;
-    const waiting = [this.#queue, ...this.#before, ...this.#after].flatMap((steps) => steps.splice(0));
-    for (const step of waiting) {
-      if (step.kind !== "letter") this.#queue.push(step);
-      else if (this.#scene.isCorrect(step.envelope.from) && this.#scene.isCorrect(step.to)) this.#pending.push(step);
-    }
+  #cutAfter(decisive: string): void {
+    const lost = this.#weather.lostAfterDecision;
+    this.#isCut = (kind) => lost === "everything" || (lost === "that kind" && kind === decisive);
+    for (const steps of [this.#queue, ...this.#before, ...this.#after])
+      for (const step of steps.splice(0)) {
+        if (step.kind !== "letter" || !this.#isCut(step.envelope.message.kind)) steps.push(step);
+        else if (this.#scene.isCorrect(step.envelope.from) && this.#scene.isCorrect(step.to)) this.#pending.push(step);
+      }
   }
 
   #post(post: Post): void {
@@ -140,13 +158,13 @@ export class RoughView {
       if (weather.sides?.[from] === weather.sides?.[to] && this.#liars.hears(to, envelope)) this.#queue.push(step);
       return;
     }
-    const fate = this.#isCutShort ? "lost" : weather.fateOf(envelope, to, isOld);
+    const fate = this.#isCut(envelope.message.kind) ? "lost" : weather.fateOf(envelope, to, isOld);
     ({ arrives: this.#queue, delayed: this.#after[to], lost: this.#pending })[fate]?.push(step);
   }
 
   #sendLie(envelope: Envelope, to: number, timing: Timing): void {
     const place = { now: this.#queue, before: this.#before[to], after: this.#after[to] }[timing];
-    if (!this.#isCutShort) place?.push({ kind: "letter", envelope, to, at: 0 });
+    if (!this.#isCut(envelope.message.kind)) place?.push({ kind: "letter", envelope, to, at: 0 });
   }
 
   #mayFire(actor: Actor | null): actor is Actor {

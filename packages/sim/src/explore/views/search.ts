@@ -4,16 +4,7 @@ import type { Pins } from "../../plan/option-list.js";
 import type { Finding } from "../finding.js";
 import { Archive, pickWeighted, Stalls } from "./archive.js";
 import { CalmView, calmed } from "./calm.js";
-import {
-  confirmEnding,
-  confirmLivelock,
-  confirmOverruling,
-  confirmStall,
-  inspect,
-  isOpen,
-  leftAlone,
-  stallViews,
-} from "./confirm.js";
+import { confirmAlarm, confirmEnding, confirmLivelock, confirmStall, inspect, isOpen, leftAlone, stallViews } from "./confirm.js";
 import { cellOf, portraitOf } from "./likeness.js";
 import { RoughView } from "./rough.js";
 import { beginningOf, type Situation } from "./scene.js";
@@ -31,11 +22,11 @@ const FOR_LIVELOCKS = 0.3;
  */
 const VARIED = 0.35;
 /** The checkers see one run after this many views, but none in the beginning, when a fork would tell more. */
-const INSPECTED = { every: 1_500, after: 30_000 };
+const INSPECTED = { every: 1_500, after: 15_000 };
 /** After each suspicion that the simulator refutes, it gets no further one of that kind for this many more views. */
 const PAUSE_VIEWS = 300;
 /** This suspicion is only a guess, because the search does not know which votes decide. It is often wrong. */
-const OVERRULED = "overruled";
+const ALARMING = "alarming";
 
 export interface ViewOptions {
   readonly seed: number;
@@ -127,7 +118,7 @@ export class ViewSearch {
     if (isOver || (next.trail?.depth ?? 0) > ROUGH_VIEWS_MAX) return null;
     const tension = tensionOf(next);
     const isNew = archive.add({ situation: next, from, tactic }, tension, cellOf(portraitOf(next)));
-    if (isNew && tension.isOverruled) return this.#suspect(OVERRULED, () => confirmOverruling(next));
+    if (isNew && tension.isAlarming) return this.#suspect(ALARMING, () => confirmAlarm(next));
     return this.#random.chance(isNew ? 0.4 : 0.03) ? this.#leaveAlone(next, this.#crashed(next.cast)) : null;
   }
 
@@ -170,7 +161,7 @@ export class ViewSearch {
     if (this.views < until) return null;
     const found = confirm();
     if (found !== null) return found;
-    if (kind !== OVERRULED) this.unconfirmed += 1;
+    if (kind !== ALARMING) this.unconfirmed += 1;
     this.#pauses.set(kind, { until: this.views + refuted * PAUSE_VIEWS, refuted: refuted + 1 });
     return null;
   }

@@ -1,19 +1,18 @@
-import { getOrCreate } from "@bft/core";
 import type { ActorState } from "./actor.js";
-import { Certificate, type Envelope, partsIn } from "./envelopes.js";
+import { type Ballot, countOf } from "./ballots.js";
+import { Certificate, partsIn, textOf } from "./envelopes.js";
 import type { Situation } from "./scene.js";
-import type { Setting } from "./setting.js";
 
 /** How close a situation is to a fork. Situations with the same `name` share the time that `weight` gives them. */
 export interface Tension {
   readonly name: string;
   readonly weight: number;
-  /** A batch seems to be decided, but another one has got enough votes in a later view. */
-  readonly isOverruled: boolean;
+  /**
+   * A batch seems to be decided, but another one has got enough votes in a later view. Or a correct replica has voted
+   * for two batches at once.
+   */
+  readonly isAlarming: boolean;
 }
-
-/** What a vote is for. Votes with the same `key` count together. */
-type Ballot = Readonly<{ key: string; kind: string; view: number; seq: number; batch: string; needed: number }>;
 
 /** Only the latest changes of the value count. */
 const HISTORY_MAX = 3;
@@ -24,94 +23,70 @@ const HISTORY_MAX = 3;
  */
 export function tensionOf(situation: Situation): Tension {
   const { cast, actors } = situation;
+  const { phases = [] } = cast.setting.module;
   const states = cast.correct.map((id) => actors[id] as ActorState);
   const decided = Math.min(...states.map(({ executed }) => executed.length));
   const ahead = states.flatMap(({ executed }) => executed[decided]?.digest ?? []);
   const isOpen = ({ seq }: Ballot) => seq > decided || seq === 0;
-  const { begun, full } = ballotsIn(situation);
-  const ballots = full.filter(isOpen);
-  const next = ballots.filter(({ seq }) => seq <= decided + 1);
+  const isNext = (ballot: Ballot) => isOpen(ballot) && ballot.seq <= decided + 1;
+  const { begun, full, hasDoubleVote } = countOf(situation);
+  const next = full.filter(isNext);
   const batches = [...new Set(next.map(({ batch }) => batch))];
   const [executed] = ahead;
-  const isOverruled = next.some((ballot) => overrules(ballot, ballots, executed, cast.setting.module.phases?.[2]));
+  const decisive = next.findLast(({ batch }) => batch === executed);
+  // In a chain, this can be harmless, because a later block can return to an earlier branch.
+  const undermining = next.filter((ballot) => decisive !== undefined && beats(ballot, decisive));
+  // Enough votes of the second kind decide a batch.
+  const isOverruled = next.some((ballot) => next.some((other) => other.kind === phases[2] && beats(ballot, other)));
+  const isAlarming = hasDoubleVote || isOverruled || undermining.some((ballot) => ballot === full.at(-1));
+  const isUndermined = undermining.length > 0;
   const isContested = batches.length > 1;
-  if (decided > 0 || ahead.length > 1)
-    return { name: `${Math.min(decided, 2)} ${Math.min(ahead.length, 2)} ${isContested}`, weight: 0.25, isOverruled };
-  // For each time that the votes have turned to another batch: the last phase that it has reached then.
-  const turns: Ballot[] = [];
-  const phaseOf = ({ kind }: Ballot) => cast.setting.module.phases?.indexOf(kind) ?? 0;
-  for (const ballot of next) {
-    const last = turns.at(-1);
-    if (last?.batch !== ballot.batch) turns.push(ballot);
-    else if (phaseOf(ballot) > phaseOf(last)) turns[turns.length - 1] = ballot;
+  if (decided > 0 || ahead.length > 1) {
+    const name = [Math.min(decided, 2), Math.min(ahead.length, 2), isContested, isAlarming].join(" ");
+    return { name, weight: isAlarming ? 8 : 0.5, isAlarming };
   }
-  const history = turns.slice(-HISTORY_MAX).map(({ kind, batch }) => `${kind}${Math.min(batches.indexOf(batch), 2)}`);
+  const history = turnsIn(next, phases).map(({ kind, batch }) => `${kind}${Math.min(batches.indexOf(batch), 2)}`);
   // In a chain, it also matters how many blocks follow, and whether some of them are rivals.
-  const later = ballots.filter(({ seq }) => seq > decided + 1);
+  const later = full.filter(({ seq }) => seq > decided + 1);
   const following = new Set(later.map(({ seq }) => seq)).size;
   const hasRivals = new Set(later.map(({ key }) => key)).size > following;
-  // The fewer replicas can prove an executed batch, the more easily it is lost.
-  const knowing = executed === undefined ? null : states.filter((state) => canProve(state, executed, decided)).length;
+  // An executed batch is more easily lost if few of the others can prove it, and if many remember its rivals.
+  const others = executed === undefined ? [] : states.filter((state) => state.executed.length === decided);
+  const knowing = executed === undefined ? null : others.filter((state) => canProve(state, executed)).length;
+  const doubting = others.filter((state) => batches.some((batch) => batch !== executed && remembers(state, batch))).length;
   // A batch that has too few votes can still come back in a view change.
-  const isRival = (ballot: Ballot) => isOpen(ballot) && ballot.seq <= decided + 1 && ballot.batch !== batches[0];
-  const hasDissent = batches.length === 1 && begun.some(isRival);
+  const hasDissent = batches.length === 1 && begun.some((ballot) => isNext(ballot) && ballot.batch !== batches[0]);
   const factors = [
     isContested ? 2 : 1,
     hasDissent ? 1.5 : 1,
     batches.length > 2 ? 0.2 : 1,
-    knowing === null ? 1 : 4 / (1 + knowing),
-    isOverruled ? 32 : 1,
+    knowing === null ? 1 : (4 * (1 + doubting)) / (1 + knowing),
+    isUndermined ? 6 : 1,
+    isAlarming ? 6 : 1,
   ];
-  const name = [knowing, ...history, hasDissent, Math.min(following, 3), hasRivals, isOverruled].join(" ");
-  return { name, weight: factors.reduce((a, b) => a * b), isOverruled };
+  const name = [knowing, doubting, ...history, hasDissent, Math.min(following, 3), hasRivals, isUndermined, isAlarming].join(" ");
+  return { name, weight: factors.reduce((a, b) => a * b), isAlarming };
 }
 
-/** @param lastPhase the second kind of votes, if there is one. Enough of those decide a batch. */
-function overrules(ballot: Ballot, all: readonly Ballot[], executed?: string, lastPhase?: string): boolean {
-  const isBeaten = ({ seq, batch, view }: Ballot) => seq === ballot.seq && batch !== ballot.batch && view < ballot.view;
-  if (all.some((other) => other.kind === lastPhase && isBeaten(other))) return true;
-  const decisive = all.findLast(({ seq, batch }) => seq === ballot.seq && batch === executed);
-  return decisive !== undefined && isBeaten(decisive);
+function beats(ballot: Ballot, other: Ballot): boolean {
+  return ballot.seq === other.seq && ballot.batch !== other.batch && ballot.view > other.view;
 }
 
-/** Whether a replica that has not executed the batch remembers a certificate for it. */
-function canProve({ memory, executed }: ActorState, digest: string, decided: number): boolean {
-  return (
-    executed.length === decided &&
-    partsIn([...memory.values()]).some((part) => part instanceof Certificate && part["digest"] === digest)
-  );
-}
-
-/** The ballots that have `begun` have a vote. The `full` ones are in the order in which they got enough votes. */
-function ballotsIn({ cast: { setting, liars, correct }, log }: Situation): Record<"begun" | "full", readonly Ballot[]> {
-  const voters = new Map<string, Set<number>>();
-  const begun: Ballot[] = [];
-  const full: Ballot[] = [];
-  for (const { envelope, author } of log) {
-    const ballot = correct.includes(author) ? ballotOf(setting, envelope) : null;
-    if (ballot === null) continue;
-    const known = getOrCreate(voters, ballot.key, () => new Set<number>());
-    if (known.size === 0) begun.push(ballot);
-    if (!known.has(author) && known.add(author).size === Math.max(1, ballot.needed - liars.length)) full.push(ballot);
+/** For the latest times that the votes have turned to another batch: the last phase that it has reached then. */
+function turnsIn(ballots: readonly Ballot[], phases: readonly string[]): readonly Ballot[] {
+  const turns: Ballot[] = [];
+  for (const ballot of ballots) {
+    const last = turns.at(-1);
+    if (last?.batch !== ballot.batch) turns.push(ballot);
+    else if (phases.indexOf(ballot.kind) > phases.indexOf(last.kind)) turns[turns.length - 1] = ballot;
   }
-  return { begun, full };
+  return turns.slice(-HISTORY_MAX);
 }
 
-const ballots = new WeakMap<Envelope, Ballot | null>();
+function canProve({ memory }: ActorState, digest: string): boolean {
+  return partsIn([...memory.values()]).some((part) => part instanceof Certificate && part["digest"] === digest);
+}
 
-/** Null unless the envelope is a vote for a batch or a block. */
-function ballotOf({ tallies, module, quorum }: Setting, envelope: Envelope): Ballot | null {
-  const known = ballots.get(envelope);
-  if (known !== undefined) return known;
-  const { message, view } = envelope;
-  const { kind } = message;
-  const tally = tallies.filter(({ of }) => of === kind).sort((a, b) => a.needed - b.needed)[0];
-  const isVote = tally !== undefined || (module.phases?.indexOf(kind) ?? 0) > 0;
-  const names = (tally?.same ?? ["digest"]).map((field) => message[field]).filter((value) => typeof value === "string");
-  const seq = Number(envelope.seq ?? 0);
-  const batch = String("digest" in message ? message["digest"] : names);
-  const key = `${kind} ${view} ${seq} ${names}`;
-  const ballot = isVote && names.length > 0 ? { key, kind, view, seq, batch, needed: tally?.needed ?? quorum } : null;
-  ballots.set(envelope, ballot);
-  return ballot;
+function remembers({ memory }: ActorState, digest: string): boolean {
+  return textOf([...memory.values()]).includes(digest);
 }

@@ -36,7 +36,8 @@ function forgetful(state: ActorState, initial: ActorState, random: Random): Acto
   const memory = new Map(state.memory);
   for (const [key, fields] of state.memory) {
     const first = initial.memory.get(key);
-    const forgotten = Object.entries(first ?? {}).filter(([, value]) => value !== 0 && random.chance(0.7));
+    // A counter that begins with 0 is often the view, without which all messages are ignored.
+    const forgotten = Object.entries(first ?? {}).filter(([, value]) => random.chance(value === 0 ? 0.1 : 0.7));
     if (first === undefined) memory.delete(key);
     else memory.set(key, { ...fields, ...Object.fromEntries(forgotten) });
   }

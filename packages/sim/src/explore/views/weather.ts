@@ -22,8 +22,10 @@ export class Weather {
   readonly absent: readonly number[];
   /** The replica whose timers don't fire. */
   readonly sleeper: number | null;
-  /** Whether the network fails as soon as one replica has executed more than all others. */
-  readonly endsWithDecision: boolean;
+  /** What is lost as soon as one replica has executed more than all others. */
+  readonly lostAfterDecision: "nothing" | "that kind" | "everything";
+  /** This replica gets each message before the others, which then know as little as possible when it decides. */
+  readonly favourite: number | null;
   /** The replicas that restart when the view begins. */
   readonly restarting: readonly number[];
   readonly #tactic: Tactic;
@@ -55,7 +57,8 @@ export class Weather {
     this.absent = shunsAhead ? ahead : cutOff;
     this.sleeper = isSleeping ? (this.absent[0] ?? this.#special) : null;
     this.restarting = !isFirstView && tactic.choice("power").chance(0.04) ? correct : [];
-    this.endsWithDecision = tactic.choice("end").chance(0.7);
+    this.lostAfterDecision = tactic.choice("end").pick(["nothing", "that kind", "that kind", "everything"]);
+    this.favourite = tactic.choice("favourite").chance(0.35) ? this.#special : null;
   }
 
   get isMild(): boolean {

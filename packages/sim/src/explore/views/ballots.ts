@@ -1,0 +1,74 @@
+import { getOrCreate } from "@bft/core";
+import type { Envelope } from "./envelopes.js";
+import type { Situation } from "./scene.js";
+import type { Setting } from "./setting.js";
+
+/** What a vote is for. */
+export interface Ballot {
+  /** Votes with the same key count together. */
+  readonly key: string;
+  /** The same for rivals: the kind of vote, the view and the number. */
+  readonly phase: string;
+  readonly kind: string;
+  readonly view: number;
+  readonly seq: number;
+  readonly batch: string;
+  readonly needed: number;
+  /** Whether the leader's proposal counts as its vote. */
+  readonly isForBackups: boolean;
+}
+
+/** The votes of the correct replicas in a run. Liars are assumed to vote for everything. */
+export interface Count {
+  /** The ballots that have a vote. */
+  readonly begun: readonly Ballot[];
+  /** In the order in which they got enough votes. */
+  readonly full: readonly Ballot[];
+  /** Whether a correct replica has voted for two batches in one phase of one view. */
+  readonly hasDoubleVote: boolean;
+}
+
+export function countOf({ cast: { setting, liars, correct }, log }: Situation): Count {
+  const proposal = setting.module.phases?.[0];
+  const voters = new Map<string, Set<number>>();
+  /** For each phase of each view and number, the voters of all its ballots. */
+  const turnouts = new Map<string, Set<number>>();
+  const ledCorrectly = new Set<number>();
+  const [begun, full]: [Ballot[], Ballot[]] = [[], []];
+  let hasDoubleVote = false;
+  for (const { envelope, author } of log) {
+    if (!correct.includes(author)) continue;
+    if (envelope.message.kind === proposal) ledCorrectly.add(envelope.view);
+    const ballot = ballotOf(setting, envelope);
+    if (ballot === null) continue;
+    const known = getOrCreate(voters, ballot.key, () => new Set<number>());
+    if (known.has(author)) continue;
+    const turnout = getOrCreate(turnouts, ballot.phase, () => new Set<number>());
+    const lies = ballot.isForBackups && !ledCorrectly.has(ballot.view) ? Math.max(0, liars.length - 1) : liars.length;
+    hasDoubleVote ||= turnout.has(author);
+    turnout.add(author);
+    if (known.add(author).size === 1) begun.push(ballot);
+    if (known.size === Math.max(1, ballot.needed - lies)) full.push(ballot);
+  }
+  return { begun, full, hasDoubleVote };
+}
+
+const ballots = new WeakMap<Envelope, Ballot | null>();
+
+/** Null unless the envelope is a vote for a batch or a block. */
+function ballotOf({ tallies, module, quorum }: Setting, envelope: Envelope): Ballot | null {
+  const known = ballots.get(envelope);
+  if (known !== undefined) return known;
+  const { message, view } = envelope;
+  const { kind } = message;
+  const tally = tallies.filter(({ of }) => of === kind).sort((a, b) => a.needed - b.needed)[0];
+  const isVote = tally !== undefined || (module.phases?.indexOf(kind) ?? 0) > 0;
+  const names = (tally?.same ?? ["digest"]).map((field) => message[field]).filter((value) => typeof value === "string");
+  const seq = Number(envelope.seq ?? 0);
+  const batch = String("digest" in message ? message["digest"] : names);
+  const phase = `${kind} ${view} ${seq}`;
+  const rule = { needed: tally?.needed ?? quorum, isForBackups: (module.certificates?.[tally?.name ?? ""]?.fewer ?? 0) > 0 };
+  const ballot = isVote && names.length > 0 ? { key: `${phase} ${names}`, phase, kind, view, seq, batch, ...rule } : null;
+  ballots.set(envelope, ballot);
+  return ballot;
+}
