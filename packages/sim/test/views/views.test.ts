@@ -163,7 +163,7 @@ describe("the search view by view", () => {
   });
 
   it("confirms a livelock in a network whose delays the simulator itself bounds", () => {
-    const { found } = searched(added("following", toy({ follows: true })), 5_000, { seed: 2 });
+    const { found } = searched(added("following", toy({ follows: true })), 5_000);
     expect(found?.violation.checker).to.equal("liveness");
     const { network, heal, actions } = (found as Finding).plan;
     expect(network.delayMsMax).to.equal(DELAY_MS_MAX);
