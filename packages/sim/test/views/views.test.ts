@@ -158,7 +158,7 @@ describe("the search view by view", () => {
   });
 
   it("finds a vote that is not on the disk, and restarts a replica to show it", () => {
-    const { found } = searched(added("forgetful", toy({ forgets: true })), 5_000, { seed: 5 }, ["liveness"]);
+    const { found } = searched(added("forgetful", toy({ forgets: true })), 5_000, {}, ["liveness"]);
     expect(found?.plan.actions.map(({ kind }) => kind)).to.include("restart");
   });
 

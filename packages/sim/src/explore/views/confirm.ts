@@ -4,9 +4,10 @@ import { simulate } from "../../run/simulate.js";
 import { type Finding, failing } from "../finding.js";
 import type { ActorState } from "./actor.js";
 import { CALM_FROM_MS, CalmView, calmed } from "./calm.js";
+import { textOf } from "./envelopes.js";
 import { portraitOf, repeats } from "./likeness.js";
 import { type Retraced, retraced, shortened } from "./retrace.js";
-import { type Calm, type Ending, type Situation, type Step, stepsOf, type Trail } from "./scene.js";
+import { type Calm, type Ending, type Situation, type Step, stepsOf } from "./scene.js";
 import { type Aftermath, scriptOf, timelyScriptOf } from "./script.js";
 import type { Cast } from "./setting.js";
 import { tensionOf } from "./tension.js";
@@ -29,23 +30,13 @@ export function retracedTo({ cast, actors, trail }: Situation, steps: readonly S
 }
 
 /**
- * Between two views, the search keeps only what is in `remember()` and what has arrived. If a protocol has more, real
- * replicas must restart there to do the same, and might need their messages again.
+ * Between two views, the search keeps only what is in `remember()` and what has arrived. If a protocol has more, the
+ * same inputs lead elsewhere in one piece.
  */
-function runThat(shows: (run: Retraced) => boolean, end: Situation): Retraced | null {
-  const restarts = end.cast.correct.flatMap((to) => (["restart", "requests"] as const).map((kind) => ({ kind, to, at: 0 })));
-  const letters = (trail: Trail) => stepsOf(trail).filter(({ kind }) => kind === "letter");
-  for (const between of [() => [], () => restarts, (trail: Trail) => [...restarts, ...letters(trail)]]) {
-    const run = retracedTo(end, interrupted(end.trail, between));
-    if (shows(run)) return run;
-  }
-  return null;
-}
-
-/** The steps of the trail, with further ones between each two views. */
-function interrupted(trail: Trail | null, between: (before: Trail) => readonly Step[]): readonly Step[] {
-  if (trail === null || trail.before === null) return stepsOf(trail);
-  return [...interrupted(trail.before, between), ...between(trail.before), ...trail.steps];
+export function hasHiddenState(end: Situation): boolean {
+  const gistOf = ({ actors }: Situation) =>
+    end.cast.correct.map((id) => textOf([actors[id]?.executed, actors[id]?.told.map(({ envelope }) => envelope.message)])).join();
+  return gistOf(retracedTo(end).end) !== gistOf(end);
 }
 
 /** Whether all correct replicas have executed the same number of batches, and a request still waits. */
@@ -92,9 +83,10 @@ function simulated(run: Retraced, aftermath: Aftermath): Finding | null {
 /** For a run in which correct replicas have executed different batches, or in which the rules have thrown. */
 export function confirmEnding(end: Situation, ending: Ending): Finding | null {
   const shows = (run: Retraced) => run.ending === ending;
-  const whole = runThat(shows, end);
-  const short = whole && shortened(whole, shows);
-  return short && simulated(short, aftermathOf(short.end));
+  const whole = retracedTo(end);
+  if (!shows(whole)) return null;
+  const short = shortened(whole, shows);
+  return simulated(short, aftermathOf(short.end));
 }
 
 /** For a situation from which the cluster doesn't decide, even if nobody disturbs it. */
@@ -132,9 +124,9 @@ export function confirmLivelock(end: Situation): Finding | null {
 export function confirmAlarm(end: Situation): Finding | null {
   const shows = (run: Retraced) => tensionOf(run.end).isAlarming;
   const confirm = (run: Retraced) => simulated(run, aftermathOf(run.end));
-  const whole = runThat(shows, end);
-  const found = whole && confirm(whole);
-  return whole && found && (confirm(shortened(whole, shows)) ?? found);
+  const whole = retracedTo(end);
+  const found = shows(whole) ? confirm(whole) : null;
+  return found && (confirm(shortened(whole, shows)) ?? found);
 }
 
 /** For any situation: the checkers see the run to it, and the cluster must recover. */

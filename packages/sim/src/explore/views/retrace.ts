@@ -80,7 +80,7 @@ export function retraced(run: Run, onStep?: (actor: Actor) => void): Retraced {
 export function shortened(whole: Retraced, shows: (run: Retraced) => boolean): Retraced {
   const isFixed = ({ kind }: Step) => kind === "start" || kind === "requests";
   let best = whole;
-  for (const size of [128, 32, 8, 3, 1, 1])
+  for (const size of [32, 8, 3, 1, 1])
     for (let end = best.run.steps.length; end > 0; end = Math.min(end - size, best.run.steps.length)) {
       const steps = best.run.steps.filter((step, i) => i < end - size || i >= end || isFixed(step));
       if (steps.length === best.run.steps.length) continue;

@@ -53,7 +53,7 @@ export class RoughView {
     const random = this.#random;
     const decided = scene.decided;
     const isFifo = random.chance(0.4);
-    const releases = random.chance(0.85);
+    const releases = random.chance(0.85) && this.#weather.sleepers.length <= 1;
     const surprises = this.#tactic.choice("surprise");
     // At this event, a replica restarts, or one of its timers fires although messages are still on their way.
     const surprise = surprises.chance(0.2) ? surprises.below(40) : -1;
@@ -168,7 +168,7 @@ export class RoughView {
   }
 
   #mayFire(actor: Actor | null): actor is Actor {
-    if (actor === null || actor.view > this.#view || actor.index === this.#weather.sleeper) return false;
+    if (actor === null || actor.view > this.#view || this.#weather.sleepers.includes(actor.index)) return false;
     return (this.#firings[actor.index] as number) < FIRINGS_MAX && actor.nextTimer !== null;
   }
 

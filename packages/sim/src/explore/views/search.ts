@@ -4,7 +4,17 @@ import type { Pins } from "../../plan/option-list.js";
 import type { Finding } from "../finding.js";
 import { Archive, pickWeighted, Stalls } from "./archive.js";
 import { CalmView, calmed } from "./calm.js";
-import { confirmAlarm, confirmEnding, confirmLivelock, confirmStall, inspect, isOpen, leftAlone, stallViews } from "./confirm.js";
+import {
+  confirmAlarm,
+  confirmEnding,
+  confirmLivelock,
+  confirmStall,
+  hasHiddenState,
+  inspect,
+  isOpen,
+  leftAlone,
+  stallViews,
+} from "./confirm.js";
 import { cellOf, portraitOf } from "./likeness.js";
 import { RoughView } from "./rough.js";
 import { beginningOf, type Situation } from "./scene.js";
@@ -55,7 +65,7 @@ export class ViewSearch {
   readonly #random: Random;
   readonly #checksLiveness: boolean;
   readonly #crashes: number;
-  readonly #fronts: readonly Front[];
+  readonly #fronts: Front[];
   readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
   #nextInspection = INSPECTED.after;
 
@@ -65,10 +75,12 @@ export class ViewSearch {
     const usual = new Setting(pins);
     const { replicas, faults } = usual.plan;
     const lying = liars ?? (usual.protocol.toleratesLies ? faults : 0);
-    const front = (settings: readonly Setting[], count: number, share: number) => {
-      const casts = settings.flatMap((setting) => castsOf(setting, count));
-      return { casts, share, archive: new Archive(random), stalls: new Stalls(random) };
-    };
+    const front = (settings: readonly Setting[], count: number, share: number) =>
+      frontOf(
+        settings.flatMap((setting) => castsOf(setting, count)),
+        share,
+        random,
+      );
     // A wrong quorum can be right for the smallest cluster.
     const larger = pins.replicas === undefined ? [1, 2].flatMap((more) => possible({ ...pins, replicas: replicas + more })) : [];
     const pipelined = usual.module.window === true ? possible({ ...pins, pipeline: 2 }) : [];
@@ -113,12 +125,12 @@ export class ViewSearch {
     const { next, ending } = new RoughView(from, tactic).play();
     this.#count(next);
     if (ending === "spoiled") return null;
-    if (ending !== null) return this.#suspect(ending, () => confirmEnding(next, ending));
+    if (ending !== null) return this.#suspect(ending, next, () => confirmEnding(next, ending));
     const isOver = next.cast.correct.every((id) => (next.actors[id]?.executed.length ?? 0) >= 3 || hasAnswered(next, id));
     if (isOver || (next.trail?.depth ?? 0) > ROUGH_VIEWS_MAX) return null;
     const tension = tensionOf(next);
     const isNew = archive.add({ situation: next, from, tactic }, tension, cellOf(portraitOf(next)));
-    if (isNew && tension.isAlarming) return this.#suspect(ALARMING, () => confirmAlarm(next));
+    if (isNew && tension.isAlarming) return this.#suspect(ALARMING, next, () => confirmAlarm(next));
     return this.#random.chance(isNew ? 0.4 : 0.03) ? this.#leaveAlone(next, this.#crashed(next.cast)) : null;
   }
 
@@ -128,11 +140,11 @@ export class ViewSearch {
     const { next, ending } = new CalmView(from, { tactic, random }).play();
     const { views = 0, down = [] } = next.calm ?? {};
     this.#count(next);
-    if (ending === "fork" || ending === "broke") return this.#suspect(ending, () => confirmEnding(next, ending));
+    if (ending === "fork" || ending === "broke") return this.#suspect(ending, next, () => confirmEnding(next, ending));
     if (ending === "stuck") return this.#leaveAlone(next, down);
     if (ending !== "stalled") return null;
     if (views >= stallViews(next.cast))
-      return this.#leaveAlone(next, down) ?? this.#suspect("livelock", () => confirmLivelock(next));
+      return this.#leaveAlone(next, down) ?? this.#suspect("livelock", next, () => confirmLivelock(next));
     stalls.add(next, cellOf(portraitOf(next)));
     return null;
   }
@@ -141,7 +153,7 @@ export class ViewSearch {
     if (!this.#checksLiveness || !isOpen(from)) return null;
     const { stalled, views } = leftAlone(from, down);
     this.views += views;
-    return stalled && this.#suspect("stall", () => confirmStall(from, down));
+    return stalled && this.#suspect("stall", from, () => confirmStall(from, down));
   }
 
   /** Liars and crashed replicas together are at most f. */
@@ -156,15 +168,27 @@ export class ViewSearch {
     this.deepest = Math.max(this.deepest, trail?.depth ?? 0);
   }
 
-  #suspect(kind: string, confirm: () => Finding | null): Finding | null {
-    const { until, refuted } = this.#pauses.get(kind) ?? { until: 0, refuted: 0 };
+  #suspect(kind: string, situation: Situation, confirm: () => Finding | null): Finding | null {
+    const pause = `${kind} ${situation.cast.restarts}`;
+    const { until, refuted } = this.#pauses.get(pause) ?? { until: 0, refuted: 0 };
     if (this.views < until) return null;
     const found = confirm();
     if (found !== null) return found;
     if (kind !== ALARMING) this.unconfirmed += 1;
-    this.#pauses.set(kind, { until: this.views + refuted * PAUSE_VIEWS, refuted: refuted + 1 });
+    this.#pauses.set(pause, { until: this.views + refuted * PAUSE_VIEWS, refuted: refuted + 1 });
+    if (!this.#fronts.some(({ casts }) => casts[0]?.restarts) && hasHiddenState(situation)) this.#addRestarts();
     return null;
   }
+
+  /** What the search forgets between two views, a real replica forgets in a restart. So such runs can be repeated. */
+  #addRestarts(): void {
+    const casts = this.#fronts[0]?.casts.map((cast) => ({ ...cast, restarts: true })) ?? [];
+    this.#fronts.push(frontOf(casts, 1, this.#random));
+  }
+}
+
+function frontOf(casts: readonly Cast[], share: number, random: Random): Front {
+  return { casts, share, archive: new Archive(random), stalls: new Stalls(random) };
 }
 
 function hasAnswered({ cast: { setting }, actors }: Situation, id: number): boolean {

@@ -111,4 +111,10 @@ export class Setting {
 }
 
 /** Who lies in a run. Each liar runs two copies of the protocol with one key, its twins. */
-export type Cast = Readonly<{ setting: Setting; liars: readonly number[]; correct: readonly number[] }>;
+export interface Cast {
+  readonly setting: Setting;
+  readonly liars: readonly number[];
+  readonly correct: readonly number[];
+  /** Whether all correct replicas restart before each view. */
+  readonly restarts?: boolean;
+}

@@ -30,14 +30,16 @@ export function tensionOf(situation: Situation): Tension {
   const isOpen = ({ seq }: Ballot) => seq > decided || seq === 0;
   const isNext = (ballot: Ballot) => isOpen(ballot) && ballot.seq <= decided + 1;
   const { begun, full, hasDoubleVote } = countOf(situation);
-  const next = full.filter(isNext);
+  // Until a batch has enough votes, single ones count.
+  const isWeak = !full.some(isNext);
+  const next = (isWeak ? begun : full).filter(isNext);
   const batches = [...new Set(next.map(({ batch }) => batch))];
   const [executed] = ahead;
   const decisive = next.findLast(({ batch }) => batch === executed);
   // In a chain, this can be harmless, because a later block can return to an earlier branch.
   const undermining = next.filter((ballot) => decisive !== undefined && beats(ballot, decisive));
   // Enough votes of the second kind decide a batch.
-  const isOverruled = next.some((ballot) => next.some((other) => other.kind === phases[2] && beats(ballot, other)));
+  const isOverruled = !isWeak && next.some((ballot) => next.some((other) => other.kind === phases[2] && beats(ballot, other)));
   const isAlarming = hasDoubleVote || isOverruled || undermining.some((ballot) => ballot === full.at(-1));
   const isUndermined = undermining.length > 0;
   const isContested = batches.length > 1;
@@ -59,12 +61,23 @@ export function tensionOf(situation: Situation): Tension {
   const factors = [
     isContested ? 2 : 1,
     hasDissent ? 1.5 : 1,
+    isWeak && isContested ? 0.5 : 1,
     batches.length > 2 ? 0.2 : 1,
     knowing === null ? 1 : (4 * (1 + doubting)) / (1 + knowing),
     isUndermined ? 6 : 1,
     isAlarming ? 6 : 1,
   ];
-  const name = [knowing, doubting, ...history, hasDissent, Math.min(following, 3), hasRivals, isUndermined, isAlarming].join(" ");
+  const name = [
+    knowing,
+    doubting,
+    ...history,
+    isWeak,
+    hasDissent,
+    Math.min(following, 3),
+    hasRivals,
+    isUndermined,
+    isAlarming,
+  ].join(" ");
   return { name, weight: factors.reduce((a, b) => a * b), isAlarming };
 }
 

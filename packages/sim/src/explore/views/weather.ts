@@ -20,8 +20,8 @@ export class Weather {
   readonly sides: readonly number[] | null;
   /** The replicas that are cut off. */
   readonly absent: readonly number[];
-  /** The replica whose timers don't fire. */
-  readonly sleeper: number | null;
+  /** The replicas whose timers don't fire. */
+  readonly sleepers: readonly number[];
   /** What is lost as soon as one replica has executed more than all others. */
   readonly lostAfterDecision: "nothing" | "that kind" | "everything";
   /** This replica gets each message before the others, which then know as little as possible when it decides. */
@@ -39,7 +39,8 @@ export class Weather {
   readonly #lateKinds = new Map<string, boolean>();
 
   constructor(scene: Scene, tactic: Tactic, isFirstView: boolean) {
-    const { replicas, faults } = scene.cast.setting.plan;
+    const { plan, protocol } = scene.cast.setting;
+    const { replicas, faults } = plan;
     const { fromLeader, ahead } = scene;
     const correct = fromLeader.filter((id) => scene.isCorrect(id));
     const cuts = tactic.choice("cuts");
@@ -48,15 +49,17 @@ export class Weather {
     const isSplit = cuts.chance(isFirstView ? 0.35 : 0.15) && !shunsAhead;
     const cutOff = !isSplit && cuts.chance(0.4) ? cuts.sample(correct, 1 + cuts.below(Math.max(1, faults))) : [];
     const half = cuts.sample(correct, (correct.length + cuts.below(2)) >> 1);
-    const isSleeping = tactic.choice("sleep").chance(0.15);
+    const sleep = tactic.choice("sleep");
     this.#tactic = tactic;
     this.#correct = correct;
     this.#roughness = tactic.choice("roughness").pick(isSplit || shunsAhead ? [0, 0, 0.3] : [0, 0.15, 0.3, 0.45, 0.6]);
     this.#special = tactic.choice("special").pick(correct);
     this.sides = isSplit ? scene.actors.map((_, index) => Number(half.includes(index) || index >= replicas)) : null;
     this.absent = shunsAhead ? ahead : cutOff;
-    this.sleeper = isSleeping ? (this.absent[0] ?? this.#special) : null;
-    this.restarting = !isFirstView && tactic.choice("power").chance(0.04) ? correct : [];
+    // Without liars, one replica can usually begin a view. If all did, only the latest of their views would count.
+    if (sleep.chance(protocol.toleratesLies ? 0.05 : 0.6)) this.sleepers = sleep.sample(correct, correct.length - 1);
+    else this.sleepers = sleep.chance(0.15) ? [this.absent[0] ?? this.#special] : [];
+    this.restarting = !isFirstView && (scene.cast.restarts === true || tactic.choice("power").chance(0.04)) ? correct : [];
     this.lostAfterDecision = tactic.choice("end").pick(["nothing", "that kind", "that kind", "everything"]);
     this.favourite = tactic.choice("favourite").chance(0.35) ? this.#special : null;
   }
