@@ -89,7 +89,8 @@ function unseenTexts({ survey: { complete, viewByView, randomRuns }, plan, optio
     !isSampled && (complete.views === 0 ? "anything" : "later views"),
     hasNoLiars && "liars",
     options.crashes === 0 && "replicas that stop for good",
-    (viewByView?.views ?? 0) === 0 && "an adversary that orders timely messages",
+    ((viewByView?.views ?? 0) === 0 || protocolNamed(plan.protocol).usesRuntime !== true) &&
+      "an adversary that orders timely messages",
     "more than two requests, checkpoints, lost disks and lying clients, which bft sim run tries",
   ]);
 }

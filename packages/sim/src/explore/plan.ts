@@ -25,7 +25,7 @@ export function planFor(pins: Pins, liars: readonly number[]): Plan {
     settings: { ...plan.settings, ...times, checkpointInterval: 32, inOrder: "never" },
     network: { ...plan.network, delayMsMin: 1, delayMsMax: 1, drop: 1 },
     liars: liars.map((replica) => ({ replica, behaviour: "silent" })),
-    actions: OPERATIONS.flatMap((operation, client) => at(0, ask(client, operation))),
+    actions: OPERATIONS.flatMap((operation, client) => at(0, ask(client, operation.padEnd(pins["value-bytes"] ?? 0, ".")))),
     heal: { at: STEP_MS, core: correct, withinMs: HEALED_WITHIN_MS, clients: "idle" },
   };
 }

@@ -2,6 +2,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import type { Pins } from "../plan/option-list.js";
 import type { Plan } from "../plan/plan.js";
 import { type Finding, failing } from "./finding.js";
+import { MachineSearch } from "./machines/search.js";
 import { planFor } from "./plan.js";
 import { explore, NO_PROGRESS, type Progress } from "./search.js";
 import { ViewSearch } from "./views/search.js";
@@ -33,7 +34,7 @@ export interface Survey {
   complete: Readonly<Progress>;
   /** Why the protocol allows no complete search. */
   whyNotComplete: string | null;
-  /** Null if the protocol has no certificates. */
+  /** Null if the protocol does not say in which view a replica is. */
   viewByView: Readonly<{ views: number; deepest: number; sizes: readonly number[]; unconfirmed: number }> | null;
   randomRuns: number;
   slowRuns: number;
@@ -71,15 +72,16 @@ export class Portfolio {
   /** @param now a clock in milliseconds. @throws RangeError if the options are invalid */
   constructor(pins: Pins, options: SearchOptions, now: () => number) {
     const plan = planFor(pins, []);
-    const { toleratesLies, usesRuntime = false } = protocolNamed(plan.protocol);
+    const { toleratesLies, usesRuntime = false, hasSecretViews = false } = protocolNamed(plan.protocol);
     const { bound, aloneMs, liars = toleratesLies ? Math.max(1, plan.faults) : 0 } = options;
     this.#options = options;
     this.#now = now;
     this.#beganMs = now();
     const from = (ms: number, share: number) => (elapsedMs: number) => (elapsedMs >= (aloneMs ?? ms) ? share : 0);
     const headStartMs = usesRuntime ? HEAD_START_MS : 0;
-    if (usesRuntime) this.#add("view-by-view", from(0, 1), this.#viewByView(new ViewSearch(pins, { ...options, liars })));
-    this.#add("single-steps", from(headStartMs, usesRuntime ? 0.1 : 1), this.#singleSteps(new Walks(pins, liars)));
+    const Search = usesRuntime ? ViewSearch : MachineSearch;
+    if (!hasSecretViews) this.#add("view-by-view", from(0, 1), this.#viewByView(new Search(pins, { ...options, liars })));
+    this.#add("single-steps", from(headStartMs, usesRuntime ? 0.1 : 0.5), this.#singleSteps(new Walks(pins, liars)));
     if (bound === null) return;
     if (usesRuntime && aloneMs === undefined) this.#add("slow-links", from(3 * headStartMs, 0.1), () => this.#slowLinks(plan));
     const search = explore(pins, { ...bound, liars: options.liars ?? Math.min(1, liars) });
@@ -125,7 +127,7 @@ export class Portfolio {
     );
   }
 
-  #viewByView(search: ViewSearch): Part["step"] {
+  #viewByView(search: ViewSearch | MachineSearch): Part["step"] {
     const note = () => {
       const { views, deepest, sizes, unconfirmed } = search;
       this.survey.viewByView = { views, deepest, sizes, unconfirmed };

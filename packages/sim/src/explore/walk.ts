@@ -1,29 +1,13 @@
-import { getOrCreate, messageIdOf, type ReplicaId, type Signed } from "@bft/core";
+import { getOrCreate } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { asReceived } from "../base/keys.js";
 import { Random } from "../base/random.js";
-import { EXCESS } from "../lies/excess.js";
 import type { Behaviour } from "../lies/lie.js";
 import type { Pins } from "../plan/option-list.js";
-import type { Action, Plan } from "../plan/plan.js";
-import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
+import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
-import { extend, planFor, withScript } from "./plan.js";
-import {
-  arrivalOf,
-  type Cause,
-  firingOf,
-  type Live,
-  type Processes,
-  processesOf,
-  RESTART,
-  run,
-  START,
-  saidIn,
-  signedBy,
-  type Topic,
-  type Words,
-} from "./processes.js";
+import { planFor, withScript } from "./plan.js";
+import { arrivalOf, type Cause, firingOf, type Processes, processesOf, RESTART, START } from "./processes.js";
+import { honest, type Member, type Sent, Troupe } from "./troupe.js";
 
 /**
  * The share of runs that the ordinary simulator continues without faults, to check that the clients then get their
@@ -32,18 +16,11 @@ import {
 const CONTINUED = 0.1;
 const TOPICS_PER_TURN_MAX = 4;
 
-type Sent = Words & Topic;
-
-/** The process of a correct replica, or one of two that a liar runs with the same key. */
-interface Actor {
-  readonly id: number;
-  /** Null for a correct replica. */
-  readonly lie: Behaviour | null;
+interface Actor extends Member {
   readonly requests: readonly Cause[];
   readonly heard: Set<Sent>;
   /** The probability that the actor acts in a round. */
   readonly diligence: number;
-  live: Live;
   backIn: number;
 }
 
@@ -60,19 +37,14 @@ const habitsOf = (random: Random) => ({
   cuts: random.pick([0, 0.1, 0.3]),
 });
 
-const honest: Behaviour = (_input, effects) => effects;
-
 /**
  * A random run in which messages arrive in any order, late, twice or never, and timers fire at any time.
- * Returns what happened to the correct replicas, as a script for the ordinary simulator.
  */
-function walked(processes: Processes, random: Random) {
-  const { plan, protocol, requests } = processes;
+function walked(processes: Processes, random: Random): Troupe {
+  const { plan, requests } = processes;
   const habits = habitsOf(random);
-  const observe = processes.checksFor(plan);
-  const actions: Action[] = [...plan.actions];
+  const troupe = new Troupe(processes, say);
   const actors: Actor[] = [];
-  const known = new Map<string, Sent>();
   const said = new Set<Sent>();
   /**
    * Each view has a special replica. If `hearsAll` is true, only the other replicas miss votes in that view.
@@ -81,20 +53,19 @@ function walked(processes: Processes, random: Random) {
   const special = new Map<number, { readonly replica: number; readonly hearsAll: boolean }>();
   const missed = new Map<string, boolean>();
   let round = 0;
-  let isSuspicious = false;
 
   // Each replica gets the requests in its own order, so different leaders propose different requests first.
   for (const id of plan.heal.core) add(id, null, random.sample(requests, requests.length));
   for (const { replica } of plan.liars) {
     add(replica, honest, requests);
-    add(replica, random.chance(0.5) ? lieOf(replica) : honest, requests.toReversed());
+    add(replica, random.chance(0.5) ? troupe.lieOf(replica, random) : honest, requests.toReversed());
   }
-  for (; round < habits.rounds && !isSuspicious; round++) {
+  for (; round < habits.rounds && !troupe.isSuspicious; round++) {
     const acting = random.sample(actors, actors.length).filter(({ diligence }) => random.chance(diligence));
     const active = acting.filter(takeTurn);
     if (active.length === 0) acting.forEach(wait);
   }
-  return { actions, isSuspicious };
+  return troupe;
 
   function add(id: number, lie: Behaviour | null, requests: readonly Cause[]): void {
     const diligence = random.pick([0.1, 0.5, 0.9, 1]);
@@ -102,13 +73,6 @@ function walked(processes: Processes, random: Random) {
     const actor: Actor = { id, lie, requests, heard: new Set(), diligence, live, backIn: 0 };
     actors.push(actor);
     for (const cause of [START, ...requests]) happens(actor, cause);
-  }
-
-  function lieOf(replica: number): Behaviour {
-    // A walk has no limits for sizes and rates, so these lies would only make it endless.
-    const { name } = random.pick(simProtocolNamed(plan.protocol).lies.filter(({ group }) => group !== EXCESS));
-    const accomplices = plan.liars.map((liar) => liar.replica as ReplicaId);
-    return behaviourOf(plan.protocol, name).create({ ...processes.partsOf(replica), state: null, random, accomplices });
   }
 
   /** Returns whether the replica has heard anything. */
@@ -170,35 +134,15 @@ function walked(processes: Processes, random: Random) {
       if (random.chance(0.7) && actor.live.machine.inspect().view + 1 < habits.views) happens(actor, firingOf(timer));
   }
 
-  /** Returns whether the cause has a visible effect: a record, an execution or a new message. */
   function happens(actor: Actor, cause: Cause): boolean {
-    const { live, id, lie } = actor;
-    const before = live.records.length;
-    const effects = run(live, cause);
-    if (lie === null) {
-      extend(actions, plan, id, cause);
-      const events = [...processes.lieIn(plan, id, cause), ...processes.eventsOf(id, cause, effects)];
-      isSuspicious ||= events.some((event) => observe(event) !== null);
-    }
-    let isVisible = live.records.length > before;
-    for (const effect of lie === null ? effects : lie(cause, effects as Parameters<Behaviour>[1])) {
-      isVisible ||= effect.kind === "executed";
-      const words = saidIn(id, effect);
-      if (words !== null && say(words, lie === null)) isVisible = true;
-    }
-    if (lie === null && isVisible && random.chance(habits.cuts)) cutOff(actor);
+    const isVisible = troupe.happen(actor, cause);
+    if (actor.lie === null && isVisible && random.chance(habits.cuts)) cutOff(actor);
     return isVisible;
   }
 
-  /** Returns whether the message is new. */
-  function say({ signed, receivers }: Words, isTrue: boolean): boolean {
-    const received = isTrue ? signed : asReceived(signed, signed.signer, protocol.codec);
-    if (typeof received === "string") return false;
-    const sent = sentAs(received, receivers);
+  function say(sent: Sent, by: Member): boolean {
     if (said.has(sent)) return false;
-    said.add(sent);
-    // A liar votes for whatever others vote for.
-    if (isTrue) for (const { replica } of plan.liars) said.add(sentAs(signedBy(replica, signed), ~(1 << replica)));
+    for (const each of by.lie === null ? [sent, ...troupe.copiesOf(sent)] : [sent]) said.add(each);
     return true;
   }
 
@@ -206,11 +150,6 @@ function walked(processes: Processes, random: Random) {
   function cutOff(actor: Actor): void {
     actor.backIn = round + random.pick([2, 4, 8, Number.POSITIVE_INFINITY]);
     if (random.chance(0.7)) for (const each of actors) for (const sent of said) each.heard.add(sent);
-  }
-
-  function sentAs(signed: Signed, receivers: number): Sent {
-    const key = `${messageIdOf(signed)} ${receivers}`;
-    return getOrCreate(known, key, () => ({ ...processes.topicOf(signed), signed, receivers }));
   }
 }
 

@@ -4,6 +4,7 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, parseTranscript, Random, simulate, ViewSearch, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
+import { Tactic } from "../../src/explore/tactic.js";
 import { DELAY_MS_MAX } from "../../src/explore/views/calm.js";
 import { retracedTo } from "../../src/explore/views/confirm.js";
 import { votesIn } from "../../src/explore/views/envelopes.js";
@@ -12,7 +13,6 @@ import { RoughView } from "../../src/explore/views/rough.js";
 import { beginningOf, NOBODY, type Situation, stepsOf } from "../../src/explore/views/scene.js";
 import { scriptOf } from "../../src/explore/views/script.js";
 import { Setting } from "../../src/explore/views/setting.js";
-import { Tactic } from "../../src/explore/views/tactic.js";
 import type { Flight } from "../../src/world/world.js";
 
 function added(name: string, protocol: unknown): string {

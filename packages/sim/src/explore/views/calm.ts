@@ -1,10 +1,10 @@
 import { getOrCreate, range, without } from "@bft/core";
 import type { Random } from "../../base/random.js";
+import type { Tactic } from "../tactic.js";
 import type { Actor } from "./actor.js";
 import type { Envelope, Post } from "./envelopes.js";
 import { Liars, type Timing } from "./liars.js";
 import { type Calm, type Ending, Scene, type Situation, type Step } from "./scene.js";
-import type { Tactic } from "./tactic.js";
 
 /** Once the network is timely, no message of a correct replica takes longer. That is a hundredth of the timeout. */
 export const DELAY_MS_MAX = 50;

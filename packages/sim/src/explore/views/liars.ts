@@ -1,9 +1,9 @@
 import { getOrCreate } from "@bft/core";
 import type { Random } from "../../base/random.js";
+import type { Tactic } from "../tactic.js";
 import { areEqual, type Envelope, type Post, votesIn } from "./envelopes.js";
 import { Forger } from "./forger.js";
 import { isPublic, type Scene } from "./scene.js";
-import type { Tactic } from "./tactic.js";
 import { mislead } from "./twins.js";
 
 /** A lie arrives at once, or just before or after the receiver's next timer fires. */

@@ -1,9 +1,9 @@
 import type { Random } from "../../base/random.js";
+import type { Tactic } from "../tactic.js";
 import type { Actor } from "./actor.js";
 import type { Envelope, Post } from "./envelopes.js";
 import { Liars, type Timing } from "./liars.js";
 import { type Ending, Scene, type Situation, type Step } from "./scene.js";
-import type { Tactic } from "./tactic.js";
 import { Weather } from "./weather.js";
 
 const EVENTS_MAX = 500;

@@ -1,10 +1,10 @@
 import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "../../base/random.js";
+import type { Tactic } from "../tactic.js";
 import { Actor, type ActorState, UNBORN } from "./actor.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";
 import type { Cast } from "./setting.js";
-import type { Tactic } from "./tactic.js";
 
 /** One input of the actor with the index `to`. The time `at` counts only once the network is timely. */
 export type Step = Readonly<{ to: number; at: number }> &

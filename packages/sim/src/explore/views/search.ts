@@ -1,8 +1,9 @@
 import { range, without } from "@bft/core";
 import { Random } from "../../base/random.js";
 import type { Pins } from "../../plan/option-list.js";
+import { Archive, pickWeighted } from "../archive.js";
 import type { Finding } from "../finding.js";
-import { Archive, pickWeighted, Stalls } from "./archive.js";
+import { Tactic } from "../tactic.js";
 import { CalmView, calmed } from "./calm.js";
 import {
   confirmAlarm,
@@ -19,7 +20,7 @@ import { cellOf, portraitOf } from "./likeness.js";
 import { RoughView } from "./rough.js";
 import { beginningOf, type Situation } from "./scene.js";
 import { type Cast, Setting } from "./setting.js";
-import { Tactic } from "./tactic.js";
+import { Stalls } from "./stalls.js";
 import { tensionOf } from "./tension.js";
 
 /** The most views before the network becomes timely. */
@@ -46,8 +47,11 @@ export interface ViewOptions {
   readonly crashes?: number | undefined;
 }
 
+/** A situation, and the view that has led to it. */
+type Reached = Readonly<{ situation: Situation; from: Situation; tactic: Tactic }>;
+
 /** Clusters of one size and with one number of liars. `share` is their part of the time. */
-type Front = Readonly<{ casts: readonly Cast[]; share: number; archive: Archive; stalls: Stalls }>;
+type Front = Readonly<{ casts: readonly Cast[]; share: number; archive: Archive<Reached>; stalls: Stalls }>;
 
 /**
  * A search in which one step is a whole view (docs/explore.md). It knows nothing about the protocol.
@@ -127,9 +131,10 @@ export class ViewSearch {
     if (ending === "spoiled") return null;
     if (ending !== null) return this.#suspect(ending, next, () => confirmEnding(next, ending));
     const isOver = next.cast.correct.every((id) => (next.actors[id]?.executed.length ?? 0) >= 3 || hasAnswered(next, id));
-    if (isOver || (next.trail?.depth ?? 0) > ROUGH_VIEWS_MAX) return null;
+    const depth = next.trail?.depth ?? 0;
+    if (isOver || depth > ROUGH_VIEWS_MAX) return null;
     const tension = tensionOf(next);
-    const isNew = archive.add({ situation: next, from, tactic }, tension, cellOf(portraitOf(next)));
+    const isNew = archive.add({ situation: next, from, tactic }, { ...tension, depth, cell: cellOf(portraitOf(next)) });
     if (isNew && tension.isAlarming) return this.#suspect(ALARMING, next, () => confirmAlarm(next));
     return this.#random.chance(isNew ? 0.4 : 0.03) ? this.#leaveAlone(next, this.#crashed(next.cast)) : null;
   }
@@ -188,7 +193,7 @@ export class ViewSearch {
 }
 
 function frontOf(casts: readonly Cast[], share: number, random: Random): Front {
-  return { casts, share, archive: new Archive(random), stalls: new Stalls(random) };
+  return { casts, share, archive: new Archive<Reached>(random), stalls: new Stalls(random) };
 }
 
 function hasAnswered({ cast: { setting }, actors }: Situation, id: number): boolean {

@@ -1,8 +1,8 @@
 import type { Random } from "../../base/random.js";
+import type { Tactic } from "../tactic.js";
 import { Actor, type ActorState, UNBORN } from "./actor.js";
 import type { Forger } from "./forger.js";
 import type { Scene } from "./scene.js";
-import type { Tactic } from "./tactic.js";
 
 /**
  * At the beginning of a view, a liar can change what a twin believes. The twin then follows the protocol, so its lies

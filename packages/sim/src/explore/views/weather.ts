@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
+import type { Tactic } from "../tactic.js";
 import type { Envelope } from "./envelopes.js";
 import type { Scene } from "./scene.js";
-import type { Tactic } from "./tactic.js";
 
 /** `delayed`: until the receiver's next timer has fired. A `lost` message can still arrive in a later view. */
 export type Fate = "arrives" | "delayed" | "lost";

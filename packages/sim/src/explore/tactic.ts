@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { Random } from "../../base/random.js";
+import { Random } from "../base/random.js";
 
 /** The probability that a varied tactic draws one of its choices anew. */
 const VARIATION = 0.2;
