@@ -184,8 +184,11 @@ function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan
     if (time === undefined) refuse("an action must begin with its time, such as 1200 ms", line.trim());
     const at = readNumber(time, "the time of an action");
     const before = actions.at(-1)?.at ?? 0;
-    if (at < before) throw new Unreadable(`the script must be in order of time, but the previous line is at ${before} ms`);
     const heal = readHeal(at, text);
+    // The end of faults is always the last line. In a livelock, the script goes on ordering messages after it.
+    const isSteered = heal !== null && actions.every((each) => each.at <= at || each.kind === "deliver" || each.kind === "tell");
+    if (at < before && !isSteered)
+      throw new Unreadable(`the script must be in order of time, but the previous line is at ${before} ms`);
     if (heal !== null) {
       const { core, deaf = [], trials = [] } = heal;
       checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);

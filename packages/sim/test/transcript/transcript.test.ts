@@ -21,6 +21,15 @@ function sample(other: Partial<Transcript> = {}): Transcript {
 const TEXT = writeTranscript(sample());
 
 describe("a transcript", () => {
+  it("can order messages after the end of faults, as that of a livelock does", () => {
+    const plan = {
+      ...SAMPLE,
+      actions: [{ at: SAMPLE.heal.at + 7, kind: "deliver", message: "3a1722ad2c2e7ae9", receiver: 1 } as const],
+    };
+    const parsed = parseTranscript(writeTranscript(sample({ plan })));
+    expect(parsed.ok && parsed.transcript.plan).to.deep.equal(plan);
+  });
+
   it("is plain text", () => {
     for (const line of [
       "purpose: shows all that there is",
