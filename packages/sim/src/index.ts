@@ -19,7 +19,7 @@ export * from "./random-plans/options.js";
 export { Steering } from "./random-plans/steering.js";
 export { reasonIn, type SimulationReport, type SimulationStats, simulate, whyDifferent } from "./run/simulate.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
-export { shrinkSteps } from "./shrink/shrink.js";
+export { PROBES, shrinkSteps } from "./shrink/shrink.js";
 export { Recording } from "./story/record.js";
 export { rowsOf } from "./story/rows.js";
 export type * from "./story/story.js";

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { orNull } from "@bft/replica";
-import { type Plan, scriptedPlans, shrinkSteps, simulate, type Violation } from "@bft/sim";
+import { type Plan, PROBES, shrinkSteps, simulate, type Violation } from "@bft/sim";
 import type { Signals } from "../terminal/signals.js";
 import { ProgressLine, sizeText } from "./lines.js";
 
@@ -20,7 +20,7 @@ export async function shrunk(
   signals: Pick<Signals, "stopped">,
 ): Promise<Shrinking> {
   const line = new ProgressLine();
-  const steps = shrinkSteps(whole, violation, runsMax, scriptedPlans);
+  const steps = shrinkSteps(whole, violation, runsMax, PROBES);
   try {
     let step = steps.next();
     while (step.done !== true) {

@@ -181,6 +181,11 @@ export function lyingReplicas({ replicas, liars, twins, actions }: Plan): Ids {
   return distinct([...liars.map(({ replica }) => replica), ...twins, ...later.map((id) => twins[id - replicas] ?? id)]);
 }
 
+/** True if the script goes on ordering messages after the faults, as the adversary in a livelock does. */
+export function isSteered({ actions, heal }: Plan): boolean {
+  return actions.some(({ at, kind }) => kind === "deliver" && at > heal.at);
+}
+
 /** A fault of the links that lasts for at most this share of the timeout must not depose a leader. */
 export const HICCUP_SHARE = 0.1;
 

@@ -101,7 +101,13 @@ export class FruitlessViews {
   }
 }
 
-function viewIn(event: TraceEvent): number | undefined {
+/** The number of views without a decision that a verdict names, or 0. */
+export function fruitlessViewsIn({ what }: Violation): number {
+  return Number(/^(?:livelock: )?no decision in (\d+) /.exec(what)?.[1] ?? 0);
+}
+
+/** The view that an event shows a replica to have reached. */
+export function viewIn(event: TraceEvent): number | undefined {
   if (event.kind === "view-entered" || event.kind === "view-change-started") return event.view;
   if (event.kind === "round-entered") return event.round;
   if (event.kind !== "sent") return undefined;

@@ -3,6 +3,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
 import { type Action, type Ids, lyingReplicas, NO_FAULTS, PLAIN_SETTINGS, type Plan, type Trial } from "../plan/plan.js";
 import { fewerCarried, plainerCarried } from "./scripted.js";
+import { fewerViews, type viewStartsOf } from "./views.js";
 
 type Change = Partial<Plan>;
 /**
@@ -14,8 +15,9 @@ type Pass = Iterable<Change>;
 type Best = { readonly plan: Plan };
 
 /** The passes that make the plan easiest to read come first. */
-export function* allPasses(best: Best, { checker, at }: Violation): Pass {
+export function* allPasses(best: Best, { checker, at }: Violation, startsOf?: typeof viewStartsOf): Pass {
   yield { actions: best.plan.actions.filter((action) => action.at <= at) };
+  if (startsOf !== undefined) yield* fewerViews(best, startsOf);
   yield* fewerCarried(best);
   yield* fewer(best, "actions");
   yield* fewerReplicas(best);

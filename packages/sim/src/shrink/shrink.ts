@@ -1,8 +1,10 @@
 import { sha256 } from "#sha256";
 import type { Violation } from "../checkers/checker.js";
-import type { Plan } from "../plan/plan.js";
+import { isSteered, type Plan } from "../plan/plan.js";
+import { fruitlessViewsIn } from "../run/fruitless-views.js";
 import { allPasses, isWithinFaults } from "./passes.js";
-import { hasRandomNetwork, isCarry } from "./scripted.js";
+import { hasRandomNetwork, isCarry, scriptedPlans } from "./scripted.js";
+import { viewStartsOf } from "./views.js";
 
 export interface ShrinkStep {
   readonly candidate: Plan;
@@ -18,6 +20,15 @@ export interface Shrunk {
   readonly minimal: boolean;
 }
 
+/** What a search can learn about a plan by running it itself. */
+export interface Probes {
+  /** Turns the random delays and losses of a plan into lines of its script. */
+  readonly scripted: typeof scriptedPlans;
+  readonly viewStarts: typeof viewStartsOf;
+}
+
+export const PROBES: Probes = { scripted: scriptedPlans, viewStarts: viewStartsOf };
+
 type Search = Generator<ShrinkStep, Shrunk, Violation | null>;
 
 /** If more scripted messages than this remain, they explain no more than the seed did. */
@@ -31,29 +42,25 @@ const FOR_SCRIPT = 0.5;
 /**
  * Searches for the smallest plan that breaks the same rule.
  * The caller runs each candidate, and gives its violation to `next`.
- * @param scripted turns the random delays and losses of a plan into lines of its script (scripted.ts)
+ * @param probes without them, the search neither scripts the network nor removes whole views
  */
-export function* shrinkSteps(
-  plan: Plan,
-  violation: Violation,
-  runsMax: number,
-  scripted?: (plan: Plan) => readonly Plan[],
-): Search {
+export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, probes?: Probes): Search {
   const whole = { plan, violation, runs: 0, minimal: false };
-  if (scripted === undefined) return yield* reduce(whole, runsMax);
-  if (violation.checker !== "liveness") return yield* reduceAndScript(whole, runsMax, scripted);
+  if (probes === undefined) return yield* reduce(whole, runsMax);
+  // The time limit of a livelock ends with its script, so a shorter one would prove nothing.
+  if (violation.checker !== "liveness" || isSteered(plan)) return yield* reduceAndScript(whole, runsMax, probes);
   // Each plan that is still stuck runs until its time is up. So search with a shorter limit, and then try the real one.
   const { withinMs } = plan.heal;
   const within = (each: Plan, ms: number) => ({ ...each, heal: { ...each.heal, withinMs: ms } });
   const shortMs = Math.max(withinMs * HASTY_SHARE, HASTY_DELAYS * plan.network.delayMsMax);
-  if (shortMs >= withinMs / 2) return yield* reduceAndScript(whole, runsMax, scripted);
-  const hasty = reduceAndScript({ ...whole, plan: within(plan, shortMs) }, runsMax - 1, scripted);
+  if (shortMs >= withinMs / 2) return yield* reduceAndScript(whole, runsMax, probes);
+  const hasty = reduceAndScript({ ...whole, plan: within(plan, shortMs) }, runsMax - 1, probes);
   const small = yield* withBest(hasty, () => plan);
   const candidate = within(small.plan, withinMs);
   const found = yield { candidate, best: plan, runs: small.runs };
   const runs = small.runs + 1;
   if (found !== null && isSameViolation(violation, found)) return { ...small, plan: candidate, violation: found, runs };
-  return yield* reduceAndScript({ ...whole, runs }, runsMax, scripted);
+  return yield* reduceAndScript({ ...whole, runs }, runsMax, probes);
 }
 
 /** An interrupted search saves its `best` plan. `bestOf` replaces those that must not be saved. */
@@ -63,26 +70,26 @@ function* withBest(search: Search, bestOf: (plan: Plan) => Plan): Search {
   return step.value;
 }
 
-function* reduceAndScript(whole: Shrunk, runsMax: number, scripted: (plan: Plan) => readonly Plan[]): Search {
-  const small = yield* reduce(whole, runsMax, (best) => (hasRandomNetwork(best) ? runsMax * (1 - FOR_SCRIPT) : runsMax));
+function* reduceAndScript(whole: Shrunk, runsMax: number, probes: Probes): Search {
+  const small = yield* reduce(whole, runsMax, probes, (best) => (hasRandomNetwork(best) ? runsMax * (1 - FOR_SCRIPT) : runsMax));
   if (!hasRandomNetwork(small.plan)) return small;
   let { runs } = small;
-  for (const candidate of runs < runsMax ? scripted(small.plan) : []) {
+  for (const candidate of runs < runsMax ? probes.scripted(small.plan) : []) {
     if (runs >= runsMax) break;
     const found = yield { candidate, best: small.plan, runs: runs++ };
     if (found === null || !isSameViolation(small.violation, found)) continue;
-    const search = reduce({ plan: candidate, violation: found, runs, minimal: false }, runsMax);
+    const search = reduce({ plan: candidate, violation: found, runs, minimal: false }, runsMax, probes);
     const isShort = ({ actions }: Plan) => actions.filter(isCarry).length <= CARRIED_MAX;
     const result = yield* withBest(search, (best) => (isShort(best) ? best : small.plan));
     if (isShort(result.plan)) return result;
     runs = result.runs;
     break;
   }
-  return small.minimal ? { ...small, runs } : yield* reduce({ ...small, runs }, runsMax);
+  return small.minimal ? { ...small, runs } : yield* reduce({ ...small, runs }, runsMax, probes);
 }
 
 /** @param limitFor can end the search before `runsMax` */
-function* reduce(start: Shrunk, runsMax: number, limitFor = (_best: Plan) => runsMax): Search {
+function* reduce(start: Shrunk, runsMax: number, probes?: Probes, limitFor = (_best: Plan) => runsMax): Search {
   const best = { plan: start.plan, violation: start.violation };
   let { runs } = start;
   // A scripted plan can have thousands of lines.
@@ -90,9 +97,11 @@ function* reduce(start: Shrunk, runsMax: number, limitFor = (_best: Plan) => run
   const seen = new Set([keyOf(start.plan)]);
   // A violation with more than f faulty replicas proves nothing, unless the original plan already has that many.
   const isAllowed = isWithinFaults(start.plan) ? isWithinFaults : () => true;
+  // In a livelock, timeouts grow until one view can outlast the time limit. So the views must go on failing.
+  const viewsMin = isSteered(start.plan) ? fruitlessViewsIn(start.violation) : 0;
   for (;;) {
     const before = best.plan;
-    for (const change of allPasses(best, best.violation)) {
+    for (const change of allPasses(best, best.violation, probes?.viewStarts)) {
       const candidate = { ...best.plan, ...change };
       const key = keyOf(candidate);
       if (seen.has(key) || !isAllowed(candidate)) continue;
@@ -100,7 +109,7 @@ function* reduce(start: Shrunk, runsMax: number, limitFor = (_best: Plan) => run
       seen.add(key);
       const found = yield { candidate, best: best.plan, runs };
       runs += 1;
-      if (found !== null && isSameViolation(best.violation, found)) {
+      if (found !== null && isSameViolation(best.violation, found) && fruitlessViewsIn(found) >= viewsMin) {
         best.plan = candidate;
         best.violation = found;
       }

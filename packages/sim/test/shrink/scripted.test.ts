@@ -1,5 +1,5 @@
 import type { TraceEvent } from "@bft/core";
-import { hasRandomNetwork, type Plan, scriptedPlans, shrinkSteps, simulate, type Violation } from "@bft/sim";
+import { hasRandomNetwork, type Plan, PROBES, scriptedPlans, shrinkSteps, simulate, type Violation } from "@bft/sim";
 import { expect } from "chai";
 import { isCarry } from "../../src/shrink/scripted.js";
 import { added, planOf } from "../flaws/play.js";
@@ -41,7 +41,7 @@ describe("shrinking a run with a random network", () => {
   });
 
   it("leaves the cause in a few lines of the script, and keeps the time limit", () => {
-    const steps = shrinkSteps(found.plan, found.violation, 300, scriptedPlans);
+    const steps = shrinkSteps(found.plan, found.violation, 300, PROBES);
     let step = steps.next();
     while (step.done !== true) step = steps.next(simulate(step.value.candidate).violation);
     const { plan, minimal } = step.value;
