@@ -18,6 +18,8 @@ interface Summary {
 /** One more liar than four replicas tolerate. */
 const TOO_MANY = ["--f", "1", "--liars", "2", "--behaviour", "collude", "--set", "replicas=4"] as const;
 
+const DIGEST = /[0-9a-f]{8}…/;
+
 describe("bft sim", () => {
   let lab: Lab;
 
@@ -93,7 +95,10 @@ describe("bft sim", () => {
     const found = await firstViolation();
     const replayed = await typed(found.replay);
     expect(replayed.code).to.equal(1);
-    expect(replayed.stdout).to.include(`verdict: ${found.violation.checker} violated`).and.to.include(found.violation.what);
+    expect(replayed.stdout).to.include(`verdict: ${found.violation.checker} violated`);
+    // Below a story, the verdict has the story's names in place of digests.
+    for (const part of found.violation.what.split(DIGEST)) expect(replayed.stdout).to.include(part);
+    expect(replayed.stdout).to.not.match(DIGEST);
     expect(replayed.stdout).to.match(/^PBFT, sequence number \d+: \d+ replicas/);
     expect(replayed.stdout.split("\n").length).to.be.below(30);
     const fromFile = await lab.run("sim", "replay", found.transcript);

@@ -4,7 +4,7 @@ import { adviceAbout, getOrCreate, isCustomModule, warningAbout } from "@bft/cor
 import { ALL_PROTOCOL_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
 import { Programs } from "@bft/grader";
 import { buildUserService, builtModule, defaultExportOf, openUserService, placeInSource } from "@bft/replica";
-import { addService } from "@bft/sim";
+import { addService, type RuleCall } from "@bft/sim";
 import { lieOf, readLiesWith } from "@bft/sim/lies";
 import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { commandFor, directCommand } from "../grade/command.js";
@@ -75,8 +75,8 @@ export function allowProgram(name: string | undefined): ProgramProtocol | null {
   return protocol;
 }
 
-/** `kind` is that of the told message, or null for an execution. */
-type RuleListener = (module: string, kind: string | null) => void;
+/** `ask` stands for the calls that only ask the runtime something. */
+type RuleListener = (module: string, did: RuleCall["did"] | "ask", name: string) => void;
 let onRule: RuleListener | null = null;
 
 /** Applies to the replicas that start from now on. */
@@ -88,12 +88,32 @@ function overhear(replica: Parameters<CustomProtocol["start"]>[0], module: strin
   const [tell, execute] = [replica.tell.bind(replica), replica.execute.bind(replica)];
   replica.tell = (message, to) => {
     tell(message, to);
-    listener(module, message.kind);
+    listener(module, "tell", message.kind);
   };
   replica.execute = (batch, because) => {
     execute(batch, because);
-    listener(module, null);
+    listener(module, "execute", "");
   };
+  const [heard, waited, remember] = [replica.heard.bind(replica), replica.waited.bind(replica), replica.remember.bind(replica)];
+  replica.heard = (fields) => {
+    listener(module, "ask", "");
+    return heard(fields);
+  };
+  replica.waited = (timer, ms, round) => {
+    listener(module, "ask", "");
+    return waited(timer, ms, round);
+  };
+  replica.remember = (initial) =>
+    new Proxy(remember(initial), {
+      get(memory, field) {
+        listener(module, "read", String(field));
+        return Reflect.get(memory, field);
+      },
+      set(memory, field, value) {
+        if (Reflect.get(memory, field) !== value) listener(module, "write", String(field));
+        return Reflect.set(memory, field, value);
+      },
+    });
 }
 
 /** Makes the protocol's errors say where in the user's file they happened. */

@@ -11,9 +11,9 @@ import { introductionLines, listLines, repairLines } from "../flaws/lines.js";
 import { repairIn, sourceOf } from "../flaws/source.js";
 import { writeStoryPage } from "../play/page.js";
 import { outFlag } from "../sim/flags.js";
-import { ProgressLine, verdictLine } from "../sim/lines.js";
+import { ProgressLine } from "../sim/lines.js";
 import { ResultsFolder } from "../sim/results.js";
-import { storyFor, storyLines } from "../sim/story.js";
+import { storyFor, storyLines, storyVerdictLine } from "../sim/story.js";
 import { span } from "../terminal/line.js";
 
 export default command({
@@ -67,7 +67,7 @@ export default command({
       const result = await searchProtocol({ ...order, onProgress: (text) => line.update(text) }).finally(() => line.clear());
       const transcript = result.found && folder.write(`${name}.txt`, result.found.transcript);
       const story = result.found && storyFor(result.found.plan);
-      output.lines(story === null ? result.closing : storyLines(story));
+      output.lines(story === null ? result.closing : [...storyLines(story), storyVerdictLine(story)]);
       if (transcript !== null) output.lines(findingLines(result, transcript));
       const { isInterrupted: interrupted, elapsedMs, processorMs } = result;
       const violation = result.found?.violation ?? null;
@@ -112,7 +112,6 @@ function findingLines(result: SearchResult, transcript: string) {
   if (result.found === null) return [];
   const cycle = cycleText(result.found);
   return [
-    verdictLine(result.found.violation),
     ...(cycle === null ? [] : [cycle]),
     [span(`found after ${timeText(result)}; replay it with: bft sim replay ${shellWord(transcript)}`, "dim")],
   ];

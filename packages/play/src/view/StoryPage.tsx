@@ -15,7 +15,13 @@ type Point = Readonly<Record<"x" | "y", number>>;
 
 /** Plays the story of a violation, one sentence at a time. */
 export function StoryPage({ story }: { readonly story: Story }) {
-  const beats = story.scenes.flatMap(({ label, beats }) => beats.map((beat) => ({ ...beat, label })));
+  const beats = story.scenes.flatMap(({ label, beats }) =>
+    beats.map((beat) => ({
+      ...beat,
+      label,
+      text: beat.text.replace(/"[^"]{0,40}"| =/g, (part) => part.replaceAll(" ", "\u00a0")),
+    })),
+  );
   const last = beats.length - 1;
   const [index, setIndex] = useState(() => Math.min(last, Number(/^#step=(\d+)$/.exec(location.hash)?.[1] ?? 0)));
   const [isPlaying, setPlaying] = useState(index === 0 && !isStill());
@@ -59,7 +65,7 @@ export function StoryPage({ story }: { readonly story: Story }) {
       <section class="scene">
         <h2>{beat.label}</h2>
         <p class={`caption ${beat.tone}`} aria-live="polite">
-          {beat.text.replace(/"[^"]{0,40}"/g, (operation) => operation.replaceAll(" ", "\u00a0"))}
+          {beat.text}
         </p>
         <Picture key={index} story={story} beat={beat} />
         <div class="row" role="group" aria-label="Time">
@@ -72,7 +78,7 @@ export function StoryPage({ story }: { readonly story: Story }) {
           />
           <Button title="Next (→)" disabled={index === last} onClick={() => go(index + 1)} text="Next" />
           <span class="hint">
-            {index + 1} of {beats.length}. A dotted line with × is a message that was lost, refused, or too late for its view.
+            {index + 1} of {beats.length}. ×: a lost, refused or late message.
           </span>
         </div>
       </section>
@@ -91,7 +97,7 @@ export function StoryPage({ story }: { readonly story: Story }) {
             </button>
           </>
         ))}
-        <p class="hint">Verdict: {story.violation.what}</p>
+        <p class="hint">Verdict: {story.verdict}</p>
       </section>
     </div>
   );
@@ -130,7 +136,7 @@ function Picture({ story, beat }: { readonly story: Story; readonly beat: Beat }
         />
       ))}
       {shown.slice(0, COLOURS).map((batch, place) => (
-        <At x={CENTRE.x + 150 * (place - Math.min(shown.length, COLOURS) / 2) + 30} y={SIZE.h - 8}>
+        <At x={CENTRE.x + 150 * (place - Math.min(shown.length, COLOURS) / 2) + 45} y={SIZE.h - 8}>
           <circle cy="-5" r="7" fill={colourOf(batch)} />
           <Text x="13" font-size="14" text={batch} />
         </At>

@@ -1,7 +1,7 @@
 import type { Names } from "./names.js";
 import type { Reaction } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
-import type { Arrow, Rule, Tone } from "./story.js";
+import type { Arrow, Rule, RuleCall, Tone } from "./story.js";
 
 /** If a story is too long, it first loses the beats and views with the least weight. */
 export const WEIGHTS = { routine: 0, usual: 1, telling: 2, vital: 3 } as const;
@@ -14,6 +14,8 @@ export interface Draft {
   /** Puts the beats of a view in order. */
   readonly tick: number;
   readonly arrows: readonly Arrow[];
+  /** The picture shows the senders of these messages in the view of their message. */
+  readonly sent?: readonly Message[];
   /** Only for crashes and restarts: the replicas that stop. */
   readonly stopped?: readonly number[];
 }
@@ -32,9 +34,8 @@ export function draft(text: string, tone: Tone, weight: number, tick: number, ar
   return { text, tone, weight, tick, arrows };
 }
 
-/** @param kind the kind of the message that the rule has sent, or null for an execution */
-export function ruleIn(reaction: Reaction | null, kind: string | null): Rule | null {
-  return reaction?.calls.findLast((call) => call.kind === kind)?.rule() ?? null;
+export function ruleIn(reaction: Reaction | null, did: RuleCall["did"], name = ""): Rule | null {
+  return reaction?.calls.findLast((call) => call.did === did && call.name === name)?.rule() ?? null;
 }
 
 export function ruleDraft(plot: Plot, what: string, rule: Rule | null, weight: number = WEIGHTS.vital): Draft | null {

@@ -1,8 +1,8 @@
 import { distinct, groupBy, listed, truthy } from "@bft/core";
-import { answerText, operationsName } from "../account/words.js";
+import { answerText, capital, operationsName } from "../account/words.js";
 import { sameResults } from "../base/collections.js";
 import { arrowsOf, type Draft, draft, type Ending, ruleDraft, ruleIn, WEIGHTS } from "./drafts.js";
-import { ids, idsDo, type Names, sendersOf, timeText } from "./names.js";
+import { countText, ids, type Names, sendersOf, timeText, votesWithin } from "./names.js";
 import type { Execution, Reaction } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { groundsOf } from "./views.js";
@@ -15,7 +15,7 @@ export function fatalOf(plot: Plot, names: Names): Ending {
 function causeText(plot: Plot, names: Names, reaction: Reaction | null): string | false {
   if (reaction === null || reaction.cause === null) return false;
   const { cause, replica, tick } = reaction;
-  if (typeof cause === "string") return `when its ${cause} timer fires`;
+  if (typeof cause === "string") return `after its ${cause} timer`;
   const message = plot.causeOf(reaction);
   if (message === undefined) return `after a message from ${cause.from}`;
   return `after ${names.kindFor(message)} from ${ids(sendersOf([message, ...plot.had(message, replica, tick)]))}`;
@@ -67,43 +67,89 @@ function forkOf(plot: Plot, names: Names): Ending | null {
   const firsts = [one, other].flatMap((rival) => plot.executions.find(({ digest }) => digest === rival) ?? []);
   if (turn === null && firsts.length < 2) return null;
   const executed = firsts.map(({ replica, digest }) => `${replica} has executed ${names.batches.get(digest)}`);
-  const result = `At ${names.seq()}, replica ${executed.join(", but ")}`;
-  const rival = turn !== null && firsts.length === 1 && quorumText(plot, names, turn.message, firsts[0]?.digest);
-  const outcome = firsts.length > 0 && `${truthy([result, rival]).join(", but ")}.`;
-  const executing = firsts.map(({ reaction }) => ruleIn(reaction, null)).find((rule) => rule !== null) ?? null;
+  const settled =
+    firsts.length > 0
+      ? `At ${names.seq()}, replica ${executed.join(", but ")}`
+      : capital(quorumText(plot, names, turn?.settled) || "");
+  const vote = turn === null || firsts.length > 1 ? undefined : firstVoteLike(plot, turn.message);
+  const rival = vote !== undefined && names.root(vote) !== firsts[0]?.digest && quorumText(plot, names, vote);
+  const executing = firsts.map(({ reaction }) => ruleIn(reaction, "execute")).find((rule) => rule !== null) ?? null;
   const drafts = truthy([
     ...(turn === null ? [overlapOf(plot, names, firsts)] : turnDrafts(plot, names, turn)),
-    ruleDraft(plot, "The rule that executes", executing, turn === null ? WEIGHTS.vital : WEIGHTS.usual),
-    outcome && draft(outcome, "fatal", WEIGHTS.vital, plot.end),
+    ruleDraft(plot, "The line that executes", executing, turn === null ? WEIGHTS.vital : WEIGHTS.usual),
+    settled !== "" && draft(`${truthy([settled, rival]).join(". But ")}.`, "fatal", WEIGHTS.vital, plot.end),
   ]);
   return { label: "fatal", drafts, views: turn === null ? [] : [turn.settled.view, turn.message.view] };
 }
 
-/** Says that the votes for the batch of `message` are a quorum. The checkers count liars as voters for everything. */
-function quorumText(plot: Plot, names: Names, { view, seq, digest }: Message, executed: string | undefined): string | false {
-  const vote = plot.messages.find((each) => each.view === view && each.seq === seq && each.digest === digest && each.phase === 1);
-  if (vote === undefined || names.root(vote) === executed) return false;
-  const voters = sendersOf(plot.alike(vote));
-  const votes = `${idsDo(voters, "vote")} for ${names.batches.get(names.root(vote) ?? "")}`;
-  if (voters.length >= plot.quorum) return `${votes}, and are a quorum`;
-  const liars = plot.liars.filter((id) => !voters.includes(id));
-  return voters.length + liars.length >= plot.quorum && `${votes}, and the lying ${ids(liars)} can complete a quorum`;
+function firstVoteLike(plot: Plot, { view, seq, digest }: Message): Message | undefined {
+  return plot.messages.find((each) => each.view === view && each.seq === seq && each.digest === digest && each.phase === 1);
 }
 
-function turnDrafts(plot: Plot, names: Names, { message, earlier }: Turn): readonly (Draft | null)[] {
+/** Says that these votes are a quorum. The checkers count liars as voters for everything. */
+function quorumText(plot: Plot, names: Names, vote: Message | undefined): string | false {
+  if (vote === undefined) return false;
+  const voters = sendersOf(plot.alike(vote));
+  const quorum = `a quorum in ${names.view(vote.view)}: ${ids(voters)}`;
+  if (voters.length >= plot.quorum) return `${names.kindFor(vote)} has ${quorum}`;
+  const liars = plot.liars.filter((id) => !voters.includes(id));
+  return voters.length + liars.length >= plot.quorum && `${names.kindFor(vote)} can get ${quorum}, with the lying ${ids(liars)}`;
+}
+
+function turnDrafts(plot: Plot, names: Names, turn: Turn): readonly (Draft | null)[] {
+  const { message, earlier } = turn;
   const { from, view, tick, reaction, kind } = message;
   const although = earlier && `although it has sent ${names.kindFor(earlier)} in ${names.view(earlier.view)}`;
-  const text = truthy([`In ${names.view(view)}, replica ${from} sends ${names.kindFor(message)}`, although]).join(", ");
+  const text = truthy([`In ${names.view(view)}, ${names.replica(from, view)} sends ${names.kindFor(message)}`, although]).join(
+    ", ",
+  );
   const claims = names.claims(names.memory(from, tick - 1));
   const cause = causeText(plot, names, reaction);
   const acts = truthy([cause && `acts ${cause}`, claims.length > 0 && `remembers ${listed(claims)}`]);
+  const evidence = evidenceText(plot, names, turn);
+  const grounds = evidence || (acts.length > 0 && `It ${acts.join(", and ")}.`);
   return [
     draft(`${text}.`, "fatal", WEIGHTS.vital, tick, arrowsOf(plot, names, [message])),
-    acts.length === 0
-      ? null
-      : draft(`It ${acts.join(", and ")}.`, "plain", claims.length > 0 ? WEIGHTS.telling : WEIGHTS.usual, tick),
-    ruleDraft(plot, "The rule that allows it", ruleIn(reaction, kind)),
+    grounds ? draft(grounds, "plain", evidence || claims.length > 0 ? WEIGHTS.vital : WEIGHTS.usual, tick) : null,
+    forgettingOf(plot, names, turn),
+    ruleDraft(plot, "The line that sends it", ruleIn(reaction, "tell", kind)),
   ];
+}
+
+/** Sets the replica's newest evidence for the two batches side by side. False if it has none for the rival. */
+function evidenceText(plot: Plot, names: Names, { message, settled }: Turn): string | false {
+  const { from: replica, view, tick } = message;
+  const got = plot.messages.filter(
+    (each) => each.view === view && each.from !== replica && (each.taken.get(replica) ?? Number.POSITIVE_INFINITY) <= tick,
+  );
+  const sources = [{ from: replica, details: names.memory(replica, tick - 1) }, ...got];
+  const claims = sources.flatMap(({ from, details }) => names.claimsIn(details).map((claim) => ({ ...claim, from })));
+  const newestFor = (about: Message) => {
+    const backing = claims.filter((each) => each.view !== null && names.root(each) === names.root(about));
+    const [best] = backing.toSorted((a, b) => (b.view ?? 0) - (a.view ?? 0));
+    if (best === undefined) return false;
+    const source = best.from === replica ? "its own" : `from ${plot.lies(best.from) ? "liar " : ""}${best.from}`;
+    return `${listed(names.claimTexts(backing.filter(({ from, view }) => from === best.from && view === best.view)))} (${source})`;
+  };
+  const [old, rival] = [newestFor(settled), newestFor(message)];
+  return (
+    rival &&
+    `Its newest evidence in this ${plot.protocol.words.view}: ${old || `none for ${names.batches.get(names.root(settled) ?? "")}`}, against ${rival}.`
+  );
+}
+
+/** If the replica remembers nothing about the settled batch any more, this tells how it has lost its best reminder. */
+function forgettingOf(plot: Plot, names: Names, { message, earlier, settled }: Turn): Draft | null {
+  const { from, tick } = message;
+  const claimsAt = (at: number) =>
+    names.claimsIn(names.memory(from, at)).filter((each) => names.root(each) === names.root(settled));
+  if (earlier === undefined || claimsAt(tick - 1).length > 0) return null;
+  const held = claimsAt(earlier.tick);
+  const claim = held.find(({ name }) => votesWithin(names.memory(from, earlier.tick)[name]) !== null) ?? held[0];
+  const step = claim && plot.changesOf(from, claim.name).find((each) => each.tick > earlier.tick && each.tick < tick);
+  if (claim === undefined || step === undefined) return null;
+  const text = truthy([`It has given up ${names.claimTexts([claim])}`, causeText(plot, names, step)]).join(" ");
+  return ruleDraft(plot, text, ruleIn(step, "write", claim.name)) ?? draft(`${text}.`, "plain", WEIGHTS.vital, tick);
 }
 
 /** No correct replica has changed its mind. So the two decisions rest on too few replicas, or on too many liars. */
@@ -131,16 +177,27 @@ function lastStepOf(plot: Plot, names: Names): Ending {
   const step = `${truthy([`Replica ${reaction?.replica} ${listed(did)}`, causeText(plot, names, reaction)]).join(", ")}.`;
   const drafts = truthy([
     did.length > 0 && draft(step, "fatal", WEIGHTS.vital, plot.end, arrowsOf(plot, names, truthy([message]))),
+    (execution !== undefined || message?.phase === 2) && tooFewOf(plot, reaction),
     did.length > 0 && claims.length > 0 && draft(`It remembers ${listed(claims)}.`, "plain", WEIGHTS.telling, plot.end),
-    ruleDraft(
-      plot,
-      "The rule that allows it",
-      did.length === 0 ? null : ruleIn(reaction, execution ? null : (message?.kind ?? null)),
-    ),
+    execution === undefined
+      ? message && ruleDraft(plot, "The line that sends it", ruleIn(reaction, "tell", message.kind))
+      : ruleDraft(plot, "The line that executes", ruleIn(reaction, "execute")),
     falseAnswerOf(plot),
     draft(`At ${timeText(at)}, the run breaks the rule "${plot.violation.checker}".`, "fatal", WEIGHTS.vital, plot.end),
   ]);
   return { label: "fatal", drafts, views: truthy([message]).map(({ view }) => view) };
+}
+
+/** Says so if a step follows votes of so few replicas that two such groups need not share a correct one. */
+function tooFewOf(plot: Plot, reaction: Reaction | null): Draft | null {
+  const vote = plot.causeOf(reaction);
+  if (reaction === null || !vote?.phase || plot.isProposalVote || !plot.protocol.toleratesLies) return null;
+  const size = sendersOf(plot.had(vote, reaction.replica, reaction.tick)).length;
+  const shared = 2 * size - plot.replicas;
+  if (size >= plot.quorum || shared > plot.plan.faults) return null;
+  const overlap = shared > 0 ? `can share only ${countText(shared)}, which can lie` : "need not share any";
+  const text = `That is less than a quorum: two groups of ${countText(size)} among ${countText(plot.replicas)} replicas ${overlap}.`;
+  return draft(text, "fatal", WEIGHTS.vital, plot.end);
 }
 
 /** The first answer that a client has accepted although only liars gave it. */

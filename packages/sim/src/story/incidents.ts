@@ -1,6 +1,6 @@
 import { distinct, range, runsOf, truthy } from "@bft/core";
 import { type Draft, draft, type Placed, WEIGHTS } from "./drafts.js";
-import { ids, idsDo, timeText } from "./names.js";
+import { ids, idsDo } from "./names.js";
 import type { Noted } from "./notes.js";
 import type { Plot } from "./plot.js";
 
@@ -47,10 +47,10 @@ function hasCrashed(plot: Plot, replica: number, until: number): boolean {
   return plot.events.some((each) => each.kind === "crashed" && each.replica === replica && each.tick <= until);
 }
 
-function healedText(plot: Plot, { at, tick, core }: Extract<Noted, { readonly kind: "healed" }>): string {
+function healedText(plot: Plot, { tick, core }: Extract<Noted, { readonly kind: "healed" }>): string {
   const down = range(plot.replicas).filter((id) => plot.isDown(id, tick));
   const rest = down.length === 0 ? "" : `, but ${ids(down)} ${down.length > 1 ? "are" : "is"} down`;
-  return `The faults end at ${timeText(at)}: all links between ${ids(core)} work${rest}.`;
+  return `The faults end: all links between ${ids(core)} work${rest}.`;
 }
 
 /** More crashes and restarts than this get a single sentence. */

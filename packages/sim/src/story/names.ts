@@ -1,4 +1,4 @@
-import { ascending, distinct, groupBy, isObject, listed, replicaList, truthy, viewName } from "@bft/core";
+import { ascending, distinct, groupBy, isObject, listed, replicaList, truthy, viewInEpoch, viewName } from "@bft/core";
 import { capital, operationsName } from "../account/words.js";
 import type { Fields } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
@@ -18,6 +18,12 @@ interface Mention {
   readonly seq: number | null;
 }
 
+/** A field that names a batch of the story. */
+export type Claim = Mention & { readonly name: string };
+
+/** Fields with these names say nothing beside another field for the same batch. */
+const BARE = ["batch", "digest"];
+
 /** Returns text such as `2`, `0, 1 and 3` or `nobody`. */
 export function ids(replicas: Iterable<number>): string {
   const all = ascending(new Set(replicas));
@@ -33,9 +39,37 @@ export function idsDo(replicas: readonly number[], verb: string): string {
   return `${ids(replicas)} ${verb}${distinct(replicas).length > 1 ? "" : "s"}`;
 }
 
+/** Returns text such as `7 s` or `12 h`. */
 export function timeText(ms: number): string {
-  if (ms < 10_000) return `${Math.round(ms)} ms`;
-  return ms < 10_000_000 ? `${Math.round(ms / 1000)} s` : `${Math.round(ms / 3_600_000)} h`;
+  const units = [
+    ["h", 3_600_000],
+    ["min", 60_000],
+    ["s", 1_000],
+  ] as const;
+  const [unit, size] = units.find(([, each]) => ms >= 2 * each) ?? ["ms", 1];
+  return `${Math.round(ms / size)} ${unit}`;
+}
+
+/** Bare numbers are replicas, so a story counts in words. */
+export function countText(count: number): string {
+  return ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"][count] ?? String(count);
+}
+
+/** The signed messages in a certificate. */
+export type Votes = Readonly<{ kind: string; signers: readonly number[] }>;
+
+function votesIn(value: unknown): Votes | null {
+  const votes = isObject(value) && Array.isArray(value["votes"]) ? value["votes"].filter(isObject) : [];
+  const message = votes[0]?.["message"];
+  const kind = isObject(message) ? message["kind"] : null;
+  return typeof kind === "string" ? { kind, signers: votes.map(({ from }) => Number(from)) } : null;
+}
+
+/** Like `votesIn`, but the certificate can also be a part of a record, or of a list of records. */
+export function votesWithin(value: unknown): Votes | null {
+  const items = [value].flat();
+  const parts = items.flatMap((item) => (isObject(item) ? [item, ...Object.values(item)] : []));
+  return truthy(parts.map(votesIn))[0] ?? null;
 }
 
 /** The words for the batches, views and values of one story. */
@@ -80,6 +114,12 @@ export class Names {
     if (all.length === this.#plot.replicas) return `All ${verb}`;
     const noun = all.every((id) => this.#plot.lies(id)) ? "liar" : "replica";
     return `${capital(noun)}${all.length > 1 ? "s" : ""} ${idsDo(all, verb)}`;
+  }
+
+  /** Returns text such as `leader 2`, `lying primary 0` or `replica 1`. */
+  replica(id: number, view: number): string {
+    const [isLeader, lies] = [this.#plot.leaderOf(view) === id, this.#plot.lies(id)];
+    return `${isLeader ? `${lies ? "lying " : ""}${this.#plot.protocol.words.primary}` : lies ? "liar" : "replica"} ${id}`;
   }
 
   /** The digest at the story's number: of the batch itself, or of the block that it extends. Null if unknown. */
@@ -138,35 +178,42 @@ export class Names {
     )?.[0];
   }
 
-  /** The fields that name a batch of the story, such as `locked/prepared "set x 1" of round 0`. */
-  claims(fields: Fields): readonly string[] {
-    const mentions = Object.entries(fields).flatMap(([name, value]) => {
+  /** The fields that name a batch of the story. A bare batch gets the view of a certificate for it. */
+  claimsIn(fields: Fields): readonly Claim[] {
+    const all = Object.entries(fields).flatMap(([name, value]) => {
       const mention = this.#mentionIn(value);
       const isOurs =
         mention !== null && (mention.seq === null ? this.batches.has(mention.digest) : mention.seq >= this.#plot.seq);
-      return isOurs ? [{ name, ...mention }] : [];
+      return isOurs ? [{ ...mention, name }] : [];
     });
-    // A bare batch usually belongs to a certificate for it.
-    const partnerOf = (one: Mention) =>
-      one.view !== null ? one : (mentions.findLast(({ digest, view }) => digest === one.digest && view !== null) ?? one);
-    const textOf = (one: Mention) => `${this.batch(one)}${one.view === null ? "" : ` of ${this.view(one.view)}`}`;
-    const groups = groupBy(mentions, (each) => textOf(partnerOf(each)));
-    return [...groups].map(([text, all]) => {
-      const names = all.map(({ name }) => name).filter((name) => name !== "batch" || all.length === 1);
-      return `${names.join("/")} ${(all[0].seq ?? 0) > this.#plot.seq ? "for " : ""}${text}`;
+    const partnerOf = (one: Claim) => all.findLast(({ digest, view }) => digest === one.digest && view !== null);
+    return all.map((one) => (one.view !== null ? one : { ...(partnerOf(one) ?? one), name: one.name }));
+  }
+
+  /** Returns texts such as `locked = prepared = "set x 1" of round 0`. */
+  claimTexts(claims: readonly Claim[]): readonly string[] {
+    const textOf = (one: Claim) => `${this.batch(one)}${one.view === null ? "" : ` of ${this.view(one.view)}`}`;
+    return [...groupBy(claims, textOf)].map(([text, all]) => {
+      const telling = all.filter(({ name }) => !BARE.includes(name));
+      return [...(telling.length > 0 ? telling : [all[0]]).map(({ name }) => name), text].join(" = ");
     });
   }
 
-  /** The claims, and all other fields that people can read and that aren't empty. */
-  details(fields: Fields): readonly string[] {
+  claims(fields: Fields): readonly string[] {
+    return this.claimTexts(this.claimsIn(fields));
+  }
+
+  /** The claims, and all other fields that people can read and that aren't empty. @param view that of their message */
+  details(fields: Fields, view: number | null = null): readonly string[] {
     const others = Object.entries(fields).map(([name, value]) => {
       if (value === true) return name;
-      if (typeof value === "number") return value >= 0 && `${name} ${value}`;
-      if (typeof value === "string") return value.length <= TEXT_MAX && value !== "" && `${name} ${value}`;
+      if (typeof value === "number") return value >= 0 && `${name} = ${value}`;
+      if (typeof value === "string") return value.length <= TEXT_MAX && value !== "" && `${name} = ${value}`;
       if (Array.isArray(value)) return this.#listText(name, value);
-      const votes = isObject(value) && this.#mentionIn(value) === null && !("digest" in value) ? value["votes"] : null;
-      const signers = Array.isArray(votes) ? votes.flatMap((vote) => (isObject(vote) ? Number(vote["from"]) : [])) : [];
-      return signers.length > 0 && `the ${name} of ${ids(signers)}`;
+      if (!isObject(value) || this.#mentionIn(value) !== null || "digest" in value) return false;
+      const [votes, own] = [votesIn(value), this.#plot.reader.viewIn(value)];
+      const isOther = own !== null && view !== null && own !== viewInEpoch(view);
+      return votes && `the signed ${votes.kind} of ${ids(votes.signers)}${isOther ? ` for ${this.view(own)}` : ""}`;
     });
     return [...this.claims(fields), ...truthy(others)];
   }

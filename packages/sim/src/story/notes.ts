@@ -25,6 +25,8 @@ export interface Reaction extends Moment {
   readonly calls: readonly RuleCall[];
   /** The replica's memory after the step, if the protocol shows it. */
   readonly remembered: Fields | undefined;
+  /** Where the replica stands after the step. Unknown for programs. */
+  readonly place: Readonly<{ seq: number; view: number; leader: number | null }> | undefined;
 }
 
 /** A message from a replica, however often it was sent or forwarded. Its moment is that of the first time. */

@@ -7,6 +7,7 @@ import type { Execution, Fields, Letter, Noted, Reaction } from "./notes.js";
 import { operationsOf, Reader, type Saying } from "./reading.js";
 import type { Recording } from "./record.js";
 import { sayingsOf } from "./reports.js";
+import type { RuleCall } from "./story.js";
 
 /** A message that belongs to the story. If it names no view, `view` is the latest one of its sender. */
 export type Message = Letter & Omit<Saying, "view"> & { readonly view: number };
@@ -38,6 +39,10 @@ export class Plot {
   readonly executions: readonly Execution[];
   /** In the order in which they were sent. In a chain, they include those about later blocks. */
   readonly messages: readonly Message[];
+  readonly lastReads: ReadonlyMap<number, RuleCall | undefined>;
+  /** The views with a proposal for any number. */
+  readonly #proposed = new Set<number>();
+  readonly #places: ReadonlyMap<number | undefined, readonly Reaction[]>;
   readonly #byLetter = new Map<Letter["signed"], Message>();
   readonly #sent: ReadonlyMap<number, readonly Message[]>;
   readonly #alike: ReadonlyMap<string, readonly Message[]>;
@@ -78,6 +83,9 @@ export class Plot {
     this.quorum = quorum;
     this.isProposalVote = proposalIsVote && protocol.hasSecretViews !== true;
     this.correct = without(range(replicas), ...this.liars);
+    this.lastReads = recording.lastReads;
+    const here = this.reactions.filter(({ place, replica }) => place?.seq === this.seq && !this.lies(replica));
+    this.#places = groupBy(here, ({ place }) => place?.view);
     this.reader = new Reader(this.protocol, replicas);
     const before = executions.find(({ seq }) => seq === this.seq - 1)?.tick ?? 0;
     this.messages = this.#select(until(recording.letters), before);
@@ -101,10 +109,13 @@ export class Plot {
     const read = ({ program, signed, to }: Letter) =>
       program ? ofProgram(program) : this.reader.read(signed, this.seq, [...to][0]);
     const all = letters.flatMap((letter): Message[] => {
-      const said = letter.from < this.replicas && read(letter);
+      // A liar's machine also hears itself when the liar sends nothing.
+      const isUnsent = this.liars.includes(letter.from) && [...letter.to].every((id) => id === letter.from);
+      const said = letter.from < this.replicas && !isUnsent && read(letter);
       if (!said || this.#isProof(letter, said) || (said.view === null && said.seq === null)) return [];
       const view = said.view ?? latest.get(letter.from) ?? 0;
       latest.set(letter.from, view);
+      if (said.phase === 0) this.#proposed.add(view);
       return [{ ...letter, ...said, view }];
     });
     const ofCorrect = all.filter(({ from }) => !this.liars.includes(from));
@@ -141,6 +152,25 @@ export class Plot {
     return this.liars.includes(replica);
   }
 
+  /** The leader of a view, if all correct replicas that were in it have named the same one. */
+  leaderOf(view: number): number | null {
+    const named = distinct((this.#places.get(view) ?? []).flatMap(({ place }) => place?.leader ?? []));
+    return named.length === 1 ? (named[0] ?? null) : null;
+  }
+
+  /** False if the run has no proposal at all, because the protocol might not say which messages are proposals. */
+  lacksProposal(view: number): boolean {
+    return this.#proposed.size > 0 && !this.#proposed.has(view);
+  }
+
+  /** The steps of the story in which a replica has assigned another value to a field of its memory. */
+  changesOf(replica: number, field: string): readonly Reaction[] {
+    const own = this.reactions.filter((each) => each.replica === replica);
+    return own.filter(
+      ({ tick, remembered }, i) => tick >= this.beginning && remembered?.[field] !== own[i - 1]?.remembered?.[field],
+    );
+  }
+
   /** The message that has caused a reaction, if it belongs to the story. */
   causeOf(reaction: Reaction | null): Message | undefined {
     const cause = reaction?.cause;
@@ -149,6 +179,11 @@ export class Plot {
 
   sentBy(replica: number): readonly Message[] {
     return this.#sent.get(replica) ?? [];
+  }
+
+  /** The end of the faults. */
+  get healed(): Noted | undefined {
+    return this.events.findLast(({ kind }) => kind === "healed");
   }
 
   /** The tick of the story's first message. Earlier faults belong to other numbers. */

@@ -94,7 +94,7 @@ export class Reader {
       case "view-change":
         return { view: statement.newView, details: { prepared: about(statement.prepared) } };
       case "new-view": {
-        const votes = statement.viewChanges.map(({ replica }) => ({ from: replica }));
+        const votes = statement.viewChanges.map(({ replica }) => ({ from: replica, message: { kind: "view-change" } }));
         const digest = about(statement.prePrepares)?.digest ?? null;
         return { view: statement.view, digest, details: { "view-changes": { votes } }, ...(digest && { seq, phase: 0 }) };
       }
@@ -138,9 +138,9 @@ export class Reader {
       const decoded = this.#protocol.codec.decode(payloads[0] ?? new Uint8Array());
       const isReadable = decoded.ok && decoded.message.kind === "own" && depth < DEPTH_MAX;
       const first = isReadable ? this.#fieldsOf(decoded.message as ProtocolMessage, depth + 1) : {};
-      const same = this.#protocol.plain?.certificates[name]?.same ?? [];
+      const { same = [], of: kind } = this.#protocol.plain?.certificates[name] ?? {};
       const common = Object.entries(first).filter(([field]) => same.includes(field));
-      return { ...Object.fromEntries(common), votes: votes.map(({ signer }) => ({ from: signer })) };
+      return { ...Object.fromEntries(common), votes: votes.map(({ signer }) => ({ from: signer, message: { kind } })) };
     };
     const revived = (value: unknown, level: number): unknown => {
       if (typeof value !== "object" || value === null) return value;

@@ -10,6 +10,8 @@ export interface Story {
   readonly batches: readonly string[];
   readonly scenes: readonly Scene[];
   readonly violation: Violation;
+  /** `violation.what` with the story's names in place of digests, and with long waits in larger units. */
+  readonly verdict: string;
 }
 
 export interface Scene {
@@ -40,7 +42,7 @@ export interface Arrow {
 }
 
 export interface Card {
-  /** The latest view about which the replica has sent something, such as `round 2`. */
+  /** The latest view about which the replica has sent something, such as `round 2`, or `round 2, proposer`. */
   readonly view: string | null;
   readonly remembers: readonly string[];
   /** The name of the batch that it has executed at the story's sequence number. */
@@ -55,13 +57,17 @@ export interface Rule {
   readonly code: string;
 }
 
-/** A protocol's code has called `tell` or `execute`. */
+/** A protocol's code has told a message, executed a batch, or used a field of its memory. */
 export interface RuleCall {
-  /** The kind of the message, or null for `execute`. */
-  readonly kind: string | null;
+  readonly did: "tell" | "execute" | "write" | "read";
+  /** The kind of the message, or the name of the field. Empty for `execute`. */
+  readonly name: string;
   /** Slow the first time for each place. Null if the source is unknown. */
   rule(): Rule | null;
 }
 
-/** Returns the calls since the previous time. The driver provides it, because this package cannot read files. */
-export type RuleCalls = () => readonly RuleCall[];
+/**
+ * Returns the calls since the previous time. The driver provides it, because this package cannot read files.
+ * A `read` counts only if nothing follows it. Reads are slow to watch, so `wantsReads` is for the next step only.
+ */
+export type RuleCalls = (wantsReads: boolean) => readonly RuleCall[];

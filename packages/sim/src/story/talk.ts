@@ -1,8 +1,9 @@
-import { distinct, FAILED, groupBy, listed, truthy } from "@bft/core";
+import { distinct, FAILED, groupBy, listed, truthy, without } from "@bft/core";
+import { capital } from "../account/words.js";
 import { arrowsOf, type Draft, draft, WEIGHTS } from "./drafts.js";
-import { ids, idsDo, type Names, sendersOf } from "./names.js";
+import { countText, ids, idsDo, type Names, sendersOf, votesWithin } from "./names.js";
 import type { Message, Plot } from "./plot.js";
-import { UNKNOWN } from "./reading.js";
+import { NIL, UNKNOWN } from "./reading.js";
 
 // The sentences about the messages of one view: who said what, and who heard it.
 
@@ -14,42 +15,88 @@ export function talkOf(plot: Plot, names: Names, inView: readonly Message[]): re
     // What a liar has said in vain only matters if nothing else was said.
     const isInVain = ({ from, taken }: Message) => plot.lies(from) && !plot.correct.some((id) => taken.has(id));
     const effective = all.filter((each) => !isInVain(each) || (each.isHonest && each.phase !== 0));
-    const messages = effective.length > 0 ? effective : all;
+    const messages = effective.length > 0 ? forLeader(plot, effective) : all;
     const first = messages[0] ?? all[0];
-    const versions = [...groupBy(messages, (each) => `${names.kindFor(each)} ${extrasOf(names, each)}`).values()];
+    const versions = versionsOf(plot, names, messages);
     const isProposal = first.phase === 0;
     const said = saidText(plot, names, versions);
-    const told =
-      versions.length > 1 ? said : isProposal ? said + basisText(plot, first, inView) : withIt(plot, names, said, inView);
-    const heard = isProposal ? reachText(plot, messages) : countText(plot, names, messages);
-    const text = `${truthy([told, liesText(plot, names, messages), heard, refusalText(plot, messages)]).join("; ")}.`;
-    const isLie = messages.some((each) => plot.lies(each.from) && (!each.isHonest || isTwoFaced(each, versions)));
+    const told = versions.length === 1 && isProposal ? said + basisText(plot, first, inView) : said;
+    const heard = isProposal ? reachText(plot, messages) : tallyText(plot, names, messages);
+    const text = `${truthy([told, programLiesText(messages), heard, refusalText(plot, messages)]).join("; ")}.`;
+    // A script's message that equals those of correct replicas is no lie.
+    const isOdd = ({ all }: Version) => all.every(({ from }) => plot.lies(from)) && all.some(({ isHonest }) => !isHonest);
+    const isLie = versions.some(isOdd) || messages.some((each) => plot.lies(each.from) && isTwoFaced(each, versions));
     const hasClaims = messages.some(({ details }) => names.claims(details).length > 0);
     const isMany = first.phase !== null && messages.length + plot.liars.length >= plot.quorum;
     const isTelling = isMany || isProposal || hasClaims || heard !== "" || (isLie && versions.length > 1);
     const weight = isTelling ? WEIGHTS.telling : first.digest === null ? WEIGHTS.routine : WEIGHTS.usual;
     // Liars can vote before there is anything to vote for. A scripted proposal has the tick of the first vote for it.
     const { tick } = messages.find(({ from, phase }) => phase === null || !plot.lies(from)) ?? first;
-    return draft(text, isLie ? "lie" : "plain", weight, isProposal ? tick - 0.25 : tick, arrowsOf(plot, names, messages));
+    const arrows = arrowsOf(plot, names, messages);
+    return { ...draft(text, isLie ? "lie" : "plain", weight, isProposal ? tick - 0.25 : tick, arrows), sent: messages };
   });
 }
 
-/** Votes for the only block of their view don't repeat its long name. */
-function withIt(plot: Plot, names: Names, said: string, inView: readonly Message[]): string {
-  const [block, other] = inView.filter(({ phase }) => phase === 0);
-  const isLong = block !== undefined && other === undefined && block.seq !== plot.seq;
-  return isLong ? said.replace(names.kindFor({ ...block, kind: "" }), " for it") : said;
+/** If a liar tells each replica something else about the past, what it tells the leader matters most. */
+function forLeader(plot: Plot, messages: readonly Message[]): readonly Message[] {
+  const isHeard = ({ view, taken }: Message) => taken.has(plot.leaderOf(view) ?? -1);
+  const isAside = (one: Message) =>
+    plot.lies(one.from) &&
+    one.phase === null &&
+    !isHeard(one) &&
+    messages.some((each) => each.from === one.from && isHeard(each));
+  return messages.filter((each) => !isAside(each));
 }
 
-type Version = readonly [Message, ...Message[]];
+/** Messages that say the same. `note` says what is wrong with them. */
+type Version = Readonly<{ all: readonly [Message, ...Message[]]; note: string }>;
+
+/** The versions of correct replicas come first, so that a lie follows what it contradicts. */
+function versionsOf(plot: Plot, names: Names, messages: readonly Message[]): readonly Version[] {
+  const contentOf = (each: Message) => `${names.kindFor(each)} ${extrasOf(plot, names, each)}`;
+  const keyed = messages.map((message) => {
+    const own = messages.filter(({ from }) => from === message.from);
+    // If a liar says several things, the sentence already shows that it lies.
+    const isSingle = distinct(own.map(contentOf)).length === 1;
+    const note = (plot.lies(message.from) && isSingle && noteOn(plot, names, message, messages)) || "";
+    const isApart = note !== "" || (plot.lies(message.from) && !isSingle && message.phase === null);
+    return { message, note, isApart };
+  });
+  const groups = groupBy(
+    keyed.toSorted((a, b) => Number(a.isApart) - Number(b.isApart)),
+    ({ message, note, isApart }) => `${contentOf(message)} ${isApart} ${note}`,
+  );
+  return [...groups.values()].map(([first, ...rest]) => ({
+    all: [first.message, ...rest.map(({ message }) => message)],
+    note: first.note,
+  }));
+}
 
 function isTwoFaced({ from }: Message, versions: readonly Version[]): boolean {
-  return versions.filter((version) => version.some((each) => each.from === from)).length > 1;
+  return versions.filter(({ all }) => all.some((each) => each.from === from)).length > 1;
 }
 
-function extrasOf(names: Names, { details }: Message): string {
-  const carried = names.details(details);
+function extrasOf(plot: Plot, names: Names, { details, phase, view }: Message): string {
+  const isVote = (phase ?? 0) > 0 && plot.protocol.usesRuntime === true;
+  const isReport = phase === null && names.claimsIn(details).length > 0;
+  // The numbers in a vote only describe its block. In a report, a quorum of timeouts only opens the view.
+  const isNoise = (name: string, value: unknown) =>
+    isVote
+      ? typeof value === "number"
+      : isReport &&
+        names.claimsIn({ [name]: value }).length === 0 &&
+        (votesWithin(value)?.signers.length ?? 0) >= plot.quorum &&
+        !Array.isArray(value);
+  const shown = Object.entries(details).filter(([name, value]) => !isNoise(name, value));
+  const carried = names.details(Object.fromEntries(shown), view);
   return carried.length === 0 ? "" : ` with ${carried.join(", ")}`;
+}
+
+function noteOn(plot: Plot, names: Names, message: Message, others: readonly Message[]): string | null {
+  const truth = truthOf(plot, names, message);
+  if (truth !== null) return ` (a lie: the truth is ${truth})`;
+  const vote = omittedVote(plot, names, message, others);
+  return vote === undefined ? null : ` (it omits its ${names.kindFor(vote)} of ${names.view(vote.view)})`;
 }
 
 /** What the liar's own machine wanted to say instead, if the message replaces one. */
@@ -67,53 +114,64 @@ function truthOf(plot: Plot, names: Names, message: Message): string | null {
   return hidden.join(", ") || null;
 }
 
-function liesText(plot: Plot, names: Names, messages: readonly Message[]): string {
-  // If a liar says several things, the sentence already shows that it lies.
-  const singles = [...groupBy(messages, ({ from }) => from).values()].flatMap((all) => (all.length === 1 ? all : []));
-  const lies = singles.flatMap((each) => truthy([truthOf(plot, names, each)]).map((truth) => ({ from: each.from, truth })));
-  const byTruth = [...groupBy(lies, ({ truth }) => truth)];
-  const named = [
-    ...groupBy(
-      messages.filter(({ program }) => program?.lie),
-      ({ program }) => program?.lie,
-    ),
-  ];
-  return [
-    ...byTruth.map(([truth, all]) => `${idsDo(sendersOf(all), "lie")}: the truth is ${truth}`),
-    ...named.slice(0, 2).map(([lie, all]) => `${idsDo(sendersOf(all), "lie")} (${lie})`),
-  ].join("; ");
+/** A scripted liar has no truth. But it can leave out its latest vote, which correct replicas report. */
+function omittedVote(plot: Plot, names: Names, message: Message, others: readonly Message[]): Message | undefined {
+  const vote = plot
+    .sentBy(message.from)
+    .findLast(({ phase, view, tick }) => (phase ?? 0) > 0 && view < message.view && tick <= message.tick);
+  if (message.phase !== null || message.isHonest || vote === undefined) return undefined;
+  const reports = ({ details }: Message) =>
+    names.claimsIn(details).some(({ digest, view }) => digest === vote.digest && view === vote.view);
+  const isHidden = names.claimsIn(message.details).every(({ view }) => view !== null && view < vote.view);
+  return isHidden && others.some((each) => !plot.lies(each.from) && reports(each)) ? vote : undefined;
+}
+
+function programLiesText(messages: readonly Message[]): string {
+  const lies = groupBy(
+    messages.filter(({ program }) => program?.lie),
+    ({ program }) => program?.lie,
+  );
+  return [...lies]
+    .slice(0, 2)
+    .map(([lie, all]) => `${idsDo(sendersOf(all), "lie")} (${lie})`)
+    .join("; ");
 }
 
 function saidText(plot: Plot, names: Names, versions: readonly Version[]): string {
-  const toText = (version: Version) => {
-    const to = distinct(version.flatMap((each) => [...each.to]));
-    const isToAll = version.every((each) => each.to.size >= plot.replicas - 1);
-    return isToAll || (to.length >= plot.replicas - 1 && version.length > 1) ? "" : ` to ${ids(to)}`;
+  const toText = ({ all }: Version) => {
+    const to = distinct(all.flatMap((each) => [...each.to]));
+    const isToAll = all.every((each) => each.to.size >= plot.replicas - 1);
+    return isToAll || (to.length >= plot.replicas - 1 && all.length > 1) ? "" : ` to ${ids(to)}`;
   };
   const [only, second] = versions as [Version, ...Version[]];
-  const [{ kind, digest }] = only;
+  const [sample] = only.all;
+  const { kind, digest, phase, from, view } = sample;
+  const senders = sendersOf(versions.flatMap(({ all }) => all));
+  const subject =
+    phase === 0 && senders.length === 1 ? `${capital(names.replica(from, view))} sends` : names.subject(senders, "send");
   if (second === undefined)
-    return `${names.subject(sendersOf(only), "send")} ${names.kindFor(only[0])}${extrasOf(names, only[0])}${toText(only)}`;
-  const isSameBatch = versions.every(([each]) => names.kindFor(each) === names.kindFor(only[0]));
+    return `${subject} ${names.kindFor(sample)}${extrasOf(plot, names, sample)}${toText(only)}${only.note}`;
+  const isSameBatch = versions.every(({ all }) => names.kindFor(all[0]) === names.kindFor(sample));
   const isSameTo = distinct(versions.map(toText)).length === 1;
-  const senders = sendersOf(versions.flat());
-  const whoIn = (version: Version) =>
-    `${version.length === 1 && plot.lies(version[0].from) ? "liar " : ""}${ids(sendersOf(version))}`;
+  const whoIn = (some: readonly number[]) =>
+    `${some.every((id) => plot.lies(id)) ? `liar${some.length > 1 ? "s" : ""} ` : ""}${ids(some)}`;
   const parts = versions.slice(0, VERSIONS_MAX).map((version) => {
-    const [first] = version;
+    const [first] = version.all;
     const batch = isSameBatch ? "" : names.kindFor(first).slice(kind.length);
-    const content = `${batch}${extrasOf(names, first)}` || " with nothing";
-    const isCopy = version.length === 1 && first.reaction?.isCopy === true;
-    const who = isCopy ? ` the second copy of ${first.from}` : senders.length > 1 ? ` ${whoIn(version)}` : "";
-    return `${who}${content}${isSameTo ? "" : toText(version)}`.trimStart();
+    const content = `${batch}${extrasOf(plot, names, first)}` || " with nothing";
+    const isCopy = version.all.length === 1 && first.reaction?.isCopy === true;
+    const who = isCopy ? ` the second copy of ${first.from}` : senders.length > 1 ? ` ${whoIn(sendersOf(version.all))}` : "";
+    // A liar's word about the past is rarely sent to all, and who else gets it hardly matters.
+    const isToLeader = phase === null && plot.lies(first.from) && first.taken.has(plot.leaderOf(view) ?? -1);
+    return `${who}${content}${isSameTo || isToLeader ? "" : toText(version)}${version.note}`.trimStart();
   });
-  const more = versions.length > VERSIONS_MAX ? [`${versions.length - VERSIONS_MAX} more versions`] : [];
-  const what = isSameBatch && digest !== null ? names.kindFor(only[0]) : kind;
-  return `${names.subject(senders, "send")} ${what}${isSameTo ? toText(only) : ""}: ${[...parts, ...more].join("; ")}`;
+  const more = versions.length > VERSIONS_MAX ? [`${countText(versions.length - VERSIONS_MAX)} more`] : [];
+  const what = isSameBatch && digest !== null ? names.kindFor(sample) : kind;
+  return `${subject} ${what}${isSameTo ? toText(only) : ""}: ${[...parts, ...more].join("; ")}`;
 }
 
 /** If a proposal doesn't show the messages on which it rests, this names those that its sender had. */
-function basisText(plot: Plot, proposal: Message, inView: readonly Message[]): string {
+export function basisText(plot: Plot, proposal: Message, inView: readonly Message[]): string {
   const isShown = Object.values(proposal.details).some(
     (each) => each instanceof Object && "votes" in each && !("digest" in each),
   );
@@ -150,28 +208,32 @@ function reachText(plot: Plot, proposals: readonly Message[]): string {
   return missed.length === 0 ? "" : `it doesn't reach ${ids(missed)}${inTime(plot, proposals, missed)}`;
 }
 
-/** Who gets how many of the votes for each batch that could have a quorum. Empty if all get all. */
-function countText(plot: Plot, names: Names, messages: readonly Message[]): string {
+/** Who gets a quorum of the votes for each batch that could have one. Empty if all get all. */
+function tallyText(plot: Plot, names: Names, messages: readonly Message[]): string {
   if (messages.some((each) => isOnItsWay(plot, each) || each.digest === UNKNOWN)) return "";
   const ballots = [...groupBy(messages, (each) => names.kindFor(each)).values()];
   const texts = ballots.map((votes) => {
     const [first] = votes;
+    if (first.digest === NIL || (first.digest === null && first.phase === null)) return "";
     const sent = sendersOf(votes).length;
     // A leader's proposal can count as its vote.
     const enough = plot.quorum - (first.phase === 1 && plot.isProposalVote ? 1 : 0);
     const receivers = plot.correct.filter((id) => votes.some(({ to }) => to.has(id)) && !plot.isDown(id, first.tick));
     const countAt = (id: number) => sendersOf(votes.filter((each) => plot.isInTime(each, id))).length;
-    const most = Math.max(0, ...receivers.map(countAt));
     if (sent < enough || receivers.every((id) => countAt(id) === sent)) return "";
-    if (most >= enough && (first.digest === null || receivers.length === 1)) return "";
-    const which = ballots.length > 1 ? names.kindFor(first).slice(first.kind.length) : "";
-    const when = inTime(plot, votes, receivers);
-    if (most < enough)
-      return `${idsDo(receivers, "get")} ${receivers.length > 1 ? "at most" : "only"} ${most} of them${which}${when}`;
-    const groups = [...groupBy(receivers, countAt)].filter(([count]) => count >= enough).sort(([a], [b]) => b - a);
-    const parts = groups.map(([count, some]) => `${idsDo(some, "get")} ${count === sent ? `all ${count}` : `${count} of them`}`);
     const few = receivers.filter((id) => countAt(id) < enough);
-    return truthy([`${parts.join(", ")}${which}${when}`, few.length > 0 && `${idsDo(few, "get")} too few`]).join(", but ");
+    const which = `${ballots.length > 1 ? names.kindFor(first).slice(first.kind.length) : ""}${inTime(plot, votes, receivers)}`;
+    if (few.length === receivers.length) return `${idsDo(few, "get")} no quorum of them${which}`;
+    if (first.digest === null || receivers.length === 1) return "";
+    const shareAt = (id: number) => (countAt(id) === plot.replicas ? `all ${countText(sent)}` : "a quorum");
+    const groups = groupBy(
+      without(receivers, ...few).sort((a, b) => countAt(b) - countAt(a)),
+      shareAt,
+    );
+    const parts = [...groups].map(([share, some]) => `${idsDo(some, "get")} ${share}`);
+    const rest = few.length > 0 && `${ids(few)} ${few.length > 1 ? "don't" : "doesn't"}`;
+    const lacking = groups.has("a quorum") ? rest : few.length > 0 && `${idsDo(few, "get")} no quorum`;
+    return truthy([`${parts.join(", ")}${which}`, lacking]).join(", but ");
   });
   return truthy(texts).join("; ");
 }

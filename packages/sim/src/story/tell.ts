@@ -5,7 +5,8 @@ import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
 import { type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import { fatalOf } from "./fatal.js";
-import { ids, Names } from "./names.js";
+import { glossaryOf } from "./glossary.js";
+import { ids, Names, timeText } from "./names.js";
 import { Plot } from "./plot.js";
 import { Recording } from "./record.js";
 import { rowsOf } from "./rows.js";
@@ -27,17 +28,28 @@ export function storyFrom(plan: Plan, recording: Recording, violation: Violation
   const plot = new Plot(plan, recording, violation);
   const names = new Names(plot);
   const ending = violation.checker === "liveness" ? stuckOf(plot, names) : fatalOf(plot, names);
-  let tick = 0;
+  let moments: readonly Moment[] = range(plot.replicas).map(() => ({ tick: 0, view: -1 }));
   const scenes = shortened(plot, names, ending).map(({ label, drafts }) => ({
     label,
-    beats: drafts.map(({ text, tone, arrows, tick: own }): Beat => {
-      // Views can overlap in time, but the picture never goes back.
-      tick = Math.max(tick, own);
-      return { text, tone, arrows, cards: range(plot.replicas).map((id) => cardOf(plot, names, id, tick)) };
+    beats: drafts.map((each): Beat => {
+      moments = moments.map((before, id) => momentOf(plot, each, id, before));
+      const { text, tone, arrows } = each;
+      return { text, tone, arrows, cards: moments.map((moment, id) => cardOf(plot, names, id, moment)) };
     }),
   }));
   const { replicas, liars, protocol } = plot;
-  return { title: protocol.title, replicas, liars, batches: [...names.batches.values()], scenes, violation };
+  const verdict = verdictOf(plot, names);
+  return { title: protocol.title, replicas, liars, batches: [...names.batches.values()], scenes, violation, verdict };
+}
+
+function verdictOf({ violation: { checker, what }, reader }: Plot, names: Names): string {
+  const digests = [...names.batches.keys(), ...reader.batches.keys()];
+  const named = what.replace(/\b([0-9a-f]{8})…/g, (whole, start: string) => {
+    const digest = digests.find((each) => each.startsWith(start));
+    return digest === undefined ? whole : (names.batches.get(digest) ?? names.content(digest));
+  });
+  // Other checkers compare times, which must stay exact.
+  return checker === "liveness" ? named.replace(/\b(\d+(?:\.\d+)?) ms\b/g, (_, ms: string) => timeText(Number(ms))) : named;
 }
 
 type Drafted = Readonly<{ label: string; drafts: readonly Draft[] }>;
@@ -68,6 +80,7 @@ function shortened(plot: Plot, names: Names, ending: Ending): readonly Drafted[]
   // Views that only repeat earlier ones are tedious, even if they fit.
   for (const run of runsOf(chapters, ([first], each) => Math.max(first.weight, each.weight) <= usual))
     if (run.length > 2) for (const each of run.slice(1)) folded.add(each);
+  const glossary = glossaryOf(plot, names);
   const summaries = new Map<string, readonly Draft[]>();
   const sceneOf = (run: readonly [Chapter, ...Chapter[]]): Drafted => {
     const [first, last = first] = [run[0], run.at(-1)];
@@ -81,7 +94,7 @@ function shortened(plot: Plot, names: Names, ending: Ending): readonly Drafted[]
     const all = [...runsOf(chapters, ([first], each) => folded.has(first) && folded.has(each)).map(sceneOf), ending];
     const kept = all.map(({ label, drafts }) => ({ label, drafts: drafts.filter((each) => !omitted.has(each)) }));
     const body = kept.filter(({ drafts }) => drafts.length > 0);
-    return [{ label: "", drafts: opening(plot, names, body) }, ...body];
+    return [{ label: "", drafts: opening(plot, names, body, glossary) }, ...body];
   };
   const light = [routine, usual].flatMap((weight) => [...omit(weight), ...fold(weight), skip]);
   for (const cut of [...light, ...fold(telling), skip, ...omit(telling)]) {
@@ -91,26 +104,25 @@ function shortened(plot: Plot, names: Names, ending: Ending): readonly Drafted[]
   return scenes();
 }
 
-/** The cluster, its liars, and the names of the batches that `scenes` mention. */
-function opening(plot: Plot, names: Names, scenes: readonly Drafted[]): readonly Draft[] {
+/** The cluster, its liars, and the batches and fields that `scenes` mention. */
+function opening(plot: Plot, names: Names, scenes: readonly Drafted[], glossary: (told: string) => string): readonly Draft[] {
   const { protocol, replicas, quorum, violation } = plot;
   const cluster = `${protocol.title}, ${names.seq()}: ${replicas} replicas, a quorum is ${quorum}.`;
   const tick = plot.beginning - 1;
   const down = range(replicas).filter((id) => plot.isDown(id, tick));
   const told = scenes.flatMap(({ drafts }) => drafts.map(({ text }) => text.replace(/"[^"]*"/g, ""))).join(" ");
-  const legend = [...names.batches].flatMap(([digest, name]) => {
-    const short =
-      violation.what.includes(digest.slice(0, 8)) && names.content(digest) !== digest.slice(0, 8) && `${digest.slice(0, 8)}…`;
-    if (!names.hasLetters) return short ? `${name} is ${short}` : [];
-    return short || new RegExp(`\\b${name}\\b`).test(told)
-      ? `${name} is ${names.content(digest)}${short ? ` (${short})` : ""}`
-      : [];
-  });
+  const isTold = (digest: string, name: string) =>
+    violation.what.includes(digest.slice(0, 8)) || new RegExp(`\\b${name}\\b`).test(told);
+  const legend = [...names.batches].flatMap(([digest, name]) =>
+    names.hasLetters && isTold(digest, name) ? `${name} is ${names.content(digest)}` : [],
+  );
+  const fields = glossary(told);
   return truthy([
     draft(cluster, "plain", WEIGHTS.vital, 0),
     draft(liarsText(plot), plot.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
     down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
     legend.length > 0 && draft(`${capital(legend.join(", "))}.`, "plain", WEIGHTS.vital, 0),
+    fields !== "" && draft(fields, "plain", WEIGHTS.vital, 0),
   ]);
 }
 
@@ -127,19 +139,33 @@ function liarsText({ plan, liars, messages }: Plot): string {
     liars.toSorted((a, b) => a - b),
     ([first], id) => waysOf(first) === waysOf(id),
   );
-  const parts = groups.map(
-    (some) => `${ids(some)} ${some.length > 1 ? "lie" : "lies"}${waysOf(some[0]) && ` (${waysOf(some[0])})`}`,
-  );
+  const parts = groups.map((some) => {
+    const ways = waysOf(some[0]);
+    if (ways === "silent") return `${ids(some)} ${some.length > 1 ? "are" : "is"} faulty (silent)`;
+    return `${ids(some)} ${some.length > 1 ? "lie" : "lies"}${ways && ` (${ways})`}`;
+  });
   return parts.length === 0 ? "No replica lies." : `Replica${(groups[0]?.length ?? 0) > 1 ? "s" : ""} ${listed(parts)}.`;
 }
 
-function cardOf(plot: Plot, names: Names, replica: number, tick: number): Card {
-  const view = plot.sentBy(replica).findLast((each) => each.tick <= tick)?.view;
+/** The time at which the picture shows a replica. `view` is -1 until it has sent something. */
+type Moment = Readonly<{ tick: number; view: number }>;
+
+/** Views can overlap in time, but the picture never goes back. */
+function momentOf(plot: Plot, { tick: told, sent = [] }: Draft, replica: number, before: Moment): Moment {
+  const own = sent.find(({ from }) => from === replica);
+  // A report shows the memory before its step, in which the replica can also have voted.
+  const tick = Math.max(before.tick, own === undefined ? told : own.phase === null ? own.tick - 1 : Math.max(told, own.tick));
+  const latest = plot.sentBy(replica).findLast((each) => each.tick <= tick);
+  return { tick, view: Math.max(before.view, latest?.view ?? -1, own?.view ?? -1) };
+}
+
+function cardOf(plot: Plot, names: Names, replica: number, { tick, view }: Moment): Card {
   const execution = plot.executions.find((each) => each.replica === replica && each.tick <= tick);
   const isShown = !plot.lies(replica) && execution === undefined;
   return {
-    view: view === undefined ? null : names.view(view),
-    remembers: isShown ? names.claims(names.memory(replica, tick)) : [],
+    view: view < 0 ? null : truthy([names.view(view), plot.leaderOf(view) === replica && plot.protocol.words.primary]).join(", "),
+    // A card has room for only one of several fields with the same value.
+    remembers: isShown ? names.claims(names.memory(replica, tick)).map((claim) => claim.replace(/^(\w+ = )(\w+ = )+/, "$1")) : [],
     executed: names.batches.get(execution?.digest ?? "") ?? null,
     isDown: plot.isDown(replica, tick),
   };

@@ -1,7 +1,8 @@
 import { ascending, distinct, getOrCreate, groupBy, listed, truthy } from "@bft/core";
+import { capital } from "../account/words.js";
 import { arrowsOf, type Draft, draft, type Placed, WEIGHTS } from "./drafts.js";
 import { incidentsOf, merged } from "./incidents.js";
-import { ids, idsDo, type Names, sendersOf } from "./names.js";
+import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";
 import type { Execution } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { NIL, UNKNOWN } from "./reading.js";
@@ -26,7 +27,11 @@ export function chaptersOf(plot: Plot, names: Names, vital: readonly number[]): 
   return views.map((view) => {
     const inView = messages.get(view) ?? [];
     const memories = memoriesAfter(plot, names, view, remembered);
-    const drafts = [...talkOf(plot, names, inView), ...merged(others.get(view) ?? [])].sort((a, b) => a.tick - b.tick);
+    // In the views that the ending refers to, even a timeout can be the cause.
+    const least = vital.includes(view) ? WEIGHTS.telling : WEIGHTS.routine;
+    const talk = talkOf(plot, names, inView).map((each) => ({ ...each, weight: Math.max(each.weight, least) }));
+    const drafts = truthy([...talk, idleLeaderOf(plot, names, view, talk), ...merged(others.get(view) ?? [])]);
+    drafts.sort((a, b) => a.tick - b.tick);
     const votes = inView.filter(({ from, digest }) => digest !== null && !plot.lies(from));
     const firsts = votes.map((each) => `${each.kind} ${names.root(each)}`).filter((each) => !told.has(each));
     for (const each of firsts) told.add(each);
@@ -36,6 +41,15 @@ export function chaptersOf(plot: Plot, names: Names, vital: readonly number[]): 
     const weight = isVital ? WEIGHTS.vital : isTelling ? WEIGHTS.telling : usual;
     return { view, messages: inView, drafts: [...drafts, ...memories], weight };
   });
+}
+
+/** Names the leader of a view that has ended without a proposal. */
+function idleLeaderOf(plot: Plot, names: Names, view: number, talk: readonly Draft[]): Draft | null {
+  const leader = plot.leaderOf(view);
+  const isOver = plot.correct.some((id) => plot.leaving(id, view) !== undefined) && plot.executions.length === 0;
+  if (leader === null || talk.length === 0 || !isOver || !plot.lacksProposal(view)) return null;
+  const tick = Math.min(...talk.map((each) => each.tick));
+  return draft(`${capital(names.replica(leader, view))} proposes nothing.`, "plain", WEIGHTS.routine, tick);
 }
 
 /** The messages like the one that has led to the execution, as far as the replica had them then. */
@@ -93,10 +107,10 @@ function memoriesAfter(plot: Plot, names: Names, view: number, told: Map<number,
     const vote = plot.sentBy(replica).find(({ tick, phase }) => tick >= next.tick && phase !== null);
     const lasting = names.lasting(replica, next.tick - 1, vote?.tick ?? plot.end);
     const claims = vote === undefined && names.viewsIn(lasting).length === 0 ? [] : names.claims(lasting);
-    const contentOf = (claim: string) => claim.slice(claim.indexOf(" "));
+    const contentOf = (claim: string) => claim.split(" = ").at(-1);
     const known = [...getOrCreate(told, replica, () => []), ...names.claims(next.details)].map(contentOf);
     told.set(replica, claims);
-    const news = claims.filter((claim) => !known.includes(contentOf(claim)) && !claim.startsWith("batch "));
+    const news = claims.filter((claim) => !known.includes(contentOf(claim)) && !/^(batch|digest) /.test(claim));
     return news.length === 0 ? [] : [{ from: replica, tick: next.tick - 1, text: listed(news) }];
   });
   const parts = [...groupBy(carried, ({ text }) => text)].map(([text, all]) => `${idsDo(sendersOf(all), "remember")} ${text}`);
@@ -122,14 +136,17 @@ function votesText(plot: Plot, names: Names, messages: readonly Message[], views
   const correctIn = (vote: Message) => sendersOf(plot.alike(vote)).filter((id) => !plot.lies(id)).length;
   const bestOf = (all: readonly Message[]) => all.reduce((best, each) => (correctIn(each) > correctIn(best) ? each : best));
   if (views <= FEW_VIEWS) {
-    const bests = [...groupBy(votes, (each) => names.root(each)).values()].map(bestOf).slice(0, 2);
+    const bests = [...groupBy(votes, (each) => names.root(each)).values()]
+      .map(bestOf)
+      .slice(0, 2)
+      .sort((a, b) => a.view - b.view);
     const when = ({ view }: Message) => (views > 1 ? ` in ${names.view(view)}` : "");
     return bests
       .map((each) => `${names.subject(sendersOf(plot.alike(each)), "send")} ${names.kindFor(each)}${when(each)}.`)
       .join(" ");
   }
-  const counts = [...groupBy(votes, ({ kind }) => kind)].map(
-    ([kind, all]) => `more than ${correctIn(bestOf(all))} send the same ${kind}`,
-  );
-  return `Of the correct replicas, in no ${plot.protocol.words.view} do ${counts.join(", or ")}.`;
+  const counts = [...groupBy(votes, ({ kind }) => kind)].map(([kind, all]) => ({ kind, most: correctIn(bestOf(all)) }));
+  const { kind, most } = counts.find((each) => each.most < plot.quorum) ?? {};
+  if (most === undefined) return `In some of these ${plot.protocol.words.view}s, a quorum votes for the same batch.`;
+  return `In each ${plot.protocol.words.view}, at most ${countText(most)} of the correct replicas ${most > 1 ? "send" : "sends"} ${kind} for the same batch.`;
 }

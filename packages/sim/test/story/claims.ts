@@ -46,6 +46,7 @@ export function claimsIn(story: Story, plan: Plan, events: readonly TraceEvent[]
       .flatMap((each) => (each.kind === "sent" ? (each.batches ?? []) : []))
       .map(({ digest, operations, count }) => [digest, operationsName(operations, count)]),
   );
+  const proposal = wordsOf(plan.protocol).phases[0]?.name;
   const liars = lyingReplicas(plan);
   const seq = Number(/ (\d+): \d+ replicas/.exec(story.scenes[0]?.beats[0]?.text ?? "")?.[1]);
   const claims: (readonly [string, boolean])[] = [];
@@ -65,11 +66,29 @@ export function claimsIn(story: Story, plan: Plan, events: readonly TraceEvent[]
         idsIn(ids).every((id) => events.some((one) => one.kind === "crashed" && one.replica === id)),
       );
       each(`^Liars? (${IDS})`, (ids) => idsIn(ids).every((id) => liars.includes(id)));
-      each(`^In \\w+ (\\S+), replica (\\d+) sends (\\S+) for ("[^"]*")?`, (view, id, kind, name) =>
+      each(`^In \\w+ (\\S+), [a-z ]+ (\\d+) sends (\\S+) for ("[^"]*")?`, (view, id, kind, name) =>
         sent.some((one) => one.from === Number(id) && one.view === view && one.kind === kind && isNamed(one.digest, name)),
       );
+      // The sentences about one turn of the leaders in a stall.
+      each(
+        `^\\w+ (\\d+): [a-z ]+ (\\d+) proposes (?!nothing)("[^"]*")?[^;]*; (${IDS}) sends? ([a-z-]+)(?:[^;]*, but not (${IDS}))?`,
+        (view, leader, name, voters, kind, others) => {
+          const from = (id: number) => sent.filter((one) => one.from === id && one.view === view && isNamed(one.digest, name));
+          const votes = (id: number) => from(id).some((one) => one.kind === kind);
+          return (
+            from(Number(leader)).some((one) => one.kind === proposal) && idsIn(voters).every(votes) && !idsIn(others).some(votes)
+          );
+        },
+      );
+      each(
+        `^(?:\\w+ (\\d+): )?[A-Za-z ]+ (\\d+) (?:gets a quorum of \\S+ but )?proposes nothing`,
+        (view = label.split(" ")[1] ?? "") => sent.every((one) => one.kind !== proposal || one.view !== view),
+      );
+      each(`^\\w+ (\\d+): \\w+ (\\d+) is (?:silent|down)`, (view, id) =>
+        sent.every((one) => one.from !== Number(id) || one.view !== view),
+      );
       const [, view] = /^\w+ ([\d:]+)$/.exec(label) ?? [];
-      const opening = `^(?:All|\\w+ (${IDS})) sends? ([a-z-]+(?: vote)?)(?: for ("[^"]*")(?! then| and| twice))?`;
+      const opening = `^(?:All|(?:Lying )?\\w+ (${IDS})) sends? ([a-z-]+(?: vote)?)(?: for ("[^"]*")(?! then| and| twice))?`;
       const [, , kind, name] = new RegExp(opening).exec(text) ?? [];
       if (view === undefined || kind === undefined) continue;
       const all = sent.filter((one) => one.view === view && one.kind === kind && isNamed(one.digest, name));
@@ -78,11 +97,18 @@ export function claimsIn(story: Story, plan: Plan, events: readonly TraceEvent[]
       each(opening, (ids) =>
         (ids === undefined ? range(story.replicas) : idsIn(ids)).every((id) => all.some(({ from }) => from === id)),
       );
-      each(`(${IDS}) gets? (?:all )?(\\d+)`, (ids, count) => idsIn(ids).every((id) => countAt(id) >= Number(count)));
+      // In PBFT, the proposal counts as a prepare.
+      const least = kind === "prepare" ? 2 * plan.faults : 2 * plan.faults + 1;
+      each(`(${IDS}) gets? a quorum`, (ids) =>
+        idsIn(ids).every((id) => countAt(id) >= Math.min(least, story.replicas - plan.faults)),
+      );
+      each(`(${IDS}) gets? all `, (ids) => idsIn(ids).every((id) => countAt(id) === story.replicas));
       // Traces don't show which of the arrivals came in time.
       if (text.includes("in time") || name === undefined) continue;
       each(`doesn't reach (${IDS})`, (ids) => idsIn(ids).every((id) => countAt(id) === 0));
-      each(`(${IDS}) gets? too few`, (ids) => idsIn(ids).every((id) => countAt(id) < 2 * plan.faults + 1));
+      each(`(${IDS}) (?:gets? no quorum|don't|doesn't(?! reach))`, (ids) =>
+        idsIn(ids).every((id) => countAt(id) < 2 * plan.faults + 1),
+      );
     }
   return claims;
 }

@@ -42,23 +42,34 @@ const CAUSES: Readonly<Record<string, readonly RegExp[]>> = {
     /it runs as two copies with one key/,
     /a quorum is 4/,
     /^fatal: .* commit .* after prepare for "set x a" from 0, 1 and 2\./,
+    /^fatal: That is less than a quorum: two groups of three/,
   ],
   zyzzyva: [
-    /^view 1: .* 0 lies: the truth is voted "set x a" of view 0/,
-    /^view 1: .* for "set x b"; 1 gets all 4, but 2 and 3 get too few/,
-    /^view 2: .* 3 with voted "set x b" of view 1, certified "set x a" of view 0/,
-    /^fatal: In view 2, replica 3 sends order-request for "set x a", although it has sent response for "set x b" in view 1/,
+    /^: Fields: voted is set when a replica sends response; certified is made of three signed response messages\./,
+    /^view 1: .* liar 0 with nothing \(a lie: the truth is voted = "set x a" of view 0\)/,
+    /^view 1: .* for "set x b"; 1 gets all four, but 2 and 3 get no quorum/,
+    /^view 2: .* 3 with voted = "set x b" of view 1, certified = "set x a" of view 0/,
+    /^fatal: In view 2, primary 3 sends order-request for "set x a", although it has sent response for "set x b" in view 1/,
+    /^fatal: Its newest evidence in this view: voted = "set x b" of view 1 \(its own\), against certified = "set x a" of view 0/,
   ],
+  "ibft-seal": [/^fatal: It has given up lock = "set x ." of round 0 after commit/],
+  "chained-hotstuff": [
+    /^stuck: View \d+: leader 3 proposes .*; 1, 2 and 3 send vote to 0, which is down/,
+    /^stuck: View \d+: leader 0 is down/,
+    /^stuck: At most two views in a row bring a quorum of votes to a correct replica/,
+  ],
+  fab: [/^stuck: View \d+: leader \d gets a quorum of report, but proposes nothing/],
   "fast-hotstuff": [/ sends block for a child of "set x b"/, /^fatal: At height 1, replica \d has executed .*, but /],
   "dbft-four": [
-    /^stuck: Each of 0 and 1 last sent change-view for view 2, and has got that only from 0 and 1/,
-    /^stuck: Replica 2 last sent commit for "set x a" in view 0, and has got that only from itself/,
+    /^stuck: Each of 0 and 1 last sent change-view for view 2, and lacks a quorum: it has only those of 0 and 1/,
+    /^stuck: Replica 2 last sent commit for "set x a" in view 0, and lacks a quorum: it has only its own/,
     /^stuck: Replica 3 last sent commit for "set x a" in view 1/,
   ],
   ibft: [
     /^stuck: Replica 1 remembers .*"set x a" of round 0/,
     /^stuck: Replica 2 remembers .*"set x b" of round 1/,
     /, but 0 is down/,
+    /^stuck: Round \d+: proposer 1 proposes "set x a"; .* prepare, but not 2/,
   ],
 };
 
@@ -96,7 +107,7 @@ describe("the story of a violation", () => {
     expect(text).to.match(new RegExp(`^fatal: At height ${height}, replica \\d has executed .*, but \\d has executed`, "m"));
     expect(text)
       .to.match(/^round \d+: .* send commit/m)
-      .and.to.match(/ remembers? lock .* of round \d/);
+      .and.to.match(/ remembers? lock = .* of round \d/);
   });
 
   it("would be refuted by the events of another run", () => {
@@ -108,9 +119,26 @@ describe("the story of a violation", () => {
   });
 
   it("quotes the rule that has sent the fatal message", () => {
-    const call = (kind: string) => ({ kind, rule: () => ({ place: "mine.ts:7", code: `the rule for ${kind}` }) });
+    const call = (kind: string) => ({
+      did: "tell" as const,
+      name: kind,
+      rule: () => ({ place: "mine.ts:7", code: `the rule for ${kind}` }),
+    });
     const story = storyOf(flawed("zyzzyva"), () => [call("order-request"), call("response")]) as Story;
-    expect(sentencesOf(story)).to.include("fatal: The rule that allows it, mine.ts:7: the rule for order-request");
+    expect(sentencesOf(story)).to.include("fatal: The line that sends it, mine.ts:7: the rule for order-request");
+  });
+
+  it("has a verdict with operations in place of digests, and with long waits in larger units", () => {
+    const fork = told(flawed("dbft")).story;
+    expect(fork.violation.what).to.match(/[0-9a-f]{8}…/);
+    expect(fork.verdict).to.include('"set x a"').and.to.include('"set x b"').and.to.not.include("…");
+    expect(told(flawed("dbft-four")).story.verdict).to.match(/\d+ (s|min) after the network healed/);
+  });
+
+  it("shows each sender in the view of its message, and marks the leader", () => {
+    const { scenes } = told(flawed("zyzzyva")).story;
+    const [changes] = scenes.find(({ label }) => label === "view 1")?.beats ?? [];
+    expect(changes?.cards.map(({ view }) => view)).to.deep.equal(["view 1", "view 1", "view 1, primary", "view 1"]);
   });
 
   it("doesn't exist for a run without a violation", () => {

@@ -11,7 +11,7 @@ import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { outFlag, pinFlags, withoutFlag } from "../../sim/flags.js";
 import { ProgressLine, verdictLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
-import { storyFor, storyLines } from "../../sim/story.js";
+import { storyFor, storyLines, storyVerdictLine } from "../../sim/story.js";
 import { pinsOf, pinTextsOf } from "../../sim/subject.js";
 import { type Line, span } from "../../terminal/line.js";
 
@@ -100,7 +100,7 @@ function findingLines(result: SearchResult, file: string, hasStory: boolean): re
   const story = hasStory ? storyFor(found.plan) : null;
   return truthy([
     ...(story === null ? [] : [...storyLines(story), []]),
-    verdictLine(found.violation),
+    story === null ? verdictLine(found.violation) : storyVerdictLine(story),
     cycleText(found),
     [span(`found after ${timeText(result)}`, "dim")],
     `${isShortest ? "the shortest run is saved; " : ""}replay it with: bft sim replay ${file}`,

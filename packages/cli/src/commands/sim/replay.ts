@@ -10,7 +10,7 @@ import { writeRunPage, writeStoryPage } from "../../play/page.js";
 import { pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { watchingRules } from "../../sim/rules.js";
-import { storyLines } from "../../sim/story.js";
+import { storyLines, storyVerdictLine } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
 import { counted } from "../../terminal/text.js";
@@ -61,7 +61,12 @@ export default command({
     const missing = violation === null ? neverHappened(pins, stats) : null;
     const judged = { violated: violation?.checker ?? null, violation, undecided, missing };
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats, story });
-    const verdict = [span("verdict: ", "strong"), ...verdictLine(violation, undecided, missing)];
+    // Beside the events, the verdict keeps their digests and times.
+    const isAlone = story !== null && !flags.events && out === undefined;
+    const verdict = [
+      span("verdict: ", "strong"),
+      ...(isAlone ? storyVerdictLine(story) : verdictLine(violation, undecided, missing)),
+    ];
     const unchecked = plan.without === undefined ? [] : [[span(`not checked: ${plan.without.join(", ")}`, "warn")]];
     if (story !== null) output.lines([...storyLines(story), []]);
     output.lines([

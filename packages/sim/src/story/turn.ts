@@ -1,0 +1,83 @@
+import { groupBy, range, truthy, without } from "@bft/core";
+import { capital } from "../account/words.js";
+import { arrowsOf, type Draft, draft, WEIGHTS } from "./drafts.js";
+import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";
+import type { Message, Plot } from "./plot.js";
+import { NIL } from "./reading.js";
+import { basisText } from "./talk.js";
+
+// If the views go on without a decision, each leader fails for a reason of its own. This tells one turn of them.
+
+/** A story has room for so many leaders. */
+const LEADERS_MAX = 5;
+
+/** Returns `is down` or `is silent`, if the replica has been so since the faults have ended. */
+export function absenceOf(plot: Plot, replica: number): string | null {
+  if (plot.isDown(replica, plot.end)) return "is down";
+  const healed = plot.healed?.tick ?? 0;
+  return plot.lies(replica) && plot.sentBy(replica).every(({ tick }) => tick <= healed) ? "is silent" : null;
+}
+
+/** One sentence for each of the last views before `highest`, which isn't over yet. */
+export function lastTurnOf(plot: Plot, names: Names, core: readonly number[], highest: number): readonly Draft[] {
+  const messages = groupBy(plot.messages, ({ view }) => view);
+  const count = Math.min(plot.replicas, LEADERS_MAX);
+  const healedIn = plot.viewAt((plot.healed?.tick ?? 0) + 1);
+  const views = range(count)
+    .map((i) => highest - count + i)
+    .filter((view) => view > healedIn);
+  const drafts = views.map((view) => {
+    const inView = messages.get(view) ?? [];
+    const proposal = inView.find(({ phase, taken }) => phase === 0 && core.some((id) => taken.has(id)));
+    const text = proposal === undefined ? idleText(plot, names, view, inView) : proposalText(plot, names, core, proposal, inView);
+    const shown = inView.filter(({ phase }) => phase === (proposal === undefined ? null : 1));
+    const tick = Math.max(0, ...shown.map((each) => each.tick));
+    return text && draft(`${capital(names.view(view))}: ${text}.`, "plain", WEIGHTS.vital, tick, arrowsOf(plot, names, shown));
+  });
+  return truthy([...drafts, streakOf(plot, messages)]);
+}
+
+function idleText(plot: Plot, names: Names, view: number, inView: readonly Message[]): string | false {
+  const leader = plot.leaderOf(view);
+  if (leader === null) return false;
+  const absence = absenceOf(plot, leader);
+  if (absence !== null) return `${plot.protocol.words.primary} ${leader} ${absence}`;
+  if (!plot.lacksProposal(view)) return false;
+  const call = inView.find(
+    (each) => sendersOf(plot.had(each, leader, plot.end)).length >= plot.quorum && plot.isInTime(each, leader),
+  );
+  return `${names.replica(leader, view)} ${call === undefined ? "" : `gets a quorum of ${call.kind}, but `}proposes nothing`;
+}
+
+function proposalText(plot: Plot, names: Names, core: readonly number[], proposal: Message, inView: readonly Message[]): string {
+  const { from, view, seq, digest, details } = proposal;
+  const what = seq !== plot.seq ? "a later block" : digest === null ? "something" : names.batch({ view, seq, digest });
+  const proof = names.claimsIn(details).find((each) => each.view !== null);
+  const basis = proof?.view == null ? "" : ` with ${proof.name} of ${names.view(proof.view)}`;
+  const votes = inView.filter((each) => each.phase === 1 && each.digest !== NIL && (digest === null || each.digest === digest));
+  const proposes = `${names.replica(from, view)} proposes ${what}${basis}${basisText(plot, proposal, inView)}`;
+  const [vote] = votes;
+  if (vote === undefined) return `${proposes}; nobody votes for it`;
+  const voters = sendersOf(votes);
+  const [collector, other] = new Set(votes.flatMap(({ to }) => [...to]));
+  const absence = collector !== undefined && other === undefined && absenceOf(plot, collector);
+  const to = collector === undefined || other !== undefined ? "" : ` to ${collector}${absence ? `, which ${absence}` : ""}`;
+  const others = without(core, ...voters, ...(plot.isProposalVote ? [from] : []));
+  const seconds = inView.filter((each) => each.phase === 2 && each.digest === digest);
+  const then = seconds[0] && `${idsDo(sendersOf(seconds), "send")} ${seconds[0].kind}`;
+  const but = others.length === 0 ? "" : `, but not ${ids(others)}`;
+  return truthy([proposes, `${idsDo(voters, "send")} ${vote.kind}${to}${but}`, then]).join("; ");
+}
+
+/** A chain decides only after some certified blocks in a row. This counts the views in a row that can certify one. */
+function streakOf(plot: Plot, messages: ReadonlyMap<number, readonly Message[]>): Draft | null {
+  if (plot.messages.every(({ seq }) => seq === null || seq === plot.seq)) return null;
+  const hasQuorum = (vote: Message) =>
+    vote.phase === 1 && plot.correct.some((id) => sendersOf(plot.had(vote, id, plot.end)).length >= plot.quorum);
+  const streaks = new Map<number, number>();
+  for (const [view, all] of [...messages].sort(([a], [b]) => a - b))
+    if (all.some(hasQuorum)) streaks.set(view, (streaks.get(view - 1) ?? 0) + 1);
+  const most = Math.max(0, ...streaks.values());
+  const text = `At most ${countText(most)} ${plot.protocol.words.view}s in a row bring a quorum of votes to a correct replica.`;
+  return most > 1 ? draft(text, "fatal", WEIGHTS.vital, plot.end) : null;
+}
