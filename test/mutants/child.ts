@@ -58,10 +58,10 @@ function firstWalk({ Walks, simulate }: typeof import("@bft/sim"), { seeds, pins
 /** A limit in views, unlike one in seconds, gives the same result on every machine. */
 const VIEWS_MAX = 15_000;
 
-function firstInViews({ ViewSearch }: typeof import("@bft/sim"), { seeds, pins }: Omit<Order, "mutant">): Report {
+function firstInViews({ viewSearchFor }: typeof import("@bft/sim"), { seeds, pins }: Omit<Order, "mutant">): Report {
   for (const seed of seeds) {
     report({ kind: "running", seed });
-    const search = new ViewSearch({ f: 1, ...pins }, { seed });
+    const search = viewSearchFor({ f: 1, ...pins }, { seed });
     while (search.views < VIEWS_MAX) {
       const found = search.next();
       if (found !== null) return { kind: "caught", by: { ...caughtBy(seed, found.violation), isLong: true } };

@@ -29,7 +29,7 @@ export interface Ground {
   readonly script: string | null;
   /** The seeds are the numbers of random runs as in `bft sim explore`, not of random plans. */
   readonly isWalk?: boolean;
-  /** The seeds are those of the search view by view, which needs a protocol of one file. */
+  /** The seeds are those of the search view by view. */
   readonly isSearch?: boolean;
 }
 

@@ -1,5 +1,4 @@
 import { parseArgs } from "node:util";
-import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { groundOf, MUTANTS } from "./catalogue/index.js";
 import { UNJUDGED } from "./catalogue/unjudged.js";
 import { type Catch, endHunting, type Ground, hunt, inParallel } from "./hunt.js";
@@ -67,8 +66,7 @@ await inParallel(wanted, Number(values.jobs), async (mutant) => {
   let found = kept === null ? null : await firstCatch(mutant, groundBy(mutant, known.get(mutant.name)), [kept]);
   // Random runs of single steps are much shorter than random plans.
   if (ground.script === null) found ??= await firstCatch(mutant, { ...ground, isWalk: true }, upTo(values.walks));
-  if (ground.script === null && !PROTOCOL_NAMES.includes(mutant.protocol))
-    found ??= await firstCatch(mutant, { ...ground, isSearch: true }, upTo(values.searches));
+  if (ground.script === null) found ??= await firstCatch(mutant, { ...ground, isSearch: true }, upTo(values.searches));
   for (const messagesMax of MESSAGES_MAX) found ??= await firstCatch(mutant, ground, seeds, messagesMax);
   if (found === null) survivors.push(mutant.name);
   // Record each result immediately, so --missing can continue an interrupted hunt.

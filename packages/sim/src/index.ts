@@ -1,9 +1,8 @@
 export { Random } from "./base/random.js";
 export type { Checker, ClusterFacts, Violation } from "./checkers/checker.js";
 export type { Finding } from "./explore/finding.js";
-export { MachineSearch } from "./explore/machines/search.js";
 export { planFor } from "./explore/plan.js";
-export { type Found, Portfolio, type SearchOptions, type Survey } from "./explore/portfolio.js";
+export { type Found, Portfolio, type SearchOptions, type Survey, viewSearchFor } from "./explore/portfolio.js";
 export { explore, type Progress } from "./explore/search.js";
 export { ViewSearch } from "./explore/views/search.js";
 export { Walks } from "./explore/walk.js";

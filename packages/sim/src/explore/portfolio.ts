@@ -5,7 +5,7 @@ import { type Finding, failing } from "./finding.js";
 import { MachineSearch } from "./machines/search.js";
 import { planFor } from "./plan.js";
 import { explore, NO_PROGRESS, type Progress } from "./search.js";
-import { ViewSearch } from "./views/search.js";
+import { type ViewOptions, ViewSearch } from "./views/search.js";
 import { Walks } from "./walk.js";
 
 export interface SearchOptions {
@@ -59,6 +59,12 @@ const SLOW_TIMEOUT_MS = 200;
 /** Each seed has its own numbers of random runs. */
 const RUNS_PER_SEED = 1_000_000;
 
+/** The search view by view that suits the protocol. @throws RangeError if the options are invalid */
+export function viewSearchFor(pins: Pins, options: ViewOptions): ViewSearch | MachineSearch {
+  const { usesRuntime } = protocolNamed(planFor(pins, []).protocol);
+  return usesRuntime === true ? new ViewSearch(pins, options) : new MachineSearch(pins, options);
+}
+
 /** Shares the time between all searches of `bft sim explore` (docs/explore.md). */
 export class Portfolio {
   readonly survey: Survey = { complete: NO_PROGRESS, whyNotComplete: null, viewByView: null, randomRuns: 0, slowRuns: 0 };
@@ -79,8 +85,7 @@ export class Portfolio {
     this.#beganMs = now();
     const from = (ms: number, share: number) => (elapsedMs: number) => (elapsedMs >= (aloneMs ?? ms) ? share : 0);
     const headStartMs = usesRuntime ? HEAD_START_MS : 0;
-    const Search = usesRuntime ? ViewSearch : MachineSearch;
-    if (!hasSecretViews) this.#add("view-by-view", from(0, 1), this.#viewByView(new Search(pins, { ...options, liars })));
+    if (!hasSecretViews) this.#add("view-by-view", from(0, 1), this.#viewByView(viewSearchFor(pins, { ...options, liars })));
     this.#add("single-steps", from(headStartMs, usesRuntime ? 0.1 : 0.5), this.#singleSteps(new Walks(pins, liars)));
     if (bound === null) return;
     if (usesRuntime && aloneMs === undefined) this.#add("slow-links", from(3 * headStartMs, 0.1), () => this.#slowLinks(plan));

@@ -32,9 +32,10 @@ describe("the searches of bft sim explore together", () => {
 
   it("go on without the complete search if a protocol allows none, but not if a bound is given", () => {
     const portfolio = portfolioOf("raft", {}, 1);
-    for (let step = 0; step < 4; step++) expect(portfolio.step()).to.equal(null);
+    for (let step = 0; step < 8; step++) expect(portfolio.step()).to.equal(null);
     expect(portfolio.survey.whyNotComplete).to.contain("cannot be compared");
-    expect(portfolio.survey.randomRuns).to.equal(3);
+    expect(portfolio.survey.randomRuns).to.be.greaterThan(0);
+    expect(portfolio.survey.viewByView?.views).to.be.greaterThan(0);
     expect(() => portfolioOf("raft", { aloneMs: 1_000 }, 1).step()).to.throw(RangeError, "cannot be compared");
   });
 });

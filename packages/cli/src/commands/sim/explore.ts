@@ -95,8 +95,6 @@ function findingLines(result: SearchResult, file: string, hasStory: boolean): re
   const { found } = result;
   if (found === null) return [];
   const isShortest = found.by === "complete";
-  // The time limit of a livelock fits only its whole script.
-  const isLivelock = found.plan.actions.some(({ at }) => at > found.plan.heal.at);
   const story = hasStory ? storyFor(found.plan) : null;
   return truthy([
     ...(story === null ? [] : [...storyLines(story), []]),
@@ -104,6 +102,6 @@ function findingLines(result: SearchResult, file: string, hasStory: boolean): re
     cycleText(found),
     [span(`found after ${timeText(result)}`, "dim")],
     `${isShortest ? "the shortest run is saved; " : ""}replay it with: bft sim replay ${file}`,
-    !isShortest && !isLivelock && `find a shorter one with: bft sim shrink ${file}`,
+    !isShortest && `find a shorter one with: bft sim shrink ${file}`,
   ]);
 }

@@ -1,4 +1,4 @@
-import { getOrCreate, range } from "@bft/core";
+import { getOrCreate, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { Random } from "../../base/random.js";
 import type { Pins } from "../../plan/option-list.js";
@@ -57,8 +57,7 @@ export class MachineSearch {
     const known = (random.chance(0.1) ? null : this.#archive.pick()) ?? this.#beginning();
     const tactics = [...known.tactics];
     const varied = random.chance(VARIED) ? tactics.pop() : undefined;
-    const run = new MachineRun(known.processes, new Random(known.seed));
-    for (const tactic of tactics) run.play(tactic);
+    const run = repeated({ ...known, tactics });
     for (let count = 0; count < VIEWS_PER_TRY && tactics.length < VIEWS_MAX; count++) {
       tactics.push(new Tactic(random, count === 0 ? varied : undefined));
       run.play(tactics.at(-1) as Tactic);
@@ -69,10 +68,10 @@ export class MachineSearch {
       const { cell, ...group } = placeOf(statuses, known.processes.quorum);
       this.#archive.add({ ...known, tactics: [...tactics] }, { ...group, cell: `${known.name} ${cell}`, depth: tactics.length });
     }
-    const { isSuspicious, actions } = run.troupe;
-    const found = isSuspicious || random.chance(CONTINUED) ? failing(withScript(known.processes.plan, actions)) : null;
+    const { isSuspicious } = run.troupe;
+    const found = isSuspicious || random.chance(CONTINUED) ? findingIn(known, run) : null;
     if (isSuspicious && found === null) this.unconfirmed += 1;
-    return found;
+    return found && shortened({ ...known, tactics }, found);
   }
 
   #beginning(): Course {
@@ -83,4 +82,25 @@ export class MachineSearch {
     const processes = getOrCreate(this.#clusters, name, () => processesOf(planFor({ ...sizes, ...this.#pins }, liars)));
     return { name, processes, seed: random.below(2 ** 32), tactics: [] };
   }
+}
+
+function repeated({ processes, seed, tactics }: Course): MachineRun {
+  const run = new MachineRun(processes, new Random(seed));
+  for (const tactic of tactics) run.play(tactic);
+  return run;
+}
+
+function findingIn({ processes }: Course, { troupe }: MachineRun): Finding | null {
+  return failing(withScript(processes.plan, troupe.actions));
+}
+
+/** Leaves out each view without which the same rule breaks. */
+function shortened(whole: Course, found: Finding): Finding {
+  let [best, finding] = [whole, found];
+  for (const tactic of whole.tactics.toReversed()) {
+    const course = { ...best, tactics: without(best.tactics, tactic) };
+    const shorter = course.tactics.length === 0 ? null : findingIn(course, repeated(course));
+    if (shorter?.violation.checker === found.violation.checker) [best, finding] = [course, shorter];
+  }
+  return finding;
 }
