@@ -41,7 +41,10 @@ export function protocolFiles() {
     }
     const options = ["--ignoreConfig", "--noCheck", "--noResolve", "--target", "esnext", "--module", "preserve"];
     tool("typescript/bin/tsc", [...options, ...all.map((name) => path.join(folder, `${name}.ts`))]);
-    for (const name of all) files[`protocols/${name}.js`] = tidied(readFileSync(path.join(folder, `${name}.js`), "utf8"));
+    const compiled = all.map((name) => path.join(folder, `${name}.js`));
+    for (const file of compiled) writeFileSync(file, withTypes(readFileSync(file, "utf8")));
+    tool("@biomejs/biome/bin/biome", ["format", "--write", `--config-path=${root}`, ...compiled]);
+    for (const file of compiled) files[`protocols/${path.basename(file)}`] = readFileSync(file, "utf8");
     return files;
   } finally {
     rmSync(folder, { recursive: true, force: true });
@@ -49,22 +52,21 @@ export function protocolFiles() {
 }
 
 /**
- * Formats the compiler's output like the source, and tells editors the types.
+ * Restores the empty lines in the compiler's output, and tells editors the types.
  * @param {string} compiled
  */
-function tidied(compiled) {
-  const typed = compiled
+function withTypes(compiled) {
+  return compiled
     .replaceAll(EMPTY_LINE, "")
     .replace(/^const (\w+) = (\{.*\}|\{\n[\s\S]*?^\});$/gm, "const $1 = /** @type {const} */ ($2);")
     .replace(/^export function protocol/m, '/** @returns {import("bft-cli/protocol").Declared<typeof table>} */\n$&')
     .replace(/^export default \{/m, '/** @type {import("bft-cli/protocol").Declared<typeof table>} */\n$&');
-  return tool("@biomejs/biome/bin/biome", ["format", "--stdin-file-path=protocol.js"], typed);
 }
 
 /**
  * @param {string} entry in node_modules
  * @param {readonly string[]} args
  */
-function tool(entry, args, input = "") {
-  return execFileSync(process.execPath, [inRoot("node_modules", entry), ...args], { cwd: root, input, encoding: "utf8" });
+function tool(entry, args) {
+  execFileSync(process.execPath, [inRoot("node_modules", entry), ...args], { cwd: root, encoding: "utf8", stdio: "pipe" });
 }
