@@ -69,14 +69,22 @@ function commandFiles() {
     .map((file) => path.join(dir, file));
 }
 
+/** Most replicas never need these modules. The keys are the names of their files in the bundle. */
+const rarelyNeeded = {
+  certificate: { imported: /\/certificate\.js$/, from: "packages/net/src/certificate.ts" },
+  "prom-client": { imported: /^prom-client$/, from: "packages/replica/node_modules/prom-client/index.js" },
+  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/replica/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
+};
+
 /**
- * A single file contains even what it loads later. Most replicas never need a certificate, and would start 70 ms later.
+ * A single file contains even what it loads later, and Node.js parses all of it at each start.
  * @type {import("esbuild").Plugin}
  */
-const certificateApart = {
-  name: "certificate-apart",
+const rarelyNeededApart = {
+  name: "rarely-needed-apart",
   setup(build) {
-    build.onResolve({ filter: /\/certificate\.js$/ }, () => ({ path: "./certificate.cjs", external: true }));
+    for (const [name, { imported }] of Object.entries(rarelyNeeded))
+      build.onResolve({ filter: imported }, () => ({ path: `./${name}.cjs`, external: true }));
   },
 };
 
@@ -143,7 +151,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     // As a single CommonJS file, a replica needs a quarter less work to start than as ES modules.
     bundleOnce({
       outdir,
-      plugins: [...plugins, certificateApart],
+      plugins: [...plugins, rarelyNeededApart],
       entryPoints: [path.join(cli, "src", "replica-main.ts")],
       // With `require` instead, Node.js never has to start its loader for ES modules.
       supported: { "dynamic-import": false },
@@ -155,7 +163,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     bundleOnce({
       outdir,
       plugins,
-      entryPoints: { certificate: inRoot("packages", "net", "src", "certificate.ts") },
+      entryPoints: Object.entries(rarelyNeeded).map(([out, { from }]) => ({ in: inRoot(from), out })),
       outExtension: { ".js": ".cjs" },
       format: "cjs",
       define: production,
