@@ -7,10 +7,26 @@ import { licensesOf } from "./licenses.mjs";
 import { inRoot } from "./paths.mjs";
 
 const play = inRoot("packages", "play");
+const fromPlay = createRequire(path.join(play, "package.json"));
 
 /** @param {string} text */
 function hashSource(text) {
   return `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
+}
+
+/**
+ * Keeps all characters of the font, but only the weights that style.css declares, and no fractions or alternative signs.
+ * @param {string} file
+ * @returns {Promise<Buffer>}
+ */
+function smallerFont(file) {
+  const characters = Array.from({ length: 0x10000 }, (_, code) => String.fromCharCode(code));
+  return fromPlay("subset-font")(readFileSync(file), characters.join(""), {
+    targetFormat: "woff2",
+    variationAxes: { wght: { min: 400, max: 700 } },
+    // Kerning, accents, and digits of equal width.
+    keepFeatures: ["kern", "ccmp", "locl", "mark", "mkmk", "tnum"],
+  });
 }
 
 /** Builds the page of `bft play` as a single file. Its security policy allows only its own script and style, and no requests. */
@@ -30,14 +46,12 @@ export async function bundlePage() {
     legalComments: "none",
   });
   const script = (outputFiles[0]?.text ?? "").replaceAll("</script", "<\\/script");
-  const font = createRequire(path.join(play, "package.json")).resolve(
-    "@fontsource-variable/inter/files/inter-latin-wght-normal.woff2",
-  );
+  const font = fromPlay.resolve("@fontsource-variable/inter/files/inter-latin-wght-normal.woff2");
   // Browsers from before 2024 do not understand nested rules.
   const target = ["chrome100", "firefox100", "safari15"];
   const css = readFileSync(path.join(play, "src", "style.css"), "utf8");
   const { code } = await transform(css, { loader: "css", minify: true, target });
-  const style = code.trim().replace("INTER", `data:font/woff2;base64,${readFileSync(font, "base64")}`);
+  const style = code.trim().replace("INTER", `data:font/woff2;base64,${(await smallerFont(font)).toString("base64")}`);
   const files = Object.keys(metafile.inputs).map((file) => path.join(play, file));
   const licenses = licensesOf([...files, font]).replaceAll("--", "- -");
   const policy = `default-src 'none'; script-src ${hashSource(script)}; style-src ${hashSource(style)}; font-src data:; base-uri 'none'; form-action 'none'`;
