@@ -61,8 +61,14 @@ export class Lab extends PageState {
     return next !== undefined && "replicas" in next ? next.replicas[0] : undefined;
   }
 
+  /** A chapter shows how its run turns out with other protocols only after its last step. */
+  get showsEndings(): boolean {
+    const { chapter, why, next } = this.lesson;
+    return this.player.isAtRest && (chapter === null || (why !== null && next === null));
+  }
+
   work(): boolean {
-    return this.player.compare(ALL_PROTOCOLS, 4);
+    return this.showsEndings && this.player.compare(ALL_PROTOCOLS, 4);
   }
 
   order(order: Order): void {

@@ -57,7 +57,15 @@ function drawNow(now: number): void {
   last = hasMoved ? now : 0;
   const isWorking = !hasMoved && page.work?.() === true;
   render(view(), document.getElementById("app") as HTMLElement);
-  if (hasMoved || isWorking) draw();
+  if (hasMoved) draw();
+  else if (isWorking) setTimeout(workOn);
+}
+
+/** The work shows nothing before it is done, so the page is drawn only then. */
+function workOn(): void {
+  if (isScheduled) return;
+  if (page.work?.() === true) setTimeout(workOn);
+  else draw();
 }
 
 function jump(playback: Playback | null, now: number): boolean {

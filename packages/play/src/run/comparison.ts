@@ -17,7 +17,7 @@ export function* compare(setup: Setup, orders: readonly TimedOrder[], protocols:
   const endings: Ending[] = [];
   for (const protocol of protocols) {
     const own = { ...setup, protocol };
-    const simulation = new Simulation(own);
+    const simulation = new Simulation(own, false);
     yield;
     for (const { at, order } of translated(orders, own)) {
       for (; simulation.cluster.nextDue < at; simulation.step()) yield;

@@ -68,6 +68,7 @@ export class Simulation {
   readonly setup: Setup;
   readonly run: Run;
   readonly cluster: SimulatedCluster;
+  readonly #isShown: boolean;
   readonly #protocol: Protocol;
   readonly #ledger: Ledger;
   /** The receiver of each message under way, by time of arrival. */
@@ -81,15 +82,17 @@ export class Simulation {
   readonly #lies = new Map<number, string | null>();
   #lastArrival = 0;
 
-  constructor(setup: Setup) {
+  /** @param isShown false if only the outcome counts; `run` then has no messages and no slots */
+  constructor(setup: Setup, isShown = true) {
     this.setup = setup;
+    this.#isShown = isShown;
     this.#protocol = protocolNamed(setup.protocol);
     this.run = new Run(factsOf(setup.protocol, setup.faults), false);
     this.#ledger = new Ledger(rulesOf(setup.protocol, this.run.facts.replicas, setup.faults));
     this.cluster = new SimulatedCluster(planOf(setup), {
       detail: true,
       happened: (event) => this.#follow(event),
-      sent: (flight) => this.#draw(flight),
+      ...(isShown && { sent: (flight) => this.#draw(flight) }),
     });
     this.#look();
     this.cluster.at(1_200, { kind: "submit", client: 0, operations: ["set seat free"] });
@@ -224,7 +227,8 @@ export class Simulation {
     const before = this.run.stateAt(replica, at);
     const status = this.cluster.status(replica);
     if (status === null) return { ...before, at, up: false };
-    const { primary, viewChange, lastExecuted, slots } = status;
+    const { primary, viewChange, lastExecuted } = status;
+    const slots = this.#isShown ? status.slots : [];
     // In HotStuff, empty blocks follow each block with requests. Skip them.
     const slot = slots.findLast(({ prePrepared, requests }) => !prePrepared || requests > 0) ?? before.slot;
     const lie = this.#lies.get(replica) ?? null;

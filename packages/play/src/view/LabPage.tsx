@@ -146,9 +146,8 @@ function Setup({ lab }: LabProps) {
 }
 
 function Endings({ lab }: LabProps) {
-  const { endings, setup, isAtRest } = lab.player;
-  const { chapter, why, next } = lab.lesson;
-  if (endings === null || !isAtRest || (chapter !== null && (why === null || next !== null))) return null;
+  const { endings, setup } = lab.player;
+  if (endings === null || !lab.showsEndings) return null;
   return (
     <section class="endings">
       <h2>This run with other protocols</h2>
