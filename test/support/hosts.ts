@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { plainEnvironment } from "./environment.js";
 import { isAlive } from "./lab.js";
 import { inProject } from "./project.js";
 import type { CommandResult, Order } from "./warm-program.js";
@@ -120,7 +121,7 @@ export class Hosts {
     const mounts = `mount --bind ${this.#names} /etc/hosts; mount -t tmpfs none /var/lib; mkdir ${STATE}; mount --bind ${folder} ${STATE}`;
     const script = `set -e; ${mounts}; ${setup}; exec "$@"`;
     const child = spawn("ip", ["netns", "exec", this.#host(name).namespace, "sh", "-c", script, "sh", ...command], {
-      env: { ...process.env, PATH: `${bin}:${process.env["PATH"]}`, NO_COLOR: "1" },
+      env: { ...plainEnvironment(), PATH: `${bin}:${process.env["PATH"]}`, NO_COLOR: "1" },
       stdio: ["ignore", "pipe", "pipe"],
     });
     this.#programs.add(child);
@@ -134,7 +135,7 @@ export class Hosts {
       program: inProject("packages", "cli", "bundle", "main.js"),
       args,
       cwd,
-      env: { ...process.env, NO_COLOR: "1" },
+      env: { ...plainEnvironment(), NO_COLOR: "1" },
     };
     child.send(order);
     const [result] = (await once(child, "message")) as [CommandResult];
@@ -145,7 +146,7 @@ export class Hosts {
     const program = fileURLToPath(new URL("warm-program.js", import.meta.url));
     const script = `mount --bind ${this.#names} /etc/hosts; exec "$@"`;
     const command = ["netns", "exec", this.#host(name).namespace, "sh", "-c", script, "sh", process.execPath, program];
-    const child = spawn("ip", command, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
+    const child = spawn("ip", command, { env: plainEnvironment(), stdio: ["ignore", "inherit", "inherit", "ipc"] });
     this.#warm.set(name, child);
     this.#programs.add(child);
     return child;

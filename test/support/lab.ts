@@ -24,6 +24,7 @@ import {
   stopReplica,
 } from "@bft/replica";
 import { expect } from "chai";
+import { plainEnvironment } from "./environment.js";
 import { inProject } from "./project.js";
 import { canBeWarm, LATE_OPTIMIZATION, runWarm } from "./warm.js";
 import type { CommandResult } from "./warm-program.js";
@@ -80,7 +81,7 @@ export class Lab {
 
   /** Runs `node` in the lab's folder. */
   node(...args: readonly string[]): Promise<CommandResult> {
-    return finished(spawn(process.execPath, args, { cwd: this.dir, stdio: ["ignore", "pipe", "pipe"] }));
+    return finished(spawn(process.execPath, args, { cwd: this.dir, env: plainEnvironment(), stdio: ["ignore", "pipe", "pipe"] }));
   }
 
   /** Starts `bft` with these arguments, without waiting for it to end. */
@@ -89,9 +90,7 @@ export class Lab {
   }
 
   #environment(): NodeJS.ProcessEnv {
-    // Node.js would read these certificates at every start, but `bft` doesn't use TLS.
-    const { NODE_EXTRA_CA_CERTS: _, ...inherited } = process.env;
-    return { ...inherited, NO_COLOR: "1", BFT_DIR: this.cluster, ...this.env };
+    return { ...plainEnvironment(), NO_COLOR: "1", BFT_DIR: this.cluster, ...this.env };
   }
 
   #spawn(args: readonly string[], stdin: "pipe" | "ignore"): ChildProcess {

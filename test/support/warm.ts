@@ -1,8 +1,9 @@
-import { type ChildProcess, fork } from "node:child_process";
+import { type ChildProcess, fork, type StdioOptions } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { plainEnvironment } from "./environment.js";
 import type { CommandResult, Order } from "./warm-program.js";
 
 /** These commands end by themselves, and leave nothing behind in their process that a later command could notice. */
@@ -95,7 +96,8 @@ function take(isOwn: boolean, cwd: string): Warm {
   if (known?.folder === folder && [...known.files].every(([name, text]) => files.get(name) === text)) return { ...known, files };
   known?.child.disconnect();
   const program = fileURLToPath(new URL("warm-program.js", import.meta.url));
-  return { child: fork(program, { execArgv: LATE_OPTIMIZATION, stdio: ["ignore", "ignore", "inherit", "ipc"] }), folder, files };
+  const stdio: StdioOptions = ["ignore", "ignore", "inherit", "ipc"];
+  return { child: fork(program, { execArgv: LATE_OPTIMIZATION, env: plainEnvironment(), stdio }), folder, files };
 }
 
 function filesIn(folder: string): ReadonlyMap<string, string> {
