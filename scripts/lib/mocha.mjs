@@ -15,7 +15,8 @@ import { say } from "./say.mjs";
 const canWait = /^(?:packages\/(?:core|play|sim)\/|test\/mutants\/)/;
 
 /** The files with the longest tests start first, so all processes are busy until the end. */
-const longest = /(?:mutants|solution|hunt|e2e\/(?:hosts.*|own-protocol|package|play|scenario|upgrade)|experiment\/run)\.test/;
+const longest =
+  /(?:mutants|solution|hunt|chapters|e2e\/(?:hosts.*|own-protocol|package|play|scenario|upgrade)|experiment\/run)\.test/;
 
 /** Tests of real clusters often wait for a timer or for another process, so each processor needs more than one. */
 const JOBS_PER_PROCESSOR = 1.5;
