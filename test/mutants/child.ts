@@ -49,7 +49,8 @@ function firstWalk({ Walks, simulate }: typeof import("@bft/sim"), { seeds, pins
   for (const seed of seeds) {
     report({ kind: "running", seed });
     const found = walks.walk(seed);
-    const violation = found && simulate(found).violation;
+    // The walk has confirmed the violation with the simulator's own limit. This run only describes it.
+    const violation = found && (simulate(hurried(found)).violation ?? simulate(found).violation);
     if (violation !== null) return { kind: "caught", by: caughtBy(seed, violation) };
   }
   return { kind: "survived" };
