@@ -18,9 +18,11 @@ const ABANDONED_MS = 120_000;
  */
 export async function exclusively(folder, work) {
   const name = `${process.pid}-${randomUUID()}`;
-  for (let attempts = 0; !take(folder, name); attempts++) {
+  let hasWaited = false;
+  while (!take(folder, name)) {
     if (removeAbandoned(folder)) continue;
-    if (attempts === 0) say("waiting for another command, which is building bft ...");
+    if (!hasWaited) say("waiting for another command, which is building bft ...");
+    hasWaited = true;
     await setTimeout(POLL_MS);
   }
   const file = path.join(folder, name);
