@@ -108,6 +108,12 @@ describe("the search view by view", () => {
       expect(found?.violation.checker).to.be.oneOf(name === "dbft-lock" ? ["liveness"] : ["agreement", "finality", "decisions"]);
     });
 
+  it("cuts a stall down to the views that cause it, even if the shortest run depends on the timing", () => {
+    const { found } = searched(added("ibft", FLAWED["ibft"]?.(false)), 5_000, { seed: 3 });
+    expect(found?.violation.checker).to.equal("liveness");
+    expect(found?.plan.actions).to.have.length.below(50);
+  });
+
   /** All replicas choose the same batch, so a view change can't cause a fork. */
   function agreedOrder(replica: Parameters<CustomProtocol["start"]>[0]) {
     const first = replica.waiting + replica.executed < 2 ? null : replica.take();

@@ -7,7 +7,7 @@ import { CALM_FROM_MS, CalmView, calmed } from "./calm.js";
 import { textOf } from "./envelopes.js";
 import { portraitOf, repeats } from "./likeness.js";
 import { type Retraced, retraced, shortened } from "./retrace.js";
-import { type Calm, type Ending, type Situation, type Step, stepsOf } from "./scene.js";
+import { type Calm, type Ending, type Situation, type Step, stepsOf, type Trail } from "./scene.js";
 import { type Aftermath, scriptOf, timelyScriptOf } from "./script.js";
 import type { Cast } from "./setting.js";
 import { tensionOf } from "./tension.js";
@@ -20,6 +20,8 @@ const TURNS_MAX = 4;
 const TIMERS_MAX = 32;
 /** A stall must also last this many times as long. */
 const STALL_FACTOR = 64;
+/** The simulator tries this many beginnings of a run that stalls. */
+const BEGINNINGS_MAX = 3;
 
 export function stallViews({ setting }: Cast): number {
   return TURNS_MAX * setting.plan.replicas;
@@ -99,7 +101,22 @@ export function confirmStall(from: Situation, down: readonly number[]): Finding 
   };
   const whole = retracedTo(from);
   if (stallOf(whole) === null) return null;
-  return confirm(shortened(whole, (run) => stallOf(run) !== null)) ?? confirm(whole);
+  const stalls = (run: Retraced) => stallOf(run) !== null;
+  const shortest = confirm(shortened(whole, stalls));
+  if (shortest !== null) return shortest;
+  // The shortest run can depend on the times at which lost messages are repeated. So keep what the replicas remember.
+  const beginnings = trailsOf(from.trail).map((trail) => retracedTo(from, stepsOf(trail)));
+  for (const run of [...beginnings.slice(0, -1).filter(stalls).slice(0, BEGINNINGS_MAX), whole]) {
+    const found = confirm(run);
+    const { shape } = portraitOf(run.end);
+    if (found !== null) return confirm(shortened(run, (each) => portraitOf(each.end).shape === shape && stalls(each))) ?? found;
+  }
+  return null;
+}
+
+/** The trail after each of its views. */
+function trailsOf(trail: Trail | null): readonly Trail[] {
+  return trail === null ? [] : [...trailsOf(trail.before), trail];
 }
 
 /** For a timely run in which an adversary has prevented a decision in view after view. */
