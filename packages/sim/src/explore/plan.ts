@@ -13,6 +13,13 @@ const STEP_MS = 1;
 /** Any seed would do, because `planFor` sets everything that affects these runs. */
 const SEED = 1;
 
+/** However long a run is, it has about this many status intervals. More would only make the simulator slow. */
+const INTERVALS_MAX = 100;
+/** Replicas allow no status interval above an hour, so a cluster gets at most this long. */
+const WITHIN_MS_MAX = INTERVALS_MAX * 3_600_000;
+/** A cluster has the time of this many of its longest timers to recover. */
+export const TIMERS_MAX = 32;
+
 /** A cluster in which messages arrive only if the script delivers them. */
 export function planFor(pins: Pins, liars: readonly number[]): Plan {
   const clients = OPERATIONS.length;
@@ -48,4 +55,13 @@ export function actionsOfCause(plan: Plan, replica: number, cause: Cause): reado
 /** After this script, the simulator continues without faults. */
 export function withScript(plan: Plan, actions: readonly Action[]): Plan {
   return { ...plan, actions, heal: { ...plan.heal, at: (actions.length + 1) * STEP_MS } };
+}
+
+/** Gives the cluster so much time to recover. */
+export function withTimeLimit(plan: Plan, wantedMs: number): Plan {
+  const withinMs = Math.min(wantedMs, WITHIN_MS_MAX);
+  const { statusIntervalMs, clientRetryMs } = plan.settings;
+  const intervalMs = Math.ceil(withinMs / INTERVALS_MAX);
+  const times = { statusIntervalMs: Math.max(statusIntervalMs, intervalMs), clientRetryMs: Math.max(clientRetryMs, intervalMs) };
+  return { ...plan, settings: { ...plan.settings, ...times }, heal: { ...plan.heal, withinMs } };
 }

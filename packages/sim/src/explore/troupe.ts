@@ -27,6 +27,8 @@ export class Troupe {
   readonly actions: Action[];
   /** How many batches the correct replicas have executed, all together. */
   executions = 0;
+  /** The longest timer that a correct replica has started. */
+  longestMs = 0;
   /** Whether a checker has complained. */
   isSuspicious = false;
   readonly #processes: Processes;
@@ -60,7 +62,10 @@ export class Troupe {
     if (lie === null) {
       extend(this.actions, plan, id, cause);
       const events = [...lieIn(plan, id, cause), ...eventsOf(id, cause, effects)];
-      this.executions += effects.filter(({ kind }) => kind === "executed").length;
+      for (const effect of effects) {
+        if (effect.kind === "executed") this.executions += 1;
+        if (effect.kind === "start-timer") this.longestMs = Math.max(this.longestMs, effect.delayMs);
+      }
       this.isSuspicious ||= events.some((event) => this.#observe(event) !== null);
     }
     let isVisible = live.records.length > before;

@@ -66,6 +66,7 @@ export class MachineRun {
     if (toleratesLies && !isFirst) this.#ask(everybody, tactic.choice("early requests"));
     const hasLeader = followers.length < present.length;
     if (!hasLeader || timers.chance(isFirst ? 0.2 : 0.6)) this.#timeOut(impatient);
+    // Otherwise, the leader's heartbeats let it go on.
     else if (!toleratesLies) this.#fire(without(present, ...followers));
     const requests = tactic.choice("requests");
     if (requests.chance(0.7)) this.#ask(everybody, requests);
@@ -82,12 +83,12 @@ export class MachineRun {
     const behind = correct.filter((_, i) => executed[i] !== Math.max(...executed));
     const present = cuts.sample(cuts.chance(0.5) && behind.length >= size ? behind : correct, size);
     const liars = tactic.choice("liars");
-    const forAll = liars.chance(0.6) ? liars.below(2) : null;
-    const faces = new Map(correct.map((member) => [member, forAll ?? liars.below(3)]));
+    const forAll = liars.chance(0.6) ? liars.pick(["first", "second"]) : null;
+    const faces = new Map(correct.map((member) => [member, forAll ?? liars.pick(["first", "second", "both"])]));
     const length = tactic.choice("length");
     return {
       present,
-      meets: (replica, twin) => faces.get(replica) === 2 || faces.get(replica) === this.#twins.indexOf(twin) % 2,
+      meets: (replica, twin) => faces.get(replica) !== (this.#isSecondTwin(twin) ? "first" : "second"),
       copies: liars.chance(0.5),
       favourite: tactic.choice("favourite").chance(0.5) ? tactic.choice("who").pick(present) : null,
       writes: 1 + length.below(length.pick([2, 4, 8, 16]) * present.length),
@@ -103,22 +104,21 @@ export class MachineRun {
   /** The twins of a liar get the requests in different orders. */
   #ask(members: readonly Member[], random: Random): void {
     const requests = random.sample(this.#processes.requests, random.pick([1, 2, 2]));
+    const reversed = [...without(this.#processes.requests, ...requests), ...requests.toReversed()];
     for (const member of members)
-      for (const request of this.#twins.indexOf(member) % 2 === 1 ? this.#others(requests) : requests)
-        this.#happen(member, request);
+      for (const request of this.#isSecondTwin(member) ? reversed : requests) this.#happen(member, request);
   }
 
-  #others(requests: readonly Cause[]): readonly Cause[] {
-    return [...without<Cause>(this.#processes.requests, ...requests), ...requests.toReversed()];
+  #isSecondTwin(member: Member): boolean {
+    return this.#twins.indexOf(member) % 2 === 1;
   }
 
   #timeOut(members: readonly Member[]): void {
     const { present } = this.#company as Company;
     const viewOf = ({ live }: Member) => live.machine.inspect().view;
     const latest = Math.max(...present.map(viewOf));
-    for (let attempt = 0; attempt < ATTEMPTS_MAX && present.every((member) => viewOf(member) <= latest); attempt++) {
+    for (let attempt = 0; attempt < ATTEMPTS_MAX && present.every((member) => viewOf(member) <= latest); attempt++)
       this.#fire(members);
-    }
   }
 
   #fire(members: readonly Member[]): void {
@@ -151,18 +151,16 @@ export class MachineRun {
 
   #post(sent: Sent, by: Member): boolean {
     const { present, meets, copies } = this.#company as Company;
-    const isCorrect = by.lie === null;
     const send = (each: Sent, receivers: readonly Member[]) => {
       for (const to of receivers) if ((each.receivers >> to.id) & 1) this.#queue.push({ sent: each, to });
     };
-    if (!isCorrect)
-      send(
-        sent,
-        present.filter((replica) => meets(replica, by)),
-      );
-    if (!isCorrect || !present.includes(by)) return true;
-    send(sent, [...present, ...this.#twins.filter((twin) => meets(by, twin))]);
-    for (const copy of copies ? this.troupe.copiesOf(sent) : []) send(copy, present);
+    if (by.lie !== null) {
+      const listeners = present.filter((replica) => meets(replica, by));
+      send(sent, listeners);
+    } else if (present.includes(by)) {
+      send(sent, [...present, ...this.#twins.filter((twin) => meets(by, twin))]);
+      for (const copy of copies ? this.troupe.copiesOf(sent) : []) send(copy, present);
+    }
     return true;
   }
 }

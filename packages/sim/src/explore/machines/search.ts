@@ -4,7 +4,7 @@ import { Random } from "../../base/random.js";
 import type { Pins } from "../../plan/option-list.js";
 import { Archive } from "../archive.js";
 import { type Finding, failing } from "../finding.js";
-import { planFor, withScript } from "../plan.js";
+import { planFor, TIMERS_MAX, withScript, withTimeLimit } from "../plan.js";
 import { type Processes, processesOf } from "../processes.js";
 import { Tactic } from "../tactic.js";
 import type { ViewOptions } from "../views/search.js";
@@ -25,7 +25,7 @@ const LARGE_BYTES = 1_000;
 type Course = Readonly<{ name: string; processes: Processes; seed: number; tactics: readonly Tactic[] }>;
 
 /**
- * The search view by view for protocols that are no single file, such as `pbft` and `raft` (docs/explore.md).
+ * The search view by view for protocols without certificates, such as `pbft` and `raft` (docs/explore.md).
  * The same seed always gives the same search.
  */
 export class MachineSearch {
@@ -91,7 +91,8 @@ function repeated({ processes, seed, tactics }: Course): MachineRun {
 }
 
 function findingIn({ processes }: Course, { troupe }: MachineRun): Finding | null {
-  return failing(withScript(processes.plan, troupe.actions));
+  const plan = withScript(processes.plan, troupe.actions);
+  return failing(withTimeLimit(plan, Math.max(plan.heal.withinMs, TIMERS_MAX * troupe.longestMs)));
 }
 
 /** Leaves out each view without which the same rule breaks. */

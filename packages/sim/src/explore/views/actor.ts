@@ -1,5 +1,6 @@
 import type { Batch } from "@bft/core/pbft";
 import type { CustomProtocol } from "@bft/core/protocols";
+import { type ActorState, inOrder, type Round, type Timer, UNBORN } from "./actor-state.js";
 import {
   areAlike,
   areEqual,
@@ -14,52 +15,8 @@ import {
 import type { Setting } from "./setting.js";
 
 type Rules = ReturnType<CustomProtocol["start"]>;
-type Round = number | string | undefined;
 type Filter = (vote: Message, from: number) => boolean;
 type Remembered = Record<string, unknown>;
-
-type Arrivals = Readonly<{ envelope: Envelope; before: Arrivals | null }>;
-
-export type Timer = Readonly<{ name: string; round: Round; ms: number; due: number; fired: boolean }>;
-
-/** Everything that a replica knows. No part is changed in place, so a shallow copy is a snapshot. */
-export interface ActorState {
-  /** The objects of `remember` and `rememberEach`, by the number of the call and the sequence number. */
-  memory: ReadonlyMap<string, Fields>;
-  heard: Readonly<Record<string, readonly Envelope[]>>;
-  /** The same messages in the order of their arrival, except for those of a `window`. */
-  latest: Arrivals | null;
-  formed: readonly Certificate[];
-  /** The latest message of each kind to each receiver. */
-  told: readonly Post[];
-  timers: readonly Timer[];
-  executed: readonly Batch[];
-  /** Which client's request arrives first. It stays open until it matters, which saves half of the states. */
-  first: number | null;
-  /** How many of the requests have arrived. */
-  arrived: number;
-  fetched: readonly Batch[];
-  /** The digests that `fetch` has not found. */
-  wanted: readonly string[];
-  view: number;
-  leader: number | null;
-}
-
-export const UNBORN: Readonly<ActorState> = {
-  memory: new Map(),
-  heard: {},
-  latest: null,
-  formed: [],
-  told: [],
-  timers: [],
-  executed: [],
-  first: null,
-  arrived: 0,
-  fetched: [],
-  wanted: [],
-  view: 0,
-  leader: null,
-};
 
 const ROUNDS_MAX = 100;
 /** A real window is longer, but two requests never need more. */
@@ -393,10 +350,4 @@ export class Actor implements Omit<Replica, "patience" | "hasLostDisk" | "send" 
     if (batch === null && !this.state.wanted.includes(digest)) this.state.wanted = [...this.state.wanted, digest];
     return batch;
   }
-}
-
-function inOrder(latest: Arrivals | null): readonly Envelope[] {
-  const envelopes: Envelope[] = [];
-  for (let each = latest; each !== null; each = each.before) envelopes.push(each.envelope);
-  return envelopes.reverse();
 }

@@ -2,7 +2,8 @@ import { ascending } from "@bft/core";
 import { HEALED_WITHIN_MS } from "../../random-plans/random-plan.js";
 import { simulate } from "../../run/simulate.js";
 import { type Finding, failing } from "../finding.js";
-import type { ActorState } from "./actor.js";
+import { TIMERS_MAX } from "../plan.js";
+import type { ActorState } from "./actor-state.js";
 import { CALM_FROM_MS, CalmView, calmed } from "./calm.js";
 import { textOf } from "./envelopes.js";
 import { portraitOf, repeats } from "./likeness.js";
@@ -16,8 +17,6 @@ import { tensionOf } from "./tension.js";
 
 /** A timely cluster must decide before each replica has had this many turns as the leader. */
 const TURNS_MAX = 4;
-/** A cluster has the time of this many of its longest timers to recover. */
-const TIMERS_MAX = 32;
 /** A stall must also last this many times as long. */
 const STALL_FACTOR = 64;
 /** The simulator tries this many beginnings of a run that stalls. */

@@ -1,5 +1,5 @@
 import { Batch } from "@bft/core/pbft";
-import type { ActorState } from "./actor.js";
+import type { ActorState } from "./actor-state.js";
 import { Certificate, type Fields } from "./envelopes.js";
 import { leaderIn, type Situation } from "./scene.js";
 

@@ -2,7 +2,8 @@ import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "../../base/random.js";
 import type { Tactic } from "../tactic.js";
-import { Actor, type ActorState, UNBORN } from "./actor.js";
+import { Actor } from "./actor.js";
+import { type ActorState, UNBORN } from "./actor-state.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";
 import type { Cast } from "./setting.js";
 

@@ -1,16 +1,11 @@
 import { Certified, getOrCreate, inOrder, type MessageBase, type ProtocolMessage, pack, type Signed, without } from "@bft/core";
 import type { Action, Plan, UntimedAction } from "../../plan/plan.js";
-import { actionsOfCause } from "../plan.js";
+import { actionsOfCause, withTimeLimit } from "../plan.js";
 import { arrivalOf, begun, type Cause, firingOf, RESTART, signedBy } from "../processes.js";
 import { CALM_FROM_MS, DELAY_MS_MAX } from "./calm.js";
 import { Certificate, type Envelope, withCertificates } from "./envelopes.js";
 import type { Retraced } from "./retrace.js";
 import type { Step } from "./scene.js";
-
-/** However long a run is, it has about this many status intervals. More would only make the simulator slow. */
-const INTERVALS_MAX = 100;
-/** Replicas allow no status interval above an hour, so a cluster gets at most this long. */
-const WITHIN_MS_MAX = INTERVALS_MAX * 3_600_000;
 
 /** For each step of the run, what the ordinary simulator must do. */
 function actionsOfSteps({ run: { cast, firsts, steps }, sent }: Retraced, plan: Plan): readonly (readonly UntimedAction[])[] {
@@ -68,17 +63,9 @@ function actionsOfSteps({ run: { cast, firsts, steps }, sent }: Retraced, plan: 
 /** How a script goes on: all replicas but those that are `down` must answer the clients within `withinMs`. */
 export type Aftermath = Readonly<{ down: readonly number[]; withinMs: number }>;
 
-function healed(plan: Plan, actions: readonly Action[], at: number, aftermath: Aftermath): Plan {
-  const withinMs = Math.min(aftermath.withinMs, WITHIN_MS_MAX);
-  const { statusIntervalMs, clientRetryMs } = plan.settings;
-  const intervalMs = Math.ceil(withinMs / INTERVALS_MAX);
-  const times = { statusIntervalMs: Math.max(statusIntervalMs, intervalMs), clientRetryMs: Math.max(clientRetryMs, intervalMs) };
-  return {
-    ...plan,
-    settings: { ...plan.settings, ...times },
-    actions: [...plan.actions, ...actions],
-    heal: { ...plan.heal, at, core: without(plan.heal.core, ...aftermath.down), withinMs },
-  };
+function healed(plan: Plan, actions: readonly Action[], at: number, { down, withinMs }: Aftermath): Plan {
+  const heal = { ...plan.heal, at, core: without(plan.heal.core, ...down) };
+  return withTimeLimit({ ...plan, actions: [...plan.actions, ...actions], heal }, withinMs);
 }
 
 /**

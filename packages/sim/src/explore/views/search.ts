@@ -27,10 +27,7 @@ import { tensionOf } from "./tension.js";
 const ROUGH_VIEWS_MAX = 14;
 /** The share of the tries in which an adversary delays a timely cluster. */
 const FOR_LIVELOCKS = 0.3;
-/**
- * The share of the other tries that play the last view of a situation again, with a few changes, instead of the next
- * one.
- */
+/** The share of the other tries that play the last view of a situation again, with a few changes. */
 const VARIED = 0.35;
 /** The checkers see one run after this many views, but none in the beginning, when a fork would tell more. */
 const INSPECTED = { every: 1_500, after: 15_000 };
@@ -79,12 +76,10 @@ export class ViewSearch {
     const usual = new Setting(pins);
     const { replicas, faults } = usual.plan;
     const lying = liars ?? (usual.protocol.toleratesLies ? faults : 0);
-    const front = (settings: readonly Setting[], count: number, share: number) =>
-      frontOf(
-        settings.flatMap((setting) => castsOf(setting, count)),
-        share,
-        random,
-      );
+    const front = (settings: readonly Setting[], count: number, share: number) => {
+      const casts = settings.flatMap((setting) => castsOf(setting, count));
+      return frontOf(casts, share, random);
+    };
     // A wrong quorum can be right for the smallest cluster.
     const larger = pins.replicas === undefined ? [1, 2].flatMap((more) => possible({ ...pins, replicas: replicas + more })) : [];
     const pipelined = usual.module.window === true ? possible({ ...pins, pipeline: 2 }) : [];

@@ -1,4 +1,4 @@
-import type { ActorState } from "./actor.js";
+import type { ActorState } from "./actor-state.js";
 import { type Ballot, countOf } from "./ballots.js";
 import { Certificate, partsIn, textOf } from "./envelopes.js";
 import type { Situation } from "./scene.js";

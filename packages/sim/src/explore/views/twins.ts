@@ -1,6 +1,7 @@
 import type { Random } from "../../base/random.js";
 import type { Tactic } from "../tactic.js";
-import { Actor, type ActorState, UNBORN } from "./actor.js";
+import { Actor } from "./actor.js";
+import { type ActorState, UNBORN } from "./actor-state.js";
 import type { Forger } from "./forger.js";
 import type { Scene } from "./scene.js";
 

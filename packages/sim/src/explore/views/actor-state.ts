@@ -1,0 +1,53 @@
+import type { Batch } from "@bft/core/pbft";
+import type { Certificate, Envelope, Fields, Post } from "./envelopes.js";
+
+export type Round = number | string | undefined;
+
+type Arrivals = Readonly<{ envelope: Envelope; before: Arrivals | null }>;
+
+export type Timer = Readonly<{ name: string; round: Round; ms: number; due: number; fired: boolean }>;
+
+/** Everything that a replica knows. No part is changed in place, so a shallow copy is a snapshot. */
+export interface ActorState {
+  /** The objects of `remember` and `rememberEach`, by the number of the call and the sequence number. */
+  memory: ReadonlyMap<string, Fields>;
+  heard: Readonly<Record<string, readonly Envelope[]>>;
+  /** The same messages in the order of their arrival, except for those of a `window`. */
+  latest: Arrivals | null;
+  formed: readonly Certificate[];
+  /** The latest message of each kind to each receiver. */
+  told: readonly Post[];
+  timers: readonly Timer[];
+  executed: readonly Batch[];
+  /** Which client's request arrives first. It stays open until it matters, which saves half of the states. */
+  first: number | null;
+  /** How many of the requests have arrived. */
+  arrived: number;
+  fetched: readonly Batch[];
+  /** The digests that `fetch` has not found. */
+  wanted: readonly string[];
+  view: number;
+  leader: number | null;
+}
+
+export const UNBORN: Readonly<ActorState> = {
+  memory: new Map(),
+  heard: {},
+  latest: null,
+  formed: [],
+  told: [],
+  timers: [],
+  executed: [],
+  first: null,
+  arrived: 0,
+  fetched: [],
+  wanted: [],
+  view: 0,
+  leader: null,
+};
+
+export function inOrder(latest: Arrivals | null): readonly Envelope[] {
+  const envelopes: Envelope[] = [];
+  for (let each = latest; each !== null; each = each.before) envelopes.push(each.envelope);
+  return envelopes.reverse();
+}
