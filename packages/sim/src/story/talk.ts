@@ -165,7 +165,7 @@ function saidText(plot: Plot, names: Names, versions: readonly Version[]): strin
     const isToLeader = phase === null && plot.lies(first.from) && first.taken.has(plot.leaderOf(view) ?? -1);
     return `${who}${content}${isSameTo || isToLeader ? "" : toText(version)}${version.note}`.trimStart();
   });
-  const more = versions.length > VERSIONS_MAX ? [`${countText(versions.length - VERSIONS_MAX)} more`] : [];
+  const more = versions.length > VERSIONS_MAX ? [`${countText(versions.length - VERSIONS_MAX)} more of these messages`] : [];
   const what = isSameBatch && digest !== null ? names.kindFor(sample) : kind;
   return `${subject} ${what}${isSameTo ? toText(only) : ""}: ${[...parts, ...more].join("; ")}`;
 }

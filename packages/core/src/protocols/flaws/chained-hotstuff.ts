@@ -5,7 +5,7 @@
  * which needs no leaders in a row, but a simpler one that costs n² messages per view.
  *
  * The paper leaves the pacemaker open. Here, new-views go to all replicas, and a view's timer starts when a quorum has
- * reached the view. Unlike in the paper, a vote names the view of the block's parent, and a lock is only a view.
+ * sent one. Unlike in the paper, a vote names the view of the block's parent, and a lock is only a view.
  */
 import type { Declared, MessageOf, TypeOf } from "../../runtime/one-file/declared.js";
 
@@ -120,7 +120,9 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
       /** The leader extends the certificate of the last view, or else the highest one after a quorum of new-views. */
       function propose(view: number, blocks: readonly Block[]) {
         if (viewOf(my.qc) < view - 1 && replica.heard({ kind: "new-view", view }).size < quorum) return;
-        const batch = replica.take({ except: blocks.map((block) => block.batch) });
+        // A leader that lacks blocks would repeat their requests, and so keep the others busy for ever.
+        const hasAll = replica.executed + blocks.length >= heightOf(my.qc);
+        const batch = hasAll ? replica.take({ except: blocks.map((block) => block.batch) }) : null;
         const block = { view, height: heightOf(my.qc) + 1, digest: batch?.digest ?? null, qc: my.qc };
         replica.tell({ kind: "block", ...block, id: idOf(block), batch });
       }
@@ -187,7 +189,9 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
           // Without requests, the leader sends only the certificate, which can make a block final.
           else if (self === leaderOf(view) && my.qc) replica.tell({ kind: "certified", view, qc: my.qc });
 
-          const hasBegun = my.asked < view || views.filter((other) => other >= view).length >= quorum;
+          // A liar can lead some replicas into this view by a block or a certificate. The next leader needs them, too.
+          if (isBusy && my.asked < view && replica.waited("block", timeout() / 4, view)) return changeView(view);
+          const hasBegun = views.filter((other) => other >= view).length >= quorum;
           if (isBusy && hasBegun && replica.waited("view", timeout(), view)) changeView(view + 1);
         },
       };

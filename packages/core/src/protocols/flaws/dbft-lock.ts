@@ -56,6 +56,11 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
         return locks.sort((a, b) => b.responses.view - a.responses.view)[0]?.batch;
       }
 
+      function askForNextView() {
+        my.isChanging = true;
+        replica.tell({ kind: "change-view", height: my.height, view: my.view + 1, lock: my.lock });
+      }
+
       // Repair: a new speaker shows a quorum of change-views, and must repeat the latest block that they name.
       const needsChanges = (view: number) => isRepaired && view > 0;
 
@@ -93,6 +98,10 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
           const asking = [...replica.heard({ kind: "change-view", height }).values()].filter((change) => change.view > view);
           if (asking.length >= quorum) return void Object.assign(my, inNewView, { view: view + 1 });
 
+          // Repair: if f+1 replicas want to leave, it follows them. Otherwise, a liar could let some leave much
+          // earlier.
+          if (isRepaired && !my.isChanging && asking.length > faults) return askForNextView();
+
           // Repair: a replica that wants to leave no longer takes part, not even after f+1 commits.
           if (my.isChanging && (isRepaired || replica.heard({ kind: "commit", height }).size <= faults)) return;
 
@@ -117,10 +126,7 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
           }
 
           const timeout = (replica.timeout / 2) * 2 ** Math.min(view, 10);
-          if (isBusy && !my.isChanging && replica.waited("view", timeout, `${height} ${view}`)) {
-            my.isChanging = true;
-            replica.tell({ kind: "change-view", height, view: view + 1, lock: my.lock });
-          }
+          if (isBusy && !my.isChanging && replica.waited("view", timeout, `${height} ${view}`)) askForNextView();
         },
       };
     },

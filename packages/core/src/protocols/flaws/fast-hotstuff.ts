@@ -124,7 +124,9 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
       function propose(view: number, blocks: readonly Block[]) {
         const aggQC = viewOf(my.qc) === view - 1 ? null : replica.certificate("aggQC", { view });
         if (viewOf(my.qc) < view - 1 && aggQC === null) return;
-        const batch = replica.take({ except: blocks.map((block) => block.batch) });
+        // A leader that lacks blocks would repeat their requests, and so keep the others busy for ever.
+        const hasAll = replica.executed + blocks.length >= heightOf(my.qc);
+        const batch = hasAll ? replica.take({ except: blocks.map((block) => block.batch) }) : null;
         const block = { view, height: heightOf(my.qc) + 1, digest: batch?.digest ?? null, qc: my.qc };
         replica.tell({ kind: "block", ...block, id: idOf(block), batch, aggQC });
       }
@@ -188,6 +190,10 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
           if (self === leaderOf(view) && !hasProposed && (isBusy || my.asked === view)) propose(view, blocks);
           // Without requests, the leader sends only the certificate, which can make a block final.
           else if (self === leaderOf(view) && my.qc) replica.tell({ kind: "certified", view, qc: my.qc });
+
+          // Repair: views in a row are rare, so a liar must not spoil the next one by leading only some replicas into
+          // it.
+          if (isRepaired && isBusy && my.asked < view && replica.waited("block", timeout() / 4, view)) return changeView(view);
 
           const hasBegun = my.asked < view || views.filter((other) => other >= view).length >= quorum;
           if (isBusy && hasBegun && replica.waited("view", timeout(), view)) changeView(view + 1);
