@@ -5,7 +5,8 @@ import { type Finding, parseTranscript, Random, simulate, ViewSearch, writeTrans
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { Tactic } from "../../src/explore/tactic.js";
-import { DELAY_MS_MAX } from "../../src/explore/views/calm.js";
+import { UNBORN } from "../../src/explore/views/actor-state.js";
+import { awaitsTimer, DELAY_MS_MAX } from "../../src/explore/views/calm.js";
 import { retracedTo } from "../../src/explore/views/confirm.js";
 import { votesIn } from "../../src/explore/views/envelopes.js";
 import { retraced } from "../../src/explore/views/retrace.js";
@@ -84,6 +85,17 @@ describe("the search view by view", () => {
     expect(lies).to.not.have.length(0);
     const { run } = retraced({ cast: (ends[0] as Situation).cast, firsts: [], steps: lies });
     expect(run.steps).to.deep.equal([]);
+  });
+
+  it("takes quick views for no livelock while a timer has run through a whole turn of the leaders", () => {
+    const cast = { setting: new Setting({ protocol: "hotstuff", f: 1 }), liars: [], correct: [0, 1, 2, 3] };
+    const calm = { after: null, now: 300, ends: [60, 120, 180, 240, 300], tactics: [], down: [] };
+    const withTimerSince = (at: number) => {
+      const timers = [{ name: "copy", round: 0, ms: 1_000, due: at + 1_000, fired: false }];
+      const situation = beginningOf(cast);
+      return { ...situation, calm, actors: situation.actors.with(2, { ...UNBORN, timers }) };
+    };
+    expect([50, 70].map((at) => awaitsTimer(withTimerSince(at)))).to.deep.equal([true, false]);
   });
 
   it("finds a fork, always the same one, and its transcript repeats it", () => {

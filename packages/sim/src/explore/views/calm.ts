@@ -21,7 +21,17 @@ export type Adversary = Readonly<{ tactic: Tactic; random: Random }>;
 /** The network becomes timely: the running replicas resend their latest messages, and all others are lost. */
 export function calmed(from: Situation, down: readonly number[]): Situation {
   const actors = from.actors.map((state) => ({ ...state, timers: state.timers.map((timer) => ({ ...timer, due: timer.ms })) }));
-  return { ...from, actors, pending: [], view: -1, calm: { after: from.trail, now: CALM_FROM_MS, views: 0, tactics: [], down } };
+  return { ...from, actors, pending: [], view: -1, calm: { after: from.trail, now: CALM_FROM_MS, ends: [], tactics: [], down } };
+}
+
+/**
+ * Whether a timer of a correct replica has run during a whole turn of the leaders. Views can follow each other at the
+ * speed of the network. They prove no livelock as long as such a timer might still help.
+ */
+export function awaitsTimer({ cast, actors, calm }: Situation): boolean {
+  const turnBegan = calm?.ends.at(-1 - cast.setting.plan.replicas) ?? Number.NEGATIVE_INFINITY;
+  const timers = without(cast.correct, ...(calm?.down ?? [])).flatMap((id) => actors[id]?.timers ?? []);
+  return timers.some(({ fired, due, ms }) => !fired && due - ms < turnBegan);
 }
 
 /**
@@ -74,9 +84,9 @@ export class CalmView {
         const due = this.#scene.actor(to).nextTimer?.due ?? 0;
         if (due >= this.#now) this.#enqueue({ kind: "letter", envelope, to, at: due });
       }
-    const { views, tactics } = this.#calm;
+    const { ends, tactics } = this.#calm;
     const worked = this.#adversary !== null && this.#running.includes(this.#scene.leader) ? [this.#adversary.tactic] : [];
-    const calm = { ...this.#calm, now: this.#now, views: views + 1, tactics: [...tactics, ...worked] };
+    const calm = { ...this.#calm, now: this.#now, ends: [...ends, this.#now], tactics: [...tactics, ...worked] };
     return { next: this.#scene.close({ pending: this.#queue, view: this.#view, calm }), ending };
   }
 
@@ -109,7 +119,7 @@ export class CalmView {
       if (step.kind !== "letter" || step.sentAt === undefined) this.#enqueue(step);
       else this.#send(step.envelope, step.to, step.sentAt);
     }
-    if (this.#calm.views === 0) this.#resend();
+    if (this.#calm.ends.length === 0) this.#resend();
     if (this.#liars === null) return;
     const haste = this.#adversary?.tactic.choice("haste");
     if (haste?.chance(0.2)) Object.assign(this.#haste, { at: this.#now + DELAY_MS_MAX + 1, firings: haste.pick([2, 4]) });

@@ -38,8 +38,8 @@ export interface Calm {
   /** What happened before the network became timely. */
   readonly after: Trail | null;
   readonly now: number;
-  /** How many views have ended since then. */
-  readonly views: number;
+  /** The times at which views have ended since then. */
+  readonly ends: readonly number[];
   /** The tactics that have worked in those of these views that a correct replica has led. */
   readonly tactics: readonly Tactic[];
   /** The correct replicas that have crashed for good. */

@@ -4,7 +4,7 @@ import type { Pins } from "../../plan/option-list.js";
 import { Archive, pickWeighted } from "../archive.js";
 import type { Finding } from "../finding.js";
 import { Tactic } from "../tactic.js";
-import { CalmView, calmed } from "./calm.js";
+import { awaitsTimer, CalmView, calmed } from "./calm.js";
 import {
   confirmAlarm,
   confirmEnding,
@@ -138,12 +138,12 @@ export class ViewSearch {
     const random = this.#random;
     const tactic = new Tactic(random, random.chance(0.6) ? random.pick(from.calm?.tactics ?? []) : undefined);
     const { next, ending } = new CalmView(from, { tactic, random }).play();
-    const { views = 0, down = [] } = next.calm ?? {};
+    const { ends = [], down = [] } = next.calm ?? {};
     this.#count(next);
     if (ending === "fork" || ending === "broke") return this.#suspect(ending, next, () => confirmEnding(next, ending));
     if (ending === "stuck") return this.#leaveAlone(next, down);
-    if (ending !== "stalled") return null;
-    if (views >= stallViews(next.cast))
+    if (ending !== "stalled" || awaitsTimer(next)) return null;
+    if (ends.length >= stallViews(next.cast))
       return this.#leaveAlone(next, down) ?? this.#suspect("livelock", next, () => confirmLivelock(next));
     stalls.add(next, cellOf(portraitOf(next)));
     return null;
