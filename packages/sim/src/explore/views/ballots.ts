@@ -56,7 +56,7 @@ export function countOf({ cast: { setting, liars, correct }, log }: Situation): 
 const ballots = new WeakMap<Envelope, Ballot | null>();
 
 /** Null unless the envelope is a vote for a batch or a block. */
-function ballotOf({ tallies, module, quorum }: Setting, envelope: Envelope): Ballot | null {
+function ballotOf({ tallies, module, quorum, batches }: Setting, envelope: Envelope): Ballot | null {
   const known = ballots.get(envelope);
   if (known !== undefined) return known;
   const { message, view } = envelope;
@@ -65,7 +65,8 @@ function ballotOf({ tallies, module, quorum }: Setting, envelope: Envelope): Bal
   const isVote = tally !== undefined || (module.phases?.indexOf(kind) ?? 0) > 0;
   const names = (tally?.same ?? ["digest"]).map((field) => message[field]).filter((value) => typeof value === "string");
   const seq = Number(envelope.seq ?? 0);
-  const batch = String("digest" in message ? message["digest"] : names);
+  // A block without a digest executes the empty batch.
+  const batch = String("digest" in message ? (message["digest"] ?? batches.at(-1)?.digest) : names);
   const phase = `${kind} ${view} ${seq}`;
   const rule = { needed: tally?.needed ?? quorum, isForBackups: (module.certificates?.[tally?.name ?? ""]?.fewer ?? 0) > 0 };
   const ballot = isVote && names.length > 0 ? { key: `${phase} ${names}`, phase, kind, view, seq, batch, ...rule } : null;

@@ -53,8 +53,9 @@ export function tensionOf(situation: Situation): Tension {
   const following = new Set(later.map(({ seq }) => seq)).size;
   const hasRivals = new Set(later.map(({ key }) => key)).size > following;
   // An executed batch is more easily lost if few of the others can prove it, and if many remember its rivals.
+  const nothing = cast.setting.batches.at(-1)?.digest;
   const others = executed === undefined ? [] : states.filter((state) => state.executed.length === decided);
-  const knowing = executed === undefined ? null : others.filter((state) => canProve(state, executed)).length;
+  const knowing = executed === undefined ? null : others.filter((state) => canProve(state, executed, nothing)).length;
   const doubting = others.filter((state) => batches.some((batch) => batch !== executed && remembers(state, batch))).length;
   // A batch that has too few votes can still come back in a view change.
   const hasDissent = batches.length === 1 && begun.some((ballot) => isNext(ballot) && ballot.batch !== batches[0]);
@@ -96,8 +97,9 @@ function turnsIn(ballots: readonly Ballot[], phases: readonly string[]): readonl
   return turns.slice(-HISTORY_MAX);
 }
 
-function canProve({ memory }: ActorState, digest: string): boolean {
-  return partsIn([...memory.values()]).some((part) => part instanceof Certificate && part["digest"] === digest);
+function canProve({ memory }: ActorState, digest: string, nothing?: string): boolean {
+  const names = (certificate: Certificate) => (certificate["digest"] === null ? nothing : certificate["digest"]) === digest;
+  return partsIn([...memory.values()]).some((part) => part instanceof Certificate && names(part));
 }
 
 function remembers({ memory }: ActorState, digest: string): boolean {
