@@ -3,7 +3,7 @@ import { setTimeout } from "node:timers/promises";
 import { type ClientEffect, type ClientInput, groupBy, range, sameItems } from "@bft/core";
 import type { Reply } from "@bft/core/pbft";
 import { ClusterClient, ClusterError, rulesForClients } from "@bft/replica";
-import { createClientBehaviour, Random } from "@bft/sim/lies";
+import { createClientBehaviour, Random, THIEF } from "@bft/sim/lies";
 import type { Cluster } from "../cluster/cluster.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { lookAt } from "../status/status.js";
@@ -50,8 +50,10 @@ export async function runLyingClient(cluster: Cluster, behaviour: string, count:
   // These operations do not affect other clients: kv gets separate keys, and the other built-in services refuse them.
   const operation = (number: number) =>
     cluster.config.service === "kv" ? `set liar-${client.id}-${number} ${number}` : `liar ${client.id} ${number}`;
-  for (let from = 0; from < count; from += REQUESTS_AT_ONCE) {
-    const all = range(Math.min(REQUESTS_AT_ONCE, count - from), from).map((number) => answered(client, operation(number)));
+  // This lie begins only after the first answer, so some requests must follow that.
+  const sizeAt = (from: number) => (from === 0 && behaviour === THIEF ? 1 : REQUESTS_AT_ONCE);
+  for (let from = 0; from < count; from += sizeAt(from)) {
+    const all = range(Math.min(sizeAt(from), count - from), from).map((number) => answered(client, operation(number)));
     // The lie might replace these requests by others, so `all` might only time out.
     // Continue as soon as the sent requests are answered.
     await Promise.race([Promise.all(all), monitor.allAnswered()]);
