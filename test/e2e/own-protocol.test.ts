@@ -15,16 +15,10 @@ describe("a user's own protocol", () => {
   });
   after(() => lab.close());
 
-  /** Runs some small seeds in this process, which is much faster than `bft sim run`. Returns the checkers that found a violation. */
+  /** Runs some seeds in this process, which is much faster than `bft sim run`. Returns the checkers that found a violation. */
   function attacked(file: string, behaviour: Pins["behaviour"], liars: number, seeds: number): readonly string[] {
     allowCustomModules();
-    const pins = {
-      protocol: join(lab.dir, file),
-      f: 1,
-      liars,
-      size: "small",
-      ...(behaviour !== undefined && { behaviour }),
-    } as const;
+    const pins = { protocol: join(lab.dir, file), f: 1, liars, ...(behaviour !== undefined && { behaviour }) };
     const reports = Array.from({ length: seeds }, (_, index) => simulate(drawPlan(index + 1, pins)));
     expect(reports.reduce((sum, { stats }) => sum + stats.lies, 0)).to.be.above(0);
     return reports.flatMap(({ violation }) => violation?.checker ?? []);
@@ -52,7 +46,7 @@ describe("a user's own protocol", () => {
   });
 
   it("fails the simulator's checks if it contains a bug", async () => {
-    await lab.ok("sim", "run", "--protocol", "./mine.js", "--set", "size=small", "--seeds", "2", "--jobs", "1");
+    await lab.ok("sim", "run", "--protocol", "./mine.js", "--seeds", "2", "--jobs", "1");
     const right = readFileSync(join(lab.dir, "mine.js"), "utf8");
     // With this bug, a new leader asks too few replicas what they have accepted.
     const wrong = right.replace("promises.length >= replica.quorum", "promises.length >= 1");
@@ -71,7 +65,7 @@ describe("a user's own protocol", () => {
 
   it("gives its names to the messages in a chart of a simulated run", async () => {
     await lab.ok("new", "protocol", "named", "--like", "tendermint");
-    await lab.run("sim", "replay", "--seed", "1", "--set", "size=small", "--protocol", "./named.js", "--trace", "run.jsonl");
+    await lab.run("sim", "replay", "--seed", "1", "--protocol", "./named.js", "--trace", "run.jsonl");
     const plain = await lab.run("trace", "--file", "run.jsonl", "--seq", "1");
     expect(plain.stdout).to.match(/^pre-prepare /m);
     expect(plain.stderr).to.match(/add: --protocol \.\/named\.js$/m);
@@ -101,7 +95,7 @@ describe("a user's own protocol", () => {
 
   it("can have another number of replicas, and certificates of several sizes", async () => {
     await lab.ok("new", "protocol", "fast", "--like", "minimmit");
-    await lab.ok("sim", "run", "--protocol", "./fast.js", "--set", "size=small", "--seeds", "2", "--jobs", "1");
+    await lab.ok("sim", "run", "--protocol", "./fast.js", "--seeds", "2", "--jobs", "1");
     await lab.ok("up", "--detach", "--fresh", "--protocol", "./fast.js");
     expect(await lab.value("set x 1")).to.equal("ok");
     await lab.kill(1);

@@ -72,7 +72,7 @@ describe("bft replay", () => {
     lives.reduce((all, life) => all + of(life), 0);
 
   it("reproduces a PBFT run with crashed and lying replicas", async () => {
-    await lab.upTuned({ checkpointInterval: 2 }, { service: "counter" });
+    await lab.upTuned({ checkpointInterval: 4 }, { service: "counter" });
     await working(1, async (more) => {
       await more(10, "the clients work");
       await lab.kill(0);
@@ -85,7 +85,7 @@ describe("bft replay", () => {
       await until(
         "the others have deleted what replica 3 needs",
         // Replicas keep the batches of 16 checkpoints for others that are behind.
-        async () => (await lab.status(1)).machine.lowWaterMark > lastExecuted + 18 * 2,
+        async () => (await lab.status(1)).machine.lowWaterMark > lastExecuted + 18 * 4,
       );
       await lab.heal();
       await lab.restart(3);

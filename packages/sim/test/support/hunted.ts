@@ -2,9 +2,9 @@ import type { ProtocolName } from "@bft/core";
 
 /** For each protocol, `npm test` simulates the random plans with seeds 1 to this number. */
 export const HUNTED: Readonly<Record<ProtocolName, number>> = {
-  pbft: 10,
-  multipaxos: 6,
-  raft: 6,
+  pbft: 15,
+  multipaxos: 10,
+  raft: 10,
   hotstuff: 5,
   tendermint: 5,
 };

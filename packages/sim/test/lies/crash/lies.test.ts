@@ -63,8 +63,6 @@ const SEED = 1;
 const RANDOM = ["edge-values", "fuzz-small", "fuzz-any", "pad", "flood", "join"];
 /** These lie only a few times in a run, because each time takes long to simulate. */
 const RARE = ["pad", "flood"];
-/** A run with floods takes twenty times as long as another one, and only repeats honest messages. */
-const FLOOD_SEEDS = 2;
 
 /** Several tests look at the same run. */
 const runs = new Map<string, Ran>();
@@ -194,7 +192,7 @@ describe("lies in different protocols", () => {
       for (const liar of [0, 1])
         it(`\`${name}\` by replica ${liar} causes no exception (${protocol})`, () => {
           let lies = 0;
-          for (let seed = 1; seed <= (name === "flood" ? FLOOD_SEEDS : 4); seed++) {
+          for (let seed = 1; seed <= 4; seed++) {
             const broken: string[] = [];
             const plan = planOf({ protocol, situation: leaderStops, seed, core: [], liar: { replica: liar, behaviour: name } });
             const watch = (event: TraceEvent) => void (event.kind === "broke" && broken.push(event.error));
