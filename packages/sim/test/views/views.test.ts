@@ -5,6 +5,7 @@ import { type Finding, parseTranscript, Random, simulate, ViewSearch, writeTrans
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { Tactic } from "../../src/explore/tactic.js";
+import { Actor } from "../../src/explore/views/actor.js";
 import { UNBORN } from "../../src/explore/views/actor-state.js";
 import { awaitsTimer, DELAY_MS_MAX } from "../../src/explore/views/calm.js";
 import { retracedTo } from "../../src/explore/views/confirm.js";
@@ -75,6 +76,15 @@ describe("the search view by view", () => {
       }
       expect(executions).to.be.greaterThan(0);
     });
+
+  it("shows the rules the message of each sender that arrived last, whatever its kind", () => {
+    const setting = new Setting({ protocol: "tendermint", f: 1 });
+    const actor = new Actor(setting, 0, 0, UNBORN);
+    const vote = (kind: string, round: number) => ({ kind, height: 1, round, digest: null });
+    for (const message of [vote("prevote", 0), vote("precommit", 0), vote("prevote", 1)])
+      actor.react(setting.envelope(2, message, 0), 0);
+    expect(actor.heard({ height: 1 }).get(2)).to.deep.equal(vote("prevote", 1));
+  });
 
   it("lets no liar use a vote that a correct replica has not sent", () => {
     const setting = new Setting({ protocol: "hotstuff", f: 1 });
