@@ -84,13 +84,15 @@ function unseenTexts({ survey: { complete, viewByView, randomRuns }, plan, optio
   const isSampled = randomRuns > 0 || (viewByView?.views ?? 0) > 0;
   const { without = [] } = plan;
   const hasNoLiars = options.liars === 0 || (options.liars === undefined && !protocolNamed(plan.protocol).toleratesLies);
+  // Only the search on plain objects stops replicas for good, and orders timely messages. A silent liar is as good as
+  // down.
+  const hasAdversary = (viewByView?.views ?? 0) > 0 && protocolNamed(plan.protocol).usesRuntime === true;
   return truthy([
     without.length > 0 && `what ${listed(without)} would find`,
     !isSampled && (complete.views === 0 ? "anything" : "later views"),
     hasNoLiars && "liars",
-    options.crashes === 0 && "replicas that stop for good",
-    ((viewByView?.views ?? 0) === 0 || protocolNamed(plan.protocol).usesRuntime !== true) &&
-      "an adversary that orders timely messages",
+    (options.crashes === 0 || (hasNoLiars && !hasAdversary)) && "replicas that stop for good",
+    !hasAdversary && "an adversary that orders timely messages",
     "more than two requests, checkpoints, lost disks and lying clients, which bft sim run tries",
   ]);
 }

@@ -11,7 +11,9 @@ describe("the closing lines of bft sim explore", () => {
     expect(text).to.match(/^no violation found in .* on the clock, .* of processor time\n/);
     expect(text).to.match(/complete +safety within 1 view without timers, for 4 replicas with 0 liars: \d+ states\n/);
     expect(text).to.match(/sampled +liveness from \d+ of these \d+ states/);
-    expect(text).to.match(/not looked at +later views; liars; an adversary that orders timely messages;/);
+    expect(text).to.match(
+      /not looked at +later views; liars; replicas that stop for good; an adversary that orders timely messages;/,
+    );
   });
 
   it("claim nothing if the search is interrupted at once, and name a checker that was left out", async () => {
