@@ -98,8 +98,7 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
           const asking = [...replica.heard({ kind: "change-view", height }).values()].filter((change) => change.view > view);
           if (asking.length >= quorum) return void Object.assign(my, inNewView, { view: view + 1 });
 
-          // Repair: if f+1 replicas want to leave, it follows them. Otherwise, a liar could let some leave much
-          // earlier.
+          // Repair: it follows f+1 replicas that want to leave, so a liar can't keep the replicas out of step.
           if (isRepaired && !my.isChanging && asking.length > faults) return askForNextView();
 
           // Repair: a replica that wants to leave no longer takes part, not even after f+1 commits.
