@@ -1,7 +1,12 @@
 import { getOrCreate } from "@bft/core";
 import type { Program } from "@bft/sim/program";
 
-export type Mistake = "any polka unlocks" | "keeps its first lock" | "believes the valid round" | "forgets its lock in a crash";
+export type Mistake =
+  | "any polka unlocks"
+  | "keeps its first lock"
+  | "believes the valid round"
+  | "forgets its lock in a crash"
+  | "takes no lock if the proposal was late";
 
 type Step = "proposal" | "prevote" | "precommit";
 /** A value is a nonce and the requests, joined by "|". A vote without one is for nil. */
@@ -24,6 +29,8 @@ export class SmallTendermint implements Program {
   #actions: object[] = [];
   #proposals: Heard[] = [];
   readonly #senders = new Map<string, Set<number>>();
+  /** The latest timer that has ended a step. */
+  #expired = "";
   readonly #timers = new Set<string>();
 
   constructor(mistake?: Mistake) {
@@ -84,6 +91,7 @@ export class SmallTendermint implements Program {
     const { height, round, step } = this.#state;
     if (name === `precommit ${height} ${round}`) return this.#enter(round + 1);
     if (name !== `${step} ${height} ${round}`) return;
+    this.#expired = name;
     this.#say(step === "proposal" ? "prevote" : "precommit");
   }
 
@@ -140,6 +148,8 @@ export class SmallTendermint implements Program {
     state.valid = { value, round };
     if (state.step !== "prevote") return;
     const keepsFirst = this.#mistake === "keeps its first lock" && locked.round >= 0;
+    const isLate = this.#mistake === "takes no lock if the proposal was late" && this.#expired === `proposal ${height} ${round}`;
+    if (isLate) return this.#say("precommit", value);
     if (!keepsFirst) state.locked = state.valid;
     this.#actions.push({ do: "lock", height, ...state.locked });
     this.#say("precommit", value);

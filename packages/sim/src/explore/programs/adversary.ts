@@ -117,7 +117,7 @@ export class Adversary {
       if (phase >= 0) this.#offerRival(message, round);
       this.#timeOutEarly(message, round);
       this.#deliverLate(message, round);
-      // The adversary had left room for this process's own vote.
+      // The adversary had left room for this process's own vote, or has waited for it with the proposal.
       if (phase > 0 && setting.habits.votesNil) this.#later(1, () => this.#reconsider(message, round));
     }
     return { message, round };
@@ -154,8 +154,9 @@ export class Adversary {
   }
 
   #reconsider({ from, type }: Message, round: Round): void {
+    const isAffected = (message: Message) => message.type === type || message.phase === 0;
     for (const each of [...this.#stopped])
-      if (each.round === round && each.crossing.to === from && each.message.type === type && each.reason === "secret")
+      if (each.round === round && each.crossing.to === from && isAffected(each.message) && each.reason === "secret")
         this.#judgeAgain(each);
   }
 

@@ -126,10 +126,21 @@ export class Round {
   }
 
   #proposal(message: Message, to: number): Verdict {
-    if (this.#sight.rivalsDecision(message)) return "passes";
+    if (this.#sight.rivalsDecision(message) || this.#locksAfterNil(to, message)) return "passes";
     if (this.#leans(`no proposal ${message.height}`, TUNING.noProposal) || this.#blind(message.value).includes(to))
       return "secret";
     return to === this.target && this.happens("late proposal", TUNING.lateProposal) ? MOMENT_MS : "passes";
+  }
+
+  get #hasBlindLocker(): boolean {
+    return this.#setting.habits.votesNil && this.happens("blind locker", TUNING.blindLocker);
+  }
+
+  /** True if the process has given up on the proposal, and should get it for its lock. */
+  #locksAfterNil(process: number, { height }: Message): boolean {
+    if (!this.#hasBlindLocker || !this.lockers.includes(process)) return false;
+    const votes = this.#knownTo(process, { type: this.#setting.habits.phases[1] ?? "", height });
+    return votes.some(({ from }) => from === process) && this.happens("proposal after nil", TUNING.proposalAfterNil);
   }
 
   /** Who misses the proposal. The others must still be a quorum, without those whose locks forbid this value. */
@@ -176,7 +187,8 @@ export class Round {
     const random = this.strategy.choice("witnesses");
     const { ahead, locked } = this.#sight;
     const avoided = this.happens("spread", TUNING.spreadLocks) ? locked : [];
-    const rank = (id: number) => 2 * Number(this.#blind(value).includes(id)) + Number(avoided.includes(id));
+    const isUnfit = (id: number) => this.#blind(value).includes(id) !== this.#hasBlindLocker;
+    const rank = (id: number) => 2 * Number(isUnfit(id)) + Number(avoided.includes(id));
     const order = shuffled(without(correct, ...ahead), random).sort((a, b) => rank(a) - rank(b));
     const copies = this.#knowingCopies(value);
     const enough = order.filter((_, index) => powerOf(this.#setting, [...copies, ...order.slice(0, index)]) < quorum);

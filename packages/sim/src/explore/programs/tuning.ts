@@ -118,6 +118,9 @@ const round = {
     withNil: { copy: 2, correct: 2, both: 3, nobody: 0.3 },
     withoutNil: { copy: 0, correct: 1, both: 0, nobody: 5 },
   },
+  /** That such a replica still sees the quorum, and then the proposal too. Engines reach that lock by another path. */
+  blindLocker: 0.2,
+  proposalAfterNil: 0.6,
   /** That nobody gets the proposal. */
   noProposal: 0.05,
   /** That the others get all votes but one, and not none. That shows whether they count correctly. */
