@@ -12,6 +12,8 @@ export interface Shrinking {
   readonly interrupted: boolean;
 }
 
+const violationOf = (plan: Plan) => orNull(() => simulate(plan).violation);
+
 /** Searches for the smallest plan that breaks the same rule, and shows its progress. */
 export async function shrunk(
   whole: Plan,
@@ -24,10 +26,13 @@ export async function shrunk(
   try {
     let step = steps.next();
     while (step.done !== true) {
-      const { candidate, best, runs } = step.value;
-      if (signals.stopped()) return { plan: best, runs, minimal: false, interrupted: true };
-      line.update(() => `run ${runs + 1} of ${runsMax} · ${sizeText(best)}`);
-      step = steps.next(orNull(() => simulate(candidate).violation));
+      const { candidate, best, unproven, runs } = step.value;
+      if (signals.stopped()) {
+        const isProven = unproven !== undefined && violationOf(unproven)?.checker === violation.checker;
+        return { plan: isProven ? unproven : best, runs, minimal: false, interrupted: true };
+      }
+      line.update(() => `run ${runs + 1} of ${runsMax} · ${sizeText(unproven ?? best)}`);
+      step = steps.next(violationOf(candidate));
       await setImmediate();
     }
     return { ...step.value, interrupted: false };

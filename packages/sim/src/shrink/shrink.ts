@@ -8,6 +8,8 @@ import { viewStartsOf } from "./views.js";
 export interface ShrinkStep {
   readonly candidate: Plan;
   readonly best: Plan;
+  /** Smaller than `best`, but so far only stuck for a part of its time limit. */
+  readonly unproven?: Plan;
   readonly runs: number;
 }
 
@@ -54,18 +56,18 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, 
   const shortMs = Math.max(withinMs * HASTY_SHARE, HASTY_DELAYS * plan.network.delayMsMax);
   if (shortMs >= withinMs / 2) return yield* reduceAndScript(whole, runsMax, probes);
   const hasty = reduceAndScript({ ...whole, plan: within(plan, shortMs) }, runsMax - 1, probes);
-  const small = yield* withBest(hasty, () => plan);
+  const small = yield* withBest(hasty, (best) => ({ best: plan, unproven: within(best, withinMs) }));
   const candidate = within(small.plan, withinMs);
-  const found = yield { candidate, best: plan, runs: small.runs };
+  const found = yield { candidate, best: plan, unproven: candidate, runs: small.runs };
   const runs = small.runs + 1;
   if (found !== null && isSameViolation(violation, found)) return { ...small, plan: candidate, violation: found, runs };
   return yield* reduceAndScript({ ...whole, runs }, runsMax, probes);
 }
 
 /** An interrupted search saves its `best` plan. `bestOf` replaces those that must not be saved. */
-function* withBest(search: Search, bestOf: (plan: Plan) => Plan): Search {
+function* withBest(search: Search, bestOf: (plan: Plan) => Pick<ShrinkStep, "best" | "unproven">): Search {
   let step = search.next();
-  while (step.done !== true) step = search.next(yield { ...step.value, best: bestOf(step.value.best) });
+  while (step.done !== true) step = search.next(yield { ...step.value, ...bestOf(step.value.best) });
   return step.value;
 }
 
@@ -79,7 +81,7 @@ function* reduceAndScript(whole: Shrunk, runsMax: number, probes: Probes): Searc
     if (found === null || !isSameViolation(small.violation, found)) continue;
     const search = reduce({ plan: candidate, violation: found, runs, minimal: false }, runsMax, probes);
     const isShort = ({ actions }: Plan) => actions.filter(isCarry).length <= CARRIED_MAX;
-    const result = yield* withBest(search, (best) => (isShort(best) ? best : small.plan));
+    const result = yield* withBest(search, (best) => ({ best: isShort(best) ? best : small.plan }));
     if (isShort(result.plan)) return result;
     runs = result.runs;
     break;

@@ -49,6 +49,7 @@ describe("the search for programs @long", () => {
     "keeps its first lock",
     "believes the valid round",
     "forgets its lock in a crash",
+    "takes no lock if the proposal was late",
   ] as const)
     it(`finds a fork in an engine with votes for nil and the mistake "${mistake}"`, () => {
       const program = protocolOf(mistake, () => new SmallTendermint(mistake));
@@ -77,7 +78,12 @@ describe("the search for programs @long", () => {
     expect(violation.checker).to.equal("liveness");
     const steps = shrinkSteps(plan, violation, 40, PROBES);
     let step = steps.next();
-    while (!step.done) step = steps.next(simulate(step.value.candidate).violation);
+    let unproven = plan;
+    while (!step.done) {
+      unproven = step.value.unproven ?? unproven;
+      step = steps.next(simulate(step.value.candidate).violation);
+    }
+    expect(unproven, "what an interruption would have tried").to.deep.equal(step.value.plan);
     expect(step.value.plan.actions.length).to.be.below(plan.actions.length / 2);
   });
 
