@@ -77,7 +77,7 @@ export class Plot {
     const executions = until(decisions.length > 0 ? decisions : recording.executions).filter(
       ({ replica }) => !this.liars.includes(replica),
     );
-    this.seq = violation.seq ?? violation.height ?? this.#seqAfter(executions);
+    this.seq = violation.seq ?? violation.height ?? this.#stuckHeight(decisions) ?? this.#seqAfter(executions);
     this.executions = executions.filter(({ seq }) => seq === this.seq);
     const entered = this.events.findLast((each) => each.kind === "cluster-entered" && each.seq < this.seq);
     const { replicas, faults } = entered?.kind === "cluster-entered" ? entered : plan;
@@ -112,6 +112,16 @@ export class Plot {
       this.sentBy(from).some((each) => each.view === view && each.phase === phase);
     if (ofCorrect.length > 0) return !ofCorrect.some((each) => votes(each, 1));
     return proposals.some((each) => votes(each, 2)) && !proposals.some((each) => votes(each, 1));
+  }
+
+  /** An engine's replicas can be stuck at different heights. Those ahead then wait, unless they are a quorum. */
+  #stuckHeight(decisions: readonly Execution[]): number | undefined {
+    const { plan, violation } = this;
+    if (violation.checker !== "liveness") return undefined;
+    const { quorum } = this.protocol.quorums(plan.replicas, plan.faults, plan.stakes);
+    const latest = new Map(decisions.map(({ replica, seq }) => [replica, seq]));
+    const past = (height: number) => plan.heal.core.filter((id) => (latest.get(id) ?? -1) >= height);
+    return decisions.find(({ seq }) => stakeOf(plan, past(seq)) < quorum)?.seq;
   }
 
   /** A stall is about the first number that nobody has executed. Other violations are about the latest executed one. */

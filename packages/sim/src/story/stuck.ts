@@ -15,7 +15,9 @@ const SHOWN_MAX = 3;
 
 /** The last scene of a story about a stall. Either the replicas have fallen silent, or their views go on turning. */
 export function stuckOf(plot: Plot, names: Names, locks: Locks): Ending {
-  const core = plot.violation.replicas.filter((id) => !plot.lies(id));
+  const correct = plot.violation.replicas.filter((id) => !plot.lies(id));
+  const behind = without(correct, ...plot.executions.map(({ replica }) => replica));
+  const core = behind.length > 0 ? behind : correct;
   const since = plot.messages.filter(({ tick, from }) => tick > (plot.healed?.tick ?? 0) && core.includes(from));
   const isTurning = distinct(since.map(({ view }) => view)).length >= plot.replicas;
   const part = isTurning ? turning(plot, names, locks, core, since) : silent(plot, names, core);

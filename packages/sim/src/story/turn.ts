@@ -13,6 +13,7 @@ import { basisText } from "./talk.js";
 /** Returns `is down` or `is silent`, if the replica has been so since the faults have ended. */
 export function absenceOf(plot: Plot, replica: number): string | null {
   if (plot.isDown(replica, plot.end)) return "is down";
+  if (plot.executions.some((each) => each.replica === replica)) return "has moved on";
   const healed = plot.healed?.tick ?? 0;
   return plot.lies(replica) && plot.sentBy(replica).every(({ tick }) => tick <= healed) ? "is silent" : null;
 }

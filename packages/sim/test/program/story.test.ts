@@ -1,6 +1,7 @@
 import { type Finding, ProgramSearch, storyOf } from "@bft/sim";
-import type { Program } from "@bft/sim/program";
+import { type Program, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
+import { ask, at } from "../../src/plan/actions.js";
 import { liesIn } from "../../src/program-runs/judge.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
 import { SmallTendermint } from "./small-tendermint.js";
@@ -52,4 +53,19 @@ describe("the story of an engine's fork @long", () => {
       .to.include("a proposal counts as a vote")
       .and.not.match(/too (small|few)/);
   }).timeout(600_000);
+});
+
+describe("the story of an engine's stall", () => {
+  it("is about the height of those that are behind, if the others need them", () => {
+    const withoutSync = (engine: Program): Program => ({
+      ask: (line) => (JSON.parse(line).type === "block" ? "[]" : engine.ask(line)),
+      end() {},
+    });
+    const { core } = protocolOf("no sync", () => withoutSync(new SmallTendermint()));
+    const about = { message: "precommit", height: 1, round: 0 };
+    const happens = [{ at: 0, kind: "miss", ...about, from: [0, 1, 2, 3], to: [2, 3] }] as const;
+    const story = storyOf(worldOf(core.name, 1, { happens: [...happens, ...at(100, ask(0, "set x 1"))] }));
+    expect(story?.headline).to.match(/^A stall at height 1/);
+    expect(JSON.stringify(story)).to.include("Replica 0 has moved on").and.include("Replicas 2 and 3 send nothing new");
+  });
 });
