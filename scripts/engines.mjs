@@ -60,6 +60,15 @@ function sim(cwd, ...args) {
 }
 
 /**
+ * @param {string} folder
+ * @param {string} transcript
+ */
+function fails(folder, transcript) {
+  const verdict = sim(folder, "replay", transcript, "--json").trimEnd().split("\n").at(-1);
+  return JSON.parse(verdict ?? "").violated !== null;
+}
+
+/**
  * Several bugs can have one fixed version, which is searched once.
  * @type {Map<string, import("./engines/table.mjs").Search>}
  */
@@ -68,8 +77,9 @@ const searches = new Map();
 /**
  * @param {string} folder
  * @param {readonly string[]} flags
+ * @param {string} [fixed] the folder of a version that should pass the finding
  */
-function searchIn(folder, flags) {
+function searchIn(folder, flags, fixed) {
   const key = `${path.relative(root, folder)} ${flags.join(" ")}`;
   const earlier = searches.get(key);
   if (earlier !== undefined) return earlier;
@@ -81,7 +91,8 @@ function searchIn(folder, flags) {
   }
   const finding = violation && `${violation.what}\n${sim(folder, "replay", transcript, "--events")}`;
   if (finding !== null) writeFileSync(path.join(folder, ".bft-sim", "finding.txt"), finding);
-  const search = { seconds: processorMs / 1000, heights: program.heights, finding };
+  const survivesFix = finding !== null && fixed !== undefined && fails(fixed, path.resolve(folder, transcript));
+  const search = { seconds: processorMs / 1000, heights: program.heights, finding, survivesFix };
   searches.set(key, search);
   return search;
 }
@@ -100,7 +111,8 @@ await runMain(async () => {
       // The search of the pinned version tells all lies, so it also serves the bugs that this version has fixed.
       const isPinned = version === engine.version && isWhole && steps.includes("pinned");
       const own = isPinned ? ["--budget", budgets.pinned] : ["--budget", budgets[step], ...(bug?.flags ?? [])];
-      const result = searchIn(await buildEngine(engine, version), [...flags, ...own]);
+      const fixed = bug && step === "before" ? await buildEngine(engine, bug.after) : undefined;
+      const result = searchIn(await buildEngine(engine, version), [...flags, ...own], fixed);
       const { text, isExpected } = verdictOf(result, bug && step === "before" ? bug.shows : null);
       say(`${isExpected ? "as expected" : "UNEXPECTED "}  ${bug?.id ?? engine.name}, ${version}: ${text.replaceAll("*", "")}`);
       surprises += isExpected ? 0 : 1;

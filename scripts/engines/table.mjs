@@ -10,6 +10,7 @@ import { inRoot } from "../lib/paths.mjs";
  * @property {number} seconds of processor time
  * @property {number} heights
  * @property {string | null} finding the violation, and the replay of its run
+ * @property {boolean} [survivesFix] true if the fixed version fails in the same run
  *
  * @typedef {object} BugResult a search is null if it was not asked for
  * @property {import("../lib/adapters.mjs").Bug} bug
@@ -32,7 +33,7 @@ export function verdictOf(search, shows) {
   if (search.finding === null)
     return { text: shows === null ? `nothing in ${time}` : `**missed** in ${time}`, isExpected: shows === null };
   if (shows === null) return { text: `**a finding** after ${time}`, isExpected: false };
-  const isExpected = new RegExp(shows, "s").test(search.finding);
+  const isExpected = new RegExp(shows, "s").test(search.finding) && search.survivesFix !== true;
   return { text: isExpected ? `found in ${time}` : `**another finding** after ${time}`, isExpected };
 }
 

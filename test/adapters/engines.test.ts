@@ -13,6 +13,7 @@ describe("the table of engines", () => {
   it("counts only the finding that a bug describes, and none in a fixed version", () => {
     expect(verdictOf(search("a stall\nbad time"), "stall.*time")).to.eql({ text: "found in 2 s", isExpected: true });
     expect(verdictOf(search("a fork"), "stall")).to.eql({ text: "**another finding** after 2 s", isExpected: false });
+    expect(verdictOf({ ...search("a stall"), survivesFix: true }, "stall").isExpected).to.equal(false);
     expect(verdictOf(search(null), "stall")).to.eql({ text: "**missed** in 2 s", isExpected: false });
     expect(verdictOf(search(null), null)).to.eql({ text: "nothing in 2 s", isExpected: true });
     expect(verdictOf(search("a fork"), null)).to.eql({ text: "**a finding** after 2 s", isExpected: false });
