@@ -75,7 +75,7 @@ function stepsOf(
     const [done, heard] = [marks.filter((one) => one.tone !== "aside"), marks.filter((one) => one.tone === "aside")];
     const leader = plot.leaderOf(view);
     const isIdle = each === lastTalk && leader !== null && end === "stuck";
-    const idle: Mark[] = isIdle ? [{ replica: leader, text: idleText(plot, leader), tone: "fault" }] : [];
+    const idle: Mark[] = isIdle ? [{ replica: leader, text: idleText(plot, leader, each.tick), tone: "fault" }] : [];
     return [
       {
         label,
@@ -89,8 +89,8 @@ function stepsOf(
   });
 }
 
-function idleText(plot: Plot, leader: number): string {
-  const absence = absenceOf(plot, leader);
+function idleText(plot: Plot, leader: number, tick: number): string {
+  const absence = absenceOf(plot, leader, tick);
   return absence === null ? "proposes nothing" : `leads, but ${absence}`;
 }
 

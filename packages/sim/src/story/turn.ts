@@ -11,9 +11,9 @@ import { basisText } from "./talk.js";
 // If the views go on without a decision, each leader fails for a reason of its own. This tells one turn of them.
 
 /** Returns `is down` or `is silent`, if the replica has been so since the faults have ended. */
-export function absenceOf(plot: Plot, replica: number): string | null {
+export function absenceOf(plot: Plot, replica: number, tick = plot.end): string | null {
   if (plot.isDown(replica, plot.end)) return "is down";
-  if (plot.executions.some((each) => each.replica === replica)) return "has moved on";
+  if (plot.executions.some((each) => each.replica === replica && each.tick <= tick)) return "has moved on";
   const healed = plot.healed?.tick ?? 0;
   return plot.lies(replica) && plot.sentBy(replica).every(({ tick }) => tick <= healed) ? "is silent" : null;
 }
