@@ -14,6 +14,12 @@ describe("Bullshark", () => {
     expect([verdicts("012 012 - -"), verdicts(ONE_VOTE)]).to.deep.equal(["2 committed", ""]);
   });
 
+  it("needs three votes among six replicas, because a quorum of four can pass two by", () => {
+    const full = "012345 ".repeat(6).trim();
+    const after = (votes: string) => verdictsOf(drawn(full, full, votes).observer());
+    expect([after("0123 0123 0234 0234 0234 0234"), after("0123 0123 0123 - - -")]).to.deep.equal(["", "2 committed"]);
+  });
+
   it("orders an earlier anchor first if the committed one has a path to it, and skips it otherwise", () => {
     expect(verdicts(ONE_VOTE, FULL, FULL)).to.equal("2 committed, 4 committed");
     expect(verdicts(ONE_VOTE, "0123 0123 023 0123", FULL)).to.equal("2 skipped, 4 committed");

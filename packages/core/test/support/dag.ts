@@ -5,6 +5,8 @@ import {
   type MessageBase,
   type MessageTable,
   NOTHING_SAVED,
+  quorumSize,
+  range,
   replicaId,
   replicaPrincipal,
 } from "@bft/core";
@@ -28,10 +30,12 @@ export class Drawn {
   /** Each block comes after those that it links to. */
   readonly blocks: AnyBlock[] = [];
   readonly #protocol: string;
+  readonly #replicas: number;
 
   /** @param loaded the blocks that have a request, such as `1/0` for round 1 and replica 0 */
   constructor(protocol: "mysticeti" | "bullshark", rounds: readonly string[], loaded: readonly string[] = []) {
     this.#protocol = protocol;
+    this.#replicas = Math.max(4, rounds[0]?.split(" ").length ?? 0);
     for (const [before, text] of rounds.entries())
       for (const [from, linked] of text.split(" ").entries()) {
         if (linked === "-") continue;
@@ -53,7 +57,8 @@ export class Drawn {
   }
 
   vertexOf({ from, round, link }: AnyBlock, id = link.id): AnyBlock {
-    return this.#of(from, { kind: "vertex", round, header: link, acks: certified("acks", { kind: "ack", round, id }) });
+    const acks = certified("acks", { kind: "ack", round, id }, range(quorumSize(this.#replicas, 1)));
+    return this.#of(from, { kind: "vertex", round, header: link, acks });
   }
 
   #of(from: number, message: Message): AnyBlock {
@@ -62,7 +67,8 @@ export class Drawn {
 
   /** Replica 3 after it has got these blocks. It has lost its disk, so it makes none itself. */
   observer(blocks: readonly AnyBlock[] = this.blocks): Lone {
-    const { machine } = new OneFileReplica(this.#protocol, 3, { ...NOTHING_SAVED, lost: true }, { checkpointInterval: 8 });
+    const config = { checkpointInterval: 8, replicas: this.#replicas };
+    const { machine } = new OneFileReplica(this.#protocol, 3, { ...NOTHING_SAVED, lost: true }, config);
     give(machine, ...blocks);
     return machine;
   }

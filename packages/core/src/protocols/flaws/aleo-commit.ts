@@ -90,8 +90,8 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
           for (let round = dag.committed + 2; round < dag.top; round += 2) {
             const anchor = anchorAt(round);
             if (anchor === undefined) continue;
-            if (authorsOf(at(round + 1).filter((each) => dag.history(each, round).includes(anchor))) > replica.faults)
-              commit(anchor);
+            const votes = at(round + 1).filter((each) => dag.history(each, round).includes(anchor));
+            if (authorsOf(votes) > replica.replicas - quorum) commit(anchor);
           }
           const own = dag.at("propose", my.round).find(({ from }) => from === id);
           if (own === undefined || dag.isPast(own) || at(my.round).some(({ from }) => from === id)) return propose();

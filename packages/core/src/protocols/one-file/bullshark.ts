@@ -75,11 +75,18 @@ export default {
       return verticesAt(anchor.round + 1).filter(({ message }) => dag.get(message.header)?.links.some(isAnchor));
     }
 
-    /** The commit rule: f+1 votes. Each vertex of a later round links to a quorum, so it has a path to one of them. */
+    /**
+     * The commit rule: f+1 votes. Each vertex of a later round links to a quorum, so it has a path to one of them.
+     * Unlike in the paper, more than 3f+1 replicas can need more votes, because a quorum can then leave out f+1.
+     */
+    function areEnough(votes: readonly Vertex[]): boolean {
+      return stakeOf(votes) > replica.totalStake - replica.quorum;
+    }
+
     function tryCommitting(): void {
       for (let round = dag.committed + 2; round < dag.top; round += 2) {
         const anchor = anchorAt(round);
-        if (anchor !== undefined && stakeOf(votesFor(anchor)) > replica.faults) orderAnchors(anchor);
+        if (anchor !== undefined && areEnough(votesFor(anchor))) orderAnchors(anchor);
       }
     }
 
@@ -106,7 +113,7 @@ export default {
     function mayLeave(round: number): boolean {
       if (round % 2 === 0) return round === 0 || anchorAt(round) !== undefined || isAbsent(round);
       const votes = votesFor(anchorAt(round - 1));
-      return stakeOf(votes) > replica.faults || stakeOf(verticesAt(round)) - stakeOf(votes) >= replica.quorum;
+      return areEnough(votes) || stakeOf(verticesAt(round)) - stakeOf(votes) >= replica.quorum;
     }
 
     /**
