@@ -50,6 +50,13 @@ describe("the tutorials, with the installed package @long", function () {
     expect(follow("tutorial-protocol.md").at(-1)).to.equal("bft down");
   });
 
+  it("the page on the search shows what its commands print", () => {
+    const [fork, clean] = readFileSync(inProject("docs", "explore.md"), "utf8").match(/^```text\n.*?\n```$/gms) ?? [];
+    const explore = (rest: string) => `\`\`\`sh\nbft sim explore --views 1 ${rest}\n\`\`\``;
+    expect(clean).to.include("no violation");
+    followTutorial([explore("--replicas 3 # exits with 1"), fork, explore(""), clean].join("\n"), installation);
+  });
+
   it("a bug in an engine is found, and becomes a test; this needs Go 1.26", function () {
     if (!/ go1\.26\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
     expect(follow("tutorial-engine.md").at(-1)).to.match(/^sh byzantine\.sh/);
