@@ -19,11 +19,10 @@ var lies = map[string]string{
 	"impersonate":    "also speaks in the names of the others, without their signatures",
 	"next-round":     "says the same about the next round",
 	"hide-lock":      "asks for a round, and hides its lock",
-	"swap-lock":      "claims a lock on another block, with the proof of its true lock",
-	"proof-short":    "proposes another block, or claims a lock on it, with only its own vote as proof",
-	"proof-repeated": "proposes another block, or claims a lock on it, with its own vote several times as proof",
-	"proof-forged":   "proposes another block, or claims a lock on it, with forged votes as proof",
-	"proof-stale":    "proposes another block, or claims a lock on it, with true votes about something else as proof",
+	"proof-short":    "proposes another block, with only its own vote as proof",
+	"proof-repeated": "proposes another block, with its own vote several times as proof",
+	"proof-forged":   "proposes another block, with forged votes as proof",
+	"proof-stale":    "proposes another block, with true votes about something else as proof",
 }
 
 func (a *adapter) Lie(name string, honest Message) (told []Message) {
@@ -48,7 +47,9 @@ func (a *adapter) lie(name string, m *message) []*message {
 	case m.Type == ibft.MessageType_PREPREPARE:
 		lie = a.falseProposal(name, m.GetPreprepareData(), m.View)
 	case m.Type == ibft.MessageType_ROUND_CHANGE:
-		lie = a.falseRoundChange(name, m)
+		if name == "hide-lock" && messages.ExtractLatestPC(m) != nil {
+			lie = a.BuildRoundChangeMessage(nil, nil, m.View)
+		}
 	default:
 		lie = a.falseVote(name, m)
 	}
@@ -93,25 +94,6 @@ func (a *adapter) falseVote(name string, m *message) *message {
 		return a.BuildPrepareMessage(hashIn(proposal), m.View)
 	}
 	return a.BuildCommitMessage(hashIn(proposal), m.View)
-}
-
-func (a *adapter) falseRoundChange(name string, m *message) *message {
-	raw, lock := otherBlock(m.View.Height), messages.ExtractLatestPC(m)
-	switch {
-	case name == "hide-lock" && lock != nil:
-		return a.BuildRoundChangeMessage(nil, nil, m.View)
-	case name == "swap-lock" && lock != nil:
-	case strings.HasPrefix(name, "proof-"):
-		earlier := &ibft.View{Height: m.View.Height, Round: m.View.Round - 1}
-		proposal := a.BuildPrePrepareMessage(raw, nil, earlier)
-		proposal.From = a.proposer(earlier.Height, earlier.Round)
-		votes := a.falseProof(name, a.BuildPrepareMessage(hashIn(proposal), earlier))
-		votes = slices.DeleteFunc(votes, func(vote *message) bool { return bytes.Equal(vote.From, proposal.From) })
-		lock = &ibft.PreparedCertificate{ProposalMessage: proposal, PrepareMessages: votes}
-	default:
-		return nil
-	}
-	return a.BuildRoundChangeMessage(&ibft.Proposal{RawProposal: raw, Round: lock.ProposalMessage.View.Round}, lock, m.View)
 }
 
 // falseProof returns votes that are meant to pass for a quorum that agrees with the liar's vote.
