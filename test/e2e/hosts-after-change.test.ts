@@ -51,6 +51,7 @@ describe("a cluster on several machines, after a change of the members @long", (
     const ports = await freePorts(HOSTS.length + 2);
     const hosts = HOSTS.map((folder, id) => ({ host: "127.0.0.1", port: ports[id] ?? 0, folder }));
     await createHostFolders({ dir: join(lab.dir, "cluster"), service: "kv", hosts });
+    cpSync(kept("d"), join(lab.dir, "first-d"), { recursive: true });
     await Promise.all(HOSTS.map(start));
     await until("the cluster serves", isServing);
     cpSync(kept("operator"), join(lab.dir, "colleague"), { recursive: true });
@@ -174,6 +175,14 @@ describe("a cluster on several machines, after a change of the members @long", (
     }
     await startReplica({ dir: running("d"), id: 3, command });
     await until("it is back", isServing);
+  });
+
+  it("also takes it back without its disk, from a copy of its folder that knows none of the changes", async () => {
+    await killReplica(running("d"), 3);
+    rmSync(running("d"), { recursive: true });
+    cpSync(join(lab.dir, "first-d"), running("d"), { recursive: true });
+    await Promise.all([startReplica({ dir: running("d"), id: 3, command }), until("it is back", isServing)]);
+    expect(JSON.parse(await ok("evidence", "--json"))).to.deep.include({ proofs: [] });
   });
 
   it("still gives its data to a new cluster after the loss of too many replicas", async () => {

@@ -29,7 +29,8 @@ export class FirstStart {
     };
   }
 
-  async isNew({ id, cluster, keyring }: ReplicaParts, peers: readonly PeerAddress[]): Promise<boolean> {
+  /** @param ended resolves if the operator proves that the cluster has ended. Too few might then be left to answer */
+  async isNew({ id, cluster, keyring }: ReplicaParts, peers: readonly PeerAddress[], ended: Promise<unknown>): Promise<boolean> {
     const dialling = { keyring, encryption: cluster.encryption, ...resultsDependOn(cluster), timeoutMs: ANSWER_TIMEOUT_MS };
     const answers = new Map<number, number>();
     let { isNew } = verdictOn([], quorumsOf(cluster));
@@ -49,6 +50,11 @@ export class FirstStart {
       return isNew;
     };
     const others = peers.filter((peer) => peer.id !== id);
-    return isNew ?? Promise.race(others.map(ask));
+    // It is always safe to act as if the disk were lost.
+    const givenUp = ended.then(() => {
+      isNew ??= false;
+      return isNew;
+    });
+    return isNew ?? Promise.race([givenUp, ...others.map(ask)]);
   }
 }

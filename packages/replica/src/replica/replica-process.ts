@@ -247,7 +247,7 @@ export class ReplicaProcess {
 
   /** Call this instead of `start` if the replica has no log. */
   isNew(): Promise<boolean> {
-    return this.#firstStart.isNew(this.#parts, this.peers());
+    return this.#firstStart.isNew(this.#parts, this.peers(), this.succeeded.promise);
   }
 
   start(): void {

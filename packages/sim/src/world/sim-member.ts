@@ -106,7 +106,10 @@ export class SimMember extends SimReplica implements Member {
 
   #decide(): void {
     const isNew = this.#verdict?.isNew ?? null;
-    if (isNew === null) return;
+    if (isNew !== null) this.#stopAsking(isNew);
+  }
+
+  #stopAsking(isNew: boolean): void {
     this.#asked = null;
     this.guard(() => this.#begin(isNew));
     if (this.up) this.world.link(this.id, true);
@@ -134,7 +137,8 @@ export class SimMember extends SimReplica implements Member {
 
   /**
    * The operator tells the replica about the next cluster if nobody else can. That is the case if no running correct
-   * replica has moved on, and the replicas in the old cluster are no longer a quorum.
+   * replica has moved on, and the replicas in the old cluster are no longer a quorum. A replica that still asks whether
+   * it is new needs answers from f+1 of the old members. If the operator tells it instead, it assumes a lost disk.
    */
   followOperator(): void {
     const { cluster } = this;
@@ -142,14 +146,9 @@ export class SimMember extends SimReplica implements Member {
     if (next === undefined) return;
     const others = cluster.members.filter((each) => each.id !== this.id && each.up && !each.isLying);
     const left = others.filter((each) => each.cluster === cluster && each.status()?.abstaining === null);
-    if (left.length + 1 >= cluster.system.quorum || others.some((each) => each.earlier.left.has(cluster))) return;
-    if (this.machine !== null) return this.moveTo(next, this.machine, this.#signedAgain(next.proof));
-    if (this.#asked === null) return;
-    // The replica still asks whether it is new, but the others have moved on.
-    // So the operator restarts it in the next cluster.
-    this.stop();
-    this.#follow([next]);
-    this.start();
+    const hasHelp = left.length + 1 >= cluster.system.quorum || others.some((each) => each.earlier.left.has(cluster));
+    if (this.#asked !== null && (!hasHelp || others.length < cluster.system.weakQuorum)) this.#stopAsking(false);
+    else if (this.machine !== null && !hasHelp) this.moveTo(next, this.machine, this.#signedAgain(next.proof));
   }
 
   #signedAgain(proof: Signed): Signed {
