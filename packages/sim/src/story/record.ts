@@ -91,7 +91,17 @@ export class Recording implements Watcher {
       this.executions.push({ ...event, tick: reaction?.tick ?? this.#tick, reaction });
     }
     if (NOTED.has(event.kind)) this.events.push({ ...event, tick: this.#tick });
+    if (event.kind === "fell-back") this.#renumber(event);
   };
+
+  /** A read that falls back to ordering gets its answer under a new timestamp. */
+  #renumber({ client, from, timestamp }: Extract<TraceEvent, { kind: "fell-back" }>): void {
+    const index = this.events.findLastIndex(
+      (each) => each.kind === "invoked" && each.client === client && each.timestamp === from,
+    );
+    const invoked = this.events[index];
+    if (invoked?.kind === "invoked") this.events[index] = { ...invoked, timestamp };
+  }
 
   #letterOf(signed: Signed, reaction: Reaction | null): Letter | null {
     if (signed.signer.role !== "replica" || HOUSEKEEPING.has(signed.kind)) return null;
