@@ -246,3 +246,8 @@ export function quietPlan(cluster: Pick<Plan, "protocol" | "faults" | "stakes" |
     heal: { at: Number.POSITIVE_INFINITY, core: [], withinMs: 0 },
   };
 }
+
+/** The replicas that lose their disks, or a part of them. */
+export function forgetful({ actions }: Pick<Plan, "actions">): number[] {
+  return actions.flatMap((action) => (action.kind === "wipe" || action.kind === "damage" ? [action.replica] : []));
+}

@@ -1,7 +1,16 @@
 import { ascending, distinct, firstWith, range, stakeOf, stakeOfOne, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "../checkers/checker.js";
-import { type Action, type Ids, lyingReplicas, NO_FAULTS, PLAIN_SETTINGS, type Plan, type Trial } from "../plan/plan.js";
+import {
+  type Action,
+  forgetful,
+  type Ids,
+  lyingReplicas,
+  NO_FAULTS,
+  PLAIN_SETTINGS,
+  type Plan,
+  type Trial,
+} from "../plan/plan.js";
 import { earlierEnd, GROUPINGS, isByRound, lowerHeights } from "./rounds.js";
 import { fewerCarried, plainerCarried } from "./scripted.js";
 import { fewerViews, type viewStartsOf } from "./views.js";
@@ -211,10 +220,6 @@ export function isWithinFaults(plan: Plan): boolean {
   const tried = Math.max(...trials.map((trial) => ("replica" in trial ? stakeOfOne(plan, trial.replica) : 1)));
   const { quorum } = quorums(plan.replicas, plan.faults, plan.stakes);
   return stakeOf(plan, stillFaulty) + tried <= plan.faults && stakeOf(plan, core) - tried >= quorum;
-}
-
-function forgetful(plan: Plan): number[] {
-  return plan.actions.flatMap((action) => (action.kind === "wipe" || action.kind === "damage" ? [action.replica] : []));
 }
 
 /** Also removes the second copies of twins that are `gone`. `plan.faults` must already have its new value. */

@@ -21,7 +21,7 @@ import { asReceived, type MacRule, signAs, simPorts } from "../base/keys.js";
 import { Random } from "../base/random.js";
 import type { Violation } from "../checkers/checker.js";
 import { falseCopy } from "../lies/false-copy.js";
-import type { Change, Plan, UntimedAction } from "../plan/plan.js";
+import { type Change, forgetful, type Plan, type UntimedAction } from "../plan/plan.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
@@ -419,8 +419,10 @@ export class World implements Environment {
     const random = new Random(this.plan.seed, `copies for cluster ${ended.number + 1}`);
     const liars = ended.members.filter(({ isLying, up }) => isLying && up);
     const liar = liars.length > 0 && random.chance(COPIES_FROM_LIARS) ? random.pick(liars) : null;
-    // Replicas that are down also count as faulty, because they might have lost their disks.
-    let faulty = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null).length;
+    // Replicas that are down might have lost their disks. They count as faulty, like those that will lose them.
+    const later = forgetful({ actions: this.plan.actions.filter(({ at }) => at >= this.scheduler.now) });
+    const now = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null);
+    let faulty = distinct([...now.map(({ id }) => id), ...later]).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {
       // Most new replicas start before their cluster does (`waitIn`).
       // One that starts later seems to have lost its disk, and so is faulty.
