@@ -5,6 +5,7 @@ export * from "./base/invariant.js";
 export * from "./base/messages.js";
 export { nearest } from "./base/nearest.js";
 export * from "./base/quorum.js";
+export * from "./base/stake-lists.js";
 export * from "./base/stakes.js";
 export * from "./base/wire/cbor.js";
 export * from "./base/wire/link-limits.js";

@@ -24,9 +24,48 @@ describe("with stakes", () => {
 
   it("a wrong list gets a sentence", () => {
     expect(readStakes("4, 3,2,1")).to.deep.equal(CLUSTER.stakes);
-    for (const text of ["", "4,3,2,0", "4,3,2,", "1.5,1,1,1", "1e3,1,1,1", "1000001,1,1,1"])
+    for (const text of ["", "4,3,2,0", "4,3,2,", "1.5,1,1,1", "1e3,1,1,1", `${"9".repeat(400)},1,1,1`])
       expect(readStakes(text), text).to.match(/^stakes must be whole numbers/);
     expect(readStakes("4,3,2")).to.match(/4 to 31 stakes/);
+  });
+
+  it("a list can be typed in the usual ways", () => {
+    for (const text of [
+      "4000,3,2,1",
+      "[4_000, 3, 2, 1]",
+      "4000 3  2 1",
+      "4000; 3; 2; 1",
+      "4000\r\n3\r\n2\r\n1\r\n",
+      "4000,3, 2,1",
+    ])
+      expect(readStakes(text), text).to.deep.equal([4000, 3, 2, 1]);
+    for (const text of ["100,100,100,100", "100, 100, 100, 100", "100 ,100 ,100 ,100"])
+      expect(readStakes(text), text).to.deep.equal([100, 100, 100, 100]);
+  });
+
+  it("a separator of thousands never makes more replicas", () => {
+    for (const separator of [", ", " ", ";", ",\n", " ,", ",\u00a0"])
+      expect(readStakes(["958,943", "873,694", "870,910", "832"].join(separator))).to.contain(
+        "4 stakes (958943,873694,870910,832) or 7 stakes (958,943,873,694,870,910,832)",
+      );
+    for (const text of ["958,943, 873,694", "9,58,943, 5, 6, 7", "1,5, 2,5, 3,5, 4,5"])
+      expect(readStakes(text), text).to.match(/^this can mean/);
+    for (const text of ["1,050,2,030", "958 943, 873 694, 5, 6", "958 943\n873 694", "1.500,2.500,3,4"])
+      expect(readStakes(text), text).to.contain("write a thousand as 1000");
+  });
+
+  it("f and the quorum are exact up to the largest total", () => {
+    for (const total of [2 ** 31, 2 ** 32 + 1, 3e15 - 2, 3e15 - 1, 3e15]) {
+      const stakes = readStakes(`${total - 3},1,1,1`) as number[];
+      const { faults, quorum } = byzantineQuorums(4, faultyStake(stakes), stakes);
+      expect([faults, quorum].map(BigInt)).to.deep.equal([(BigInt(total) - 1n) / 3n, (2n * BigInt(total)) / 3n + 1n]);
+      expect([3 * quorum > 2 * total, 3 * (quorum - 1) > 2 * total]).to.deep.equal([true, false]);
+    }
+  });
+
+  it("a larger total is refused, with the divisor that makes it fit", () => {
+    expect(readStakes(`${3e15 - 2},1,1,1`)).to.contain("divide each by 10, and round up");
+    expect(readStakes(Array(4).fill("32000000000000000000").join())).to.contain("divide each by 100000,");
   });
 
   it("a protocol that does not declare them refuses them", () => {

@@ -20,7 +20,7 @@ export function timeByClocks(timeMs: number, clocksMs: readonly number[], needed
       const spreadMs = leadOf(group.at(-1)) - leadOf(first);
       // The group has a majority of correct clocks, so no liar decides its median.
       if (stakeOf(owners, group) >= needed && spreadMs <= SPREAD_MAX * leadOf(first))
-        return timeMs + direction * leadOf(itemAtStake(owners, group, needed >> 1, Number));
+        return timeMs + direction * leadOf(itemAtStake(owners, group, Math.floor(needed / 2), Number));
     }
   }
   return timeMs;

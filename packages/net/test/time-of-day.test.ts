@@ -24,6 +24,11 @@ describe("the time of the replicas", () => {
       expect(cluster([0, 0, 0], fourth)(8 * HOUR, 8 * HOUR, 8 * HOUR)).to.deep.equal([8, 8, 8]);
   });
 
+  it("follows the median clock, whatever the size of the stakes", () => {
+    for (const unit of [1, 1e14])
+      expect(timeByClocks(0, [HOUR - 9, HOUR, HOUR + 9, 0], 3 * unit, Array(4).fill(unit))).to.equal(HOUR);
+  });
+
   it("stays if one clock jumps, although a liar confirms it", () => {
     expect(cluster([0, 0, 0], [HOUR, HOUR])(HOUR)).to.deep.equal([0, 0, 0]);
   });

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { ascending, type RequestName, requestText, type SlotStatus, truthy, without } from "@bft/core";
+import { ascending, type RequestName, requestText, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
 import { dirFlag, isSpread, type ReplicaStatus } from "@bft/replica";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
@@ -215,6 +215,8 @@ export interface ReplicaProgress {
     of: "prepare" | "commit";
     needed: number;
     have: readonly number[];
+    /** Only with stakes: the stake behind `have`. `needed` is then an amount of stake, too. */
+    stake?: number;
     missing: readonly number[];
   }> | null;
   /** The replicas that have voted for another digest. */
@@ -258,7 +260,8 @@ function votesAwaited(s: Situation, replica: Observation, slot: SlotStatus) {
   // If the protocol does not tolerate lies, only the leader counts votes.
   if (!s.toleratesLies && !replica.status?.machine.isPrimary) return null;
   const { of, have } = voteAwaited(s, slot);
-  return { of, needed: s.quorum, have: ascending(have), missing: without(idsOf(s.replicas), replica.id, ...have) };
+  const missing = without(idsOf(s.replicas), replica.id, ...have);
+  return { of, needed: s.quorum, have: ascending(have), ...(s.stakes && { stake: stakeOf(s, have) }), missing };
 }
 
 function noteOf({ trace, seq, viewText }: Situation, id: number, { machine, behaviour }: ReplicaStatus, phase: Phase): string {

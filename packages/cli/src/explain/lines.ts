@@ -115,6 +115,10 @@ const STATE_TONES: Partial<Readonly<Record<ReplicaProgress["state"], Tone>>> = {
   ended: "dim",
 };
 
+function votesText({ have, stake, needed }: NonNullable<ReplicaProgress["votes"]>, votes: string): string {
+  return stake === undefined ? `${have.length} of ${needed} ${votes}` : `${votes} with stake ${stake} of ${needed}`;
+}
+
 function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress): string {
   const { state, votes, contrary, note, batch, view, phase } = progress;
   const differ = (field: "view" | "digest") => new Set(replicas.flatMap((each) => each[field] ?? [])).size > 1;
@@ -122,7 +126,7 @@ function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress):
   const have = votes === null || votes.have.length === 0 ? "" : ` (${idsText(votes.have)})`;
   const showsView = phase !== "executed" && state !== "view-change" && differ("view");
   return truthy([
-    votes && `${votes.have.length} of ${votes.needed} ${plural(words[votes.of])}${have}`,
+    votes && `${votesText(votes, plural(words[votes.of]))}${have}`,
     votes && votes.missing.length > 0 && `missing ${idsText(votes.missing)}`,
     differ("digest") && batch,
     view !== null && showsView && `${wordsOf(protocol).view} ${viewName(view)}`,

@@ -1,4 +1,4 @@
-import { groupBy, isCustomModule, type ProtocolName, without } from "@bft/core";
+import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { dirFlag, shellWord } from "@bft/replica";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/lies";
@@ -90,10 +90,13 @@ export function commonPlan({ replicas, facts }: ClusterModel, behaviour: string)
   const at = dirFlag(facts.dir);
   const canCollude = behavioursOf(protocol).some(({ name }) => name === "collude");
   const isLed = primary === undefined || liars.includes(primary);
-  if (!canCollude || liars.length <= faults || (behaviour === "collude" && isLed)) return null;
+  if (!canCollude || stakeOf(facts, liars) <= faults || (behaviour === "collude" && isLed)) return null;
   if (isLed) return `to break it, the liars need a common plan: bft byzantine ${liars.join()} collude${at}`;
-  const team = [primary, ...liars.slice(1)].join();
-  const commands = `bft byzantine ${liars[0]} --off${at}, then bft byzantine ${team} collude${at}`;
+  const swapped = [primary, ...liars.slice(1)];
+  const commands =
+    stakeOf(facts, swapped) > faults
+      ? `bft byzantine ${liars[0]} --off${at}, then bft byzantine ${swapped.join()} collude${at}`
+      : `bft byzantine ${[primary, ...liars].join()} collude${at}`;
   return `to break it, the liars need a common plan, and the primary among them: ${commands}`;
 }
 

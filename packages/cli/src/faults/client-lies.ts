@@ -108,7 +108,7 @@ export function monitorClient(needed: number, cluster: Staked = {}) {
     const key = JSON.stringify([timestamp, results.map(({ ok, value }) => [ok, value])]);
     const answer = answers.get(key) ?? { timestamp, isRefusal: results.some(({ ok }) => !ok), from: new Set() };
     answers.set(key, answer);
-    if (answer.from.add(from).size >= needed) open.delete(timestamp);
+    if (stakeOf(cluster, answer.from.add(from)) >= needed) open.delete(timestamp);
     if (open.size === 0) onAllAnswered();
   }
 

@@ -69,6 +69,15 @@ describe("the tally of a lying client", () => {
     expect(monitor.tally).to.include({ needed: 1, answered: 1, contradicted: 0 });
   });
 
+  it("weighs the replies by stake", async () => {
+    const monitor = monitorClient(40, { stakes: [40, 30, 20, 10] });
+    monitor.observe(timer, [], [sends(0, 1, 1)]);
+    const answered = monitor.allAnswered();
+    monitor.observe(replies(0, 1, "a"), [], []);
+    await answered;
+    expect(monitor.tally).to.include({ answered: 1 });
+  });
+
   it("signals when every request has an accepted answer", async () => {
     const monitor = monitorClient(2);
     const sent = [sends(0, 1, 1), sends(0, 2, 2)];

@@ -1,6 +1,7 @@
 import { isNatural, type ReplicaId, replicaId, type View } from "./ids.js";
 import { invariant } from "./invariant.js";
-import { faultyStake, type Staked, totalStake, whyNotStakes } from "./stakes.js";
+import { whyNotStakes } from "./stake-lists.js";
+import { faultyStake, type Staked, totalStake } from "./stakes.js";
 
 /** In §3 and §4, `replicas` is n, and `faults` is f. All numbers but `replicas` are amounts of stake (stakes.ts). */
 export interface QuorumSystem extends Staked {

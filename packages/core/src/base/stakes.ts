@@ -9,23 +9,6 @@ export interface Staked {
   readonly stakes?: readonly number[] | undefined;
 }
 
-const STAKE_MAX = 1_000_000;
-const HOLDERS = { min: 4, max: 31 };
-
-/** Null if a cluster can have these stakes. */
-export function whyNotStakes(stakes: readonly number[]): string | null {
-  if (!stakes.every((stake) => Number.isInteger(stake) && stake >= 1 && stake <= STAKE_MAX))
-    return `stakes must be whole numbers from 1 to ${STAKE_MAX}, one for each replica, such as 4,3,2,1`;
-  if (stakes.length >= HOLDERS.min && stakes.length <= HOLDERS.max) return null;
-  return `a cluster needs ${HOLDERS.min} to ${HOLDERS.max} stakes, one for each replica, not ${stakes.length}`;
-}
-
-/** Reads a text such as `4,3,2,1`. Returns a sentence if it is wrong. */
-export function readStakes(text: string): readonly number[] | string {
-  const stakes = text.split(",").map((word) => (/^\s*\d+\s*$/.test(word) ? Number(word) : Number.NaN));
-  return whyNotStakes(stakes) ?? stakes;
-}
-
 /** For copying the stakes into an object that must have no such field if there are none. */
 export function stakesField({ stakes }: Staked): { readonly stakes?: number[] } {
   return stakes === undefined ? {} : { stakes: [...stakes] };

@@ -78,7 +78,7 @@ describe("a simulation with stakes", () => {
 
   it("lets replicas without a disk fetch the state and join, whatever the size of the stakes @long", () => {
     const faults = { mode: "random", liars: 0, wipes: 2, checkpoint: 1, size: "small" } as const;
-    const pins = { ...PINS, stakes: [400_000, 300_001, 200_000, 100_000], ...faults };
+    const pins = { ...PINS, stakes: [4e14, 3e14 + 1, 2e14, 1e14], ...faults };
     const reports = range(6, 1).map((seed) => simulate(drawPlan(seed, pins)));
     expect(reports.flatMap(({ violation }) => violation ?? [])).to.deep.equal([]);
     expect(reports.some(({ stats }) => stats.transfers > 0)).to.equal(true);
@@ -111,6 +111,14 @@ describe("a simulation with stakes", () => {
 
   it("does not claim to try everything", () => {
     expect(() => explore(PINS, { views: 1, timeouts: 0, liars: 1 }).next()).to.throw(/equal weight/);
+  });
+
+  it("reads the commas of a scenario's stakes as they are written", () => {
+    const parsed = (list: string) => parseScenario(`name: a\nabout: b\nstakes: ${list}\nsteps: [kill: 0]`);
+    for (const list of ["[100,100,100,100]", "[100, '100', # two more\n  100, 100,]", "100,100,100,100", "\n- 100".repeat(4)])
+      expect(parsed(list), list).to.have.deep.nested.property("scenario.stakes", [100, 100, 100, 100]);
+    for (const list of ["[958,943, 873,694]", '["958,943","873,694"]', "958,943, 873,694", "\n- 958,943\n- 873,694"])
+      expect(JSON.stringify(parsed(list)), list).to.contain("2 stakes (958943,873694) or 4 stakes");
   });
 
   for (const [rest, problem] of [

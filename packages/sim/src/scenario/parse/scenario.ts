@@ -47,13 +47,8 @@ const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field
   question: v.optional(text("a question")),
   protocols: v.optional(listOf(PROTOCOL, "a list of protocols, such as [pbft, raft]", 8)),
   f: v.optional(whole("f", 0, FAULTS_MAX)),
-  stakes: v.optional(
-    reads((value) => {
-      const isText = [value].flat().every((each) => typeof each === "string");
-      const stakes = readStakes(isText ? String(value) : "");
-      return typeof stakes === "string" ? refuse(stakes) : accept(stakes);
-    }),
-  ),
+  /** `stakesIn` reads them, because it needs their commas. */
+  stakes: v.optional(v.unknown()),
   service: SERVICE,
   /** Only counts the steps. `stepReader` reads them later, once for each protocol. */
   steps: reads((value) => {
@@ -70,7 +65,9 @@ export function parseScenario(source: string, guest: ProtocolName | null = null)
   const file = new YamlFile(source, "a scenario needs name, about and steps");
   const head = file.problems.length > 0 ? null : file.read([], SCENARIO);
   if (head === null) return { ok: false, problems: file.problems };
-  const { name, about, question = null, f, stakes, service, steps } = head;
+  const { name, about, question = null, f, service, steps } = head;
+  const stakes = head.stakes === undefined ? undefined : stakesIn(file);
+  if (stakes === null) return { ok: false, problems: file.problems };
   if (stakes && f !== undefined) file.report(["f"], "f follows from the stakes; omit it");
   const faults = stakes ? faultyStake(stakes) : (f ?? 1);
   const { protocols = stakes ? ALL_PROTOCOL_NAMES.filter((each) => protocolNamed(each).acceptsStakes) : PROTOCOL_NAMES } = head;
@@ -82,7 +79,14 @@ export function parseScenario(source: string, guest: ProtocolName | null = null)
     return { protocol, steps: truthy<Step>(range(steps).map(readStep)) };
   });
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
-  return { ok: true, scenario: { name, about, question, faults, ...stakesField(head), service, plays } };
+  return { ok: true, scenario: { name, about, question, faults, ...stakesField({ stakes }), service, plays } };
+}
+
+function stakesIn(file: YamlFile): readonly number[] | null {
+  const stakes = readStakes(file.listAt(["stakes"]));
+  if (typeof stakes !== "string") return stakes;
+  file.report(["stakes"], stakes);
+  return null;
 }
 
 const CHANGES = ["replace", "grow", "shrink"] as const;

@@ -1,7 +1,7 @@
 import { isCustomModule, type ProtocolName } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import * as v from "valibot";
-import { type Document, isAlias, isMap, LineCounter, type Node, parseDocument, visit, type YAMLMap } from "yaml";
+import { type Document, isAlias, isMap, isScalar, isSeq, LineCounter, type Node, parseDocument, visit, type YAMLMap } from "yaml";
 import { notOneOf } from "./mistakes.js";
 
 /** Positions count from 1. */
@@ -63,6 +63,18 @@ export class YamlFile {
 
   valueAt(path: Path): unknown {
     return (this.#document.getIn(path, true) as Node | undefined)?.toJS(this.#document);
+  }
+
+  /** A list of texts as one text, such as `1,500, 2`. A comma lacks its space only if it does so in the file. */
+  listAt(path: Path): string {
+    const node = this.#document.getIn(path, true);
+    const items = isSeq(node) ? node.items : [node];
+    if (!items.every(isScalar)) return "";
+    const texts = items.map(({ value, range, type }, index) => {
+      const gap = this.#source.slice(items[index - 1]?.range?.[1], range?.[0]);
+      return index === 0 || (gap === "," && type === "PLAIN") ? `${value}` : ` ${value}`;
+    });
+    return texts.join();
   }
 
   read<S extends v.GenericSchema>(path: Path, schema: S, value = this.valueAt(path)): v.InferOutput<S> | null {
