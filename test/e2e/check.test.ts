@@ -90,6 +90,7 @@ describe("bft check", () => {
       const stopped = await check();
       expectVerdict(stopped, "unknown", 2);
       expect(stopped.checks.filter((each) => each.verdict === "unknown").map(({ name }) => name)).to.deep.equal([
+        "durability",
         "state",
         "liveness",
       ]);

@@ -219,7 +219,7 @@ describe("a cluster of an earlier release @long", () => {
     const checked = JSON.parse((await lab.run("check", "--json")).stdout) as CheckReport;
     expect(checked.liars).to.deep.equal([0]);
     const unclear = checked.checks.filter(({ verdict }) => verdict !== "holds").map(({ name: check }) => check);
-    expect(unclear, "only a running cluster can be judged by these").to.deep.equal(["state", "liveness"]);
+    expect(unclear, "only a running cluster can be judged by these").to.deep.equal(["durability", "state", "liveness"]);
     const linearizability = checked.checks.find(({ name: check }) => check === "linearizability");
     expect(linearizability?.looked).to.equal("4 requests from 1 client");
     // The machine's clock starts again at each boot, so even the time 0 is later than an earlier boot.

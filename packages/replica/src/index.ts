@@ -68,6 +68,7 @@ export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./reconfiguration
 export { markKind } from "./recording/format.js";
 export * from "./recording/replay.js";
 export { decodeText, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
+export type { Acknowledged } from "./trace/answers.js";
 export { ClusterTrace } from "./trace/cluster-trace.js";
 export { TraceFollower } from "./trace/follower.js";
 export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-file.js";

@@ -28,13 +28,18 @@ export async function checkCluster(cluster: Cluster, withinMs: number, onStep: (
   const missing = await collectParts(cluster, { wanted: ["trace", "log"], onStep });
   onStep("reading the traces");
   const trace = new ClusterTrace(cluster.dir, cluster.config, until, { kind: "judged" });
-  const { lines, history, order, trace: honest } = checkTrace(trace, cluster.config, first, missing);
+  const { lines, history, order, durability, trace: honest } = checkTrace(trace, cluster.config, first, missing);
   const { liars } = trace;
   onStep("checking linearizability");
   const answers = history?.filter(({ kind }) => kind === "answered").length ?? 0;
   const clients = unlessEmpty(checkClients(cluster, honest, history, order), answers);
   const last = live === null ? await endLines(cluster) : [judgedNow(live.model, (model) => stateLine(model, liars)), live.line];
-  const report = reportOf([...lines, clients, ...last], liars, sinceOf(trace), await beforeOf(cluster));
+  const recorded = durability.ofRecords(liars);
+  const judge = (model: ClusterModel) => unlessLinksFail(durability.ofReplicas(model, liars), model);
+  onStep("checking durability");
+  const kept =
+    live === null || recorded.verdict === "violated" ? recorded : await watchDurability(cluster, live, judge, withinMs);
+  const report = reportOf([...lines, clients, kept, ...last], liars, sinceOf(trace), await beforeOf(cluster));
   const executedTo = (live?.model.executedTo ?? 0) - (cluster.config.start?.seq ?? 0);
   const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
   return { dir: cluster.dir, auth: cluster.config.auth, ...report, summary: `${report.summary}${but}` };
@@ -52,7 +57,10 @@ function nothingJudged(history: readonly TraceEvent[], executedTo: number): stri
   return executedTo <= 0 ? ", but there has been no request yet" : "";
 }
 
-async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number) {
+/** The verdict on liveness, and the state of the cluster on which it rests. */
+type Liveness = Readonly<{ model: ClusterModel; line: CheckLine }>;
+
+async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number): Promise<Liveness> {
   let began = performance.now();
   const busyUntil = began + withinMs;
   const waited = () => performance.now() - began;
@@ -66,6 +74,18 @@ async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: nu
     else if (line.verdict !== "violated" || waited() > withinMs)
       return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now)) };
   }
+}
+
+/** Replicas that have just started need time to execute again what they had not synced. */
+async function watchDurability(cluster: Cluster, live: Liveness, judge: (model: ClusterModel) => CheckLine, withinMs: number) {
+  const deadline = performance.now() + withinMs;
+  const isFinal = ({ verdict }: CheckLine) => verdict === "holds" || (verdict === "unknown" && live.line.verdict !== "holds");
+  let checked = judge(live.model);
+  while (!isFinal(checked) && performance.now() < deadline) {
+    await setTimeout(POLL_MS);
+    checked = judge(await lookAt(cluster));
+  }
+  return checked;
 }
 
 /**

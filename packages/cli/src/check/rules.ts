@@ -30,6 +30,7 @@ const RULES: Readonly<Record<string, string>> = {
   "checkpoint-equality": "correct replicas have the same state at each checkpoint",
   "bounded-memory": "a replica's memory stays within its limits",
   broke: "no replica stops because of an error",
+  durability: "the cluster still has every request that it has answered",
   state: "correct replicas have the same state at their last checkpoint",
 };
 

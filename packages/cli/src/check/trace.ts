@@ -20,6 +20,7 @@ import { missingTexts } from "../cluster/collect.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { reasonOf } from "../command-line/errors.js";
 import { counted, idsOf, replicasNamed } from "../terminal/text.js";
+import { Durability } from "./durability.js";
 import { type CheckLine, doubted, line, orUnknown, unlessEmpty, violated } from "./lines.js";
 import { suspectsIn, unlessTheyLie } from "./suspects.js";
 
@@ -99,7 +100,11 @@ export function checkTrace(
   missing: readonly MissingPart[] = [],
 ) {
   const tally = new TraceTally();
-  const all = judgeTrace(trace, config, (event) => tally.observe(event));
+  const durability = new Durability(status.facts, trace.histories.acknowledged);
+  const all = judgeTrace(trace, config, (event) => {
+    tally.observe(event);
+    durability.observe(event);
+  });
   const honest = all.isClean ? null : judgedWithout(trace, config);
   const summaries = trace.summaries();
   const events = sum(summaries, (each) => each.events);
@@ -126,7 +131,7 @@ export function checkTrace(
   const gaps = missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status);
   // These omit the replicas whose traces might be forged.
   const { trace: trusted, history, order } = honest ?? all;
-  return { trace: trusted, history, order, lines: [orUnknown(traced, all.unreadable ?? gaps), ...rules] };
+  return { trace: trusted, history, order, durability, lines: [orUnknown(traced, all.unreadable ?? gaps), ...rules] };
 }
 
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";

@@ -1,7 +1,8 @@
 import { basename, join } from "node:path";
-import { jsonIn, requestText, type TraceEvent } from "@bft/core";
+import { groupBy, jsonIn, requestText, type TraceEvent } from "@bft/core";
 import * as v from "valibot";
 import { namesIn } from "../text.js";
+import { type Acknowledged, acknowledgedIn } from "./answers.js";
 import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderOf } from "./format.js";
 import { beginningOf, textOf } from "./packing.js";
 import type { TraceReaderOptions } from "./trace-reader.js";
@@ -53,34 +54,46 @@ export interface ReadHistories {
   readonly since: number | null;
   /** Requests from before this host last started. */
   readonly earlier: ReadonlySet<string>;
+  /** Also from before a restart of the host or a change of the members, because sequence numbers outlast these. */
+  readonly acknowledged: readonly Acknowledged[];
   /** The ranges of timestamps for which a client's history is intact. */
   readonly covered: readonly Readonly<Record<"client" | "first" | "last", number>>[];
   readonly damage: readonly string[];
 }
 
 export function readHistories(options: HistoryOptions): ReadHistories {
-  const { folder, clusterId, boot, until, from = Number.NEGATIVE_INFINITY } = options;
+  const { folder, clusterId, boot, until, from = Number.NEGATIVE_INFINITY, before = [] } = options;
   const files = historyFiles(folder);
   const isNeeded = ({ header }: HistoryFile) => {
     const next = header === null ? undefined : partOf(files, header.client, header.part + 1);
     return header?.boot !== boot || (next?.beginsAt ?? Number.POSITIVE_INFINITY) > from - OPEN_MS_MAX;
   };
   const needed = files.filter(isNeeded);
-  const sections = needed.flatMap(({ path }) => sectionsIn(path)).filter(({ header }) => header.clusterId === clusterId);
+  const ours = needed
+    .flatMap(({ path }) => sectionsIn(path))
+    .filter(({ header }) => [...before, clusterId].includes(header.clusterId));
+  const sections = ours.filter(({ header }) => header.clusterId === clusterId);
   const present = sections.filter(({ header }) => header.boot === boot);
   const ends = present.flatMap(({ ended }) => ended ?? []);
   const last = Math.min(until, ...ends);
   return {
-    events: present
-      .flatMap(({ events }) => events)
-      .filter(({ at }) => at <= last)
-      .sort((a, b) => a.at - b.at || rank(a) - rank(b)),
+    events: inOrder(present, last),
     ended: ends.length > 0,
     since: historiesSince(options, needed),
     earlier: new Set(sections.filter(({ header }) => header.boot !== boot).flatMap(({ events }) => events.flatMap(requestOf))),
+    acknowledged: [...groupBy(ours, ({ header }) => header.boot)].flatMap(([its, ofBoot]) =>
+      acknowledgedIn(inOrder(ofBoot, its === boot ? until : Number.POSITIVE_INFINITY)),
+    ),
     covered: present.flatMap(coverage),
     damage: present.flatMap(({ damage }) => damage ?? []),
   };
+}
+
+function inOrder(sections: readonly Section[], until: number): readonly TraceEvent[] {
+  return sections
+    .flatMap(({ events }) => events)
+    .filter(({ at }) => at <= until)
+    .sort((a, b) => a.at - b.at || rank(a) - rank(b));
 }
 
 function partOf(files: readonly HistoryFile[], client: number, part: number): HistoryFile | undefined {

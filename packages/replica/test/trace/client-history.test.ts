@@ -35,6 +35,18 @@ describe("a client's history", () => {
     history.close();
   });
 
+  it("knows the sequence numbers of answered writes, even after a restart of the host", () => {
+    const folder = folders.make();
+    const history = open(folder);
+    history.invoked(7, SET);
+    history.answered({ timestamp: 7, seq: 1, results: OK });
+    history.invoked(8, { operations: ["get x"], readOnly: true });
+    history.answered({ timestamp: 8, seq: 2, results: OK });
+    history.close();
+    const { acknowledged } = readHistories({ folder, clusterId: CLUSTER, boot: "later", until: 0 });
+    expect(acknowledged).to.deep.equal([{ client: 3, timestamp: 7, seq: 1, after: 0 }]);
+  });
+
   it("keeps earlier events when the client restarts", () => {
     const folder = folders.make();
     for (const timestamp of [10, 20]) {

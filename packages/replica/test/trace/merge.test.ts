@@ -4,7 +4,15 @@ import { withUnknown } from "../../src/trace/cluster-trace.js";
 import type { ReadHistories } from "../../src/trace/history-reader.js";
 import { mergedByTime } from "../../src/trace/merge.js";
 
-const NOTHING: ReadHistories = { events: [], ended: false, since: null, earlier: new Set(), covered: [], damage: [] };
+const NOTHING: ReadHistories = {
+  events: [],
+  ended: false,
+  since: null,
+  earlier: new Set(),
+  acknowledged: [],
+  covered: [],
+  damage: [],
+};
 
 function crashed(replica: number, at: number): TraceEvent {
   return { kind: "crashed", replica, at };
