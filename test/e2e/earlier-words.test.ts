@@ -58,6 +58,13 @@ describe("what people wrote for an earlier release @long", () => {
       expect(stdout).to.match(/replicas 0 and 1 voted for cbe1778b… in view 1/);
     });
 
+    it("so is a finding in a copied flaw of a DAG", async () => {
+      execFileSync("tar", ["xzf", "74cc-modules.tgz"], { cwd: lab.dir });
+      const { code, stdout } = await lab.run("sim", "replay", "finding.txt", "--json");
+      expect(code).to.equal(1);
+      expect(stdout).to.contain("A fork at sequence number 1: replicas 0, 2 and 3 executed");
+    });
+
     for (const file of ["paxos.js", "mine.js", "chained.js"])
       it(`${file} still runs with fields that bft doesn't know, with a warning`, async () => {
         const own = `./own-${file}`;

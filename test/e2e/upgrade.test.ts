@@ -23,7 +23,7 @@ const FORMAT_2 = { "get key-1": "value-1", "get key-160": "value-160", "get grü
 /** In these clusters, a replica lost its disk and has joined again. */
 const JOINED = { "get k1": "v1", "get k20": "v20", "get late-8": "8", "incr n 1": "42" };
 
-/** Most names begin with the commit of their release: 8798 is 0.4.0, and e946 is 0.5.0. */
+/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, and 74cc is 0.6.0. */
 const KV = { "get grün": "ä€", ...numbered(200) };
 
 /**
@@ -45,6 +45,27 @@ const CLUSTERS: Readonly<Record<string, Readonly<Record<string, string | null>>>
   "2/pbft-kv": FORMAT_2,
   "2/raft-kv": FORMAT_2,
   "2/raft-votes": { "result ann": "2", "vote bob": "bob has 2" },
+  "3/74cc-bullshark-kv": KV,
+  "3/74cc-bullshark-lie": { "incr b 1": "4", ...KV },
+  // A copy of Mysticeti, with the stakes 3,2,2,2.
+  "3/74cc-dag": KV,
+  "3/74cc-hotstuff-kv": KV,
+  "3/74cc-lie-traced": { "get a": "1", "incr b 1": "4" },
+  "3/74cc-minimmit": KV,
+  "3/74cc-multipaxos-kv": KV,
+  "3/74cc-mysticeti-kv": KV,
+  "3/74cc-mysticeti-lie": { "incr b 1": "4", ...KV },
+  "3/74cc-page": KV,
+  "3/74cc-paxos": KV,
+  "3/74cc-pbft-kv": KV,
+  "3/74cc-pbft-macs": KV,
+  "3/74cc-pbft-members": { "get after-replace": "1", "get after-grow": "1", ...KV },
+  "3/74cc-raft-kv": KV,
+  "3/74cc-simplex": KV,
+  // Tendermint, with the stakes 4,3,2,1.
+  "3/74cc-stakes": KV,
+  "3/74cc-tendermint-kv": KV,
+  "3/74cc-votes": { "result ann": "4", "vote ann": "ann now has 5" },
   "3/8798-hotstuff-kv": KV,
   "3/8798-lie-traced": { "get a": "1", "incr b 1": "4" },
   "3/8798-minimmit": KV,
@@ -176,13 +197,14 @@ describe("a cluster of an earlier release @long", () => {
     expect(results.map(({ value }) => value)).to.deep.equal(Object.values(JOINED));
   });
 
-  it("can be restored from a backup with a service of its own", async () => {
-    unpack(lab.dir, "3/e946-votes");
-    rmSync(lab.cluster, { recursive: true });
-    await restoreBackup(readBackup(join(lab.dir, "votes.backup")), { dir: lab.cluster, basePort: null });
-    await lab.up();
-    expect(await lab.value("vote ann")).to.equal("ann now has 5");
-  });
+  for (const name of ["3/e946-votes", "3/74cc-votes"])
+    it(`can be restored from a backup with a service of its own (${name})`, async () => {
+      unpack(lab.dir, name);
+      rmSync(lab.cluster, { recursive: true });
+      await restoreBackup(readBackup(join(lab.dir, "votes.backup")), { dir: lab.cluster, basePort: null });
+      await lab.up();
+      expect(await lab.value("vote ann")).to.equal("ann now has 5");
+    });
 
   it("is converted with its metrics, but not if too many replicas have lost their data", async () => {
     const file = join(lab.cluster, "cluster.json");

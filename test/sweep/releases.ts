@@ -14,6 +14,8 @@ const CLUSTERS: Readonly<Record<string, Step["data"]>> = {
   "3/raft-joined": { "get k1": "v1", "get k20": "v20" },
   "3/hotstuff-kv": { "get k1": "v1", "get k200": "v200" },
   "3/e946-tendermint-kv": { "get k1": "v1", "get k200": "v200" },
+  "3/74cc-stakes": { "get k1": "v1", "get k200": "v200" },
+  "3/74cc-mysticeti-kv": { "get k1": "v1", "get k200": "v200" },
 };
 
 const opening = (name: string, data: Step["data"]): Step => ({
