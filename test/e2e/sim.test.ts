@@ -1,7 +1,8 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { finished, Lab, until } from "../support/lab.js";
+import { inProject } from "../support/project.js";
 
 interface Summary {
   readonly done: number;
@@ -75,7 +76,7 @@ describe("bft sim @long", () => {
   });
 
   it("bft sim replay always produces the same output for the same seed", async () => {
-    const first = await lab.run("sim", "replay", "--seed", "9");
+    const first = await lab.run("sim", "replay", "--seed", "9", "--events");
     expect(first.code, first.stderr).to.equal(0);
     const lines = first.stdout.trimEnd().split("\n");
     expect(lines.length).to.be.greaterThan(100);
@@ -89,6 +90,29 @@ describe("bft sim @long", () => {
       .map((line) => JSON.parse(line) as { kind: string });
     expect(events.length).to.equal(lines.length - 1);
     expect(events.at(-1)).to.deep.include({ kind: "verdict", violated: null, violation: null });
+  });
+
+  it("bft sim replay prints only a few lines if the run holds", async () => {
+    const { stdout } = await lab.run("sim", "replay", "--seed", "9");
+    expect(stdout).to.match(/^verdict: holds\n.*\nadd --events to see all \S+ events\n$/);
+  });
+
+  it("bft sim replay counts a transcript that no longer applies on its own, and fails with --strict", async () => {
+    const text = readFileSync(inProject("packages", "sim", "test", "scenarios", "the-primary-crashes.txt"), "utf8");
+    const line = text.split("\n").indexOf("script:") + 2;
+    mkdirSync(inLab("kept"));
+    writeFileSync(inLab("kept/a.txt"), text);
+    writeFileSync(inLab("kept/b.txt"), text.replace("script:\n", "$&0 ms  fire 0's timer lunch\n"));
+    const why = `no longer applies from line ${line} on: this timer is not running`;
+    const stdout = `kept/a.txt: holds\nkept/b.txt: ${why}\n1 of 2 transcripts passed, 1 no longer applies\n`;
+    expect(await lab.run("sim", "replay", "kept")).to.include({ code: 0, stdout });
+    const strict = await lab.run("sim", "replay", "kept", "--strict", "--json");
+    const [first, second] = strict.stdout.split("\n", 2).map((each) => JSON.parse(each));
+    expect(first).to.include({ outcome: "passed", stale: null });
+    expect(second).to.deep.include({ outcome: "stale", violated: null, stale: { line, reason: "this timer is not running" } });
+    const single = await lab.run("sim", "replay", "kept/b.txt", "--strict");
+    expect(single.stdout).to.include(`verdict: ${why}\n`);
+    expect([strict.code, single.code]).to.deep.equal([1, 1]);
   });
 
   it("a violation found by bft sim run can be replayed and shrunk", async () => {

@@ -94,7 +94,7 @@ describe("files from people", () => {
   } as const;
   /** People also edit these, or send them to others. */
   const written = {
-    transcripts: [[transcript()], inFile("run.txt", (path) => subjectOf(path, {}))],
+    transcripts: [[transcript()], inFile("run.txt", async (path) => (await subjectOf(path, {})).transcript)],
     traces: [[`${mergedHeaderLine({ protocol: "pbft", replicas: 4, faults: 1 })}\n${INVOKED}\n`], inFile("run.jsonl", readTrace)],
     "configurations and proofs": [
       [configuration.replace("127.0.0.1", "zürich")],

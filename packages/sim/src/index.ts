@@ -36,4 +36,6 @@ export { rowsOf } from "./story/rows.js";
 export type * from "./story/story.js";
 export { STORY_SIZE, storyFrom, storyOf } from "./story/tell.js";
 export { formatterFor } from "./transcript/event.js";
+export { keptTranscript } from "./transcript/keep.js";
+export { replayOf } from "./transcript/replay.js";
 export { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "./transcript/transcript.js";

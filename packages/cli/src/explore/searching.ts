@@ -5,12 +5,11 @@ import {
   type Found,
   type Harmful,
   HarmSearch,
+  keptTranscript,
   type ProgramSurvey,
   planFor,
   type SearchOptions,
   type Survey,
-  simulate,
-  tracedRun,
   writeTranscript,
 } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
@@ -176,6 +175,5 @@ function mergedPrograms(all: readonly ProgramSurvey[]): ProgramSurvey {
 function withTranscript(found: Harmful): NonNullable<SearchResult["found"]> {
   const { plan, violation } = found;
   const purpose = [violation.what, cycleText(found) ?? []].flat().join(" ");
-  const { trace } = tracedRun(plan, simulate);
-  return { ...found, transcript: writeTranscript({ purpose, plan, violated: violation.checker, trace }) };
+  return { ...found, transcript: writeTranscript(keptTranscript(purpose, plan, violation)) };
 }

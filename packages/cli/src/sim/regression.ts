@@ -1,13 +1,15 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { truthy } from "@bft/core";
 import { orNull, shellWord } from "@bft/replica";
-import { simulate } from "@bft/sim";
+import type { Transcript } from "@bft/sim";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { counted, printable } from "../terminal/text.js";
 import { verdictLine } from "./lines.js";
-import { explaining, subjectOf } from "./subject.js";
+import { outcomeFields, outcomeOf, replayed, STALE_HINT, staleLine } from "./outcome.js";
+import { subjectOf } from "./subject.js";
 
 export function isFolder(name: string): boolean {
   return orNull(() => statSync(name).isDirectory()) === true;
@@ -22,27 +24,44 @@ function transcriptsIn(folder: string): readonly string[] {
   });
 }
 
-/**
- * Runs each transcript as a test. It passes if nothing is violated now, whatever it has once shown. Returns the exit
- * code.
- */
-export async function replayFolder(folder: string, flags: Parameters<typeof subjectOf>[1], output: Output): Promise<number> {
+type Flags = Parameters<typeof subjectOf>[1] & { readonly strict: boolean };
+
+/** Runs each transcript as a test. It passes if its attack is delivered and does no harm. Returns the exit code. */
+export async function replayFolder(folder: string, flags: Flags, output: Output): Promise<number> {
   const files = transcriptsIn(folder).toSorted();
-  const failed: string[] = [];
+  const outcomes: Record<ReturnType<typeof outcomeOf>, string[]> = { passed: [], failed: [], stale: [] };
   for (const file of files) {
-    const { plan } = await subjectOf(file, flags);
-    const { violation, undecided } = explaining(file, () => simulate(plan));
-    if (violation !== null) failed.push(file);
-    output.object({ kind: "verdict", file, violated: violation?.checker ?? null, violation, undecided });
-    output.lines([[span(`${printable(file)}: `, "strong"), ...verdictLine(violation, undecided)]]);
+    const { transcript, scriptLines } = await subjectOf(file, flags);
+    const replay = replayed(file, transcript as Transcript, scriptLines);
+    const { violation, undecided } = replay.report;
+    outcomes[outcomeOf(replay)].push(file);
+    output.object({
+      kind: "verdict",
+      file,
+      violated: violation?.checker ?? null,
+      violation,
+      undecided,
+      ...outcomeFields(replay),
+    });
+    const verdict = replay.stale === null ? verdictLine(violation, undecided) : staleLine(replay.stale);
+    output.lines(
+      truthy([[span(`${printable(file)}: `, "strong"), ...verdict], replay.adapted && [span(`  ${replay.adapted}`, "dim")]]),
+    );
     // Node cleans up the programs that have ended only between two tasks.
     await setImmediate();
   }
+  const { passed, failed, stale } = outcomes;
   const [first] = failed;
-  const passed = `${files.length - failed.length} of ${counted(files.length, "transcript")} passed`;
+  const counts = truthy([
+    `${passed.length} of ${counted(files.length, "transcript")} passed`,
+    failed.length > 0 && `${failed.length} failed`,
+    stale.length > 0 && `${stale.length} no longer ${stale.length === 1 ? "applies" : "apply"}`,
+  ]);
+  const unharmed = stale.length === 0 ? "good" : "warn";
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
-  else output.lines([[span(passed, first === undefined ? "good" : "bad")]]);
-  if (first === undefined) return 0;
+  else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
+  if (stale.length > 0) output.hint(STALE_HINT);
+  if (first === undefined) return flags.strict && stale.length > 0 ? 1 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
   output.hint(`to see the story: bft sim replay ${shellWord(first)}${program}`);
   return 1;

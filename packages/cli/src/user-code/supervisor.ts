@@ -18,7 +18,7 @@ export function needsSupervisor(argv: readonly string[]): boolean {
   const [command, subcommand] = argv;
   const isDebugged = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].some((option) => option.includes("--inspect"));
   if (process.platform === "win32" || isDebugged) return false;
-  const hasTranscript = (subcommand === "replay" || subcommand === "shrink") && /^[^-]/.test(argv[2] ?? "");
+  const hasTranscript = (subcommand === "replay" || subcommand === "shrink") && /^(?:[^-]|--strict$)/.test(argv[2] ?? "");
   if (command === "sim") return hasTranscript || argv.some((word) => /^\S*\.([cm]?[jt]sx?|txt)$|[\\/].*\.[cm]?[jt]s$/.test(word));
   if (command === "experiment") return (subcommand === "run" || subcommand === "verify") && !argv.includes("--live");
   return (command === "scenario" || command === "compare") && argv.includes("--sim");

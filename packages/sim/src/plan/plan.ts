@@ -1,6 +1,7 @@
 import { distinct, type ReplicaConfig, type Staked, stakesField } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkImpairment } from "../base/faults.js";
+import type { SentWording, Wording } from "./wording.js";
 
 export type Ids = readonly number[];
 
@@ -152,16 +153,22 @@ export type UntimedAction = Readonly<
   | { kind: "behave"; replica: number; behaviour: string | null; accomplices: Ids }
   /** The replica needs this long for each input. */
   | { kind: "slow"; replica: number; inputMs: number }
-  /** Delivers a sent message by its id (`messageIdOf`), even if the network loses everything else. */
-  | { kind: "deliver"; message: string; receiver: number }
-  /** The liar `replica` signs this message, which arrives at once. `payload` and `attachment` are in hexadecimal. */
-  | { kind: "tell"; replica: number; receiver: number; payload: string; attachment: string }
+  | Delivery
+  | Telling
   | { kind: "fire"; replica: number; timer: string }
   /** The liar `replica`, which must behave `on-cue`, asks its program for this lie about its messages of one round. */
   | { kind: "cue"; replica: number; behaviour: string; message: string; height: number; round: number }
   | Gated
   | Carry
   | Change
+>;
+
+/** Delivers a sent message, although the network loses everything else. A string is its id (`messageIdOf`). */
+export type Delivery = Readonly<{ kind: "deliver"; message: string | SentWording; receiver: number }>;
+
+/** The liar `replica` signs this message, which arrives at once. `payload` and `attachment` are in hexadecimal. */
+export type Telling = Readonly<
+  { kind: "tell"; replica: number; receiver: number } & ({ wording: Wording } | { payload: string; attachment: string })
 >;
 
 /**

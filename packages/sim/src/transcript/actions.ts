@@ -3,6 +3,7 @@ import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "../base/faults.js";
 import { actionsOfFault } from "../plan/actions.js";
 import { type Heal, MISLAID, MOMENTS, PARTS, type Trial, type UntimedAction } from "../plan/plan.js";
 import { readIds, readNumber, readOperations, readWhole, Unreadable } from "./text.js";
+import { readSentWording, readWording, SENT_WORDING, WORDING, writeSentWording, writeWording } from "./wording.js";
 
 /** These templates both write and read actions. Old transcripts must stay valid. */
 const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, string>> = {
@@ -43,6 +44,14 @@ const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, strin
   shrink: "shrink --f {faults}",
 };
 
+/** The same actions, for messages that are named by what they say. */
+const IN_WORDS = { deliver: "deliver {sent} to {receiver}", tell: "liar {replica} tells {receiver}: {wording}" };
+
+function sentenceFor(action: Exclude<UntimedAction, { kind: "impair" }>): string {
+  if (action.kind === "deliver" && typeof action.message !== "string") return IN_WORDS.deliver;
+  return "wording" in action ? IN_WORDS.tell : SENTENCES[action.kind];
+}
+
 /** `name` is the property that holds the value in an action. By default, it is the word in braces. */
 type Field = Readonly<{ pattern: RegExp; read(text: string): unknown; write(value: never): string; name?: string }>;
 
@@ -81,6 +90,8 @@ const FIELDS: Readonly<Record<string, Field>> = {
   ),
   timer: field(/.{1,100}/, String),
   id: { ...field(/[0-9a-f]{16}/, String), name: "message" },
+  sent: { ...field(SENT_WORDING, readSentWording, writeSentWording), name: "message" },
+  wording: field(WORDING, readWording, writeWording),
   payload: field(/[0-9a-f]+/, String),
   attachment: { pattern: /(?: [0-9a-f]+)?/, read: (text) => text.trim(), write: (hex: string) => hex && ` ${hex}` },
   operations: field(/.*/, readOperations, (operations) => operations.map(quoted).join(", ")),
@@ -108,13 +119,13 @@ export function writeUntimedAction(action: UntimedAction): string {
     return faultText({ impairment: CUT, ...action, kind: "link", oneWay: true });
   if (action.kind === "behave" && (action.behaviour === null || action.accomplices.every((id) => id === action.replica)))
     return faultText({ kind: "byzantine", replicas: [action.replica], behaviour: action.behaviour });
-  return SENTENCES[action.kind].replace(BRACES, (_, word: string) => {
+  return sentenceFor(action).replace(BRACES, (_, word: string) => {
     const { name = word, write } = FIELDS[word] as Field;
     return write(action[name as never]);
   });
 }
 
-const PATTERNS = Object.entries(SENTENCES).map(([kind, sentence]) => {
+const PATTERNS = [...Object.entries(SENTENCES), ...Object.entries(IN_WORDS)].map(([kind, sentence]) => {
   const groups = sentence.replace(BRACES, (_, word: string) => `(?<${word}>${FIELDS[word]?.pattern.source})`);
   return { kind, pattern: new RegExp(`^${groups}$`, "s") };
 });

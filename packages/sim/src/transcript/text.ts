@@ -33,3 +33,15 @@ export function readOperations(text: string): string[] {
 export function clipped(text: string): string {
   return quoted(text.length > 60 ? `${text.slice(0, 60)}…` : text).slice(1, -1);
 }
+
+/** Web pages and editors put in other spaces, and invisible ones. Those in quotation marks or in a path are data. */
+export function withPlainSpaces(line: string): string {
+  const [, setting = line, path = ""] = /^((?:protocol|service):\s*)(.*)$/.exec(line) ?? [];
+  let isQuoted = false;
+  const plain = setting.replace(/\\.|"|([\u200b\u2060\ufeff])|([^\S ])/g, (found, invisible?: string, space?: string) => {
+    if (found === '"') isQuoted = !isQuoted;
+    if (isQuoted || (invisible ?? space) === undefined) return found;
+    return invisible === undefined ? " " : "";
+  });
+  return plain + path;
+}

@@ -4,9 +4,10 @@ import type { Action, Plan, Trial, UntimedAction } from "../plan/plan.js";
 import { drawPlan } from "../random-plans/draw.js";
 import type { SimulationReport } from "../run/simulate.js";
 import { readHeal, readUntimedActions, writeHeal, writeUntimedAction } from "./actions.js";
+import { type Course, readCourse, writeCourse } from "./course.js";
 import { formatterFor, inWordsOf, isImportant, isOutsidePhases } from "./event.js";
 import { COUNT_MAX, type Head, SETTINGS } from "./settings.js";
-import { clipped, readNumber, refuse, Unreadable } from "./text.js";
+import { clipped, readNumber, refuse, Unreadable, withPlainSpaces } from "./text.js";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
 export interface Transcript {
@@ -14,11 +15,13 @@ export interface Transcript {
   readonly plan: Plan;
   /** The checker that must find a violation, or null if all checks must pass. */
   readonly violated: string | null;
+  /** Transcripts that people or earlier releases have written have none. */
+  readonly course?: Course;
   /** The lines of the important events up to the violation. If null, a replay compares only the verdict. */
   readonly trace: readonly string[] | null;
 }
 
-export function writeTranscript({ purpose, plan, violated, trace }: Transcript): string {
+export function writeTranscript({ purpose, plan, violated, course, trace }: Transcript): string {
   const timed = (at: number, what: string) => `${String(at).padStart(7)} ms  ${what}`;
   const head = { ...plan, purpose: purpose.replace(/\s+/g, " ").trim() };
   const unusual = SETTINGS.filter(({ usual, write }) => write(head) !== usual);
@@ -33,6 +36,7 @@ export function writeTranscript({ purpose, plan, violated, trace }: Transcript):
     timed(plan.heal.at, writeHeal(plan.heal)),
     "",
     `expect: ${verdictText(violated)}`,
+    ...(course === undefined ? [] : [`course: ${writeCourse(course)}`]),
     ...(trace === null ? [] : ["", "trace:", ...trace]),
     "",
   ].join("\n");
@@ -97,8 +101,9 @@ function inTodaysWords(protocol: string, line: string): string {
   );
 }
 
+/** `scriptLines` has the number of the line of each action, and then that of the end of faults. */
 export type ParsedTranscript =
-  | { readonly ok: true; readonly transcript: Transcript }
+  | { readonly ok: true; readonly transcript: Transcript; readonly scriptLines: readonly number[] }
   | { readonly ok: false; readonly line: number; readonly error: string };
 
 /** Never throws. Above the trace, lines that begin with # are comments. */
@@ -106,9 +111,9 @@ export function parseTranscript(text: string): ParsedTranscript {
   const lines = new Lines(text);
   try {
     const { purpose, ...plan } = readSettings(lines);
-    const script = readScript(lines, plan);
+    const { scriptLines, ...script } = readScript(lines, plan);
     const violated = readVerdict(lines);
-    return { ok: true, transcript: { purpose, plan: { ...plan, ...script }, violated, trace: readTrace(lines) } };
+    return { ok: true, transcript: { purpose, plan: { ...plan, ...script }, violated, ...readRecords(lines) }, scriptLines };
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     return { ok: false, line: lines.number, error: `line ${lines.number}: ${error.message}` };
@@ -126,7 +131,7 @@ class Lines {
 
   next(): string | null {
     while (this.number < this.#all.length) {
-      const line = this.#all[this.number++] ?? "";
+      const line = withPlainSpaces(this.#all[this.number++] ?? "").trim();
       if (line !== "" && !line.startsWith("#")) return line;
     }
     return null;
@@ -139,7 +144,10 @@ class Lines {
   }
 
   rest(): readonly string[] {
-    return this.#all.slice(this.number).filter((line) => line !== "");
+    return this.#all
+      .slice(this.number)
+      .map(withPlainSpaces)
+      .filter((line) => line !== "");
   }
 }
 
@@ -172,10 +180,14 @@ function readSettings(lines: Lines): Head {
   throw new Unreadable(`${fault.setting}: ${fault.why}`);
 }
 
-function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan, "actions" | "heal"> {
+function readScript(
+  lines: Lines,
+  { replicas, twins, clients }: Plan,
+): Pick<Plan, "actions" | "heal"> & { scriptLines: number[] } {
   const processes = replicas + twins.length;
   let processesMax = processes;
   const actions: Action[] = [];
+  const scriptLines: number[] = [];
   for (;;) {
     const line = lines.nextOr(
       `the end of faults is missing; end the script with a line such as "5000 ms  end of faults; 0, 1, 2 must finish within 20000 ms"`,
@@ -192,13 +204,14 @@ function readScript(lines: Lines, { replicas, twins, clients }: Plan): Pick<Plan
     if (heal !== null) {
       const { core, deaf = [], trials = [] } = heal;
       checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
-      return { actions, heal };
+      return { actions, heal, scriptLines: [...scriptLines, lines.number] };
     }
     for (const untimed of readUntimedActions(text, replicas)) {
       if (untimed.kind === "grow") processesMax = COUNT_MAX;
       if ("client" in untimed) checkIds("client", [untimed.client], clients);
       checkIds("replica", processesOf(untimed), processesMax);
       actions.push({ at, ...untimed });
+      scriptLines.push(lines.number);
     }
   }
 }
@@ -210,8 +223,13 @@ function readVerdict(lines: Lines): string | null {
   return /^expect: (\S.*) violated$/.exec(line)?.[1] ?? refuse(missing, line);
 }
 
-function readTrace(lines: Lines): readonly string[] | null {
+function readRecords(lines: Lines): Pick<Transcript, "course" | "trace"> {
   const line = lines.next();
+  if (!line?.startsWith("course:")) return { trace: readTrace(line, lines) };
+  return { course: readCourse(line.slice("course:".length)), trace: readTrace(lines.next(), lines) };
+}
+
+function readTrace(line: string | null, lines: Lines): readonly string[] | null {
   if (line === null) return null;
   if (line !== "trace:") refuse('expected "trace:" or the end of the file', line);
   return lines.rest().map((each) => {

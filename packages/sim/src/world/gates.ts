@@ -1,4 +1,4 @@
-import { getOrCreate, type Signed } from "@bft/core";
+import { getOrCreate, type Signed, without } from "@bft/core";
 import type { Place } from "../plan/holds.js";
 import type { Action, Gated } from "../plan/plan.js";
 import { idIn } from "../program/lines.js";
@@ -35,6 +35,7 @@ export class Gates {
   readonly #closed = new Map<string, Gate>();
   /** The ids of the messages about each topic on each link. */
   readonly #sent = new Map<string, string[]>();
+  readonly #stopped = new Set<string>();
 
   constructor(actions: readonly Action[]) {
     for (const action of actions.filter(isGated))
@@ -57,8 +58,15 @@ export class Gates {
     if (isNew && this.stops?.({ from, to, topic, nth, signed })) this.#closed.set(name, { fate: LOST, arrive });
     const gate = this.#closed.get(name);
     if (gate === undefined) return null;
+    this.#stopped.add(name);
     gate.arrive = arrive;
     return gate.fate;
+  }
+
+  /** Whether each message of this line was sent while the line held. */
+  hasStopped(action: Gated): boolean {
+    const names = action.from.flatMap((sender) => namesIn({ ...action, from: [sender], to: without(action.to, sender) }));
+    return names.every((name) => this.#stopped.has(name));
   }
 
   open(action: Gated): void {

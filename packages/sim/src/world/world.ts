@@ -2,7 +2,6 @@ import {
   type ClientId,
   type ClientMessage,
   distinct,
-  fromHex,
   getOrCreate,
   macRule,
   messageIdOf,
@@ -17,11 +16,11 @@ import {
   type UntimedEvent,
 } from "@bft/core";
 import { faultText } from "../base/faults.js";
-import { asReceived, type MacRule, signAs, simPorts } from "../base/keys.js";
+import { asReceived, type MacRule, simPorts } from "../base/keys.js";
 import { Random } from "../base/random.js";
 import type { Violation } from "../checkers/checker.js";
 import { falseCopy } from "../lies/false-copy.js";
-import { type Change, forgetful, type Plan, type UntimedAction } from "../plan/plan.js";
+import { type Action, type Change, type Delivery, forgetful, type Plan, type Telling, type UntimedAction } from "../plan/plan.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
@@ -30,6 +29,7 @@ import { Gates } from "./gates.js";
 import { type Breach, frameBytesOf, kindOf, limitsBetween } from "./limits.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
 import { Scheduler } from "./scheduler.js";
+import { ScriptedMessages } from "./script/messages.js";
 import { SimClient } from "./sim-client.js";
 import { SimMember } from "./sim-member.js";
 
@@ -62,6 +62,7 @@ export class World implements Environment {
   readonly clients: readonly SimClient[];
   readonly network: Network;
   readonly gates: Gates;
+  readonly scripted: ScriptedMessages;
   delivered = 0;
   /** The highest sequence number that a correct replica has executed. */
   executed = 0;
@@ -79,10 +80,6 @@ export class World implements Environment {
   readonly #fields = new WeakMap<object, Fields>();
   /** New replicas that `#recruit` will start in a moment. Until then, no action can start them. */
   readonly #expected = new Set<SimMember>();
-  /**
-   * For the id of each sent message, a function that delivers it. Only plans whose network loses everything need this.
-   */
-  readonly #sent: Map<string, (receiver: ReplicaId) => void> | null;
   readonly ambushes: Extract<UntimedAction, { kind: "ambush" }>[] = [];
   #hasBegun = false;
 
@@ -98,7 +95,10 @@ export class World implements Environment {
     // The two copies of a twin share a key, which is plausible only on one machine.
     this.isSpread = plan.twins.length === 0 && plan.stakes === undefined && new Random(plan.seed, "machines").chance(0.5);
     this.messagesMax = 1_000_000 + 20 * (plan.replicas + plan.clients) ** 2 * (100 + plan.actions.length);
-    this.#sent = plan.network.drop === 1 ? new Map() : null;
+    this.scripted = new ScriptedMessages(plan, this.protocol.core, (id) => {
+      const liar = this.replicas[id];
+      return liar?.isLying ? { signer: liar.principal, sign: this.portsOf(liar.principal, liar.cluster).sign } : null;
+    });
     this.#onEvent = onEvent;
     this.#onFlight = onFlight;
     const sizes = plan.actions.flatMap((each) => (each.kind === "grow" ? this.protocol.core.replicasFor(each.faults) : []));
@@ -148,10 +148,14 @@ export class World implements Environment {
   }
 
   /** Runs the plan until someone calls `end`. */
-  run(heal: () => void): void {
+  run(heal: () => void, beforeAction?: (action: Action) => void): void {
     try {
       this.begin();
-      for (const action of this.plan.actions) this.scheduler.at(action.at, () => this.carryOut(action));
+      for (const action of this.plan.actions)
+        this.scheduler.at(action.at, () => {
+          beforeAction?.(action);
+          this.carryOut(action);
+        });
       this.scheduler.at(this.plan.heal.at, heal);
       while (!this.#ended && this.scheduler.step()) {}
       for (const replica of this.replicas) replica.flush();
@@ -261,8 +265,7 @@ export class World implements Environment {
         say("all links are whole again");
         return network.healLinks();
       case "deliver":
-        say(`message ${untimed.message} reaches replica ${untimed.receiver}`);
-        return this.#sent?.get(untimed.message)?.(untimed.receiver as ReplicaId);
+        return this.#deliverSent(untimed);
       case "carry":
       case "carry-request":
       case "carry-reply": {
@@ -278,6 +281,7 @@ export class World implements Environment {
         return this.#tellFrom(replica, untimed);
       case "fire":
         say(`the timer ${untimed.timer} of ${name} fires`);
+        if (replica?.timers.dueAt(untimed.timer) === null) this.scripted.missed.set(untimed, "this timer is not running");
         return replica?.timers.fire(untimed.timer);
       case "replace":
         say(`the operator replaces ${name}`);
@@ -307,13 +311,18 @@ export class World implements Environment {
     this.#tellFault(`replica ${replica}, the first to execute ${seq}, is isolated for ${ms} ms`, { isolated: replica });
   }
 
-  #tellFrom(liar: SimMember | undefined, untimed: UntimedAction & { kind: "tell" }): void {
-    const payload = fromHex(untimed.payload);
-    const attachment = untimed.attachment === "" ? null : fromHex(untimed.attachment);
-    const decoded = this.protocol.core.codec.decode(payload);
-    if (liar?.isLying !== true || !decoded.ok) return;
+  #deliverSent(delivery: Delivery): void {
+    const { message, receiver } = delivery;
+    const sent = this.scripted.sentFor(delivery);
+    const id = typeof message === "string" ? message : sent && messageIdOf(sent.signed);
+    if (id !== null) this.#tellFault(`message ${id} reaches replica ${receiver}`);
+    sent?.deliver(receiver as ReplicaId);
+  }
+
+  #tellFrom(liar: SimMember | undefined, untimed: Telling): void {
+    const signed = this.scripted.tell(untimed);
+    if (liar === undefined || signed === null) return;
     const { principal: from, cluster } = liar;
-    const signed = { ...signAs(from, this.portsOf(from, cluster), decoded.message, payload), attachment };
     const to = untimed.receiver as ReplicaId;
     this.tell(this.protocol.core.telling.ofEffect({ kind: "send", to, signed }, liar.id, cluster.replicas));
     this.#deliver(to, { from, to: replicaPrincipal(to), signed }, cluster);
@@ -321,10 +330,9 @@ export class World implements Environment {
 
   send(sender: Sender, to: Principal, sent: Signed): void {
     const { process, principal: from, isLying, cluster } = sender;
-    if (this.#sent?.has(messageIdOf(sent)) === false)
-      this.#sent.set(messageIdOf(sent), (id) =>
-        this.#deliver(id, { from, to: replicaPrincipal(id), signed: sent }, sender.cluster),
-      );
+    // Only a script whose network loses everything delivers messages itself.
+    if (this.plan.network.drop === 1)
+      this.scripted.add(sent, (id) => this.#deliver(id, { from, to: replicaPrincipal(id), signed: sent }, sender.cluster));
     if (from.role === "replica") this.sent += 1;
     // A liar can address a client that does not exist.
     const client = to.role === "client" ? this.clients[to.id] : null;

@@ -64,7 +64,7 @@ describe("a transcript", () => {
 
   it("can be written and parsed without loss", () => {
     for (const transcript of [sample(), sample({ violated: null }), sample({ trace: null }), sample({ trace: [] })])
-      expect(parseTranscript(writeTranscript(transcript))).to.deep.equal({ ok: true, transcript });
+      expect(parseTranscript(writeTranscript(transcript))).to.deep.include({ ok: true, transcript });
   });
 
   it("is compared with today's sentences if an earlier release wrote it", () => {
@@ -96,7 +96,7 @@ describe("a transcript", () => {
     fc.assert(
       fc.property(plans, (plan) => {
         const transcript = sample({ plan });
-        expect(parseTranscript(writeTranscript(transcript))).to.deep.equal({ ok: true, transcript });
+        expect(parseTranscript(writeTranscript(transcript))).to.deep.include({ ok: true, transcript });
       }),
       { numRuns: 300 },
     );
@@ -115,13 +115,13 @@ describe("a transcript", () => {
 
   it("says that links lose repeated messages, but only if they do", () => {
     const transcript = sample({ plan: { ...SAMPLE, network: { ...SAMPLE.network, once: true } } });
-    expect(parseTranscript(writeTranscript(transcript))).to.deep.equal({ ok: true, transcript });
+    expect(parseTranscript(writeTranscript(transcript))).to.deep.include({ ok: true, transcript });
     expect(TEXT).to.not.include("repeated messages");
   });
 
   it("can contain comments and empty lines", () => {
     const relaxed = `# a comment\r\n${TEXT.replaceAll("\n", "\r\n").replace("script:", "# here it begins\r\n\r\nscript:")}\r\n\r\n`;
-    expect(parseTranscript(relaxed)).to.deep.equal({ ok: true, transcript: sample() });
+    expect(parseTranscript(relaxed)).to.deep.include({ ok: true, transcript: sample() });
   });
 
   it("has its `purpose` on one line, even if the original text has several lines", () => {

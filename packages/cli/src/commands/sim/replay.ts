@@ -20,6 +20,7 @@ import { programRunPage } from "../../grade/chart.js";
 import { writeRunPage, writeStoryPage } from "../../play/page.js";
 import { pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
+import { outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
 import { storyLines, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
@@ -29,10 +30,11 @@ import { counted } from "../../terminal/text.js";
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",
   description: [
-    "The command tells a violation with a picture of its views, the story of each view, and its cause. With --events, or if there is no violation, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
-    "If you name a folder, each transcript in it (*.txt) is a test, which passes if it has no violation. The command then prints only the verdicts.",
-    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end.',
-    "Exit codes: 0 if there was no violation; 1 if there was one; 2 for a usage error, or if a lie or a crash that you asked for never happened.",
+    "The command tells a violation with a picture of its views, the story of each view, and its cause. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
+    "A transcript has one of three outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; or it is stale, because its script no longer applies from some line on. A repair can make a transcript stale, but so can a change that leaves the bug in.",
+    "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
+    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted.',
+    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
@@ -47,6 +49,7 @@ export default command({
   flags: {
     seed: seedFlag,
     events: switchFlag("print every event before the story"),
+    strict: switchFlag("also fail if a transcript no longer applies"),
     out: fileFlag("write the events to this file"),
     trace: fileFlag("write the events to this file in the format of bft trace --file"),
     page: fileFlag("write a page that plays the story, or else the end of the run; no trace here then"),
@@ -58,17 +61,24 @@ export default command({
         throw misuse(`${args.transcript} is a folder, but --events, --out, --trace and --page need one transcript`);
       return replayFolder(args.transcript, flags, output);
     }
-    const { name, plan, transcript, pins } = await subjectOf(args.transcript, flags);
+    const { name, plan: written, transcript, scriptLines, pins } = await subjectOf(args.transcript, flags);
+    const first = transcript && replayed(name, transcript, scriptLines);
+    const plan = first?.report.plan ?? written;
     const { out, trace, page } = flags;
     const isSaved = out === undefined && (trace !== undefined || page !== undefined) && !flags.events;
-    const writer = isSaved ? null : new LineWriter(out ?? null, "--out");
-    // Only the end of the run shows whether a story replaces the events.
-    const held: string[] | null = writer !== null && out === undefined && !flags.events && !output.json ? [] : null;
-    const write = (line: string) => void (held === null ? writer?.write(line) : held.push(line));
+    const isBrief = !isSaved && out === undefined && !flags.events && !output.json;
+    const writer = isSaved || isBrief ? null : new LineWriter(out ?? null, "--out");
+    let events = 0;
+    const write = (line: string) => {
+      events += 1;
+      writer?.write(line);
+    };
     const { run, story } = explaining(name, () => replay(plan, output.json, write, trace));
-    if (story === null) for (const line of held ?? []) writer?.write(line);
     writer?.flush();
-    const { violation, undecided, stats } = run.report;
+    // If a user's code doesn't always do the same, a violation in either run counts.
+    const report = run.report.violation === null && first !== null ? first.report : run.report;
+    const { violation, undecided, stats } = report;
+    const stale = violation === null ? (first?.stale ?? null) : null;
     if (page !== undefined) {
       if (story !== null) writeStoryPage(page, story);
       else if (isProgram(plan.protocol)) saveFile(page, "--page", programRunPage(plan, null));
@@ -77,14 +87,18 @@ export default command({
     }
     const different = whyDifferent(plan);
     const missing = violation === null ? neverHappened(pins, stats) : null;
-    const judged = { violated: violation?.checker ?? null, violation, undecided, missing };
+    const judged = {
+      violated: violation?.checker ?? null,
+      violation,
+      undecided,
+      missing,
+      ...(first && outcomeFields({ ...first, report, stale })),
+    };
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats, story });
     // Beside the events, the verdict keeps their digests and times.
     const isAlone = story !== null && !flags.events && out === undefined;
-    const verdict = [
-      span("verdict: ", "strong"),
-      ...(isAlone ? storyVerdictLine(story) : verdictLine(violation, undecided, missing)),
-    ];
+    const plain = stale === null ? verdictLine(violation, undecided, missing) : staleLine(stale);
+    const verdict = [span("verdict: ", "strong"), ...(isAlone ? storyVerdictLine(story) : plain)];
     const unchecked = plan.without === undefined ? [] : [[span(`not checked: ${plan.without.join(", ")}`, "warn")]];
     if (story !== null) output.lines([...storyLines(story, storyWidth(), true), []]);
     output.lines([
@@ -95,12 +109,13 @@ export default command({
     ]);
     if (violation !== null && isLead(violation.checker))
       output.hint(`to see whether harm follows in this run, add: --without ${violation.checker}`);
-    if (story !== null && held !== null)
-      output.lines([
-        [span(`add --events to see all ${counted(held.length, "event")}, or --page story.html to play the story`, "dim")],
-      ]);
-    output.warn(different, transcript && differenceFrom(transcript, run));
-    if (violation !== null) return 1;
+    const playing = story === null ? "" : ", or --page story.html to play the story";
+    if (isBrief) output.lines([[span(`add --events to see all ${counted(events, "event")}${playing}`, "dim")]]);
+    // Without a checker, the run need not end as the transcript expects.
+    const isComparable = transcript !== null && stale === null && flags.without === undefined;
+    output.warn(different, first?.adapted ?? (isComparable ? differenceFrom(transcript, { ...run, report }) : null));
+    if (stale !== null) output.hint(STALE_HINT);
+    if (violation !== null || (flags.strict && stale !== null)) return 1;
     return missing === null ? 0 : 2;
   },
 });

@@ -1,5 +1,5 @@
 import { shellWord } from "@bft/replica";
-import { hasRandomNetwork, simulate, tracedRun, writeTranscript } from "@bft/sim";
+import { hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
 import { command } from "../../command-line/command.js";
 import { isProgram } from "../../command-line/custom-code.js";
 import { CliError } from "../../command-line/errors.js";
@@ -49,10 +49,10 @@ export default command({
     output.note(`${name}: `, ...verdictLine(violation));
     const runsMax = flags.runs ?? (isProgram(whole.protocol) && violation.checker === "liveness" ? RUNS.slow : RUNS.usual);
     const { plan, runs, minimal, interrupted } = await shrunk(whole, violation, runsMax, caught).finally(caught.dispose);
-    const { trace, report } = tracedRun(plan, simulate);
-    const { checker: violated, what } = report.violation ?? violation;
-    const purpose = `${what} (shrunk from ${name})`;
-    const text = writeTranscript({ purpose, plan, violated, trace: trace.length <= TRACE_LINES_MAX ? trace : null });
+    const last = simulate(plan).violation ?? violation;
+    const { trace, ...kept } = keptTranscript(`${last.what} (shrunk from ${name})`, plan, last);
+    const { violated } = kept;
+    const text = writeTranscript({ ...kept, trace: trace !== null && trace.length <= TRACE_LINES_MAX ? trace : null });
     const file = new ResultsFolder(flags.out).write(`shrunk-${whole.seed}.txt`, text);
     const story = storyFor(plan);
     output.answer({ name, violated, runs, minimal, interrupted, plan, file, story }, text.trimEnd().split("\n"));

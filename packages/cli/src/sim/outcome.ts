@@ -1,0 +1,36 @@
+import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
+import { type Line, span } from "../terminal/line.js";
+import { printable } from "../terminal/text.js";
+import { explaining } from "./subject.js";
+
+/** The line of its file from which a script no longer applies. */
+export type Stale = Readonly<{ line: number; reason: string }>;
+
+/** The replay of a transcript. `adapted` says how the run differs from the file. */
+export interface Replayed {
+  readonly report: SimulationReport;
+  readonly stale: Stale | null;
+  readonly adapted: string | null;
+}
+
+export const STALE_HINT = "a repair can end like this, but so can a change that leaves the bug in; only a new search tells which";
+
+/** @param scriptLines the line in the file of each action, and of the end of faults */
+export function replayed(file: string, transcript: Transcript, scriptLines: readonly number[]): Replayed {
+  const { report, misfit, adapted } = explaining(file, () => replayOf(transcript));
+  return { report, stale: misfit && { line: scriptLines[misfit.action] ?? 0, reason: misfit.reason }, adapted };
+}
+
+export function outcomeOf({ report, stale }: Replayed): "failed" | "passed" | "stale" {
+  if (report.violation !== null) return "failed";
+  return stale === null ? "passed" : "stale";
+}
+
+/** The fields of a verdict in JSON. */
+export function outcomeFields(replay: Replayed) {
+  return { outcome: outcomeOf(replay), stale: replay.stale, adapted: replay.adapted };
+}
+
+export function staleLine({ line, reason }: Stale): Line {
+  return [span("no longer applies", "warn"), span(` from line ${line} on: ${printable(reason)}`)];
+}

@@ -1,0 +1,43 @@
+import type { Violation } from "../checkers/checker.js";
+import type { Action, Plan } from "../plan/plan.js";
+import { simulate } from "../run/simulate.js";
+import { recover } from "../world/recovery.js";
+import { World } from "../world/world.js";
+import { CourseWatcher, endOfScript } from "./course.js";
+import { type Transcript, tracedRun } from "./transcript.js";
+
+/** The transcript of a finding, in the form that outlasts changes to the protocol. This repeats the run. */
+export function keptTranscript(purpose: string, found: Plan, violation: Violation): Transcript {
+  const keep = (plan: Plan) => {
+    const watcher = new CourseWatcher(plan);
+    const { report, trace } = tracedRun(plan, (_, onEvent) => simulate(plan, onEvent, [], watcher));
+    const course = report.violation?.checker === violation.checker && watcher.courseTo(report.violation);
+    return { purpose, plan, violated: violation.checker, trace, ...(course && { course }) };
+  };
+  if (!found.actions.some(({ kind }) => kind === "deliver" || kind === "tell")) return keep(found);
+  const worded = keep(inWords(found));
+  // Words can't express every lie, such as one with a false signature inside.
+  return worded.course === undefined ? keep(found) : worded;
+}
+
+/** Names the messages of the script by what they say, and leaves out the lines that name none. */
+function inWords(plan: Plan): Plan {
+  const rehearsal = new World(plan, () => {}, false);
+  playScript(rehearsal);
+  const world = new World(plan, () => {}, false);
+  world.scripted.foresee(rehearsal.scripted.told.values());
+  const actions: Action[] = [];
+  let played = 0;
+  playScript(world, (action) => {
+    const worded = action.kind === "deliver" || action.kind === "tell" ? world.scripted.inWords(action) : action;
+    if (worded !== null) actions.push({ ...worded, at: action.at });
+    played += 1;
+  });
+  return { ...plan, actions: [...actions, ...plan.actions.slice(played)] };
+}
+
+/** Runs without checkers, so that the lines after the violation get words too. */
+function playScript(world: World, before?: (action: Action) => void): void {
+  world.scheduler.at(endOfScript(world.plan) + 1, () => world.end());
+  world.run(() => recover(world), before);
+}

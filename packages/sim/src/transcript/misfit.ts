@@ -1,0 +1,100 @@
+import { messageIdOf } from "@bft/core";
+import type { UntimedAction } from "../plan/plan.js";
+import type { SimulationReport } from "../run/simulate.js";
+import { contentOf } from "../world/script/content.js";
+import { isHash, leavesIn } from "../world/script/names.js";
+import type { World } from "../world/world.js";
+import { type Course, type CourseWatcher, endOfScript } from "./course.js";
+import type { Transcript } from "./transcript.js";
+
+/** Why a script no longer applies. `action` is an index in the plan; the one after the last is the end of faults. */
+export type Misfit = Readonly<{ action: number; reason: string }>;
+
+/** What a replay has seen. `drops` has the reason for which a message was dropped, by its id. */
+export interface Observed {
+  readonly report: SimulationReport;
+  readonly watcher: CourseWatcher;
+  readonly drops: ReadonlyMap<string, string>;
+}
+
+/** Null only if the run shows that the whole attack was delivered. */
+export function misfitIn(transcript: Transcript, observed: Observed): Misfit | null {
+  const { course } = transcript;
+  const missed = missedLines(observed);
+  const left = course === undefined ? (missed[0] ?? withoutCourse(transcript)) : offCourse(course, observed, missed);
+  return left ?? doubtfulLie(observed) ?? unjudged(transcript, observed.report);
+}
+
+function linesWith({ plan }: SimulationReport, reasonFor: (action: UntimedAction) => string | null): readonly Misfit[] {
+  return plan.actions.flatMap((each, action) => {
+    const reason = reasonFor(each);
+    return reason === null ? [] : [{ action, reason }];
+  });
+}
+
+/** The lines that name a message, a timer or a lie that this run doesn't have. */
+function missedLines({ report, watcher }: Observed): readonly Misfit[] {
+  const { scripted, gates } = watcher.world as World;
+  return linesWith(report, (action) => {
+    if (action.kind === "arrive" || action.kind === "miss")
+      return gates.hasStopped(action) ? null : `this ${action.message} was not sent in time`;
+    if (action.kind === "cue")
+      return report.stats.tested?.lies[action.behaviour] ? null : "no correct replica has heard this lie";
+    return scripted.missed.get(action) ?? null;
+  });
+}
+
+function offCourse(course: Course, { report: { plan }, watcher }: Observed, missed: readonly Misfit[]): Misfit | null {
+  const { actions } = plan;
+  const { marks } = course;
+  const failed = marks.findIndex((mark) => !watcher.hasPassed(mark));
+  const goodUntil = marks[failed - 1]?.at ?? -1;
+  const until = marks.at(failed)?.at ?? 0;
+  // Other lines than `deliver` and `tell` can have been idle in the finding too, so only the course judges them.
+  const line = missed.find(({ action }) => {
+    const { at = 0, kind } = actions[action] ?? {};
+    return at <= until && (kind === "deliver" || kind === "tell" || (failed >= 0 && at > goodUntil));
+  });
+  const changed = watcher.changedTimeout(course);
+  const timeout = changed && `a timer of ${changed.beforeMs} ms now takes ${changed.nowMs} ms`;
+  const because = timeout === null ? "" : `; ${timeout}`;
+  if (line !== undefined) return { ...line, reason: line.reason + because };
+  if (failed >= 0) {
+    const reason = `by ${until} ms, the replicas have had other messages or timeouts than in the finding${because}`;
+    return { action: actions.findLastIndex(({ at }) => at <= goodUntil) + 1, reason };
+  }
+  const isHarmLater = until >= Math.floor(endOfScript(plan));
+  return isHarmLater && timeout !== null ? { action: actions.length, reason: `the rest depends on time, and ${timeout}` } : null;
+}
+
+/** The lines alone prove enough only if they have delivered every message until the violation. */
+function withoutCourse({ plan, violated, trace }: Transcript): Misfit | null {
+  if (violated === null) return null;
+  const isScripted = plan.network.drop === 1 && plan.actions.some(({ kind }) => kind === "deliver");
+  const violatedAt = Number.parseFloat(trace?.at(-1) ?? "");
+  if (isScripted && violatedAt < plan.heal.at) return null;
+  const reason = 'the file has no line "course", so nothing shows that this run reaches the situation of the finding';
+  return { action: isScripted ? plan.actions.length : 0, reason };
+}
+
+/** A lie that has failed might only have an outdated form, which a real liar would correct. */
+function doubtfulLie({ report, watcher, drops }: Observed): Misfit | null {
+  const { scripted, protocol } = watcher.world as World;
+  const [first = null] = linesWith(report, (action) => {
+    const lie = action.kind === "tell" ? scripted.told.get(action) : undefined;
+    if (lie === undefined) return null;
+    const field = scripted.incomplete?.action === action ? scripted.incomplete.field : scripted.fieldMissingIn(lie);
+    if (field !== null) return `the script doesn't say what the liar puts into ${field}`;
+    const dropped = drops.get(messageIdOf(lie));
+    if (dropped === "malformed") return "this lie doesn't have the form that the protocol asks for";
+    const { fields } = "wording" in action ? action.wording : contentOf(protocol.core, lie);
+    const hasFixedHash = leavesIn(fields).some(([path, value]) => isHash(value) && !path.endsWith("digest"));
+    return dropped === "refused" && hasFixedHash ? "this lie is refused, perhaps only because a hash in it is outdated" : null;
+  });
+  return first;
+}
+
+function unjudged({ violated }: Transcript, { plan, undecided }: SimulationReport): Misfit | null {
+  const isUnchecked = violated !== null && (plan.without?.includes(violated) || (undecided && violated === "linearizability"));
+  return isUnchecked ? { action: 0, reason: `the finding is about ${violated}, which this run has not checked` } : null;
+}

@@ -1,0 +1,86 @@
+import { clamp, messageIdOf } from "@bft/core";
+import { isSteered, type Plan } from "../plan/plan.js";
+import { type SimulationReport, simulate } from "../run/simulate.js";
+import type { Step } from "../world/environment.js";
+import { CourseWatcher } from "./course.js";
+import { type Misfit, misfitIn, type Observed } from "./misfit.js";
+import type { Transcript } from "./transcript.js";
+
+/** What a transcript shows about today's code. It has passed if there is neither a violation nor a misfit. */
+export interface Replay {
+  readonly report: SimulationReport;
+  /** Null if there is a violation. */
+  readonly misfit: Misfit | null;
+  /** How the plan of the report differs from that of the transcript, if it does. */
+  readonly adapted: string | null;
+}
+
+/** A timeout that has changed by more than this factor is hardly the same one. */
+const FACTOR_MAX = 20;
+/** If a timeout was shorter than this many delays of the network, a longer one can be the true repair of a stall. */
+const DELAYS_MIN = 10;
+/** The longest status interval that replicas allow. */
+const HOUR_MS = 3_600_000;
+
+/** @throws RangeError as `simulate` does */
+export function replayOf(transcript: Transcript): Replay {
+  const observed = observe(transcript.plan);
+  const { report } = observed;
+  const misfit = report.violation === null ? misfitIn(transcript, observed) : null;
+  return (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
+}
+
+function observe(plan: Plan): Observed {
+  const watcher = new CourseWatcher(plan);
+  const drops = new Map<string, string>();
+  const onStep = (step: Step) => {
+    watcher.onStep(step);
+    const { input, honest } = step;
+    for (const effect of honest)
+      if (effect.kind === "dropped" && input.kind === "message" && ["malformed", "refused"].includes(effect.reason))
+        drops.set(messageIdOf(input.signed), effect.reason);
+  };
+  return { report: simulate(plan, null, [], { onWorld: watcher.onWorld, onStep }), watcher, drops };
+}
+
+/** Looks for the same violation in runs whose times follow the new timeout. Such a run never counts as passed. */
+function withChangedTimeout({ plan, course, violated }: Transcript, { watcher }: Observed): Replay | null {
+  const changed = course && watcher.changedTimeout(course);
+  if (!changed) return null;
+  const { beforeMs, nowMs } = changed;
+  const factor = nowMs / beforeMs;
+  if (factor !== clamp(factor, 1 / FACTOR_MAX, FACTOR_MAX)) return null;
+  const found = (report: SimulationReport, what: string): Replay => {
+    const adapted = `a timer of ${beforeMs} ms now takes ${nowMs} ms, so this run multiplies ${what} by ${Number(factor.toFixed(3))}`;
+    return { report, misfit: null, adapted };
+  };
+  const stretched = simulate(withLaterScript(plan, factor));
+  if (stretched.violation?.checker === violated) return found(stretched, "the times of the script");
+  const hurried = observe(withFasterClocks(plan, factor));
+  if (hurried.report.violation?.checker !== violated) return null;
+  // Safety must hold with any clocks. But a stall only counts if it is that of the finding.
+  const isSameStall =
+    beforeMs >= DELAYS_MIN * plan.network.delayMsMax && course.marks.every((mark) => hurried.watcher.hasPassed(mark));
+  return violated !== "liveness" || isSameStall ? found(hurried.report, "the speed of all clocks") : null;
+}
+
+function withLaterScript(plan: Plan, factor: number): Plan {
+  const actions = plan.actions.map((action) => ({ ...action, at: action.at * factor }));
+  const { at, withinMs } = plan.heal;
+  const heal = { ...plan.heal, at: at * factor, withinMs: withinMs * factor };
+  if (!isSteered(plan)) return { ...plan, actions, heal: { ...heal, withinMs: Math.max(withinMs, heal.withinMs) } };
+  // The script of a livelock lasts until the time limit, and counts on what the network delivers by itself.
+  const { delayMsMin, delayMsMax } = plan.network;
+  return {
+    ...plan,
+    actions,
+    heal,
+    network: { ...plan.network, delayMsMin: delayMsMin * factor, delayMsMax: delayMsMax * factor },
+  };
+}
+
+function withFasterClocks(plan: Plan, factor: number): Plan {
+  const clockRates = plan.settings.clockRates.map((rate) => rate * factor);
+  const statusIntervalMs = clamp(Math.round(plan.settings.statusIntervalMs * factor), 1, HOUR_MS);
+  return { ...plan, settings: { ...plan.settings, clockRates, statusIntervalMs } };
+}
