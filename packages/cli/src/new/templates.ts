@@ -54,32 +54,7 @@ test("the last replica hears nothing, and the others hear the truth", () => {
   protocol: ({ file, source, isTypeScript }) => ({
     next: [`bft sim run --protocol ./${file} --seeds 100`, `bft up --protocol ./${file}`],
     text: source,
-    test: `import protocol from "./${file}";
-
-test("only one of four replicas proposes the waiting requests", () => {
-  const batch = { digest: "a" };
-  const proposers = [0, 1, 2, 3].filter((id) => {
-    const told${isTypeScript ? ": { batch?: unknown }[]" : ""} = [];
-    const replica = {
-      ...{ id, replicas: 4, faults: 1, quorum: 3, executed: 0, origin: 0, isBusy: true },
-      ...{ leader: null, view: 0, timeout: 1000, totalStake: 4 },
-      stakeOf: (ids${isTypeScript ? ": Iterable<number>" : ""}) => new Set(ids).size,
-      remember: (fields${isTypeScript ? ": object" : ""}) => ({ ...fields }),
-      rememberEach: (fields${isTypeScript ? ": object" : ""}) => () => ({ ...fields }),
-      heard: () => new Map(),
-      certificate: () => null,
-      waited: () => false,
-      hash: JSON.stringify,
-      take: () => batch,
-      execute() {},
-      tell: told.push.bind(told),
-    };
-    protocol.start(replica${isTypeScript ? " as never" : ""}).advance?.();
-    return told.some((message) => message.batch === batch);
-  });
-  assert.equal(proposers.length, 1);
-});
-`,
+    test: protocolTest(file, source, isTypeScript),
   }),
   scenario: ({ name, file }) => ({
     next: [`bft compare ${file} --sim`, `bft scenario run ${file}`],
@@ -126,3 +101,36 @@ test("two votes are counted", () => {
 `,
   }),
 };
+
+const EMPTY_DAG = "{ top: 0, committed: 0, pending: [], at: () => [], latest: () => [], isPast: () => false }";
+
+function protocolTest(file: string, source: string, isTypeScript: boolean): string {
+  const hasDag = /\bdag\./.test(source);
+  return `import protocol from "./${file}";
+
+test("${hasDag ? "each" : "only one"} of four replicas proposes the waiting requests", () => {
+  const batch = { digest: "a" };
+  const proposers = [0, 1, 2, 3].filter((id) => {
+    const told${isTypeScript ? ": { batch?: unknown }[]" : ""} = [];
+    const replica = {
+      ...{ id, replicas: 4, faults: 1, quorum: 3, executed: 0, origin: 0, isBusy: true },
+      ...{ leader: null, view: 0, timeout: 1000, totalStake: 4 },${hasDag ? `\n      dag: ${EMPTY_DAG},` : ""}
+      leaderAt: (turn${isTypeScript ? ": number" : ""}) => turn % 4,
+      stakeOf: (ids${isTypeScript ? ": Iterable<number>" : ""}) => new Set(ids).size,
+      remember: (fields${isTypeScript ? ": object" : ""}) => ({ ...fields }),
+      rememberEach: (fields${isTypeScript ? ": object" : ""}) => () => ({ ...fields }),
+      heard: () => new Map(),
+      certificate: () => null,
+      waited: () => false,
+      hash: JSON.stringify,
+      take: () => batch,
+      execute() {},
+      tell: told.push.bind(told),
+    };
+    protocol.start(replica${isTypeScript ? " as never" : ""}).advance?.();
+    return told.some((message) => message.batch === batch);
+  });
+  assert.equal(proposers.length, ${hasDag ? 4 : 1});
+});
+`;
+}
