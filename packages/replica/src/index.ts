@@ -75,9 +75,11 @@ export { type MergedHeader, mergedHeaderLine, readMerged } from "./trace/merged-
 export { measuredClock } from "./trace/replica-clock.js";
 export type { TraceWindow } from "./trace/segments.js";
 export type { TraceSummary } from "./trace/trace-reader.js";
-export { builtModule } from "./user-module/build.js";
+export { type Bundle, builtModule, bundleOf } from "./user-module/build.js";
+export type { Inspector } from "./user-module/differences/inspect.js";
 export type { Instrumented } from "./user-module/instrument.js";
 export { defaultExportOf, runnable, UserModule } from "./user-module/load.js";
 export { splitOrigin } from "./user-module/origin.js";
+export { packageTypeIn } from "./user-module/package-type.js";
 export type { Probed, Statement } from "./user-module/statements.js";
 export type { BuiltService } from "./user-service/build.js";

@@ -3,11 +3,12 @@ import { isMainThread } from "node:worker_threads";
 import { adviceAbout, getOrCreate, isCustomModule, warningAbout } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
 import { Programs } from "@bft/grader";
-import { buildUserService, openUserService } from "@bft/replica";
+import { openUserService } from "@bft/replica";
 import { addService, type Tracer } from "@bft/sim";
 import { lieOf, readLiesWith } from "@bft/sim/lies";
 import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { commandFor, directCommand } from "../grade/command.js";
+import { inspectedService } from "../user-code/differences.js";
 import { openReports, warn } from "../user-code/reports.js";
 import { SimulatedModule, type Unused } from "../user-code/simulated-module.js";
 import { tellSupervisor } from "../user-code/supervised.js";
@@ -57,7 +58,7 @@ export function loadOwnProtocol(name: string): void {
 export async function allowService(name: string | undefined): Promise<void> {
   if (name === undefined || !isCustomModule(name)) return;
   tellSupervisor({ kind: "runs", name });
-  const built = await buildUserService(name);
+  const built = await inspectedService(name);
   addService(
     name,
     openUserService(built, (error) => warn(`an operation of ${name} has failed: ${error}`)),

@@ -1,4 +1,5 @@
 import path from "node:path";
+import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup, shellWord } from "@bft/replica";
 import { Flags } from "@oclif/core";
@@ -18,6 +19,7 @@ import { hostsOf, startCommands } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
 import { counted } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/custom-service.js";
+import { warnOfDifferences } from "../user-code/differences.js";
 
 export default command({
   summary: "create a cluster whose replicas run on several machines",
@@ -75,6 +77,7 @@ export default command({
       },
     });
     const { clusterId, protocol, faults, service: name } = config;
+    if (kept === null && isCustomModule(protocol)) warnOfDifferences(protocol);
     const replicas = hosts.map((host, id) => ({ id, address: addressText(host), folder: path.join(dir, host.folder) }));
     output.object({ clusterId, protocol, service: name, faults, replicas, operator });
     const settings = `${titleOf(protocol)}, f = ${faults}, service ${name}`;

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { listed } from "@bft/core";
+import { packageTypeIn } from "@bft/replica";
 import { Args } from "@oclif/core";
 import { bundled } from "../command-line/bundled.js";
 import { command } from "../command-line/command.js";
@@ -11,13 +11,6 @@ import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
 import { type Kind, TEMPLATES } from "../new/templates.js";
 import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
 import { span } from "../terminal/line.js";
-
-/** True if the nearest package.json says `"type": "commonjs"`, as after `npm init`. */
-function isCommonJs(folder: string): boolean {
-  const file = join(folder, "package.json");
-  if (existsSync(file)) return /"type"\s*:\s*"commonjs"/.test(readFileSync(file, "utf8"));
-  return dirname(folder) !== folder && isCommonJs(dirname(folder));
-}
 
 export default command({
   summary: "create a small example of a service, protocol, scenario, lie, experiment or adapter, for you to change",
@@ -73,7 +66,7 @@ export default command({
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
     const source = readFileSync(bundled(`protocols/${like}.${ending ?? "js"}`), "utf8");
     // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs or .mts.
-    const code = `${isCommonJs(process.cwd()) ? "m" : ""}${ending ?? "js"}`;
+    const code = `${packageTypeIn(process.cwd()) === "commonjs" ? "m" : ""}${ending ?? "js"}`;
     const file = `${name}.${kind === "experiment" || kind === "scenario" ? "yaml" : code}`;
     const { text, test, next } = TEMPLATES[kind]({ name, file, source, isTypeScript });
     const texts = isTypeScript ? withTypes(file, text) : { [file]: text };

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { isCustomModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type Chart, factsOf, type Recording } from "@bft/play";
-import { builtModule, runnable, splitOrigin } from "@bft/replica";
+import { builtModule, runnable } from "@bft/replica";
 import type { Story, Violation } from "@bft/sim";
 import { behaviourOf } from "@bft/sim/lies";
 import { drawChart } from "../chart/draw.js";
@@ -76,7 +76,7 @@ globalThis.bftModules = { protocols: {${loaderOf(protocol)}}, lies: {${loaderOf(
 /** The page calls the loader for each replica, so that each has variables of its own. */
 function loaderOf(file: string | undefined): string {
   if (file === undefined || !isCustomModule(file)) return "";
-  const code = runnable(splitOrigin(builtModule(file)).code);
+  const code = runnable(builtModule(file));
   const [, needed] = /^\s*(?:var )?import_\w+ = (?:__toESM\()?require\("([^"]+)"\)/m.exec(code) ?? [];
   if (needed !== undefined) throw misuse(`${file} imports ${needed}, which a browser does not have; use bft sim run instead`);
   return `${JSON.stringify(file)}: loader(function (bftGlobals) { with (bftGlobals) return function (module, exports, bftMeta) {\n${code}\n}})`;

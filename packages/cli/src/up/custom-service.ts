@@ -3,7 +3,6 @@ import path from "node:path";
 import { isCustomModule, SERVICES } from "@bft/core";
 import {
   type BuiltService,
-  buildUserService,
   builtModule,
   type ClusterConfig,
   ClusterPaths,
@@ -16,9 +15,10 @@ import {
 } from "@bft/replica";
 import { CliError } from "../command-line/errors.js";
 import { fromHere } from "../command-line/output.js";
+import { inspectedService } from "../user-code/differences.js";
 
 export async function serviceToReplicate(service: string): Promise<string | BuiltService> {
-  if (isCustomModule(service)) return buildUserService(service);
+  if (isCustomModule(service)) return inspectedService(service);
   if (SERVICES.has(service)) return service;
   const names = [...SERVICES.keys()].join(", ");
   throw new CliError("bad-service", `there is no service ${service}; use ${names} or the path of your own module`, 2);

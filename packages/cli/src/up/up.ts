@@ -44,6 +44,7 @@ import { submitToTry } from "../submit/mistyped.js";
 import { span } from "../terminal/line.js";
 import type { Signals } from "../terminal/signals.js";
 import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
+import { warnOfDifferences } from "../user-code/differences.js";
 import { protocolChanged, serviceToReplicate, sourceChanged } from "./custom-service.js";
 import { lockCluster, watchDown } from "./lock.js";
 
@@ -219,6 +220,7 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
   const config = await createCluster({ ...request, faults, protocol, service, basePort });
   const own = isCustomModule(protocol) ? (defaultExportOf(builtModule(protocol), protocol) as CustomProtocol) : null;
   for (const note of own === null ? [] : truthy([warningAbout(protocol, own), adviceAbout(protocol, own)])) output?.note(note);
+  if (own !== null) warnOfDifferences(protocol);
   return { config, created: true };
 }
 

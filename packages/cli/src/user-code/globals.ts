@@ -1,6 +1,6 @@
 import { isBuiltin } from "node:module";
 import { objectOf } from "@bft/core";
-import { abandon, warn } from "./reports.js";
+import { abandon, type OnWarning } from "./reports.js";
 
 const TIMERS = ["setTimeout", "setInterval", "setImmediate"];
 
@@ -15,12 +15,14 @@ export class SimulatedGlobals {
   /** While this is true, `console` prints nothing. */
   isMuted = false;
   readonly #here: () => string;
+  readonly #report: OnWarning;
   readonly #warned = new Set<string>();
   readonly #timers = objectOf(TIMERS, (name) => this.#neverCalling(name));
   readonly #common: Globals = Object.create(globalThis);
 
   /** @param here returns the place in the user's files that is running */
-  constructor(here: () => string) {
+  constructor(here: () => string, report: OnWarning) {
+    this.#report = report;
     this.#here = here;
     // Some getters, such as that of `crypto`, work only on the real global object.
     for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(globalThis)))
@@ -93,7 +95,7 @@ export class SimulatedGlobals {
 
   /** Finding the place is slow, so each warning names only the first. */
   #warn(what: string): void {
-    if (!this.#warned.has(what)) warn(`${this.#here()}: ${what}`);
+    if (!this.#warned.has(what)) this.#report(`${this.#here()}: ${what}`);
     this.#warned.add(what);
   }
 }

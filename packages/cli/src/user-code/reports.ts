@@ -3,6 +3,9 @@ import { CliError } from "../command-line/errors.js";
 
 type Report = Readonly<{ warning: string } | { failure: string }>;
 
+/** Where the warnings about a module go. */
+export type OnWarning = (warning: string) => void;
+
 const NAME = "bft: reports about users' code";
 
 /** A loop can produce any number of different warnings. */

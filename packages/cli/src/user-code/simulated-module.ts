@@ -1,10 +1,10 @@
-import { createRequire } from "node:module";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { builtModule, type Instrumented, type Probed, UserModule } from "@bft/replica";
-import { bundled } from "../command-line/bundled.js";
+import { bundleOf, type Instrumented, UserModule } from "@bft/replica";
 import { reasonOf } from "../command-line/errors.js";
+import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
-import { abandon, warn } from "./reports.js";
+import { parser } from "./parser.js";
+import { abandon, type OnWarning, warn } from "./reports.js";
 import { Slicer } from "./slicer.js";
 import { tellSupervisor } from "./supervised.js";
 import { Watch } from "./watch.js";
@@ -29,27 +29,35 @@ export class SimulatedModule {
   #instead: CustomProtocol["start"] | null = null;
 
   /** @throws RangeError if the module can't be loaded */
-  constructor(name: string) {
-    this.#built = builtModule(name);
-    const { built, stretches, globals: used, promise, change } = instrumented(name, this.#built);
+  constructor(name: string, report: OnWarning = warn) {
+    const bundle = bundleOf(name);
+    this.#built = bundle.built;
+    const { built: counting, stretches, globals: used, promise, change } = instrumented(name, this.#built);
     if (promise !== null)
-      warn(`${promise}: the simulator does not wait for promises (async, await, import()), unlike a real cluster`);
+      report(`${promise}: the simulator does not wait for promises (async, await, import()), unlike a real cluster`);
     if (change !== null)
-      warn(`${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`);
+      report(`${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`);
     const placesOf = (error: Error) => {
       const places = this.#module.places.of(error);
       return places.length === 0 ? [name] : places;
     };
     const here = () => placesOf(new Error())[0] ?? name;
-    const globals = REPLACED.some((each) => used.has(each)) ? new SimulatedGlobals(here) : null;
+    const globals = REPLACED.some((each) => used.has(each)) ? new SimulatedGlobals(here, report) : null;
     this.#globals = globals;
     this.#stretches = stretches;
-    this.#watch = new Watch(placesOf, stretches.length);
+    const warned = new Set<string>();
+    const { built, probes } = parser().watchful({ ...bundle, built: counting }, (place, what) => {
+      // A probe can fire in each step, and `here` is slow.
+      if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`);
+      warned.add(`${place} ${what}`);
+    });
+    this.#watch = Object.assign(new Watch(placesOf, stretches.length), { probes });
     this.#module = new UserModule(name, built, { watch: this.#watch, globals: globals?.create.bind(globals) ?? null });
     if (loaded.length === 0) process.on("unhandledRejection", onRejection);
     loaded.push(this.#module);
     tellSupervisor({ kind: "runs", name });
     this.declared = this.#module.copy();
+    warnOfDifferences(name, { report, bundle });
   }
 
   protocol(): CustomProtocol {
@@ -133,11 +141,6 @@ function onRejection(error: unknown): void {
   const module = loaded.find(({ places }) => !(error instanceof Error) || places.of(error).length > 0);
   if (module === undefined) throw error;
   abandon(`a promise in ${module.name} has failed, which would end a real replica: ${module.describe(error)}`);
-}
-
-/** The parser is a file of its own in the bundle, because most commands don't need it. */
-function parser(): { instrumented(built: string): Instrumented; probed(built: string): Probed } {
-  return createRequire(import.meta.url)(bundled("instrument.cjs"));
 }
 
 function instrumented(name: string, built: string): Instrumented {

@@ -30,7 +30,7 @@ function written(files: Files): string {
 const answering = (top: string, value: string) => `${top}\nexport default { start: () => ({ accepts: () => ${value} }) };\n`;
 
 const LOADERS: Readonly<Record<string, (file: string) => CustomProtocol>> = {
-  "the simulator": (file) => new SimulatedModule(file).protocol(),
+  "the simulator": (file) => new SimulatedModule(file, () => undefined).protocol(),
   "a real cluster": (file) => defaultExportOf(builtModule(file), file) as CustomProtocol,
 };
 
@@ -77,7 +77,7 @@ describe("A user's module", () => {
     };
     for (const [title, files] of Object.entries(counters))
       it(`if it counts in ${title}`, () => {
-        const protocol = new SimulatedModule(written(files)).protocol();
+        const protocol = new SimulatedModule(written(files), () => undefined).protocol();
         const [first, second] = [started(protocol), started(protocol)];
         expect([first(), first(), second(), first(), started(protocol)()]).to.deep.equal([1, 2, 1, 3, 1]);
       });

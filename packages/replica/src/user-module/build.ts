@@ -1,10 +1,29 @@
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
-import type { BuildFailure, BuildOptions, Message } from "esbuild";
+import { relative, resolve } from "node:path";
+import { objectOf } from "@bft/core";
+import type { BuildFailure, BuildOptions, Message, Metafile } from "esbuild";
 import { reasonOf } from "../errors.js";
 import { requireUtf8, TextError } from "../text.js";
-import { type Mappings, withOrigin } from "./origin.js";
+import { isInLibrary, type Mappings, withOrigin } from "./origin.js";
+import { type PackageType, packageTypeOf } from "./package-type.js";
+
+/** A built module, with the user's own files of code. All paths are relative to the working directory. */
+export type Bundle = Readonly<{ built: string; main: string; files: readonly SourceFile[] }>;
+
+/** One of the user's own files in a bundle. */
+export interface SourceFile {
+  readonly path: string;
+  readonly lines: readonly string[];
+  readonly declared: PackageType;
+  /** True for an ES module. */
+  readonly isModule: boolean;
+  readonly isTypeScript: boolean;
+  /** By specifier: the file that the bundler has taken. */
+  readonly imports: ReadonlyMap<string, string>;
+  /** Only this file, as JavaScript. The variables of CommonJS have names such as `bft_commonjs_require`. */
+  alone(): Readonly<{ code: string; map: Mappings }>;
+}
 
 /** Experiments save the digest of the code, so other options must not change the code of a module that worked. */
 const OPTIONS = {
@@ -27,6 +46,11 @@ const esbuild = () => createRequire(import.meta.url)("esbuild") as typeof import
 
 /** Bundles a user's protocol or lie into a CommonJS script. @throws RangeError that says what is wrong, and where */
 export function builtModule(name: string): string {
+  return bundleOf(name).built;
+}
+
+/** The same, with the files that it consists of. */
+export function bundleOf(name: string): Bundle {
   const root = process.cwd();
   try {
     requireUtf8File(resolve(name), name);
@@ -35,7 +59,13 @@ export function builtModule(name: string): string {
     const text = (ending: string) => outputFiles?.find(({ path }) => path.endsWith(ending))?.text;
     const map = text(".js.map");
     if (map === undefined) throw new RangeError(`${name} is not JavaScript or TypeScript; name a module, such as ./mine.js`);
-    return withOrigin(text(".js") ?? "", { root, maps: [JSON.parse(map) as Mappings] });
+    const inputs = Object.entries(metafile?.inputs ?? {}).filter(([path]) => /\.[cm]?[jt]s$/.test(path) && existsSync(path));
+    const commonJs = inputs.filter(([, { format }]) => format === "cjs").map(([path]) => path);
+    return {
+      built: withOrigin(text(".js") ?? "", { root, commonJs, maps: [JSON.parse(map) as Mappings] }),
+      main: relative(root, name),
+      files: inputs.filter(([path]) => !isInLibrary(path)).map(([path, input]) => sourceFile(path, input)),
+    };
   } catch (error) {
     if (error instanceof TextError) throw new RangeError(error.message, { cause: error });
     const [first] = (error as Partial<BuildFailure>).errors ?? [];
@@ -44,6 +74,33 @@ export function builtModule(name: string): string {
       throw new RangeError(`there is no file ${name}; name a module, such as ./mine.js`);
     throw new RangeError(sentenceOf(first, name, (file) => (resolve(file) === resolve(name) ? name : file)));
   }
+}
+
+const COMMONJS_MARKS = objectOf(["require", "module", "exports"], (name) => `bft_commonjs_${name}`);
+
+function sourceFile(path: string, { format, imports }: Metafile["inputs"][string]): SourceFile {
+  const text = readFileSync(path, "utf8");
+  const declared = packageTypeOf(resolve(path));
+  const isTypeScript = path.endsWith("ts");
+  const bundled = imports.filter(({ external }) => !external);
+  return {
+    path,
+    lines: text.split(/\r\n|[\n\r\u2028\u2029]/),
+    declared,
+    isModule: format === "esm" || declared === "module",
+    isTypeScript,
+    imports: new Map(bundled.map((each) => [each.original ?? each.path, each.path.replace(/ with \{.*\}$/, "")])),
+    alone() {
+      const { code, map } = esbuild().transformSync(text, {
+        loader: isTypeScript ? "ts" : "js",
+        supported: { decorators: false, "import-assertions": false },
+        define: COMMONJS_MARKS,
+        sourcefile: path,
+        sourcemap: "external",
+      });
+      return { code, map: JSON.parse(map) as Mappings };
+    },
+  };
 }
 
 /** The bundler's messages that speak of its own options, and what they mean for a user. */

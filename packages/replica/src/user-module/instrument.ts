@@ -4,6 +4,7 @@ import MagicString from "magic-string";
 import { markStretches, type Stretch } from "./coverage.js";
 import { isInLibrary, Places, splitOrigin, withOrigin } from "./origin.js";
 
+export { inspected, watchful } from "./differences/inspect.js";
 export { probed } from "./statements.js";
 
 /** A built module that counts its steps, and what its code shows. */
@@ -38,7 +39,7 @@ export function instrumented(built: string): Instrumented {
   // Outside strict mode, an assignment to an unknown name creates a global variable.
   for (const { name, start } of program.body.some(isStrictness) ? [] : assigned) {
     if (!isGlobal(name) || NOT_SHARED.includes(name)) continue;
-    text.prependRight(start, "globalThis.");
+    text.appendRight(start, "globalThis.");
     globals.add("globalThis");
   }
   const placeOf = ({ loc }: AnyNode) => {

@@ -36,7 +36,7 @@ export class UserModule {
 
   /** @param built the result of `builtModule(name)`. @throws RangeError if that is no script */
   constructor(name: string, built: string, harness: Harness | null = null) {
-    const { code, origin } = splitOrigin(built);
+    const { origin } = splitOrigin(built);
     this.name = name;
     // Its lines are not those of the user's file, so it must not have that file's name.
     const filename = `built from ${name}`;
@@ -46,7 +46,7 @@ export class UserModule {
     const scope = harness?.globals ? "with (bftGlobals) " : "";
     const head = `(function (require, bftGlobals) { ${scope}return function (module, exports, bftMeta, bftWatch) {`;
     // A search makes many thousands of copies, and the bundler's way to export would take most of that time.
-    const body = runnable(code).replace(/^(module\.exports = )__toCommonJS\((\w+)\);$/m, "$1$2; $2.__esModule = true;");
+    const body = runnable(built).replace(/^(module\.exports = )__toCommonJS\((\w+)\);$/m, "$1$2; $2.__esModule = true;");
     const script = `${head}\n${body}\n}})`;
     const within = this.#loading(() => new Script(script, { filename, lineOffset: -1 }).runInThisContext());
     const require = createRequire(resolve(name));
@@ -147,14 +147,21 @@ function isProtocol(exported: unknown): exported is object {
   return typeof (exported as Partial<CustomProtocol> | null)?.start === "function";
 }
 
-/** Removes a shebang, and fills each file's `import.meta`, which the bundler leaves empty. No line moves. */
-export function runnable(code: string): string {
+/** Removes a shebang, and gives each file its `import.meta` or `__dirname`, as the bundler doesn't. No line moves. */
+export function runnable(built: string): string {
+  const { code, origin } = splitOrigin(built);
+  const withPaths = /__(dir|file)name/.test(code) ? (origin?.commonJs ?? []) : [];
   let file = "";
   // The bundler writes the path of each file above its code.
-  const pathOrMeta = /^\/\/ (\S.*)$|^(\s*(?:var )?import_meta\d* = )\{\};$/gm;
-  return code.replace(/^#!/, "//!").replace(pathOrMeta, (line, path?: string, assignment?: string) => {
+  const pathOrMeta = /^\/\/ (\S.*)$(?=(\nvar require_\S+ = .*__commonJS)?)|^(\s*(?:var )?import_meta\d* = )\{\};$/gm;
+  return code.replace(/^#!/, "//!").replace(pathOrMeta, (line, path?: string, wrapper?: string, assignment?: string) => {
     file = path ?? file;
-    return assignment === undefined ? line : `${assignment}bftMeta(${JSON.stringify(file)});`;
+    const meta = `bftMeta(${JSON.stringify(file)})`;
+    if (assignment !== undefined) return `${assignment}${meta};`;
+    if (!withPaths.includes(file)) return line;
+    const paths = "{ dirname: __dirname, filename: __filename }";
+    // An imported file is a single statement. The loop gives that statement a scope, and needs no closing bracket.
+    return wrapper === undefined ? `var ${paths} = ${meta};` : `for (let ${paths} of [${meta}])`;
   });
 }
 

@@ -9,6 +9,8 @@ export type Mappings = Pick<SourceMapPayload, "sources" | "mappings">;
 export interface Origin {
   /** The folder to which the paths of the user's files are relative. */
   readonly root?: string;
+  /** The files that get `__dirname` and `__filename`. Scripts of earlier releases name none. */
+  readonly commonJs?: readonly string[];
   /** One for each step of the build, the last step first. */
   readonly maps: readonly Mappings[];
 }

@@ -2,7 +2,7 @@ import { distinct, getOrCreate, sum } from "@bft/core";
 import { type AnyNode, type Function as FunctionNode, parse } from "acorn";
 import { full, fullAncestor } from "acorn-walk";
 import MagicString from "magic-string";
-import { Places, type SourceLine, splitOrigin } from "./origin.js";
+import { Places, type SourceLine, splitOrigin, withOrigin } from "./origin.js";
 
 // What can be known about the statements of a user's protocol without running it. A story adds what they do in a run.
 
@@ -78,7 +78,10 @@ export function probed(built: string): Probed {
     };
   });
   const readersOf = (index: number) => sum(all, ({ reads }) => Number(reads.includes(index)));
-  return { built: text.toString(), statements: all.map((each, index) => ({ ...each, readers: readersOf(index) })) };
+  return {
+    built: withOrigin(text.toString(), { ...origin, maps: [] }),
+    statements: all.map((each, index) => ({ ...each, readers: readersOf(index) })),
+  };
 }
 
 /** Undefined if the node is no statement of its own. */

@@ -1,10 +1,11 @@
-import { buildUserService, changeServiceCode } from "@bft/replica";
+import { changeServiceCode } from "@bft/replica";
 import { refuseIfStopped } from "../../cluster/cluster.js";
 import { clusterCommand } from "../../command-line/command.js";
 import { requiredArg } from "../../command-line/flags.js";
 import { fromHere } from "../../command-line/output.js";
 import { presentIn } from "../../members/present.js";
 import { changeAlone } from "../../up/lock.js";
+import { inspectedService } from "../../user-code/differences.js";
 
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",
@@ -16,7 +17,7 @@ export default clusterCommand({
   args: { module: requiredArg("the new module, such as ./shop.js") },
   async run({ args, cluster, output }) {
     refuseIfStopped(cluster);
-    const built = await buildUserService(args.module);
+    const built = await inspectedService(args.module);
     const { version, seq, isNew } = await changeAlone(cluster, async (present) => {
       await presentIn(present, "refusesForGood");
       return changeServiceCode(present.dir, built);

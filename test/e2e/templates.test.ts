@@ -1,0 +1,47 @@
+import { readdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect } from "chai";
+import { buildSync } from "esbuild";
+import { Lab } from "../support/lab.js";
+import { inProject } from "../support/project.js";
+
+describe("a protocol from bft new @long", () => {
+  let lab: Lab;
+  before(async () => {
+    lab = await Lab.open();
+  });
+  after(() => lab.close());
+
+  for (const file of readdirSync(inProject("packages", "cli", "bundle", "protocols")))
+    it(`passes its own test, and loads without a warning (${file})`, async () => {
+      const [like = "", ending] = file.split(".");
+      await lab.ok("new", "protocol", file, ...(like === "paxos" ? [] : ["--like", like]));
+      let test = join(lab.dir, `${like}.test.${ending}`);
+      if (ending === "ts") {
+        // Node.js 20 runs no TypeScript.
+        buildSync({ entryPoints: [test], bundle: true, platform: "node", format: "esm", outfile: `${test}.mjs` });
+        test = `${test}.mjs`;
+      }
+      const { code, stdout } = await lab.node(test);
+      expect(code, stdout).to.equal(0);
+      expect(stdout).to.contain("pass 1");
+      expect(await lab.run("byzantine", "--list", "--protocol", `./${file}`)).to.include({ code: 0, stderr: "" });
+    });
+
+  it("gets one warning for a misspelt variable, in a search and in a cluster", async () => {
+    // A process prints each warning only once.
+    lab.reusesProcesses = false;
+    await lab.ok("new", "protocol", "base");
+    writeFileSync(join(lab.dir, "mine.mjs"), 'export { default } from "./base.js";\nlockd = 1;');
+    for (const command of [
+      ["sim", "run", "--seeds", "2", "--jobs", "2"],
+      ["up", "--detach"],
+    ]) {
+      const { code, stderr } = await lab.run(...command, "--protocol", "./mine.mjs");
+      expect(code, stderr).to.equal(0);
+      expect(stderr.match(/^warning.*/gm)).to.deep.equal([
+        "warning: mine.mjs:2:1: lockd is not declared; Node.js would throw an error here",
+      ]);
+    }
+  });
+});
