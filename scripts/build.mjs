@@ -131,7 +131,7 @@ function isBundleOld() {
   const inputs = [
     "pnpm-lock.yaml",
     "packages/play/src/style.css",
-    ...sourcesIn(inRoot("adapters")).map((name) => `adapters/${name}`),
+    ...sourcesIn(inRoot("adapters")).map(({ source }) => path.relative(root, source)),
     "packages/cli/package.json",
     ...readdirSync(inRoot("scripts", "lib")).map((name) => `scripts/lib/${name}`),
     // The compiler updates .tsbuildinfo whenever it writes a module.

@@ -1,8 +1,8 @@
 // @ts-check
 // Judges searches, and writes the table of docs/engines.md.
-import { realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
-import { textsIn } from "../lib/adapters.mjs";
+import { sourcesIn } from "../lib/adapters.mjs";
 import { inRoot } from "../lib/paths.mjs";
 
 /**
@@ -43,9 +43,9 @@ export function verdictOf(search, shows) {
  */
 function linesOf(name) {
   const folder = realpathSync(inRoot("adapters", name));
-  return Object.entries(textsIn(folder))
-    .filter(([file]) => /\.(go|rs)$/.test(file) && realpathSync(path.join(folder, file)) === path.join(folder, file))
-    .reduce((sum, [, text]) => sum + text.split("\n").length - 1, 0);
+  return sourcesIn(folder)
+    .filter(({ file, source }) => /\.(go|rs)$/.test(file) && source === path.join(folder, file))
+    .reduce((sum, { source }) => sum + readFileSync(source, "utf8").split("\n").length - 1, 0);
 }
 
 /** @param {(string | number)[][]} rows */

@@ -1,6 +1,6 @@
 // @ts-check
 // Reads the folder `adapters`, whose README describes its layout.
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import path from "node:path";
 import { inRoot } from "./paths.mjs";
 
@@ -30,21 +30,32 @@ function adapterNames() {
 }
 
 /**
- * The files from which a folder is built, relative to it. Follows the links to shared code.
+ * Follows a link. In a clone without symbolic links, that is a file which contains only the path of its target.
+ * @param {string} entry
+ */
+function targetOf(entry) {
+  const text = statSync(entry).isFile() ? readFileSync(entry, "utf8") : "";
+  return realpathSync(/^\.\.\/\S+$/.test(text) ? path.join(path.dirname(entry), text) : entry);
+}
+
+/**
+ * The files from which a folder is built: the name of each in that folder, and its real path, which differs for
+ * shared code.
  * @param {string} folder
- * @returns {string[]}
+ * @returns {{ file: string, source: string }[]}
  */
 export function sourcesIn(folder) {
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => !NO_SOURCE.test(name)) : [];
   return names.flatMap((name) => {
-    const entry = path.join(folder, name);
-    return statSync(entry).isDirectory() ? sourcesIn(entry).map((file) => `${name}/${file}`) : [name];
+    const source = targetOf(path.join(folder, name));
+    if (!statSync(source).isDirectory()) return [{ file: name, source }];
+    return sourcesIn(source).map((inner) => ({ ...inner, file: `${name}/${inner.file}` }));
   });
 }
 
 /** @param {string} folder */
 export function textsIn(folder) {
-  return Object.fromEntries(sourcesIn(folder).map((file) => [file, readFileSync(path.join(folder, file), "utf8")]));
+  return Object.fromEntries(sourcesIn(folder).map(({ file, source }) => [file, readFileSync(source, "utf8")]));
 }
 
 /** @returns {Engine[]} */
