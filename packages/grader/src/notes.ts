@@ -35,6 +35,25 @@ export function lastNotesIn({ notes, earlierNotes }: ProgramFiles): string {
   return panicIn(text)?.join("\n") ?? withoutFrames(text).slice(-LINES_SHOWN).join("\n").slice(-LENGTH_SHOWN);
 }
 
+/** What an adapter says about a line that it doesn't answer (docs/engine.md). */
+export interface Obstacle {
+  /** False if the cause can also be an endless loop or a deadlock of the engine. */
+  readonly isLimit: boolean;
+  /** A sentence, and then a line for each place in the source. */
+  readonly text: string;
+}
+
+const OBSTACLE = /^bft (cannot run this|gets no answer): (.{1,500})\n((?: {2}at .{1,500}\n)*)/gm;
+
+/** If a program has ended by itself, only its last words count: it might have been slow once, and crashed later. */
+export function obstacleIn({ notes }: ProgramFiles, wasEnded: boolean): Obstacle | null {
+  const end = endOf(notes).toString();
+  const [whole, verdict, why, places = ""] = [...end.matchAll(OBSTACLE)].at(-1) ?? [];
+  if (whole === undefined || !(wasEnded || end.endsWith(whole))) return null;
+  const lines = [why, ...new Set(places.split("\n"))].slice(0, 1 + CALLS_SHOWN);
+  return { isLimit: verdict === "cannot run this", text: lines.join("\n").trimEnd() };
+}
+
 const sizeOf = (file: string) => statSync(file, { throwIfNoEntry: false })?.size ?? 0;
 
 const endOf = (file: string) => bytesIn(file, Math.max(0, sizeOf(file) - END_BYTES));

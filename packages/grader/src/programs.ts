@@ -19,9 +19,19 @@ import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { jsonIn } from "@bft/core";
 import { ignoring, orNull } from "@bft/replica";
-import { AT_LIMIT, FIRST_LINE, LOG_ELSEWHERE, type Program, ProgramError, shown, whyUnusable } from "@bft/sim/program";
+import {
+  AT_LIMIT,
+  FIRST_LINE,
+  HangError,
+  LOG_ELSEWHERE,
+  type Program,
+  ProgramError,
+  shown,
+  UnrunnableError,
+  whyUnusable,
+} from "@bft/sim/program";
 import { filesOf, LIMITS, PLACES, type Reason } from "./limits.js";
-import { lastNotesIn, notesReader } from "./notes.js";
+import { lastNotesIn, notesReader, obstacleIn } from "./notes.js";
 
 /** Copies that start in advance. A world needs at least four, and starting them takes most of its time. */
 const SPARE = 5;
@@ -45,6 +55,8 @@ export interface ProgramsOptions {
   readonly spare?: number;
   /** The file of watchdog.ts, if this package is bundled. */
   readonly watchdog?: string | URL;
+  /** Lets an engine's adapter say why it doesn't answer. A program that is graded gets no such say. */
+  readonly hearsObstacles?: boolean;
 }
 
 /** Runs copies of users' programs. Call `end` afterwards. */
@@ -55,6 +67,7 @@ export class Programs {
   hasHung = false;
   /** If this returns true, no program answers any more. See `budgetOf`. */
   isTimeUp = () => false;
+  readonly hearsObstacles: boolean;
   readonly #folder = mkdtempSync(path.join(tmpdir(), "bft-grade-"));
   readonly #pipe = pipesIn(this.#folder);
   readonly #places = new BigInt64Array(new SharedArrayBuffer(8 * Object.keys(PLACES).length));
@@ -64,9 +77,14 @@ export class Programs {
   readonly #spareMax: number;
   #command: string | null = null;
 
-  constructor({ spare = SPARE, watchdog = new URL("./watchdog.js", import.meta.url) }: ProgramsOptions = {}) {
+  constructor({
+    spare = SPARE,
+    watchdog = new URL("./watchdog.js", import.meta.url),
+    hearsObstacles = false,
+  }: ProgramsOptions = {}) {
     this.#spareMax = spare;
-    this.#watchdog = new Worker(watchdog, { workerData: { shared: this.#places.buffer, folder: this.#folder } });
+    this.hearsObstacles = hearsObstacles;
+    this.#watchdog = new Worker(watchdog, { workerData: { shared: this.#places.buffer, folder: this.#folder, hearsObstacles } });
     this.#watchdog.unref();
     const cleaner = ["-c", CLEANER, "cleaner", this.#folder];
     this.#cleaner = spawn("sh", cleaner, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
@@ -231,16 +249,29 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
       fail(`printed a line that nobody asked for: ${shown(unread.toString())}; ${LOG_ELSEWHERE}`);
   }
 
-  function fail(why = whyEnded()): never {
-    const last = lastNotesIn(files);
+  function fail(why?: string): never {
+    const error = why === undefined ? errorForSilence() : withLastNotes(why);
     programs.hasHung ||= performance.now() - askedAt >= LIMITS.answerMs;
     passOnNotes();
     end();
-    throw new ProgramError(last === "" ? why : `${why}\n${last}`);
+    throw error;
   }
 
-  function whyEnded(): string {
+  function withLastNotes(why: string): ProgramError {
+    const last = lastNotesIn(files);
+    return new ProgramError(last === "" ? why : `${why}\n${last}`);
+  }
+
+  function errorForSilence(): ProgramError {
     const reason = orNull(() => readFileSync(files.reason, "utf8") as Reason);
+    const obstacle = programs.hearsObstacles ? obstacleIn(files, reason === "time") : null;
+    if (obstacle === null) return withLastNotes(whyEnded(reason));
+    if (obstacle.isLimit) return new UnrunnableError(`has reached a limit of bft: ${obstacle.text}`);
+    const causes = "either the engine hangs, or it has reached a limit of bft";
+    return new HangError(`${AT_LIMIT} did not answer ${shown(asked)}; ${causes}: ${obstacle.text}`);
+  }
+
+  function whyEnded(reason: Reason | null): string {
     if (reason === null) return "ended instead of answering";
     if (reason === "memory") return `${AT_LIMIT} needed more than ${LIMITS.memoryBytes >> 20} MB of memory`;
     return hasAnswered ? `${AT_LIMIT} did not answer ${shown(asked)} within ${LIMITS.answerMs / 1000} s` : STARTS_TOO_SLOWLY;

@@ -7,7 +7,11 @@ import { cutIfLong } from "./notes.js";
  * A worker thread of `bft grade`. The main thread is blocked while it waits for a program.
  * So this thread ends programs that take too long or need too much memory, and cuts their stderr.
  */
-const { shared, folder } = workerData as { readonly shared: SharedArrayBuffer; readonly folder: string };
+const { shared, folder, hearsObstacles } = workerData as Readonly<{
+  shared: SharedArrayBuffer;
+  folder: string;
+  hearsObstacles: boolean;
+}>;
 const places = new BigInt64Array(shared);
 const nobody = new Int32Array(new SharedArrayBuffer(4));
 const LOOK_EVERY_MS = 25;
@@ -17,10 +21,13 @@ const LOOK_MS_MAX = 250;
 const PAGE_BYTES = 4096;
 /** On a busy host, a program's deadline is extended by at most this much. */
 const WAITED_MS_MAX = 20_000;
+/** So long before its deadline, an adapter is asked where it hangs. Other programs ignore that signal. */
+const WARNING_MS = 500;
 
 /** The answer for which bft is waiting. `waitedMs` is the result of `waitedFor` at the start of this wait. */
 let latest = { question: -1n, passedMs: 0, lookedAt: 0, waitedMs: 0 };
 let seen = -1n;
+let warned = -1n;
 
 for (let looks = 1; ; looks++) {
   Atomics.wait(nobody, 0, 0, LOOK_EVERY_MS);
@@ -35,17 +42,23 @@ for (let looks = 1; ; looks++) {
   if (isNew) continue;
   limitSpace(process);
   const isWaiting = () => Atomics.load(places, PLACES.question) === question && Atomics.load(places, PLACES.process) !== 0n;
-  if (isLate(process, question) && isWaiting()) end(process, "time");
+  const leftMs = timeLeft(process, question);
+  if (leftMs < 0 && isWaiting()) end(process, "time");
+  else if (hearsObstacles && leftMs < WARNING_MS && warned !== question && isWaiting()) {
+    warned = question;
+    unlessGone(() => globalThis.process.kill(-process, "SIGWINCH"));
+  }
 }
 
-function isLate(process: number, question: bigint): boolean {
+function timeLeft(process: number, question: bigint): number {
   const now = performance.now();
   if (question !== latest.question) latest = { question, passedMs: 0, lookedAt: now, waitedMs: waitedFor(process) };
   latest.passedMs += Math.min(now - latest.lookedAt, LOOK_MS_MAX);
   latest.lookedAt = now;
-  const overdueMs = latest.passedMs - Number(Atomics.load(places, PLACES.limitMs));
+  const leftMs = Number(Atomics.load(places, PLACES.limitMs)) - latest.passedMs;
+  if (leftMs >= WARNING_MS) return leftMs;
   // Time spent waiting for a processor does not count, so that a program loses no points on a busy host.
-  return overdueMs > 0 && overdueMs > Math.min(waitedFor(process) - latest.waitedMs, WAITED_MS_MAX);
+  return leftMs + Math.min(Math.max(0, waitedFor(process) - latest.waitedMs), WAITED_MS_MAX);
 }
 
 function limitSpace(process: number): void {

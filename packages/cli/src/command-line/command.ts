@@ -4,7 +4,7 @@ import { Command, Flags, type Interfaces } from "@oclif/core";
 import { type Cluster, refuseIfEnded } from "../cluster/cluster.js";
 import { followed } from "../cluster/followed-cluster.js";
 import { catchSignals, type Signals } from "../terminal/signals.js";
-import { CliError } from "./errors.js";
+import { CliError, refuseIfUnrunnable } from "./errors.js";
 import { Output } from "./output.js";
 
 const jsonFlag = Flags.boolean({
@@ -74,6 +74,7 @@ export function command<F extends FlagInput, A extends ArgInput>(definition: Def
       let error = thrown;
       if (thrown instanceof KeyFileError) error = new CliError("bad-key", thrown.message);
       else if (refusal !== null) error = new CliError("system", refusal);
+      refuseIfUnrunnable(error);
       if (definition.givesVerdict && (error instanceof CliError || error instanceof ClusterError))
         throw new CliError(error.code, error.message, 2);
       throw error;

@@ -41,6 +41,12 @@ export function misuse(message: string): CliError {
   return new CliError("misuse", message, 2);
 }
 
+/** Turns the simulator's `UnrunnableError`, also that of another thread, into an error for the user. */
+export function refuseIfUnrunnable(error: unknown): void {
+  if (error instanceof CliError || systemCode(error) !== "limit-of-bft") return;
+  throw new CliError("limit-of-bft", `the program ${reasonOf(error)}`, 2);
+}
+
 /** Turns a RangeError, which the simulator throws for invalid input, into a usage error. */
 export function asMisuse<T>(act: () => T, about = "", code = "misuse"): T {
   try {

@@ -2,7 +2,7 @@ import { EventEmitter, once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
-import { CliError, misuse, reasonOf } from "../command-line/errors.js";
+import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
 import { compileLess } from "./engine.js";
 import { flagsToRepeat, type PinTexts } from "./subject.js";
@@ -111,6 +111,7 @@ function runnerOf(worker: Worker, pins: PinTexts): SeedRunner {
   return (task) =>
     answerOf<SeedOutcome>(worker, task).catch((error: unknown) => {
       const { seed, like } = task;
+      refuseIfUnrunnable(error);
       if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);
       const what = `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`;
       throw new CliError("simulator-failed", `${what}; to reproduce it: bft sim replay ${flagsToRepeat(seed, like, pins)}`);

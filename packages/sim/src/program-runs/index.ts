@@ -23,7 +23,7 @@ export {
 export type { Plan, UntimedAction } from "../plan/plan.js";
 export { TWIN } from "../program/lie-effects.js";
 export type { Line } from "../program/lines.js";
-export { AT_LIMIT, LOG_ELSEWHERE, type Program, ProgramError, shown } from "../program/program.js";
+export { AT_LIMIT, HangError, LOG_ELSEWHERE, type Program, ProgramError, shown, UnrunnableError } from "../program/program.js";
 export { addSimProtocol } from "../protocols/registry.js";
 export { drawPlan } from "../random-plans/draw.js";
 export { type Conditions, judge, liesIn } from "./judge.js";

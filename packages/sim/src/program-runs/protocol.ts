@@ -174,7 +174,9 @@ export function programProtocol(name: string, start: () => Program): ProgramProt
 
   function habits(): Habits {
     const latest = journal;
+    processes.isMeasuring = true;
     measuredHabits ??= habitsOf(name, () => journal);
+    processes.isMeasuring = false;
     journal = latest;
     return measuredHabits;
   }

@@ -1,4 +1,4 @@
-import type { Program } from "./program.js";
+import { HangError, type Program, UnrunnableError } from "./program.js";
 
 /** A process ends after so many starts, so that what a program leaks stays small. */
 const STARTS_MAX = 200;
@@ -11,10 +11,13 @@ interface Process {
 
 /** The processes of one program. If it has declared `resets`, those of one run serve the next one too. */
 export class Processes {
+  /** While this is true, there is no adversary. So a hang needs no transcript, and would only recur in each run. */
+  isMeasuring = false;
   readonly #start: () => Program;
   readonly #busy: Process[] = [];
   readonly #idle: Process[] = [];
   readonly #resets: boolean;
+  #unrunnable: UnrunnableError | null = null;
 
   constructor(start: () => Program, resets: boolean) {
     this.#start = start;
@@ -27,20 +30,25 @@ export class Processes {
     process.starts += 1;
     this.#busy.push(process);
     return (line) => {
+      if (this.#unrunnable !== null) throw this.#unrunnable;
       try {
         return process.program.ask(line);
       } catch (error) {
         process.hasFailed = true;
+        if (error instanceof UnrunnableError) this.#unrunnable = error;
+        if (error instanceof HangError && this.isMeasuring) this.#unrunnable = new UnrunnableError(error.message);
         throw error;
       }
     };
   }
 
+  /** @throws UnrunnableError even that of a liar or a twin, whose other failures don't count */
   endRun(): void {
     for (const process of this.#busy.splice(0)) {
       if (this.#resets && !process.hasFailed && process.starts < STARTS_MAX) this.#idle.push(process);
       else process.program.end();
     }
+    if (this.#unrunnable !== null) throw this.#unrunnable;
   }
 
   /** The next run gets new processes. */

@@ -15,6 +15,15 @@ export class ProgramError extends Error {
   override readonly name = "ProgramError";
 }
 
+/** The program does what its adapter's false clock can't run. That is no finding, so it ends the whole command. */
+export class UnrunnableError extends ProgramError {
+  /** Unlike the class, this survives the way out of a worker thread. */
+  readonly code = "limit-of-bft";
+}
+
+/** The program doesn't answer, and its adapter can't tell whether the engine or the false clock is to blame. */
+export class HangError extends ProgramError {}
+
 /** Begins the message of a `ProgramError` if the program has not failed by itself, but reached a limit of bft. */
 export const AT_LIMIT = "was ended by bft, because it";
 
