@@ -4,11 +4,14 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"crypto/hmac"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	mathrand "math/rand/v2"
 	"os"
 	"runtime"
@@ -224,9 +227,10 @@ type line struct {
 
 // build.sh replaces these. Without it, the engine's timers are looked at every 20 ms, and runs don't repeat.
 var (
-	nextTimer    = func() time.Duration { return 20 * time.Millisecond }
-	seedRuntime  = func(uint64) {}
-	othersCanRun = func() bool { return false }
+	nextTimer   = func() time.Duration { return 20 * time.Millisecond }
+	seedRuntime = func(uint64) {}
+	moveClock   = time.Sleep
+	beginRun    func() bool
 )
 
 func main() {
@@ -234,9 +238,23 @@ func main() {
 	runtime.GOMAXPROCS(1)
 	debug.SetGCPercent(-1)
 	debug.SetMemoryLimit(256 << 20)
-	bft := &bftPipe{input: bufio.NewReaderSize(os.Stdin, 1<<16), answers: takeStandardOutput()}
+	bft := &bftPipe{inherited: bytes.NewBuffer(inheritedInput()), answers: takeStandardOutput()}
+	bft.input = bufio.NewReaderSize(io.MultiReader(bft.inherited, os.Stdin), 1<<16)
+	bft.read()
+	if beginRun == nil {
+		serveWithPlainRuntime(bft)
+	}
+	synctest.Wait() // for the goroutines that init functions have started
+	for beginRun() {
+		serve(bft)
+	}
+	bft.restartProcess()
+}
+
+// serveWithPlainRuntime never returns.
+func serveWithPlainRuntime(bft *bftPipe) {
 	test := func(t *testing.T) {
-		for bft.read(); ; {
+		for {
 			withFalseClock(t, func() { serve(bft) })
 		}
 	}
@@ -246,16 +264,48 @@ func main() {
 // takeStandardOutput returns standard output. What anybody else writes there, even from C, goes to standard error.
 func takeStandardOutput() *os.File {
 	answers, err := syscall.Dup(syscall.Stdout)
-	if err == nil {
-		err = syscall.Close(syscall.Stdout)
-	}
-	if err == nil {
-		_, err = syscall.Dup(syscall.Stderr) // takes the number that has just become free
-	}
+	bftMust(err)
+	redirectStandardOutput(syscall.Stderr)
+	return os.NewFile(uintptr(answers), "answers")
+}
+
+func redirectStandardOutput(to int) {
+	bftMust(syscall.Close(syscall.Stdout))
+	_, err := syscall.Dup(to) // takes the number that has just become free
+	bftMust(err)
+}
+
+func bftMust(err error) {
 	if err != nil {
 		panic(err)
 	}
-	return os.NewFile(uintptr(answers), "answers")
+}
+
+// unreadVariable names a file with the input that the process had read, but not answered, before restartProcess.
+const unreadVariable = "BFT_UNREAD"
+
+func inheritedInput() []byte {
+	file := os.Getenv(unreadVariable)
+	if file == "" {
+		return nil
+	}
+	unread, err := os.ReadFile(file)
+	bftMust(errors.Join(err, os.Remove(file), os.Unsetenv(unreadVariable)))
+	return unread
+}
+
+// restartProcess runs the program anew, from the current line on. bft doesn't notice that.
+func (p *bftPipe) restartProcess() {
+	program, err := os.Executable()
+	bftMust(err)
+	file, err := os.CreateTemp("", "bft-unread-")
+	bftMust(err)
+	buffered, _ := p.input.Peek(p.input.Buffered())
+	_, err = file.Write(slices.Concat(p.text, buffered, p.inherited.Bytes()))
+	bftMust(err)
+	redirectStandardOutput(int(p.answers.Fd()))
+	bftMust(p.answers.Close())
+	bftMust(syscall.Exec(program, os.Args, append(os.Environ(), unreadVariable+"="+file.Name())))
 }
 
 // withFalseClock gives the package time a clock that moves only while all goroutines wait.
@@ -268,20 +318,15 @@ func withFalseClock(t *testing.T, run func()) {
 	synctest.Test(t, func(*testing.T) { run() })
 }
 
-// awaitEngine returns when all goroutines wait, including those that were started before main.
-func awaitEngine() {
-	for synctest.Wait(); othersCanRun(); synctest.Wait() {
-		runtime.Gosched()
-	}
-}
-
 // bftPipe reads lines and writes answers. It ends the process when bft has gone.
 type bftPipe struct {
-	input    *bufio.Reader
-	answers  *os.File
-	current  line
-	count    int
-	liveHeap uint64
+	input     *bufio.Reader
+	answers   *os.File
+	inherited *bytes.Buffer
+	text      []byte
+	current   line
+	count     int
+	liveHeap  uint64
 }
 
 func (p *bftPipe) read() {
@@ -293,7 +338,7 @@ func (p *bftPipe) read() {
 	if err != nil {
 		os.Exit(0)
 	}
-	p.current = line{}
+	p.text, p.current = text, line{}
 	if err := json.Unmarshal(text, &p.current); err != nil {
 		panic(err)
 	}
@@ -340,20 +385,20 @@ func serve(bft *bftPipe) {
 	for ; engine == nil || bft.current.Type != "init"; bft.read() {
 		in := bft.current
 		node.pool, node.actions = in.Pool, []action{}
-		awaitEngine()
+		synctest.Wait()
 		if in.Type != "lie" { // so a lie doesn't change which numbers the engine draws afterwards
 			seedRuntime(seeds.Uint64())
 		}
 		// This fires the engine's timers that are due.
-		time.Sleep(time.Until(began.Add(time.Duration(in.Now) * time.Millisecond)))
-		awaitEngine()
+		moveClock(time.Until(began.Add(time.Duration(in.Now) * time.Millisecond)))
+		synctest.Wait()
 		if in.Type == "init" {
 			node.do(searchHints.declare())
 			engine = start(node)
 		} else {
 			in.handTo(engine, node)
 		}
-		awaitEngine()
+		synctest.Wait()
 
 		if wait := min(nextTimer(), time.Hour); in.Type != "lie" && (in.Type == "timer" || time.Now().Add(wait) != alarm) {
 			alarm = time.Now().Add(wait)
@@ -363,7 +408,7 @@ func serve(bft *bftPipe) {
 	}
 	if old, ok := engine.(interface{ Release() }); ok {
 		go old.Release()
-		awaitEngine()
+		synctest.Wait()
 	}
 }
 

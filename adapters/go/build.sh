@@ -2,113 +2,117 @@
 # Builds ./replica so that a run can be repeated. Arguments go to `go build`.
 #
 # Go chooses at random how to walk through a map, which case of a select to take, and when to interrupt a goroutine.
-# So this builds with changed copies of a few files of Go's library. Your installation of Go stays as it is.
+# So this builds with changed copies of a few files of Go's library, which call the code in _runtime.
+# Your installation of Go stays as it is.
 # Anybody can predict the random numbers of such a program, so never give it a real key.
 set -eu
 cd "$(dirname "$0")"
-if ! command -v go >/dev/null; then
-  echo "This adapter needs Go 1.26, and there is no go on the PATH." >&2
+refuse() {
+  echo "This adapter needs Go 1.26 or 1.27, $1." >&2
   exit 1
-fi
-library="$(go env GOROOT)/src"
+}
+remedy="install one of them, or run GOTOOLCHAIN=go1.27.1 ./build.sh"
+command -v go >/dev/null || refuse "and there is no go on the PATH"
+version=$(go env GOVERSION) || refuse "and go can't get the version that it wants; $remedy"
+case $version in
+  go1.26 | go1.26[!0-9]*) maphash=maphash_runtime.go ;;
+  go1.27 | go1.27[!0-9]*) maphash=maphash.go ;;
+  *) refuse "not ${version:-an older one}; $remedy" ;;
+esac
+
 copies="$PWD/.runtime"
 mkdir -p "$copies"
-overlay="\"$PWD/exact.go\": \"$copies/exact.go\", \"$library/runtime/bft.go\": \"$copies/bft.go\""
+rm -f "$copies/go"
+root=$(go env GOROOT)
+# Go replaces no file in its cache of modules, where it keeps the toolchains that it downloads. A link leads around that.
+case $root in */golang.org/toolchain@*)
+  ln -s "$root" "$copies/go"
+  root="$copies/go"
+  export GOROOT="$root" GOTOOLCHAIN=local PATH="$root/bin:$PATH"
+esac
+library="$root/src"
+overlay="\"$PWD/exact.go\": \"$copies/exact.go\""
+for file in clock.go limits.go random.go; do
+  overlay="$overlay, \"$library/runtime/bft_$file\": \"$PWD/_runtime/$file\""
+done
 
 # change FILE SCRIPT...: edits a copy with sed, and checks that each script has changed something.
 change() {
   file=$1
   copy="$copies/$(echo "$file" | tr / -)"
   shift
-  cp -f "$library/$file" "$copy"
+  unknown="as Go publishes them, but $file is different in your $version; $remedy"
+  cp -f "$library/$file" "$copy" 2>/dev/null || refuse "$unknown"
   for script in "$@"; do
     sed "$script" "$copy" >"$copies/changed"
-    if cmp -s "$copy" "$copies/changed"; then
-      echo "$file is different in $(go env GOVERSION), and this script is for Go 1.26." >&2
-      echo "'go build -o replica .' works too, but then a failing seed might not fail again." >&2
-      exit 1
-    fi
+    if cmp -s "$copy" "$copies/changed"; then refuse "$unknown"; fi
     mv -f "$copies/changed" "$copy"
   done
   overlay="$overlay, \"$library/$file\": \"$copy\""
 }
 
-# Maps follow the seed, but draw no numbers. So a cache that only the first run in a process fills changes nothing.
-change runtime/rand.go 's/^func rand() uint64 {$/& if getg().m != nil { return mapRand }/' \
+# Maps, select, math/rand, keys and signatures follow the seed.
+change runtime/rand.go 's/^func rand() uint64 {$/& if getg().m != nil { return mapSeed() }/' \
   's/globalRand.state.Init(\*seed)/globalRand.state.Init([32]byte{})/' \
   's/uint32(rand())/uint32(SeededRand())/' \
   's/^func legacy_fastrand64() uint64 {$/& return SeededRand()/'
-# Select, timers that fire at the same time, math/rand, keys and signatures follow the seed.
-change runtime/select.go 's/cheaprandn(/randn(/'
-for each in math/rand/rand.go math/rand/v2/rand.go hash/maphash/maphash_runtime.go; do
+change internal/runtime/maps/table.go '/it.entryOffset = rand()/d' \
+  's/it.dirOffset = rand()/it.entryOffset, it.dirOffset = walkOffsets(typ.Hash, m.used)/' \
+  '$a\
+//go:linkname walkOffsets\
+func walkOffsets(uint32, uint64) (uint64, uint64)'
+change sync/once.go 's/^import ($/& "runtime"/' \
+  's/^func (o \*Once) doSlow(.*{$/& runtime.CountOnce(1); defer runtime.CountOnce(-1)/'
+change runtime/select.go 's/cheaprandn(/randn(/' 's/^func selectgo(.*{$/& if !block { onPoll() }/'
+for each in math/rand/rand.go math/rand/v2/rand.go "hash/maphash/$maphash"; do
   change "$each" 's/ runtime\.rand$/ runtime.SeededRand/'
 done
 change crypto/internal/sysrand/rand.go 's/^import ($/& "runtime"/' \
   's/^func Read(b \[\]byte) {$/& for i := range b { b[i] = byte(runtime.SeededRand()) }; return/'
-# Before main, it is the time at which the false clock starts.
-change runtime/time.go 's/t.rand = cheaprand()/t.rand = uint32(SeededRand())/' \
-  's/return time_now()$/return 946684800, 0, 0/'
 # The names of temporary files must still differ between replicas.
 change os/tempfile.go 's/ runtime\.rand$/ runtime.unseededRand/'
-# One goroutine runs at a time, until it waits. Who gets a mutex doesn't depend on the real clock.
+
+# One goroutine runs at a time, until it waits or has polled for long. All have the false clock.
+yield_without_poll='s/^[[:space:]]*Gosched()$/mcall(gosched_m)/' # for the runtime's own calls
 change runtime/proc.go 's/^func retake(now int64) uint32 {$/& if now != 0 { return 0 }/' \
-  's/if procresize(procs) != nil {$/procs = 1; sched.customGOMAXPROCS = true; &/'
+  's/if procresize(procs) != nil {$/procs = 1; sched.customGOMAXPROCS = true; &/' \
+  's/last := lastmoduledatap/enterBubble(); &/' \
+  's/newg.startpc = fn.fn$/&; newg.bft = goroutineFacts{}/' \
+  's/newg.bubble = callergp.bubble$/&; newg.bft.run = runOf(callergp)/' \
+  's/mcall(park_m)$/&; onWake(gp)/' \
+  's/^func Gosched() {$/& onPoll()/' "$yield_without_poll"
+change runtime/debug.go 's/^func GOMAXPROCS(n int) int {$/& n = 0/' 's/^func SetDefaultGOMAXPROCS() {$/& return/'
+change runtime/chan.go 's/^func selectnb.*{$/& onPoll()/'
+# The seed orders timers that fire at the same time. Each timer belongs to a run.
+change runtime/time.go 's/t.rand = cheaprand()/t.rand = uint32(SeededRand())/' \
+  's/^func time_runtimeNow(.*{$/& onPoll()/' \
+  's/^type timer struct {$/& run int/' \
+  's/^func (t \*timer) modify(.*{$/& onTimerSet(t)/' \
+  's/^func (t \*timer) stop(.*{$/& onTimerUse(t)/' \
+  's/^func (t \*timer) unlockAndRun(.*{$/& onTimerUse(t)/' \
+  's/^func (t \*timer) maybeRunChan(.*{$/& refuseEarlierRun(t.run)/'
+# Who gets a mutex doesn't depend on the real clock.
 change runtime/sema.go 's/^func internal_sync_nanotime() int64 {$/& return 1/'
-# The false clock also moves while a goroutine waits for a mutex, or for a channel that was made before main.
-change runtime/runtime2.go \
+# The false clock also moves while a goroutine waits for a mutex, a global WaitGroup or a connection.
+change runtime/runtime2.go 's/bubble  *\*synctestBubble$/&; bft goroutineFacts/' \
   's/^var isIdleInSynctest = .*{/& waitReasonSyncMutexLock: true, waitReasonSyncRWMutexRLock: true, waitReasonSyncRWMutexLock: true,/' \
-  's/^var isIdleInSynctest = .*{/& waitReasonChanReceive: true, waitReasonChanSend: true, waitReasonSelect: true,/'
-change runtime/chan.go 's/from outside bubble/by a goroutine that was started before main; start it in start/'
+  's/^var isIdleInSynctest = .*{/& waitReasonSyncWaitGroupWait: true, waitReasonSelect: true,/'
+change runtime/netpoll.go 's/waitReasonIOWait/reasonToWaitForIO()/'
+change internal/poll/fd_unix.go 's/^import ($/& bft "runtime"/' \
+  's/^func (fd \*FD) Accept(.*{$/& bft.SetAccepting(true); defer bft.SetAccepting(false)/'
+# Garbage collections and signals come at other times in each process, so the engine must not notice them.
+change runtime/mgc.go 's/if poolcleanup != nil {$/if false {/' "$yield_without_poll"
+change runtime/mfinal.go 's/^func SetFinalizer(.*{$/& return/'
+change runtime/mcleanup.go 's/^func AddCleanup.*{$/& return Cleanup{}/'
+change os/signal/signal.go 's/^func Notify(.*{$/& return/'
+
+# The program says what it can't run.
+change runtime/synctest.go 's/if next == 0 {$/if next == 0 || next > horizon { onMainStuck()/'
+change runtime/panic.go 's/^func fatal(s string) {$/& onFatalError(s)/'
+change runtime/signal_unix.go '/^func sighandler(/,/^}/s/c := &sigctxt{info, ctxt}$/&; if sig == _SIGWINCH { onLateAnswer(c, gp); return }/'
 # Standard output is for bft, even before main.
 change os/file.go 's/NewFile(uintptr(syscall.Stdout)/NewFile(uintptr(syscall.Stderr)/'
 
-cat >"$copies/bft.go" <<'GO'
-package runtime
-
-import _ "unsafe" // for go:linkname
-
-var (
-	mapRand                 uint64 = 1
-	engineState, otherState uint64
-)
-
-// SeedRand fixes all choices until its next call.
-func SeedRand(seed uint64) {
-	engineState = seed
-	mapRand = SeededRand()
-	getg().m.p.ptr().schedtick = 1
-}
-
-// SeededRand is SplitMix64. Goroutines with the real clock have a sequence of their own.
-//
-//go:nosplit
-//go:linkname SeededRand
-func SeededRand() uint64 {
-	state := &engineState
-	if getg().bubble == nil {
-		state = &otherState
-	}
-	*state += 0x9e3779b97f4a7c15
-	x := (*state ^ *state>>30) * 0xbf58476d1ce4e5b9
-	x = (x ^ x>>27) * 0x94d049bb133111eb
-	return x ^ x>>31
-}
-
-//go:linkname unseededRand
-func unseededRand() uint64 { return uint64(nanotime()) }
-
-// NextTimer returns the nanoseconds until a timer of the false clock fires.
-func NextTimer() int64 {
-	bubble := getg().bubble
-	if when := bubble.timers.wakeTime(); when != 0 {
-		return when - bubble.now
-	}
-	return maxWhen
-}
-
-// OthersCanRun says whether another goroutine waits for its turn.
-func OthersCanRun() bool { return !runqempty(getg().m.p.ptr()) }
-GO
 cat >"$copies/exact.go" <<'GO'
 package main
 
@@ -118,7 +122,8 @@ import (
 )
 
 func init() {
-	seedRuntime, othersCanRun = runtime.SeedRand, runtime.OthersCanRun
+	seedRuntime, beginRun = runtime.SeedRand, runtime.BeginRun
+	moveClock = func(by time.Duration) { runtime.MoveClock(int64(by)) }
 	nextTimer = func() time.Duration { return time.Duration(runtime.NextTimer()) }
 }
 GO

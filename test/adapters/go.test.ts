@@ -1,11 +1,60 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
+import { placeOf, searchWith } from "./habits.js";
 
-describe("the skeleton in Go, which needs Go 1.26 @long", function () {
+/** One version of each release that build.sh supports. */
+const VERSIONS = { "1.26": "go1.26.8", "1.27": "go1.27.1" };
+
+function installedRelease(): string | null {
+  const version = String(spawnSync("go", ["version"]).stdout);
+  return Object.keys(VERSIONS).find((release) => version.includes(` go${release}`)) ?? null;
+}
+
+/** Writes a skeleton whose `start` comes from the file with this name. */
+async function skeletonWith(lab: Lab, name: string): Promise<void> {
+  await lab.ok("new", "adapter", name);
+  const adapter = join(lab.dir, name, "adapter.go");
+  writeFileSync(adapter, readFileSync(adapter, "utf8").replace("func start(", "func standIn("));
+  copyFileSync(inProject(`test/adapters/${name}.go`), join(lab.dir, name, `${name}.go`));
+}
+
+/** Starts one process, and in it one run for each seed. `sent` has the data of the messages of this type. */
+function runsOf(program: string, type: string, seeds: readonly number[], env = process.env) {
+  const lines = seeds.flatMap((seed) => [
+    { type: "init", id: 1, n: 4, f: 1, seed, now: 0 },
+    { type: "timer", name: "engine", now: 500 },
+  ]);
+  const input = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
+  const { stdout, stderr, status } = spawnSync(program, { input, env, encoding: "utf8", timeout: 60_000 });
+  expect(status, stderr).to.equal(0);
+  const messages = [...stdout.matchAll(new RegExp(`"type":"${type}".*?"data":"(.*?)"`, "g"))];
+  return { stdout, stderr, sent: messages.map(([, data = ""]) => JSON.parse(atob(data))) };
+}
+
+describe("the build of an adapter in Go", () => {
+  let lab: Lab;
+  before(async () => {
+    lab = await Lab.open();
+    mkdirSync(join(lab.dir, "other"));
+  });
+  after(() => lab.close());
+
+  for (const version of ["go1.25.3", "go1.28rc1"])
+    it(`refuses ${version} in one sentence`, () => {
+      writeFileSync(join(lab.dir, "other/go"), `#!/bin/sh\necho ${version}\n`, { mode: 0o755 });
+      const env = { PATH: `${join(lab.dir, "other")}:${process.env["PATH"]}` };
+      expect(spawnSync(inProject("adapters/go/build.sh"), { env, encoding: "utf8" })).to.include({
+        status: 1,
+        stderr: `This adapter needs Go 1.26 or 1.27, not ${version}; install one of them, or run GOTOOLCHAIN=go1.27.1 ./build.sh.\n`,
+      });
+    });
+});
+
+describe("the skeleton in Go, which needs Go 1.26 or 1.27 @long", function () {
   this.timeout(600_000);
   let lab: Lab;
   const inFolder = (folder: string, command: string, ...args: string[]) =>
@@ -13,25 +62,16 @@ describe("the skeleton in Go, which needs Go 1.26 @long", function () {
 
   before(async function () {
     lab = await Lab.open();
-    if (!/ go1\.26\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
-    for (const name of ["mine", "probe"]) await lab.ok("new", "adapter", name);
-    const adapter = join(lab.dir, "probe/adapter.go");
-    writeFileSync(adapter, readFileSync(adapter, "utf8").replace("func start(", "func standIn("));
-    copyFileSync(inProject("test/adapters/probe.go"), join(lab.dir, "probe/probe.go"));
+    if (installedRelease() === null) this.skip();
+    await lab.ok("new", "adapter", "mine");
+    await skeletonWith(lab, "probe");
     for (const name of ["mine", "probe"]) inFolder(name, "./build.sh");
   });
   after(() => lab.close());
 
-  /** Starts one process, and in it one run for each seed. */
   function probe(...seeds: number[]) {
-    const lines = seeds.flatMap((seed) => [
-      { type: "init", id: 1, n: 4, f: 1, seed, now: 0 },
-      { type: "timer", name: "engine", now: 500 },
-    ]);
-    const input = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
-    const { stdout, stderr, status } = spawnSync(join(lab.dir, "probe/replica"), { input, encoding: "utf8", timeout: 60_000 });
-    expect(status, stderr).to.equal(0);
-    return { stdout, stderr, sent: JSON.parse(atob(/"type":"probe".*?"data":"(.*?)"/.exec(stdout)?.[1] ?? "")) };
+    const runs = runsOf(join(lab.dir, "probe/replica"), "probe", seeds);
+    return { ...runs, sent: runs.sent[0] };
   }
 
   it("passes go vet, and all adapters pass gofmt", () => {
@@ -73,3 +113,54 @@ describe("the skeleton in Go, which needs Go 1.26 @long", function () {
     expect(stderr).to.equal("printed before main\nprinted by a logger\nprinted to the descriptor\n");
   });
 });
+
+for (const [release, version] of Object.entries(VERSIONS))
+  describe(`ordinary code in Go ${release}, which an installed Go can download @long`, function () {
+    this.timeout(600_000);
+    let lab: Lab;
+
+    before(async function () {
+      lab = await Lab.open();
+      const installed = installedRelease();
+      if (installed === null || (installed !== release && process.env["BFT_NO_INSTALL"] === "1")) this.skip();
+      await skeletonWith(lab, "habits");
+      const env = installed === release ? process.env : { ...process.env, GOTOOLCHAIN: version };
+      execFileSync(join(lab.dir, "habits/build.sh"), { env });
+    });
+    after(() => lab.close());
+
+    const runs = (habit: string, ...seeds: number[]) =>
+      runsOf(join(lab.dir, "habits/replica"), "habit", seeds, { ...process.env, HABIT: habit });
+
+    it("draws the order of each walk through a map from the seed, whatever the process has done before", () => {
+      const { sent } = runs("walks", ...Array(200).keys());
+      // In plain Go, two walks through four entries differ with a probability of 9/16.
+      expect(sent.filter(([first, second]) => first !== second).length).to.be.within(90, 135);
+      for (let seed = 0; seed < 20; seed++) expect(runs("walks", seed).sent).to.eql([sent[seed]]);
+    });
+
+    for (const habit of [
+      ...["pooled-timer", "global-wait-group", "global-condition", "global-context", "global-ticker"],
+      ...["ticker-in-init", "sleep-in-init", "worker-in-init", "busy-clock", "busy-yield", "busy-select"],
+      ...["signals", "finalizer", "listener"],
+    ])
+      it(`runs ${habit} on the false clock, in a used process as in a new one`, () => {
+        const { stdout, sent } = runs(habit, 5, 6, 5);
+        expect(sent).to.eql([30, 30, 30]);
+        expect(stdout).to.equal([5, 6, 5].map((seed) => runs(habit, seed).stdout).join(""));
+      });
+
+    for (const [habit, words] of [
+      ["lazy-ticker", "set Resets to false"],
+      ["global-inbox", "set Resets to false"],
+      ["start-waits", "does not return"],
+      ["pipe", "waits for a socket"],
+      ["system-call", "waits for a socket"],
+      ["spin", "never waits"],
+    ] as const)
+      it(`names the limit of bft and the line for ${habit}`, async () => {
+        const { code, output, place } = await searchWith(lab, habit, "habits/replica");
+        expect(output).to.include("a limit of bft").and.include(words).and.not.include("because of a bug");
+        expect({ code, place }, output).to.eql({ code: 2, place: placeOf(habit, "habits.go") });
+      });
+  });

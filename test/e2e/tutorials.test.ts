@@ -57,8 +57,8 @@ describe("the tutorials, with the installed package @long", function () {
     followTutorial([explore("--replicas 3 # exits with 1"), fork, explore(""), clean].join("\n"), installation);
   });
 
-  it("a bug in an engine is found, and becomes a test; this needs Go 1.26", function () {
-    if (!/ go1\.26\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
+  it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
+    if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
     expect(follow("tutorial-engine.md").at(-1)).to.match(/^sh byzantine\.sh/);
   });
 });

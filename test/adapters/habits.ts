@@ -1,0 +1,17 @@
+import { readFileSync } from "node:fs";
+import type { Lab } from "../support/lab.js";
+import { inProject } from "../support/project.js";
+
+/** Where `file` has a comment with the habit's name, such as `habits.go:45`. */
+export function placeOf(habit: string, file: string): string {
+  const lines = readFileSync(inProject("test/adapters", file), "utf8").split("\n");
+  return `${file}:${1 + lines.findIndex((line) => line.endsWith(`// ${habit}`))}`;
+}
+
+/** `place` is the first line of source that the output names. */
+export async function searchWith(lab: Lab, habit: string, program: string) {
+  const flags = ["--liars", "0", "--seeds", "3", "--jobs", "1"];
+  const { code, stdout, stderr } = await lab.run("sim", "run", "--protocol", `env HABIT=${habit} ${program}`, ...flags);
+  const output = stdout + stderr;
+  return { code, output, place: /\bat \S*\/(\w+\.(?:go|rs):\d+)/.exec(output)?.[1] };
+}
