@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
+import { placeOf, searchWith } from "./habits.js";
 
 const BUILD_MS = 900_000;
 /** The compiled dependencies stay for the next run. */
@@ -45,6 +46,44 @@ describe("the skeleton of an adapter in Rust, which needs cargo, clippy and rust
     const { code, stdout } = await lab.run("sim", "run", "--protocol", "mine/replica", "--jobs", "1", "--without", "liveness");
     expect(code, stdout).to.equal(1);
     expect(stdout).to.include("a fork at height").and.not.include("does not always do the same");
+  });
+
+  describe("on Linux, with an engine that waits,", () => {
+    before(function () {
+      if (process.platform !== "linux") return this.skip();
+      cpSync(inProject("test", "adapters", "habits.rs"), join(lab.dir, "mine", "examples", "habits.rs"));
+      inSkeleton("./build.sh", "--example", "habits");
+    });
+
+    for (const [habit, took] of [
+      ["busy-clock", "30.001ms"],
+      ["busy-date", "30.001ms"],
+      ["sleep", "3000s"],
+      ["channel", "3000s"],
+      ["condition", "3000s"],
+      ["park", "3000s"],
+      ["early-thread", "30ms"],
+      ["worker", "0ns"],
+    ])
+      it(`runs ${habit} in ${took} of the false clock, also in a process that is used again`, () => {
+        const timers = [1, 500].map((now) => ({ type: "timer", name: "look", now }));
+        const run = [{ type: "init", id: 0, n: 4, f: 1, now: 0, seed: 1 }, ...timers];
+        const input = [...run, ...run].map((line) => `${JSON.stringify(line)}\n`).join("");
+        const options = { input, env: { HABIT: habit }, encoding: "utf8", timeout: 60_000 } as const;
+        const { status, stdout, stderr } = spawnSync(join(lab.dir, "mine", "replica"), options);
+        expect(status, stderr).to.equal(0);
+        expect(stdout.match(/(?<="name":")[^"]+/g)).to.eql([took, took]);
+      });
+
+    for (const [habit, words] of [
+      ["timer-thread", "use node.start_timer"],
+      ["waits", "until it calls node.next()"],
+    ] as const)
+      it(`names the limit of bft and the line for ${habit}`, async () => {
+        const { code, output, place } = await searchWith(lab, habit, "mine/replica");
+        expect(output).to.include("a limit of bft").and.include(words).and.not.include("because of a bug");
+        expect({ code, place }, output).to.eql({ code: 2, place: placeOf(habit, "habits.rs") });
+      });
   });
 
   describe("on Linux, with an engine that uses its operating system,", () => {

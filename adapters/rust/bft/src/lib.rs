@@ -2,6 +2,10 @@
 //!
 //! `main` calls [`serve`]. Each start of a replica gets a [`Node`], and calls [`Node::next`] in a loop.
 
+#[cfg(target_os = "linux")]
+mod clock;
+#[cfg(target_os = "linux")]
+mod limits;
 mod lines;
 mod node;
 #[cfg(target_os = "linux")]
@@ -21,6 +25,8 @@ use std::{panic, process, thread};
 pub fn serve(declaration: Declaration, run: impl Fn(Node) + Sync) -> ! {
     let pipe = Arc::new(Mutex::new(lines::Pipe::open()));
     exit_on_panic();
+    #[cfg(target_os = "linux")]
+    limits::watch_process();
     loop {
         let init = pipe.lock().unwrap().read_init(&declaration);
         // Without a seed, bft only wants to read the declaration.
@@ -33,7 +39,11 @@ pub fn serve(declaration: Declaration, run: impl Fn(Node) + Sync) -> ! {
             let replica = thread::Builder::new()
                 .name("replica".into())
                 .stack_size(16 << 20)
-                .spawn_scoped(scope, || run(node));
+                .spawn_scoped(scope, || {
+                    #[cfg(target_os = "linux")]
+                    limits::enter_replica_thread();
+                    run(node)
+                });
             replica.expect("no thread").join().expect("a panic exits");
         });
     }

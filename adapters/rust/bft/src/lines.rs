@@ -185,6 +185,8 @@ impl Pipe {
 
     pub fn read_init(&mut self, declaration: &Declaration) -> Init {
         let line = self.next_run.take().unwrap_or_else(|| self.exchange());
+        #[cfg(target_os = "linux")]
+        crate::clock::begin_run(line.now as u64);
         let Input::Init(init) = self.begin(line) else {
             panic!("the adapter has returned too early; call node.next() until it returns None");
         };
@@ -207,11 +209,13 @@ impl Pipe {
         self.now = line.now as u64;
         self.pool = line.pool;
         #[cfg(target_os = "linux")]
-        crate::system::set_clock(self.now);
+        crate::clock::set(self.now);
         line.input
     }
 
     fn exchange(&mut self) -> Line {
+        #[cfg(target_os = "linux")]
+        crate::limits::end_event();
         if let Some(actions) = self.actions.take() {
             let mut answer = crate::encode(&actions);
             answer.push(b'\n');

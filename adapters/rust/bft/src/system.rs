@@ -1,24 +1,16 @@
-//! Makes random numbers follow the seed, and clocks follow the simulator.
+//! Makes random numbers follow the seed.
 //!
-//! The linker prefers a program's functions to those of the C library, so these three replace them.
+//! The linker prefers a program's functions to those of the C library, so these two replace them.
 
 use libc::{c_int, c_long, c_uint, c_void};
 use std::sync::atomic::{AtomicPtr, AtomicU64, Ordering::Relaxed};
 
 static SEED: AtomicU64 = AtomicU64::new(0);
 static DRAWS: AtomicU64 = AtomicU64::new(0);
-static NOW_MS: AtomicU64 = AtomicU64::new(0);
-
-/// 1 January 2000, so that an engine can subtract from the time.
-const START_SECONDS: u64 = 946_684_800;
 
 pub fn seed(seed: u64) {
     SEED.store(seed, Relaxed);
     DRAWS.store(0, Relaxed);
-}
-
-pub fn set_clock(ms: u64) {
-    NOW_MS.store(ms, Relaxed);
 }
 
 /// The source of `HashMap`'s keys, and of the crate getrandom from 0.3 on.
@@ -35,7 +27,8 @@ unsafe extern "C" fn getrandom(buffer: *mut u8, length: usize, _flags: c_uint) -
     length as isize
 }
 
-/// The source of the crate getrandom up to 0.2, and so of rand 0.8. Other system calls pass through.
+/// The source of the crate getrandom up to 0.2, and so of rand 0.8. A wait with a timeout gets the false clock.
+/// Other system calls pass through.
 ///
 /// The original is variadic. On these processors, such arguments travel like fixed ones.
 #[cfg(all(
@@ -64,18 +57,15 @@ unsafe extern "C" fn syscall(
             ORIGINAL.store(libc::dlsym(libc::RTLD_NEXT, c"syscall".as_ptr()), Relaxed);
         }
         let original = std::mem::transmute::<*mut c_void, Syscall>(ORIGINAL.load(Relaxed));
+        let waits = [libc::FUTEX_WAIT, libc::FUTEX_WAIT_BITSET]
+            .contains(&(b as c_int & libc::FUTEX_CMD_MASK));
+        if number == libc::SYS_futex && waits && d != 0 {
+            return crate::clock::wait_for_futex(
+                b as c_int,
+                *(d as *const _),
+                |operation, time| original(number, a, operation, c, time),
+            );
+        }
         original(number, a, b, c, d, e, f)
     }
-}
-
-/// The source of `Instant::now` and `SystemTime::now`.
-#[unsafe(no_mangle)]
-unsafe extern "C" fn clock_gettime(_clock: libc::clockid_t, time: *mut libc::timespec) -> c_int {
-    let ms = NOW_MS.load(Relaxed);
-    // SAFETY: the caller provides a timespec.
-    unsafe {
-        (*time).tv_sec = (START_SECONDS + ms / 1000) as _;
-        (*time).tv_nsec = (ms % 1000 * 1_000_000) as _;
-    }
-    0
 }
