@@ -49,6 +49,8 @@ type SearchHints struct {
 	Resets bool
 	// Stakes says that the engine weighs votes by Node.Stake.
 	Stakes bool
+	// NotTested lists what the adapter filters, repairs, replaces or never sends. A search that finds nothing prints it.
+	NotTested []string
 }
 
 var searchHints SearchHints
@@ -362,6 +364,9 @@ func (h SearchHints) declare() action {
 		"signs": true, "restarts": survivesRestarts, "lies": lies, "resets": h.Resets, "stakes": h.Stakes}
 	if len(h.Phases) > 0 {
 		all["phases"] = h.Phases
+	}
+	if len(h.NotTested) > 0 {
+		all["notTested"] = h.NotTested
 	}
 	if h.Timeout > 0 {
 		all["timeoutMs"] = h.Timeout.Milliseconds()

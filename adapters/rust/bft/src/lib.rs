@@ -11,7 +11,7 @@ mod node;
 #[cfg(target_os = "linux")]
 mod system;
 
-pub use lines::{Decision, Declaration, Message};
+pub use lines::{Decision, Declaration, Message, declare_not_tested};
 pub use node::{Event, Node};
 
 use serde::{Serialize, de::DeserializeOwned};

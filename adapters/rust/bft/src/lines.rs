@@ -8,6 +8,7 @@ use std::fs::File;
 use std::io::{self, BufRead, BufReader, Stdin, Write};
 use std::os::fd::AsFd;
 use std::process;
+use std::sync::OnceLock;
 
 /// What bft must know about the engine.
 #[derive(Clone, Debug, Default)]
@@ -29,6 +30,14 @@ pub struct Declaration {
     pub lies: &'static [(&'static str, &'static str)],
 }
 
+static NOT_TESTED: OnceLock<&[&str]> = OnceLock::new();
+
+/// Lists what the adapter filters, repairs, replaces or never sends. A search that finds nothing prints it.
+/// Call this once, before `serve`.
+pub fn declare_not_tested(list: &'static [&'static str]) {
+    NOT_TESTED.set(list).expect("the list is declared twice");
+}
+
 impl Declaration {
     fn action(&self) -> Value {
         let mut uses = vec!["time", "pool"];
@@ -47,6 +56,9 @@ impl Declaration {
         });
         if !self.phases.is_empty() {
             action["phases"] = json!(self.phases);
+        }
+        if let Some(list) = NOT_TESTED.get() {
+            action["notTested"] = json!(list);
         }
         if let Some(ms) = self.timeout_ms {
             action["timeoutMs"] = json!(ms);
