@@ -34,6 +34,7 @@ const (
 
 func init() {
 	searchHints = SearchHints{Phases: []string{"proposal", "prevote", "precommit"}, Timeout: proposeTimeout, Resets: true, Stakes: true}
+	searchHints.NotTested = notTested
 }
 
 type adapter struct {
@@ -84,21 +85,19 @@ func (a *adapter) Release() {
 func (a *adapter) Request(string) {}
 
 func (a *adapter) Receive(from int, in Message) {
-	a.gossip.receive(fmt.Sprint(from), unpack(in.Data), in.Type == "gossip")
+	a.gossip.receive(from, in)
 }
 
 // CatchUp does what the reactor does for a peer that is behind. The engine checks the votes, and decides by itself.
 func (a *adapter) CatchUp(decided Decision) {
-	a.gossip.receive("catch-up", unpack(storedIn(decided).Proof), true)
+	a.gossip.catchUp(int64(decided.Height), unpack(storedIn(decided).Proof))
 }
 
 // TxsAvailable is called whenever the engine is about to wait for its next input.
 func (a *adapter) TxsAvailable() <-chan struct{} {
 	e := a.engine
+	a.gossip.follow(a.reported)
 	if now := (position{e.Height, e.Round, e.LockedRound}); now != a.reported {
-		if now.height != a.reported.height {
-			a.gossip.repeatAfter(firstPause)
-		}
 		a.reported = now
 		a.node.Round(uint64(e.Height), uint64(e.Round))
 		if e.LockedBlock == nil {

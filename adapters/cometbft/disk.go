@@ -23,7 +23,7 @@ import (
 // The first byte of an entry says who has written it.
 const (
 	byEngine byte = iota
-	byGossip
+	byBlockStore
 	bySigner
 )
 
@@ -41,10 +41,6 @@ func (w *wal) append(m consensus.WALMessage) {
 	var record bytes.Buffer
 	check(consensus.NewWALEncoder(&record).Encode(&consensus.TimedWALMessage{Time: time.Now(), Msg: m}))
 	w.unsynced = append(w.unsynced, append([]byte{byEngine}, snappy.Encode(nil, record.Bytes())...))
-}
-
-func (w *wal) note(m *consensus.VoteSetMaj23Message) {
-	w.unsynced = append(w.unsynced, append([]byte{byGossip}, packet{m}.pack()...))
 }
 
 func (w *wal) Write(m consensus.WALMessage) error {
@@ -89,8 +85,10 @@ func (w *wal) SearchForEndHeight(height int64, _ *consensus.WALSearchOptions) (i
 		switch entry[0] {
 		case byEngine:
 			records = append(records, bytes.NewReader(must(snappy.Decode(nil, entry[1:]))))
-		case byGossip:
-			records = append(records, whenRead(func() { w.gossip.expectQuorum(unpack(entry[1:])[0].(*consensus.VoteSetMaj23Message)) }))
+		case byBlockStore:
+			if bytes.Equal(entry[1:], JSON(height)) { // the block was saved, but the engine has not ended its height in the log
+				return nil, false, nil
+			}
 		}
 	}
 	return io.NopCloser(io.MultiReader(records...)), true, nil
@@ -100,14 +98,6 @@ func (*wal) Start() error { return nil }
 func (*wal) Stop() error  { return nil }
 func (*wal) Wait()        {}
 
-// whenRead is an empty reader that runs at its place among others.
-type whenRead func()
-
-func (run whenRead) Read([]byte) (int, error) {
-	run()
-	return 0, io.EOF
-}
-
 // signer has the rule of privval.FilePV: it signs nothing for an earlier step, and only the same again for the last one.
 type signer struct {
 	types.MockPV
@@ -116,9 +106,9 @@ type signer struct {
 }
 
 type signed struct {
-	Step  []int64 // height, round, and 0 for a proposal or the type of a vote
-	Block []byte
-	Time  time.Time
+	Step    []int64 // height, round, and 0 for a proposal or the type of a vote
+	Content []byte
+	Time    time.Time
 }
 
 func newSigner(node *Node, key crypto.PrivKey) *signer {
@@ -135,14 +125,14 @@ func (s *signer) allow(next signed) error {
 	if order := slices.Compare(next.Step, s.last.Step); order > 0 {
 		s.last = next
 		s.node.Append(append([]byte{bySigner}, JSON(next)...))
-	} else if order < 0 || !bytes.Equal(next.Block, s.last.Block) {
+	} else if order < 0 || !bytes.Equal(next.Content, s.last.Content) {
 		return errors.New("this key has signed something else, or something later")
 	}
 	return nil
 }
 
 func (s *signer) SignVote(chain string, v *typeswire.Vote) error {
-	if err := s.allow(signed{[]int64{v.Height, int64(v.Round), int64(v.Type)}, v.BlockID.Hash, v.Timestamp}); err != nil {
+	if err := s.allow(signed{[]int64{v.Height, int64(v.Round), int64(v.Type)}, JSON(v.BlockID), v.Timestamp}); err != nil {
 		return err
 	}
 	v.Timestamp = s.last.Time
@@ -150,7 +140,7 @@ func (s *signer) SignVote(chain string, v *typeswire.Vote) error {
 }
 
 func (s *signer) SignProposal(chain string, p *typeswire.Proposal) error {
-	if err := s.allow(signed{[]int64{p.Height, int64(p.Round), 0}, p.BlockID.Hash, p.Timestamp}); err != nil {
+	if err := s.allow(signed{[]int64{p.Height, int64(p.Round), 0}, JSON([]any{p.BlockID, p.PolRound}), p.Timestamp}); err != nil {
 		return err
 	}
 	p.Timestamp = s.last.Time
@@ -209,6 +199,7 @@ func (b *blockStore) SaveBlockWithExtendedCommit(block *types.Block, parts *type
 	for _, request := range block.Txs[1:] {
 		decided.Requests = append(decided.Requests, string(request))
 	}
+	b.node.Append(append([]byte{byBlockStore}, JSON(block.Height)...))
 	b.node.Decide(decided)
 }
 

@@ -2,7 +2,9 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
+	"os"
 	"reflect"
 	"slices"
 	"time"
@@ -13,11 +15,15 @@ import (
 	"github.com/cometbft/cometbft/types"
 )
 
-// While a height is undecided, a replica repeats what it knows. The pause doubles each time.
+// While a height is undecided, a replica asks for what it lacks. The pause doubles each time.
 const firstPause, longestPause = time.Second, 8 * time.Second
 
+// peerAhead is the sender of the blocks that bft hands over.
+const peerAhead p2p.ID = "ahead"
+
 // gossip stands in for the reactor, which polls for what each peer needs next.
-// Here, a replica sends its messages at once, and the receiver keeps them until its engine needs them.
+// Here, a replica sends its messages at once, and the receiver keeps those that have come too early.
+// From time to time, it sends its status, and its peers answer with what their reactors would send.
 type gossip struct {
 	node     *Node
 	engine   *consensus.State
@@ -26,17 +32,29 @@ type gossip struct {
 	inbox    []*received
 	proposal packet // this replica's, until all its parts are in the log
 	timer    *time.Timer
+	// commits are the precommits and parts of the heights that only others have decided.
+	commits map[int64]packet
+	// peerRound is the highest round of this height from which a peer has answered.
+	peerRound int32
+	parts     *types.PartSet // those that the engine had when it was last idle
+}
+
+// status is what a reactor knows about its peer, besides the height and the round.
+type status struct {
+	HasProposal bool
+	POLRound    int32
+	Parts       types.PartSetHeader
+	HasAllParts bool
 }
 
 type received struct {
 	message      consensus.Message
 	peer         p2p.ID
 	isRepetition bool
-	offeredTo    *types.PartSet
 }
 
 func newGossip(node *Node, engine *consensus.State) *gossip {
-	g := &gossip{node: node, engine: engine}
+	g := &gossip{node: node, engine: engine, commits: map[int64]packet{}}
 	g.queues = []reflect.Value{private(engine, "peerMsgQueue"), private(engine, "internalMsgQueue")}
 	g.wal = &wal{node: node, gossip: g}
 	return g
@@ -56,33 +74,101 @@ func (g *gossip) publish(m consensus.Message) {
 	}
 }
 
-func (g *gossip) repeatAfter(pause time.Duration) {
+// follow sends the status at once if the engine is catching up on rounds, or if votes have made it want another block.
+func (g *gossip) follow(before position) {
+	e := g.engine
+	if e.Height != before.height {
+		delete(g.commits, before.height)
+		g.peerRound = -1
+		g.askAfter(firstPause)
+	}
+	parts := e.ProposalBlockParts
+	isProposed := e.Proposal != nil && parts.HasHeader(e.Proposal.BlockID.PartSetHeader)
+	wantsBlock := parts != g.parts && parts != nil && !parts.IsComplete() && !isProposed
+	wasBehind := e.Round != before.round && e.Round <= g.peerRound
+	if g.parts = parts; wantsBlock || wasBehind {
+		g.ask()
+	}
+}
+
+func (g *gossip) askAfter(pause time.Duration) {
 	if g.timer != nil {
 		g.timer.Stop()
 	}
 	g.timer = time.AfterFunc(pause, func() {
-		e := g.engine.GetRoundState()
-		known := packet{}.withVotes(e.Votes.Precommits(e.Round - 1))
-		if e.Proposal != nil {
-			known = append(known, &consensus.ProposalMessage{Proposal: e.Proposal}).withVotes(e.Votes.Prevotes(e.Proposal.POLRound))
-		}
-		known = known.withParts(e.Height, e.Round, e.ProposalBlockParts)
-		known = known.withVotes(e.Votes.Prevotes(e.Round)).withVotes(e.Votes.Precommits(e.Round))
-		if e.LockedBlockParts != e.ProposalBlockParts {
-			known = known.withParts(e.Height, e.LockedRound, e.LockedBlockParts)
-		}
-		g.node.SendToOthers(Message{Type: "gossip", Height: uint64(e.Height), Round: uint64(e.Round), Data: known.pack()})
-		g.repeatAfter(min(2*pause, longestPause))
+		g.askAfter(min(2*pause, longestPause))
+		g.ask()
+		g.feed()
 	})
 }
 
-func (g *gossip) receive(from string, p packet, isRepetition bool) {
-	for _, m := range p {
-		// The engine takes votes for only two later rounds from each peer, because the reactor sends them round by round.
-		_, round := placeOf(m)
-		g.inbox = append(g.inbox, &received{message: m, peer: p2p.ID(fmt.Sprint(from, "/", round)), isRepetition: isRepetition})
+func (g *gossip) ask() {
+	e := g.engine
+	if commit, isDecided := g.commits[e.Height]; isDecided {
+		g.keep(peerAhead, commit, true)
+		return
 	}
+	own := status{POLRound: -1}
+	if e.Proposal != nil {
+		own.HasProposal, own.POLRound = true, e.Proposal.POLRound
+	}
+	if parts := e.ProposalBlockParts; parts != nil {
+		own.Parts, own.HasAllParts = parts.Header(), parts.IsComplete()
+	}
+	g.node.SendToOthers(Message{Type: "status", Height: uint64(e.Height), Round: uint64(e.Round), Data: JSON(own)})
+}
+
+// answer has the rules of the reactor's gossipDataRoutine and gossipVotesForHeight.
+func (g *gossip) answer(to int, in Message) {
+	e, round := g.engine, int32(in.Round)
+	if int64(in.Height) != e.Height {
+		return
+	}
+	var peer status
+	check(json.Unmarshal(in.Data, &peer))
+	var needed packet
+	if round == e.Round && e.Proposal != nil && !peer.HasProposal {
+		needed, peer.POLRound = packet{&consensus.ProposalMessage{Proposal: e.Proposal}}, e.Proposal.POLRound
+		if peer.Parts.IsZero() {
+			peer.Parts = e.Proposal.BlockID.PartSetHeader
+		}
+	}
+	if !peer.HasAllParts && e.ProposalBlockParts.HasHeader(peer.Parts) {
+		needed = needed.withParts(e.Height, round, e.ProposalBlockParts)
+	}
+	needed = needed.withVotes(e.Votes.Prevotes(peer.POLRound))
+	if round <= e.Round {
+		needed = needed.withVotes(e.Votes.Prevotes(round)).withVotes(e.Votes.Precommits(round))
+	}
+	if len(needed) > 0 {
+		g.node.Send(to, Message{Type: "gossip", Height: in.Height, Round: uint64(e.Round), Data: needed.pack()})
+	}
+}
+
+func (g *gossip) receive(from int, in Message) {
+	if in.Type == "status" {
+		g.answer(from, in)
+		return
+	}
+	isAnswer := in.Type == "gossip"
+	if isAnswer && int64(in.Height) == g.engine.Height {
+		g.peerRound = max(g.peerRound, int32(in.Round))
+	}
+	g.keep(p2p.ID(fmt.Sprint(from)), unpack(in.Data), isAnswer)
 	g.feed()
+}
+
+// catchUp plays a peer that has decided this height. Like its reactor, it answers until the engine has decided too.
+func (g *gossip) catchUp(height int64, commit packet) {
+	g.commits[height] = commit
+	g.keep(peerAhead, commit, true)
+	g.feed()
+}
+
+func (g *gossip) keep(from p2p.ID, p packet, isRepetition bool) {
+	for _, m := range p {
+		g.inbox = append(g.inbox, &received{m, from, isRepetition})
+	}
 }
 
 // feed gives an idle engine the first message that it needs.
@@ -113,16 +199,12 @@ func (g *gossip) offer(in *received) (isTaken, isDone bool) {
 		}
 		check(e.SetProposal(m.Proposal, in.peer))
 		return true, true
-	case *consensus.BlockPartMessage: // is kept, because votes can make the engine ask for any block of this height
-		parts := e.ProposalBlockParts
-		if height < e.Height || parts == nil || parts.IsComplete() || parts == in.offeredTo {
-			return false, height < e.Height
+	case *consensus.BlockPartMessage:
+		if height == e.Height && round > e.Round {
+			return false, false
 		}
-		in.offeredTo = parts
-		if isTaken = round == e.Round && !in.isRepetition || m.Part.Proof.Verify(parts.Hash(), m.Part.Bytes) == nil; isTaken {
-			check(e.AddProposalBlockPart(height, round, m.Part, in.peer))
-		}
-		return isTaken, false
+		check(e.AddProposalBlockPart(height, round, m.Part, in.peer))
+		return true, true
 	case *consensus.VoteMessage:
 		if height == e.Height && round > e.Round && e.CommitRound >= 0 { // the reactor sends the votes of the peer's round
 			return false, false
@@ -131,18 +213,14 @@ func (g *gossip) offer(in *received) (isTaken, isDone bool) {
 			must(e.AddVote(m.Vote, in.peer))
 		}
 	case *consensus.VoteSetMaj23Message:
-		if votes := g.votes(height, round, m.Type); votes != nil && !votes.HasTwoThirdsMajority() {
-			g.wal.note(m)
-			g.expectQuorum(m)
+		if height != e.Height {
+			break
+		}
+		if err := e.Votes.SetPeerMaj23(round, m.Type, in.peer, m.BlockID); err != nil {
+			fmt.Fprintln(os.Stderr, "refused:", err)
 		}
 	}
 	return isTaken, true
-}
-
-func (g *gossip) expectQuorum(m *consensus.VoteSetMaj23Message) {
-	if votes := g.votes(m.Height, m.Round, m.Type); votes != nil {
-		check(votes.SetPeerMaj23(types.P2PID(m.BlockID.Key()), m.BlockID))
-	}
 }
 
 func (g *gossip) votes(height int64, round int32, kind typeswire.SignedMsgType) *types.VoteSet {

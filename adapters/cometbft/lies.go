@@ -30,7 +30,7 @@ var lies = map[string]string{
 }
 
 func (a *adapter) Lie(name string, honest Message) (told []Message) {
-	if honest.Type == "gossip" {
+	if honest.Type == "status" || honest.Type == "gossip" {
 		return nil
 	}
 	var all []packet

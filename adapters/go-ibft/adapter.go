@@ -25,6 +25,7 @@ const (
 
 func init() {
 	searchHints = SearchHints{Phases: []string{"preprepare", "prepare", "commit"}, Timeout: roundTimeout, Resets: true, Stakes: true}
+	searchHints.NotTested = notTested
 }
 
 type block struct {
@@ -103,13 +104,13 @@ func (a *adapter) InsertProposal(proposal *ibft.Proposal, _ []*messages.Committe
 	time.Sleep(insertionTime)
 }
 
-// proposalHash covers the block and the round, as the engine demands. encode reads both from it.
+// proposalHash covers the block and the round, as the engine demands. encode reads the block from it.
 func proposalHash(raw []byte, round uint64) []byte {
 	return fmt.Appendf(nil, "%s %d", Hash(raw), round)
 }
 
 func (a *adapter) IsValidProposalHash(proposal *ibft.Proposal, hash []byte) bool {
-	return proposal != nil && bytes.Equal(hash, proposalHash(proposal.RawProposal, proposal.Round))
+	return bytes.Equal(hash, proposalHash(proposal.RawProposal, proposal.Round))
 }
 
 // Validators. An address is one byte: the number of the replica.
@@ -187,7 +188,7 @@ func encode(m *message) Message {
 	kind := strings.ReplaceAll(strings.ToLower(m.Type.String()), "_", "-")
 	out := Message{Type: kind, Height: m.View.Height, Round: m.View.Round, Data: must(proto.Marshal(m))}
 	if hash := hashIn(m); hash != nil {
-		must(fmt.Sscan(string(hash), &out.Vote, &out.Round))
+		must(fmt.Sscan(string(hash), &out.Vote))
 	}
 	return out
 }

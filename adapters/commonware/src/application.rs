@@ -1,5 +1,6 @@
 //! What the engine asks of an application: to build blocks, to check them, and to hear the results.
 
+use crate::blocked::Blocked;
 use crate::chain::{Block, Hash, SharedChain};
 use crate::runtime::Context;
 use crate::signatures::{Key, Signatures};
@@ -25,6 +26,7 @@ pub type Engine<A = Application> =
 
 #[derive(Clone)]
 pub struct Application {
+    pub blocked: Blocked,
     node: Node,
     context: Context,
     chain: SharedChain,
@@ -35,6 +37,7 @@ pub struct Application {
 impl Application {
     pub fn new(node: &Node, context: Context, chain: SharedChain) -> Self {
         Self {
+            blocked: Blocked::default(),
             node: node.clone(),
             context,
             chain,
@@ -84,7 +87,7 @@ impl Automaton for Application {
 /// Certifies every notarized block.
 impl CertifiableAutomaton for Application {}
 
-/// Sends nothing, because a block travels with the votes to notarize it.
+/// Sends nothing, because a block travels with its leader's vote to notarize it.
 impl Relay for Application {
     type Digest = Digest;
     type PublicKey = Key;

@@ -120,12 +120,15 @@ impl File {
     }
 
     pub fn write(&self, offset: u64, bytes: IoBufs) {
-        let mut content = self.content.lock().unwrap();
-        let end = offset as usize + bytes.len();
-        if content.len() < end {
-            content.resize(end, 0);
-        }
-        content[offset as usize..end].copy_from_slice(bytes.coalesce().as_ref());
+        overwrite(&mut self.content.lock().unwrap(), offset, bytes);
+    }
+
+    /// Syncs only these bytes, and no earlier write.
+    pub fn write_synced(&self, offset: u64, bytes: IoBufs) {
+        let mut synced = self.disk.content(&self.name);
+        overwrite(&mut synced, offset, bytes.clone());
+        self.store(&synced);
+        self.write(offset, bytes);
     }
 
     pub fn set_length(&self, length: u64) {
@@ -133,10 +136,13 @@ impl File {
     }
 
     pub fn persist(&self) {
+        self.store(&self.content.lock().unwrap());
+    }
+
+    fn store(&self, new: &[u8]) {
         let old = self.disk.content(&self.name);
-        let new = self.content.lock().unwrap();
-        if old != *new {
-            let kept = old.iter().zip(&*new).take_while(|(a, b)| a == b).count();
+        if old != new {
+            let kept = old.iter().zip(new).take_while(|(a, b)| a == b).count();
             self.disk.commit(Entry::Synced {
                 name: self.name.clone(),
                 kept,
@@ -144,4 +150,12 @@ impl File {
             });
         }
     }
+}
+
+fn overwrite(content: &mut Vec<u8>, offset: u64, bytes: IoBufs) {
+    let end = offset as usize + bytes.len();
+    if content.len() < end {
+        content.resize(end, 0);
+    }
+    content[offset as usize..end].copy_from_slice(bytes.coalesce().as_ref());
 }

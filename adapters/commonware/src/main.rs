@@ -1,10 +1,12 @@
 //! Runs commonware's Simplex in the simulator of bft: its voter, batcher, resolver and journal.
 
 mod application;
+mod blocked;
 mod chain;
 mod disk;
 mod lies;
 mod network;
+mod not_tested;
 mod runtime;
 mod signatures;
 mod statement;
@@ -46,6 +48,7 @@ fn main() {
         weighs_stakes: false,
         lies: lies::LIES,
     };
+    bft::declare_not_tested(not_tested::NOT_TESTED);
     bft::serve(declaration, run);
 }
 
@@ -55,7 +58,7 @@ fn run(node: Node) {
     let chain = Arc::new(Mutex::new(Chain::restore(&node)));
     let signatures = Signatures::new(&node);
     let application = Application::new(&node, runtime.context(), chain.clone());
-    let mut network = Network::new(&node, chain.clone());
+    let mut network = Network::new(&node, chain.clone(), application.blocked.clone());
     let engine = version::engine(runtime.context(), signatures.clone(), application).start(
         network.open(Channel::Votes),
         network.open(Channel::Certificates),

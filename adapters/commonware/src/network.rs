@@ -1,5 +1,6 @@
 //! The engine's three channels, over the messages of bft.
 
+use crate::blocked::Blocked;
 use crate::chain::{self, Block, SharedChain};
 use crate::signatures::Key;
 use crate::statement::{Phase, Statement};
@@ -50,16 +51,18 @@ impl Envelope {
 pub struct Network {
     node: Node,
     chain: SharedChain,
+    blocked: Blocked,
     inboxes: BTreeMap<Channel, mpsc::UnboundedSender<(Key, IoBuf)>>,
     /// The highest view that the replica has spoken of. The resolver's messages count towards it.
     latest: Arc<Mutex<View>>,
 }
 
 impl Network {
-    pub fn new(node: &Node, chain: SharedChain) -> Self {
+    pub fn new(node: &Node, chain: SharedChain, blocked: Blocked) -> Self {
         Self {
             node: node.clone(),
             chain,
+            blocked,
             inboxes: BTreeMap::new(),
             latest: Arc::default(),
         }
@@ -71,6 +74,7 @@ impl Network {
         let outbox = Outbox {
             node: self.node.clone(),
             chain: self.chain.clone(),
+            blocked: self.blocked.clone(),
             latest: self.latest.clone(),
             channel,
         };
@@ -79,7 +83,7 @@ impl Network {
 
     pub fn receive(&self, from: usize, message: &Message) {
         // commonware's network connects no key to itself, not even the two copies of a twin.
-        if from == self.node.id {
+        if from == self.node.id || self.blocked.contains(&Key::of(from)) {
             return;
         }
         let mut chain = self.chain.lock().unwrap();
@@ -107,6 +111,7 @@ impl Inbox {
 pub struct Outbox {
     node: Node,
     chain: SharedChain,
+    blocked: Blocked,
     latest: Arc<Mutex<View>>,
     channel: Channel,
 }
@@ -116,7 +121,8 @@ impl Outbox {
         let mut latest = self.latest.lock().unwrap();
         if let Some(mut statement) = Statement::decode(self.channel, &bytes) {
             *latest = statement.view().max(*latest);
-            if statement.is_vote() && statement.phase == Phase::Notarize {
+            let leads = statement.view().get() % self.node.n as u64 == self.node.id as u64;
+            if leads && statement.is_vote() && statement.phase == Phase::Notarize {
                 let chain = self.chain.lock().unwrap();
                 statement.block = chain.blocks.get(&statement.hash()).cloned();
             }
@@ -158,19 +164,22 @@ impl CheckedSender for Addressed<'_> {
 
     fn recipients(&self) -> Vec<Key> {
         let Node { id, n, .. } = self.outbox.node;
-        match &self.to {
+        let mut keys = match &self.to {
             Recipients::All => (0..n).filter(|&to| to != id).map(Key::of).collect(),
             Recipients::Some(keys) => keys.clone(),
             Recipients::One(key) => vec![key.clone()],
-        }
+        };
+        keys.retain(|key| !self.outbox.blocked.contains(key));
+        keys
     }
 
     fn send(self, bytes: impl Into<IoBufs> + Send, _: bool) -> Unreliable<Feedback> {
         let message = self.outbox.label(bytes.into().coalesce().into());
-        if let Recipients::All = self.to {
+        let recipients = self.recipients();
+        if matches!(self.to, Recipients::All) && recipients.len() + 1 == self.outbox.node.n {
             self.outbox.node.send_to_others(&message);
         } else {
-            for key in self.recipients() {
+            for key in recipients {
                 self.outbox.node.send(key.replica(), &message);
             }
         }

@@ -18,9 +18,7 @@ use commonware_runtime::buffer::paged::CacheRef;
 use commonware_runtime::{
     Blob, Error, Handle, IoBuf, IoBufs, IoBufsMut, ReadOptions, WriteOptions,
 };
-use commonware_utils::{
-    N3f1, NZU16, NZUsize, NonZeroDuration, channel::ring, iter::NonEmpty, ordered::Set,
-};
+use commonware_utils::{N3f1, NZU16, NZUsize, NonZeroDuration, iter::NonEmpty, ordered::Set};
 use rand::CryptoRng;
 use std::{io, num::NonZeroUsize};
 
@@ -60,16 +58,16 @@ pub fn engine(context: Context, scheme: Signatures, application: Application) ->
     Engine::new(context, config)
 }
 
-/// Blocks nobody, so that a liar can go on after its first lie. The engine logs whom it would block.
 impl Blocker for Application {
     type PublicKey = Key;
 
-    fn block(&mut self, _: Key) -> Feedback {
+    fn block(&mut self, peer: Key) -> Feedback {
+        self.blocked.add(peer);
         Feedback::Ok
     }
 
     fn blocked(&mut self) -> BlockedSubscription<Key> {
-        ring::channel(NZUsize!(1)).1
+        self.blocked.subscribe()
     }
 }
 
@@ -107,9 +105,10 @@ impl Blob for File {
         bytes: impl Into<IoBufs> + Send,
         options: WriteOptions,
     ) -> Result<(), Error> {
-        self.write(at, bytes.into());
         if options.contains(WriteOptions::SYNC) {
-            self.persist();
+            self.write_synced(at, bytes.into());
+        } else {
+            self.write(at, bytes.into());
         }
         Ok(())
     }

@@ -99,13 +99,19 @@ impl Host {
     fn carry_out(&mut self, effect: Effect<Chain>) {
         match effect {
             Effect::WalAppend(.., entry, _) => self.append(version::log_entry(entry)),
-            Effect::PublishConsensusMsg(message, _) => self.publish(message),
+            Effect::PublishConsensusMsg(message, _) => {
+                self.sync_log();
+                self.publish(message)
+            }
             Effect::PublishLivenessMsg(message, _) => self.publish(message),
             Effect::RepublishVote(vote, _) => self.publish(LivenessMsg::Vote(vote)),
             Effect::RepublishRoundCertificate(votes, _) => {
                 self.publish(LivenessMsg::SkipRoundCertificate(votes))
             }
-            Effect::StartRound(height, round, ..) => self.node.round(height.0, number(round)),
+            Effect::StartRound(height, round, ..) => {
+                self.sync_log();
+                self.node.round(height.0, number(round))
+            }
             Effect::GetValue(_, round, ..) => {
                 self.start_timer("block".into(), BLOCK_TIME, Timer::BuildBlock(round))
             }
@@ -122,6 +128,7 @@ impl Host {
             }
             Effect::CancelAllTimeouts(_) => self.stop_timers(),
             Effect::Decide(certificate, ..) => {
+                self.sync_log();
                 let block = &self.blocks[&certificate.value_id];
                 assert!(block.height == self.height, "it decided an invalid block");
                 self.decide(Decision {
@@ -176,9 +183,17 @@ impl Host {
         self.node.send_to_others(&packet.into().message(&self.node));
     }
 
+    /// Malachite's own host syncs at the same three effects. An empty entry takes the earlier ones to the disk.
+    fn sync_log(&self) {
+        if !self.is_replaying {
+            self.node.append(&[]);
+        }
+    }
+
     fn append(&mut self, entry: Entry) {
         if !self.is_replaying {
-            self.node.append(&bft::encode(&(self.height, &entry)));
+            self.node
+                .append_without_sync(&bft::encode(&(self.height, &entry)));
         }
         match entry {
             // The core has accepted a proposal, so it gets the block. The adapter doesn't check

@@ -4,6 +4,7 @@ mod certificate;
 mod context;
 mod host;
 mod lies;
+mod not_tested;
 mod version;
 mod wire;
 
@@ -34,6 +35,7 @@ fn main() {
         weighs_stakes: true,
         lies: lies::LIES,
     };
+    bft::declare_not_tested(not_tested::NOT_TESTED);
     bft::serve(declaration, run);
 }
 
@@ -64,6 +66,7 @@ impl Replica {
         let log: Vec<_> = node
             .appended
             .iter()
+            .filter(|data| !data.is_empty())
             .map(|data| bft::decode::<(Height, Entry)>(data).expect("the log is damaged"))
             .filter_map(|(at, entry)| (at == height).then(|| entry.into_input()))
             .collect();

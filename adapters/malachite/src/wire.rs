@@ -6,8 +6,8 @@ use bft::{Message, Node};
 use consensus::{Input, LivenessMsg, ProposedValue, SignedConsensusMsg};
 use serde::{Deserialize, Serialize};
 use types::{
-    NilOrVal, PolkaCertificate, RoundCertificate, RoundCertificateType, SignedMessage, Timeout,
-    Validity, Value, ValueOrigin, VoteType,
+    NilOrVal, PolkaCertificate, PolkaSignature, RoundCertificate, RoundCertificateType,
+    SignedMessage, Timeout, Validity, Value, ValueOrigin, VoteType,
 };
 
 /// What replicas send. The numbers are signatures.
@@ -66,12 +66,23 @@ impl Packet {
                 Input::Proposal(SignedMessage::new(proposal, signature))
             }
             Self::Vote(vote, signature) => Input::Vote(SignedMessage::new(vote, signature)),
-            Self::Polka(id, votes) => Input::PolkaCertificate(PolkaCertificate::new(
-                votes.height,
-                votes.round,
-                id,
-                votes.signed_votes(),
-            )),
+            // `PolkaCertificate::new` would drop the votes that don't fit.
+            Self::Polka(
+                value_id,
+                Certificate {
+                    height,
+                    round,
+                    votes,
+                },
+            ) => Input::PolkaCertificate(PolkaCertificate {
+                height,
+                round,
+                value_id,
+                polka_signatures: votes
+                    .into_iter()
+                    .map(|(vote, signature)| PolkaSignature::new(vote.author, signature))
+                    .collect(),
+            }),
             Self::Round(kind, votes) => Input::RoundCertificate(RoundCertificate::new_from_votes(
                 votes.height,
                 votes.round,

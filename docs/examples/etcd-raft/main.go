@@ -50,7 +50,7 @@ func (r *replica) tickLater() { r.do(action{"do": "timer", "name": "tick", "ms":
 func start(in line) *replica {
 	seed(in.Seed)
 	r := &replica{disk: raft.NewMemoryStorage(), executed: map[string]bool{}}
-	r.do(action{"do": "declare", "tolerates": "crashes"})
+	r.do(action{"do": "declare", "tolerates": "crashes", "notTested": notTested})
 	r.tickLater()
 
 	// The log begins after an entry that all replicas have, which names the members.
@@ -157,4 +157,15 @@ func must(err error) {
 	if err != nil {
 		panic(err)
 	}
+}
+
+// notTested is what this adapter filters, repairs, replaces or never sends.
+var notTested = []string{
+	"snapshots, compaction, changes of members, learners and transfers of leadership",
+	"ReadIndex and leases: reads go through the log",
+	"forwarded proposals: clients ask all replicas, and the adapter filters requests that are in the log twice",
+	"the server's concurrency: the adapter saves, sends and applies in this order, after each single input",
+	"the transport: messages are JSON, no peer is reported as unreachable, and errors of Step and Propose are ignored",
+	"the files of the log and the database: state and entries are saved as one record, which is never torn",
+	"other settings: PreVote and CheckQuorum are on, a tick takes 50 ms, and no ticks are skipped at a start",
 }

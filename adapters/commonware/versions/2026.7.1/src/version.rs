@@ -73,11 +73,11 @@ pub fn engine(context: Context, scheme: Signatures, application: Application) ->
     Engine::new(context, config)
 }
 
-/// Blocks nobody, so that a liar can go on after its first lie. The engine logs whom it would block.
 impl Blocker for Application {
     type PublicKey = Key;
 
-    fn block(&mut self, _: Key) -> Feedback {
+    fn block(&mut self, peer: Key) -> Feedback {
+        self.blocked.add(peer);
         Feedback::Ok
     }
 }
@@ -111,8 +111,8 @@ impl Blob for File {
     }
 
     async fn write_at_sync(&self, at: u64, bytes: impl Into<IoBufs> + Send) -> Result<(), Error> {
-        self.write(at, bytes.into());
-        self.sync().await
+        self.write_synced(at, bytes.into());
+        Ok(())
     }
 
     async fn resize(&self, length: u64) -> Result<(), Error> {
