@@ -17,7 +17,7 @@ import { outputWidth } from "../command-line/output.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { compact, counted, timeSpan } from "../terminal/text.js";
 import { type NeverRan, neverRanText } from "./never-ran.js";
-import { gapsIn, liesText } from "./program-lines.js";
+import { gapsIn, liesText, notTestedLines } from "./program-lines.js";
 
 /** What a search has done. `plan` is its smallest cluster. */
 export interface Searched {
@@ -90,6 +90,7 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
   const { survey, neverRan, isComplete, isInterrupted } = searched;
   const unconfirmed = survey.complete.unconfirmed + (survey.viewByView?.unconfirmed ?? 0);
   const tried = triedTexts(searched);
+  const program = programNamed(searched.plan.protocol);
   const verdict =
     tried.length === 0 ? span("nothing was searched", "warn") : span("no violation found", isComplete ? "good" : "warn");
   const row = (name: string, text: string, tone: Tone = "plain") =>
@@ -105,6 +106,7 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
     ...(unconfirmed > 0
       ? [[span(`${counted(unconfirmed, "run")} looked wrong, but the simulator could not repeat them`, "warn")]]
       : []),
+    ...(program === null ? [] : notTestedLines(program, width)),
   ];
 }
 

@@ -1,7 +1,7 @@
 import { listed, truthy, without } from "@bft/core";
 import type { ProgramSurvey } from "@bft/sim";
 import { type ProgramProtocol, TWIN } from "@bft/sim/program";
-import { type Line, span } from "../terminal/line.js";
+import { type Line, paragraph, span } from "../terminal/line.js";
 import { printable } from "../terminal/text.js";
 
 /** What JSON says about the phases at which the faults aim. */
@@ -46,4 +46,21 @@ export function gapsIn({ declared }: ProgramProtocol, { lies }: ProgramSurvey): 
     declared?.signs === true && offered.length === 0 && "false messages, because the program offers no lies",
     declared?.restarts === false && "restarts of correct replicas",
   ]);
+}
+
+/** What JSON says about the differences from a real node. Null means that they are unknown. */
+export function notTestedField({ declared }: ProgramProtocol) {
+  return { notTested: declared?.notTested ?? null };
+}
+
+const UNLISTED =
+  'not tested: whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
+
+/** A verdict is about the adapter, so each clean one says how that differs from a real node. */
+export function notTestedLines({ declared }: ProgramProtocol, width: number): readonly Line[] {
+  const list = declared?.notTested;
+  if (list === undefined) return paragraph(UNLISTED, width, "warn");
+  if (list.length === 0) return [];
+  const items = list.flatMap((text) => paragraph(text, width, "plain", span("  - ", "dim")));
+  return [[span("not tested, as the adapter declares:", "warn")], ...items];
 }

@@ -23,10 +23,13 @@ export interface Declaration {
   readonly timeoutMs?: number;
   /** True if a further `init` line makes its process as good as new. */
   readonly resets?: true;
+  /** What an adapter filters, repairs, replaces or never sends, unlike a real node of its engine. */
+  readonly notTested?: readonly string[];
 }
 
 const LIES_MAX = 50;
 const PHASES_MAX = 16;
+const NOT_TESTED_MAX = { texts: 50, characters: 300 };
 const TIMEOUT_MS_MAX = 3_600_000;
 /** These names mean something else in `--behaviour`. */
 const TAKEN = ["any", TWIN, VERSATILE];
@@ -52,7 +55,17 @@ export function readDeclaration(action: JsonObject): Declaration | string {
     return `there can be ${LIES_MAX} lies, with names of small letters, digits and hyphens, other than ${TAKEN.join(", ")}`;
   const hints = readHints(action);
   if (typeof hints === "string") return hints;
-  return { ...hints, tolerates, uses, signs, restarts, stakes, lies: lies as Declaration["lies"] };
+  const omissions = readNotTested(action);
+  if (typeof omissions === "string") return omissions;
+  return { ...hints, ...omissions, tolerates, uses, signs, restarts, stakes, lies: lies as Declaration["lies"] };
+}
+
+function readNotTested({ notTested = null }: JsonObject): Pick<Declaration, "notTested"> | string {
+  if (notTested === null) return {};
+  const { texts, characters } = NOT_TESTED_MAX;
+  const isText = (each: unknown) => typeof each === "string" && each.trim() !== "" && each.length <= characters;
+  if (Array.isArray(notTested) && notTested.length <= texts && notTested.every(isText)) return { notTested };
+  return `"notTested" must list up to ${texts} texts of 1 to ${characters} characters, such as ["the mempool"]`;
 }
 
 function readHints(action: JsonObject): Pick<Declaration, "phases" | "timeoutMs" | "resets"> | string {

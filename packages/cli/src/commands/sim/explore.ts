@@ -9,7 +9,7 @@ import { isProgram, programNamed } from "../../command-line/custom-code.js";
 import { misuse } from "../../command-line/errors.js";
 import { durationFlag, numberFlag, textFlag } from "../../command-line/flags.js";
 import { cycleText, foundText, harmFields, hasSearched, nextSteps, subjectText } from "../../explore/lines.js";
-import { phaseFields, phaseLines } from "../../explore/program-lines.js";
+import { notTestedField, phaseFields, phaseLines } from "../../explore/program-lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { outFlag, pinFlags, withoutFlag } from "../../sim/flags.js";
 import { ProgressLine, panicLines, verdictLine } from "../../sim/lines.js";
@@ -34,7 +34,7 @@ export default command({
   summary: "search a protocol for forks and stalls, and try everything within a bound",
   description: [
     "A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between a search view by view, which plays long runs with twins and invented messages, random runs of single steps, the runs of bft sim run, crashes at chosen moments, and a complete search of two views (docs/explore.md). It needs to know nothing about the protocol.",
-    "For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (docs/engine-search.md). The JSON also has program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}.",
+    "For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (docs/engine-search.md). The JSON also has program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.",
     "With --views or --timeouts, it does the complete search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an inner rule, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
     "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, randomRuns, randomPlans, crashRuns, faultsUsed: [name], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
@@ -97,6 +97,7 @@ export default command({
     output.object({
       ...summaryOf(result),
       ...(hasPhases && { program: { ...phaseFields(program), ...result.survey.program } }),
+      ...(program && notTestedField(program)),
       transcript: file,
     });
     output.lines(file === null ? result.closing : findingLines(result, shellWord(file), !output.json));
