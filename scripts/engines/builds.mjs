@@ -25,6 +25,19 @@ async function mustRun(cwd, command, ...args) {
   return output;
 }
 
+/**
+ * @param {string} folder
+ * @param {[file: string, text: string][]} texts
+ */
+function writeSources(folder, texts) {
+  mkdirSync(folder, { recursive: true });
+  for (const old of readdirSync(folder)) if (old !== ".bft-sim") rmSync(path.join(folder, old), { recursive: true });
+  for (const [file, text] of texts) {
+    mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
+    writeFileSync(path.join(folder, file), text);
+  }
+}
+
 /** This file has the digest of the sources from which the program in its folder was built. */
 const STAMP = ".built-from";
 
@@ -41,12 +54,7 @@ export async function buildEngine(engine, version) {
   const stamp = path.join(folder, STAMP);
   if (existsSync(stamp) && existsSync(path.join(folder, "replica")) && readFileSync(stamp, "utf8") === digest) return folder;
   say(`building ${engine.name} ${version} ...`);
-  mkdirSync(folder, { recursive: true });
-  for (const old of readdirSync(folder)) if (old !== ".bft-sim") rmSync(path.join(folder, old), { recursive: true });
-  for (const [file, text] of texts) {
-    mkdirSync(path.dirname(path.join(folder, file)), { recursive: true });
-    writeFileSync(path.join(folder, file), text);
-  }
+  writeSources(folder, texts);
   // All other modules keep their pinned versions, so only the engine differs.
   const isOtherGo = engine.language === "go" && version !== engine.version;
   if (isOtherGo) await mustRun(folder, "go", "mod", "edit", `-replace=${engine.package}=${engine.package}@${version}`);
@@ -55,17 +63,19 @@ export async function buildEngine(engine, version) {
   return folder;
 }
 
-/** @param {Engine} engine */
+/**
+ * Builds no program, and compiles the dependencies without optimization, because CI begins with empty caches.
+ * @param {Engine} engine
+ */
 export async function lint(engine) {
-  const folder = await buildEngine(engine, engine.version);
-  say(`linting ${engine.name} ...`);
+  const folder = inRoot("build", "engines", engine.folder, "lint");
+  writeSources(folder, Object.entries(textsIn(inRoot("adapters", engine.folder))));
   if (engine.language === "rust") {
     await mustRun(folder, "cargo", "fmt", "--check");
-    await mustRun(folder, "cargo", "clippy", "--release", "--locked", "--", "-D", "warnings");
+    await mustRun(folder, "cargo", "clippy", "--locked", "--config", "profile.dev.debug=false", "--", "-D", "warnings");
     return;
   }
-  const unformatted = await mustRun(folder, "gofmt", "-l", ...readdirSync(folder).filter((file) => file.endsWith(".go")));
+  const unformatted = await mustRun(folder, "gofmt", "-l", ".");
   if (unformatted !== "") throw new UserError(`run gofmt -w on these files in adapters/${engine.folder}:\n${unformatted}`);
-  // With the overlay of build.sh, Go need not compile everything a second time.
-  await mustRun(folder, "go", "vet", "-overlay", ".runtime/overlay.json", ".");
+  await mustRun(folder, "go", "vet", "-gcflags=all=-N -l -dwarf=false", ".");
 }

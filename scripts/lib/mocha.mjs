@@ -9,10 +9,10 @@ import { say } from "./say.mjs";
 /** @typedef {Counts & { failures: string }} Report */
 
 /**
- * These tests use only virtual time, so they can wait. Among the long tests, they run with the lowest priority, and use the
+ * These tests need no real clock, so they can wait. Among the long tests, they run with the lowest priority, and use the
  * processors whenever the other tests leave them idle. Otherwise, they would slow down real clusters until these change views.
  */
-const canWait = /^(?:packages\/(?:core|play|sim)\/|test\/mutants\/)/;
+const canWait = /^(?:packages\/(?:core|play|sim)\/|test\/mutants\/|test\/adapters\/lint\.)/;
 
 /** Tests of real clusters often wait for a timer or for another process, so each processor needs more than one. */
 const JOBS_PER_PROCESSOR = 1.5;
