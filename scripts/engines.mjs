@@ -63,9 +63,9 @@ function sim(cwd, ...args) {
  * @param {string} folder
  * @param {string} transcript
  */
-function fails(folder, transcript) {
+function outcomeIn(folder, transcript) {
   const verdict = sim(folder, "replay", transcript, "--json").trimEnd().split("\n").at(-1);
-  return JSON.parse(verdict ?? "").violated !== null;
+  return JSON.parse(verdict ?? "").outcome;
 }
 
 /**
@@ -91,8 +91,8 @@ function searchIn(folder, flags, fixed) {
   }
   const finding = violation && `${violation.what}\n${sim(folder, "replay", transcript, "--events")}`;
   if (finding !== null) writeFileSync(path.join(folder, ".bft-sim", "finding.txt"), finding);
-  const survivesFix = finding !== null && fixed !== undefined && fails(fixed, path.resolve(folder, transcript));
-  const search = { seconds: processorMs / 1000, heights: program.heights, finding, survivesFix };
+  const afterFix = finding === null || fixed === undefined ? null : outcomeIn(fixed, path.resolve(folder, transcript));
+  const search = { seconds: processorMs / 1000, heights: program.heights, finding, afterFix };
   searches.set(key, search);
   return search;
 }
@@ -106,19 +106,22 @@ await runMain(async () => {
     const isWhole = names.length === 0 || names.includes(engine.folder);
     /** @param {"pinned" | "before" | "after"} step @param {import("./lib/adapters.mjs").Bug} [bug] */
     const search = async (step, bug) => {
-      if (!steps.includes(step)) return null;
+      if (!steps.includes(step) || (step === "after" && engine.noCleanResult)) return null;
       const version = bug && step !== "pinned" ? bug[step] : engine.version;
       // The search of the pinned version tells all lies, so it also serves the bugs that this version has fixed.
       const isPinned = version === engine.version && isWhole && steps.includes("pinned");
       const own = isPinned ? ["--budget", budgets.pinned] : ["--budget", budgets[step], ...(bug?.flags ?? [])];
       const fixed = bug && step === "before" ? await buildEngine(engine, bug.after) : undefined;
       const result = searchIn(await buildEngine(engine, version), [...flags, ...own], fixed);
-      const { text, isExpected } = verdictOf(result, bug && step === "before" ? bug.shows : null);
+      const { text, isExpected } = verdictOf(result, bug && step === "before" ? bug.shows : null, engine);
       say(`${isExpected ? "as expected" : "UNEXPECTED "}  ${bug?.id ?? engine.name}, ${version}: ${text.replaceAll("*", "")}`);
       surprises += isExpected ? 0 : 1;
       return result;
     };
-    if (isWhole && steps.includes("lint")) await lint(engine);
+    if (isWhole && steps.includes("lint")) {
+      say(`linting ${engine.name} ...`);
+      await lint(engine);
+    }
     const pinned = isWhole ? await search("pinned") : null;
     const bugs = [];
     for (const bug of engine.bugs.filter(({ id }) => isWhole || names.includes(id)))

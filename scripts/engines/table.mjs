@@ -10,7 +10,7 @@ import { inRoot } from "../lib/paths.mjs";
  * @property {number} seconds of processor time
  * @property {number} heights
  * @property {string | null} finding the violation, and the replay of its run
- * @property {boolean} [survivesFix] true if the fixed version fails in the same run
+ * @property {keyof typeof AFTER_FIX | null} afterFix the outcome of the finding's transcript in the fixed version
  *
  * @typedef {object} BugResult a search is null if it was not asked for
  * @property {import("../lib/adapters.mjs").Bug} bug
@@ -23,18 +23,35 @@ import { inRoot } from "../lib/paths.mjs";
  * @property {BugResult[]} bugs
  */
 
+const AFTER_FIX = {
+  passed: "passes the bug's transcript",
+  stale: "the bug's transcript no longer applies",
+  failed: "**fails** the transcript too",
+};
+
 /**
  * @param {Search | null} search
  * @param {string | null} shows what the search must find, or null if it must find nothing
+ * @param {{ noCleanResult?: boolean }} engine
  */
-export function verdictOf(search, shows) {
+export function verdictOf(search, shows, { noCleanResult } = {}) {
   if (search === null) return { text: "not searched", isExpected: true };
   const time = `${Math.ceil(search.seconds)} s`;
-  if (search.finding === null)
-    return { text: shows === null ? `nothing in ${time}` : `**missed** in ${time}`, isExpected: shows === null };
+  const nothing = noCleanResult ? "no clean result" : `nothing in ${time}`;
+  if (search.finding === null) return { text: shows === null ? nothing : `**missed** in ${time}`, isExpected: shows === null };
   if (shows === null) return { text: `**a finding** after ${time}`, isExpected: false };
-  const isExpected = new RegExp(shows, "s").test(search.finding) && search.survivesFix !== true;
+  const isExpected = new RegExp(shows, "s").test(search.finding) && search.afterFix !== "failed";
   return { text: isExpected ? `found in ${time}` : `**another finding** after ${time}`, isExpected };
+}
+
+/**
+ * @param {import("../lib/adapters.mjs").Engine} engine
+ * @param {BugResult} result
+ */
+function fixedText({ noCleanResult }, { bug, before, after }) {
+  const isOtherBug = before?.afterFix !== "failed" && !verdictOf(before, bug.shows).isExpected;
+  const replayed = before?.afterFix && !isOtherBug ? AFTER_FIX[before.afterFix] : "no transcript of the bug";
+  return noCleanResult ? replayed : `${replayed}; ${verdictOf(after, null).text}`;
 }
 
 /**
@@ -57,14 +74,15 @@ function markdown([head = [], ...rows]) {
 export function tableOf(results) {
   const rows = results.flatMap(({ engine, pinned, bugs }) => {
     const speed = pinned === null ? "" : Math.round(pinned.heights / pinned.seconds);
+    const name = `**${engine.name}** ([not tested](../adapters/${engine.folder}/README.md#not-tested))`;
     return [
-      [`**${engine.name}**`, linesOf(engine.folder), speed, "", `${engine.version}: ${verdictOf(pinned, null).text}`],
+      [name, linesOf(engine.folder), speed, "", `${engine.version}: ${verdictOf(pinned, null, engine).text}`],
       ...bugs.map(({ bug, before, after }) => [
         `[${bug.id}](${bug.source}): ${bug.summary}${bug.flags ? ` (\`${bug.flags.join(" ")}\`)` : ""}`,
         "",
         "",
         `${bug.before}: ${verdictOf(before, bug.shows).text}`,
-        `${bug.after}: ${verdictOf(after, null).text}`,
+        `${bug.after}: ${fixedText(engine, { bug, before, after })}`,
       ]),
     ];
   });

@@ -20,6 +20,7 @@ import { inRoot } from "./paths.mjs";
  * @property {"go" | "rust"} language
  * @property {string} package
  * @property {string} version
+ * @property {boolean} [noCleanResult] true if a search that finds nothing would mislead (adapters/README.md)
  * @property {Bug[]} bugs
  */
 
