@@ -36,6 +36,7 @@ export function freedomsIn(plan: Plan, executed: number): readonly Freedom[] {
     liars > 0 && "liars",
     liars > 1 && "liars-together",
     heal.core.length > 0 && heal.core.length + liars + (heal.deaf?.length ?? 0) < replicas && "stops-for-good",
+    new Set(plan.stakes).size > 1 && "uneven-stakes",
     isSteered(plan) && "timely-order",
     kinds.has("restart") && "restarts",
     isWithinStep && "crashes-within-steps",

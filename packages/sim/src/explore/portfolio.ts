@@ -4,6 +4,7 @@ import type { Pins } from "../plan/option-list.js";
 import type { Plan } from "../plan/plan.js";
 import { isProgramProtocol } from "../program-runs/protocol.js";
 import { simProtocolNamed } from "../protocols/registry.js";
+import { canMix } from "../random-plans/mixed.js";
 import { explore, NO_PROGRESS, type Progress } from "./complete/search.js";
 import { CrashPoints } from "./crash-points.js";
 import { type Finding, failing } from "./finding.js";
@@ -101,7 +102,7 @@ export class Portfolio {
   /** @param now a clock in milliseconds. @throws RangeError if the options are invalid */
   constructor(pins: Pins, options: SearchOptions, now: () => number) {
     const plan = planFor(pins, []);
-    const { toleratesLies, usesRuntime = false, hasSecretViews = false } = protocolNamed(plan.protocol);
+    const { toleratesLies, usesRuntime = false, hasSecretViews = false, hasLinks } = protocolNamed(plan.protocol);
     const { bound, aloneMs, liars = toleratesLies ? Math.max(1, mostFaulty(plan)) : 0 } = options;
     this.#options = options;
     this.#now = now;
@@ -130,6 +131,11 @@ export class Portfolio {
     if (aloneMs === undefined) {
       const crashPoints = this.#wholeRuns(new CrashPoints(pins, options), "crashRuns");
       this.#add("random-plans", from(laterMs, shares.randomPlans), randomPlans);
+      if (canMix(plan.protocol) && pins.mode === undefined) {
+        const mixed = new RandomPlans({ ...pins, mode: "mixed" }, { ...options, mayGrow });
+        const share = hasLinks === true ? this.#tuning.mixedPlansWithLinks : shares.mixedPlans;
+        this.#add("random-plans", from(laterMs, share), this.#wholeRuns(mixed, "randomPlans"));
+      }
       if (!hasSecretViews) this.#add("crash-points", from(laterMs, shares.crashPoints), crashPoints);
     }
     if (bound === null) return;
@@ -203,8 +209,9 @@ export class Portfolio {
 
   #wholeRuns(plans: RandomPlans | CrashPoints, count: "randomPlans" | "crashRuns"): Part["step"] {
     return () => {
+      const before = plans.runs;
       const found = plans.next();
-      this.survey[count] = plans.runs;
+      this.survey[count] += plans.runs - before;
       this.#noteUsed(plans.used);
       return found;
     };

@@ -11,9 +11,27 @@ const portfolio = {
   /** After this time, quick findings have become unlikely, and a proof is worth more. */
   quickMs: 60_000,
   /** Shares for protocols of one file. Plain nodes are so fast that the other searches only fill their gaps. */
-  oneFile: { singleSteps: 0.1, slowLinks: 0.1, randomPlans: 0.15, crashPoints: 0.05, completeAtFirst: 0.12, complete: 1 },
+  oneFile: {
+    singleSteps: 0.1,
+    slowLinks: 0.1,
+    randomPlans: 0.15,
+    mixedPlans: 0.2,
+    crashPoints: 0.05,
+    completeAtFirst: 0.12,
+    complete: 1,
+  },
+  /** A DAG has no complete search, so mixed plans get that share. */
+  mixedPlansWithLinks: 1,
   /** Shares for other protocols. Here, all searches run the same machines. */
-  machines: { singleSteps: 0.1, slowLinks: 0, randomPlans: 0.35, crashPoints: 0.3, completeAtFirst: 0.12, complete: 2 },
+  machines: {
+    singleSteps: 0.1,
+    slowLinks: 0,
+    randomPlans: 0.35,
+    mixedPlans: 0.2,
+    crashPoints: 0.3,
+    completeAtFirst: 0.12,
+    complete: 2,
+  },
   /** If other threads sample, the complete search gets most of its own thread, and gets it sooner. */
   withHelp: { quickMs: 15_000, completeAtFirst: 0.25, complete: 2 },
   /** The delays of the runs with slow links, in timeouts. From 1 on, no view succeeds until the timeouts have grown. */

@@ -11,6 +11,32 @@ export type Ids = readonly number[];
  */
 export const MOMENTS = ["enter", "persist", "view-entered", "executed", "checkpoint-stable"] as const;
 
+/** The changes for which a `Strike` can wait (world/milestones.ts). */
+export const MILESTONES = [
+  "epoch",
+  "end of a cluster",
+  "start of a cluster",
+  "change of code",
+  "change of rules",
+  "state transfer",
+  "checkpoint",
+] as const;
+export type Milestone = (typeof MILESTONES)[number];
+
+export const STRIKE_FAULTS = ["isolate", "kill", "power-cut", "wipe"] as const;
+
+/**
+ * A fault that waits until a change takes effect on the first correct replica. It hits `replica`, or by default that
+ * first one, and ends after `ms`.
+ */
+export type Strike = Readonly<{
+  kind: "strike";
+  milestone: Milestone;
+  fault: (typeof STRIKE_FAULTS)[number];
+  replica?: number;
+  ms: number;
+}>;
+
 export const PARTS = ["record", "log", "state"] as const;
 export type Part = (typeof PARTS)[number];
 
@@ -158,6 +184,7 @@ export type UntimedAction = Readonly<
   | { kind: "fire"; replica: number; timer: string }
   /** The liar `replica`, which must behave `on-cue`, asks its program for this lie about its messages of one round. */
   | { kind: "cue"; replica: number; behaviour: string; message: string; height: number; round: number }
+  | Strike
   | Gated
   | Carry
   | Change
@@ -256,5 +283,8 @@ export function quietPlan(cluster: Pick<Plan, "protocol" | "faults" | "stakes" |
 
 /** The replicas that lose their disks, or a part of them. */
 export function forgetful({ actions }: Pick<Plan, "actions">): number[] {
-  return actions.flatMap((action) => (action.kind === "wipe" || action.kind === "damage" ? [action.replica] : []));
+  return actions.flatMap((action) => {
+    if (action.kind === "strike" && action.fault === "wipe") return action.replica ?? [];
+    return action.kind === "wipe" || action.kind === "damage" ? action.replica : [];
+  });
 }

@@ -20,6 +20,23 @@ export function unevenStakes(replicas: number): readonly (readonly number[])[] {
   return UNEVEN.map((stakes) => range(replicas).map((id) => stakes[id] ?? 3));
 }
 
+/** The stake of the `nth` of `count` replicas, in the shapes that chains have. */
+const SHAPES: Readonly<Record<string, (random: Random, nth: number, count: number) => number>> = {
+  /** Faulty replicas often hold exactly f. */
+  "few units": (random) => 1 + random.below(4),
+  /** Most replicas can be faulty at once. */
+  "many small ones": (random, nth, count) => (nth < Math.max(2, count / 3) ? 1_000 : 1 + random.below(9)),
+  /** The large one can be needed for each quorum, or be a quorum alone. */
+  "one large one": (random, nth, count) => (nth === 0 ? 2 + random.below(3 * count) : 1),
+  "a long tail": (random, nth) => Math.ceil((500_000 + random.below(500_000)) / (nth + 1)),
+};
+
+/** Stakes of any shape, in any order. */
+export function drawStakes(random: Random, count: number): readonly number[] {
+  const shape = random.pick(Object.values(SHAPES));
+  return random.sample(range(count), count).map((nth) => shape(random, nth, count));
+}
+
 /** Up to `count` of these replicas, which together hold at most the stake `most`. */
 export function sampleWithin(random: Random, cluster: Staked, ids: Ids, most: number, count = most): number[] {
   if (cluster.stakes === undefined) return random.sample(ids, Math.min(count, most));

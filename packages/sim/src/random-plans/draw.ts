@@ -5,6 +5,7 @@ import { actionsOfFault, ask, at, HEAL_LINKS } from "../plan/actions.js";
 import type { OptionName, Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
+import { canMix, mixedPlan } from "./mixed.js";
 import { CALM, drawOptions, NO_STOPS } from "./options.js";
 import { HEALED_WITHIN_MS, randomPlan } from "./random-plan.js";
 import { smallPins } from "./small.js";
@@ -17,8 +18,13 @@ const FUZZING: Pins = { ...NO_STOPS, slow: 0, clogs: 0, "client-cuts": 0, skew: 
  * @throws RangeError if the pinned options are invalid or incompatible
  */
 export function drawPlan(seed: number, { without: checkers, ...pins }: Pins): Plan {
-  const plan = planOfMode(seed, withStakes(seed, pins));
+  const plan = planOfMode(seed, withStakes(seed, isMixed(seed, pins) ? { ...pins, mode: "mixed" } : pins));
   return checkers === undefined ? plan : { ...plan, without: checkers };
+}
+
+/** Like the features in options.ts, mixed plans begin after seed 200. They need to choose most options themselves. */
+function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, ...others }: Pins): boolean {
+  return seed > 200 && seed % 5 === 3 && canMix(protocol) && Object.values(others).every((value) => value === undefined);
 }
 
 /** Stakes decide the size of the cluster. The seed decides whether its faulty replicas are few or many. */
@@ -28,14 +34,14 @@ function withStakes(seed: number, pins: Pins): Pins {
   if (changes > 0) throw new RangeError("the members of a cluster with stakes cannot change");
   if (began === "earlier") throw new RangeError("no earlier release has created a cluster with stakes");
   const most = mostFaulty({ stakes, faults: faultyStake(stakes) });
-  const f = liars === undefined ? 1 + new Random(seed, "faulty replicas").below(most) : most;
+  const f = liars === undefined && pins.mode !== "mixed" ? 1 + new Random(seed, "faulty replicas").below(most) : most;
   return { ...pins, f, replicas: stakes.length, changes, began: "now" };
 }
 
 function planOfMode(seed: number, { like, ...given }: Pins): Plan {
   const own = simProtocolNamed(given.protocol ?? DEFAULT_PROTOCOL).pins?.(new Random(seed, "options of the protocol"), given);
   const pinned = { ...own, ...given };
-  const alike = like === undefined ? pinned : optionsLike(seed, like, pinned);
+  const alike = like === undefined || pinned.mode === "mixed" ? pinned : optionsLike(seed, like, pinned);
   const pins = alike.size === "small" ? smallPins(seed, alike) : alike;
   const { mode, rounds, f, protocol } = drawOptions(seed, pins);
   const { planByRounds } = simProtocolNamed(protocol);
@@ -43,6 +49,8 @@ function planOfMode(seed: number, { like, ...given }: Pins): Plan {
   switch (mode) {
     case "random":
       return randomPlan(seed, pins);
+    case "mixed":
+      return mixedPlan(seed, pins);
     case "twins":
       if (pins.stakes !== undefined)
         throw new RangeError("mode=twins has no stakes; for twins with stakes, use: bft sim explore");

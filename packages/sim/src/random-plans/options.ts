@@ -3,6 +3,7 @@ import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { Random } from "../base/random.js";
 import { CLIENT_EXCESSES } from "../lies/clients.js";
 import { EXCESS_NAMES } from "../lies/excess.js";
+import { hasPast } from "../plan/features.js";
 import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "../plan/option-list.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 
@@ -111,12 +112,6 @@ const SCENES: Readonly<Record<SceneName, (random: Random, pins: Pins) => Pins>> 
     return { ...common, ...sizes, liars: 1, behaviour };
   },
 };
-
-/** No earlier release has created a cluster for a module with a table, or for a protocol with links. */
-function hasPast(protocol: string): boolean {
-  if (protocolNamed(protocol).hasLinks) return false;
-  return !isOfUser(protocol) || (protocolNamed(protocol).plain?.table ?? null) === null;
-}
 
 /** A scene chooses the liars and the cluster size. So no scene is drawn if the user pins those. */
 function drawScene(seed: number, pins: Pins) {

@@ -9,6 +9,7 @@ import {
   reconfigurationCodec,
   stakeOf,
   stakesField,
+  totalStake,
   truthy,
   without,
 } from "@bft/core";
@@ -63,7 +64,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
     ...work,
     ...hiccups(draft, work),
     ...faults,
-    ...ordersOf(draft),
+    ...(draft.changes > 0 ? codeOrders(draft) : []),
     ...revocations(draft),
     ...backups(draft),
   ].filter(canHappen);
@@ -129,7 +130,8 @@ function healOf(draft: Draft): Heal {
   // Wiped replicas outside the core never join again, so they stay faulty.
   // A trial may wipe another one only if f allows that.
   const mayWipe = (id: number) => stakeOf(system, [id, ...without(faulty, ...core)]) <= system.faults;
-  const spare = core.filter((id) => stakeOf(system, without(core, id)) >= system.quorum);
+  const needed = draft.mode === "mixed" ? totalStake(system) - system.faults : system.quorum;
+  const spare = core.filter((id) => stakeOf(system, without(core, id)) >= needed);
   const trials: Trial[] = [];
   let replica: number | null = null;
   // A trial takes out one replica of the core for a while. So the rest of the core must still be a quorum.
@@ -365,10 +367,10 @@ function hiccups(draft: Draft, work: readonly Action[]): Action[] {
  * The operator orders two changes of the service's code, which can fail (world/clusters.ts).
  * Clients also replay some of these orders.
  */
-function ordersOf({ seed, changes, clients, trouble }: Draft): readonly Action[] {
+export function codeOrders({ seed, clients, trouble }: Pick<Draft, "seed" | "clients" | "trouble">): readonly Action[] {
   const random = new Random(seed, "orders");
   const orders = [0, 1].flatMap((before) => codeOperations(before, "", "", () => signatureFor(0)));
-  const submitted = changes === 0 ? [] : [...orders, ...orders.map(() => random.pick(orders))];
+  const submitted = [...orders, ...orders.map(() => random.pick(orders))];
   const times = ascending(submitted.map(() => random.below(trouble)));
   return submitted.flatMap((operation, i) => at(times[i] ?? 0, ask(random.below(clients), operation)));
 }

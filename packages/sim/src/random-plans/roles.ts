@@ -87,6 +87,11 @@ function coreOf(random: Random, draft: Omit<Draft, "core">): Ids {
   if (liars > f) return [];
   // If the members change, every correct member of the last cluster must finish.
   if (changes > 0 || scene !== "none" || hiccups > 0 || (trials > 0 && !isOfUser(protocol))) return correct;
+  if (draft.mode === "mixed") {
+    // As many replicas stop for good as f allows beside the other faults.
+    const room = random.chance(0.75) ? system.faults - stakeOf(system, draft.faulty) : 0;
+    return without(correct, ...sampleWithin(random, system, without(correct, ...wiped), room));
+  }
   // A user's own protocol has no rule that lets a replica vote again after it lost its disk.
   const firm = without(correct, ...wiped);
   if (random.chance(0.5)) return isOfUser(protocol) ? firm : correct;

@@ -1,7 +1,7 @@
 import { idList, quoted, truthy } from "@bft/core";
 import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "../base/faults.js";
 import { actionsOfFault } from "../plan/actions.js";
-import { type Heal, MISLAID, MOMENTS, PARTS, type Trial, type UntimedAction } from "../plan/plan.js";
+import { type Heal, MILESTONES, MISLAID, MOMENTS, PARTS, STRIKE_FAULTS, type Trial, type UntimedAction } from "../plan/plan.js";
 import { readIds, readNumber, readOperations, readWhole, Unreadable } from "./text.js";
 import { readSentWording, readWording, SENT_WORDING, WORDING, writeSentWording, writeWording } from "./wording.js";
 
@@ -15,6 +15,7 @@ const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, strin
   resume: "resume {replica}",
   wipe: "wipe {replica}",
   ambush: "kill at the next {moment} after {changes} changes, {records} records torn, for {ms} ms",
+  strike: "at the next {milestone}, {fault} {victim} for {ms} ms",
   damage: "damage the {part} of {replica}",
   install: "install {replica}",
   mislay: "mislay the {file} of {replica}",
@@ -74,6 +75,13 @@ const FIELDS: Readonly<Record<string, Field>> = {
   ...{ from: ids, to: ids, replicas: ids, accomplices: ids },
   ...{ ms: time, inputMs: time, behaviour: word, message: word },
   ...{ moment: oneOf(MOMENTS), part: oneOf(PARTS), file: oneOf(MISLAID) },
+  ...{ milestone: oneOf(MILESTONES), fault: oneOf(STRIKE_FAULTS) },
+  victim: {
+    name: "replica",
+    pattern: /\d+|the first replica/,
+    read: (text) => (text === "the first replica" ? undefined : Number(text)),
+    write: (id?: number) => `${id ?? "the first replica"}`,
+  },
   faults: field(/\d/, Number),
   seq: field(/\d{1,9}/, Number),
   ...{ height: whole, attempt: whole, late: { ...optional(/(?: for \d{1,9} ms)?/, (ms) => ` for ${ms} ms`), name: "ms" } },

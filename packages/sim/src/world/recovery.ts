@@ -19,6 +19,7 @@ export function recover(world: World): void {
   if (plan.heal.core.length === 0) return world.end();
   const running = [...firstCoreOf(world), ...lyingReplicas(plan), ...deaf];
   world.ambushes.length = 0;
+  world.strikes.clear();
   network.heal();
   world.gates.heal();
   for (const { process } of [...replicas, ...clients]) network.cut([process], deaf);

@@ -20,13 +20,15 @@ import { asReceived, type MacRule, simPorts } from "../base/keys.js";
 import { Random } from "../base/random.js";
 import type { Violation } from "../checkers/checker.js";
 import { falseCopy } from "../lies/false-copy.js";
-import { type Action, type Change, type Delivery, forgetful, type Plan, type Telling, type UntimedAction } from "../plan/plan.js";
+import { kill, powerCut, restart } from "../plan/actions.js";
+import { type Action, type Change, type Delivery, forgetful, type Plan, type Strike, type Telling, type UntimedAction } from "../plan/plan.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
 import type { Environment, Sender, Step } from "./environment.js";
 import { Gates } from "./gates.js";
 import { type Breach, frameBytesOf, kindOf, limitsBetween } from "./limits.js";
+import { Milestones } from "./milestones.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
 import { Scheduler } from "./scheduler.js";
 import { ScriptedMessages } from "./script/messages.js";
@@ -81,6 +83,9 @@ export class World implements Environment {
   /** New replicas that `#recruit` will start in a moment. Until then, no action can start them. */
   readonly #expected = new Set<SimMember>();
   readonly ambushes: Extract<UntimedAction, { kind: "ambush" }>[] = [];
+  /** The strikes that wait for their milestones. */
+  readonly strikes = new Set<Strike>();
+  readonly milestones: Milestones;
   #hasBegun = false;
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */
@@ -89,6 +94,7 @@ export class World implements Environment {
     this.protocol = simProtocolNamed(plan.protocol);
     this.protocol.begin?.(plan, () => this.scheduler.now);
     this.detail = detail;
+    this.milestones = new Milestones(plan.settings.began !== undefined);
     this.gates = new Gates(plan.actions);
     this.hasChanges = plan.actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink");
     this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
@@ -208,6 +214,8 @@ export class World implements Environment {
           `the next replica with "${untimed.moment}" will crash for ${untimed.ms} ms, after ${untimed.changes} more changes to its disk`,
         );
         return void this.ambushes.push(untimed);
+      case "strike":
+        return void this.strikes.add(untimed);
       case "wipe":
         say(`${name} loses its disk`);
         return replica?.wipe();
@@ -301,7 +309,12 @@ export class World implements Environment {
     if (untimed === null) return;
     this.#onEvent({ at: Math.round(this.scheduler.now * 1_000) / 1_000, ...untimed });
     if (untimed.kind === "crashed") this.link(untimed.replica, false);
-    if (untimed.kind !== "executed" || this.replicas[untimed.replica]?.isLying !== false) return;
+    if (!("seq" in untimed && "replica" in untimed) || this.replicas[untimed.replica]?.isLying !== false) return;
+    const milestones = this.milestones.firstIn(untimed, () => this.replicas[untimed.replica]?.status() ?? null);
+    // The replica ends its step first.
+    for (const strike of this.strikes)
+      if (milestones.includes(strike.milestone)) this.scheduler.after(0, () => this.#strike(strike, untimed.replica));
+    if (untimed.kind !== "executed") return;
     this.executed = Math.max(this.executed, untimed.seq);
     const { replica, seq } = untimed;
     const ms = this.network.isolations.get(seq);
@@ -309,6 +322,19 @@ export class World implements Environment {
     this.network.isolations.delete(seq);
     this.network.isolate(replica, ms);
     this.#tellFault(`replica ${replica}, the first to execute ${seq}, is isolated for ${ms} ms`, { isolated: replica });
+  }
+
+  #strike(strike: Strike, first: number): void {
+    const { milestone, fault, replica = first, ms } = strike;
+    if (!this.strikes.delete(strike)) return;
+    if (fault === "isolate") {
+      this.network.isolate(replica, ms);
+      return this.#tellFault(`replica ${replica} is isolated for ${ms} ms, just after the ${milestone} at replica ${first}`);
+    }
+    if (fault === "wipe") this.carryOut({ kind: "wipe", replica });
+    else this.carryOut(fault === "kill" ? kill(replica) : powerCut(replica, 0, Number.MAX_SAFE_INTEGER));
+    // At the end of the faults, `recover` decides which replicas run.
+    if (this.scheduler.now + ms < this.plan.heal.at) this.scheduler.after(ms, () => this.carryOut(restart(replica)));
   }
 
   #deliverSent(delivery: Delivery): void {
@@ -428,7 +454,9 @@ export class World implements Environment {
     const liars = ended.members.filter(({ isLying, up }) => isLying && up);
     const liar = liars.length > 0 && random.chance(COPIES_FROM_LIARS) ? random.pick(liars) : null;
     // Replicas that are down might have lost their disks. They count as faulty, like those that will lose them.
-    const later = forgetful({ actions: this.plan.actions.filter(({ at }) => at >= this.scheduler.now) });
+    const later = forgetful({
+      actions: this.plan.actions.filter(({ at, kind }) => at >= this.scheduler.now || kind === "strike"),
+    });
     const now = ended.members.filter((each) => each.isLying || each.status()?.abstaining !== null);
     let faulty = distinct([...now.map(({ id }) => id), ...later]).length;
     return this.clusters.after(ended, succeeded, (id, cluster) => {

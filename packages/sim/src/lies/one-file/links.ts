@@ -1,11 +1,14 @@
-import { encodeWire, isObject, type Link, range, stakeOf } from "@bft/core";
-import { inGroup, type Liar, type Lie } from "../lie.js";
+import { encodeWire, isObject, type Link, range, stakeOf, type DagBlock, stakeOfOne, without } from "@bft/core";
+import { inGroup, type Liar, type Lie, type Behaviour } from "../lie.js";
 import { colluding } from "./collude.js";
-import { type Deceit, fieldsWith, isHash, type Said, say, sayTo, withFields } from "./said.js";
+import { type Deceit, fieldsWith, isHash, type Said, say, sayTo, withFields, batchOf } from "./said.js";
 import { Speaker } from "./speaker.js";
 
 /** How many false blocks come with each true one. */
 const COPIES = 3;
+
+/** A replica without a block in so many rounds is probably down. */
+const ACTIVE_ROUNDS = 3;
 
 const isLinks = (value: unknown) => Array.isArray(value) && value.some((item) => isObject(item) && isHash(item["id"]));
 
@@ -47,6 +50,34 @@ function rivalBlocks(liar: Liar): Deceit {
   };
 }
 
+/**
+ * Keeps the liar's turns as a leader undecided: too few vote for one block to commit it, and too many to skip it.
+ * Its other blocks are true, so that the correct replicas go on taking them, and waiting for it.
+ */
+function splitVotes(liar: Liar): Behaviour {
+  const { config, context, others } = liar;
+  const correct = without(others, ...context.accomplices).toSorted((a, b) => stakeOfOne(config, b) - stakeOfOne(config, a));
+  const lastRounds = new Map<number, number>();
+  /** The liar's blocks of this step, in the order in which it sends them. */
+  let made: DagBlock[] = [];
+  const saying = Speaker.of(liar).saying((truth) => {
+    const block = batchOf(truth) === null ? undefined : made.shift();
+    const rival = relinked(truth, (links) => links.toReversed());
+    if (block?.isLeader !== true || rival === null) return null;
+    const voters = correct.filter((id) => (lastRounds.get(id) ?? 0) >= block.round - ACTIVE_ROUNDS);
+    return sayTo(
+      voters.filter((_, index) => index % 2 === 1),
+      rival,
+    );
+  });
+  return (input, honest) => {
+    const added = honest.filter((effect) => effect.kind === "block-added");
+    for (const { author, round } of added) lastRounds.set(author, round);
+    made = added.filter(({ author }) => author === config.self);
+    return saying(input, honest);
+  };
+}
+
 function reorderedFields({ halves }: Liar): Deceit {
   return (truth, toAll) => (toAll ? sayTo(halves[1], Object.fromEntries(Object.entries(truth).reverse()) as Said) : null);
 }
@@ -63,6 +94,11 @@ const LINK_LIES: readonly Lie[] = inGroup("blocks and links", {
     summary: "makes several blocks for each round, with different links and requests, and sends them in different orders",
     holds: "a replica takes a second block only from another replica, and executes at most one of each author and round",
     create: telling(rivalBlocks),
+  },
+  "split-votes": {
+    summary: "as a leader, sends two blocks that each get half of the votes; its other blocks are true",
+    holds: "a later leader that is correct decides about the liar's round",
+    create: splitVotes,
   },
   "reordered-fields": {
     summary: "sends some replicas its blocks with the fields in another order",

@@ -1,0 +1,182 @@
+import { faultyStake, groupBy, mostFaulty, range, truthy, without } from "@bft/core";
+import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
+import { Random } from "../base/random.js";
+import { at, HEAL_LINKS, part, killAll } from "../plan/actions.js";
+import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.js";
+import type { Pins } from "../plan/option-list.js";
+import { type Action, forgetful, lyingReplicas, type Milestone, type Plan, type Strike } from "../plan/plan.js";
+import { drawStakes } from "../plan/stakes.js";
+import { simProtocolNamed } from "../protocols/registry.js";
+import { CALM } from "./options.js";
+import { codeOrders, randomPlan } from "./random-plan.js";
+
+const CHANCES = {
+  /** That a plan is a `standoff`. Those cost a tenth of the others, and have many positions to try. */
+  standoff: 0.8,
+  /** That a standoff has stakes, with which the positions of the faulty replicas matter most. */
+  stakes: 0.9,
+  /** That a plan has a feature. Each plan draws one of these, so that some have few features, and some nearly all. */
+  feature: [0.3, 0.5, 0.7],
+  /** That links fail as in other random plans. Good links let a run get through more changes. */
+  badLinks: 0.25,
+  /** That a fault waits for a milestone that the plan's features can cause. */
+  strike: 0.6,
+  /** That the first replica's last messages are lost with it, so that it stays the only one beyond the milestone. */
+  alone: 0.7,
+};
+
+const MILESTONES_OF: Readonly<Partial<Record<Feature, readonly Milestone[]>>> = {
+  "a lost disk": ["epoch"],
+  "changed members": ["end of a cluster", "start of a cluster"],
+  "new code": ["change of code"],
+  "an upgrade": ["epoch", "change of rules"],
+  "a state transfer": ["state transfer", "checkpoint"],
+};
+
+/** Programs, and protocols without certificates, have no epochs. */
+export function canMix(protocol = DEFAULT_PROTOCOL): boolean {
+  return !isOfUser(protocol) || protocolNamed(protocol).usesRuntime === true;
+}
+
+/**
+ * A short plan with several `FEATURES` at once, and with faults at the moments when a change takes effect.
+ * @throws RangeError if the pinned options are incompatible
+ */
+export function mixedPlan(seed: number, pins: Pins): Plan {
+  if (!canMix(pins.protocol))
+    throw new RangeError(`mode=mixed supports only built-in protocols and those with certificates, and not ${pins.protocol}`);
+  const random = new Random(seed, "mixed");
+  const { acceptsStakes } = protocolNamed(pins.protocol ?? DEFAULT_PROTOCOL);
+  if (acceptsStakes === true && random.chance(CHANCES.standoff)) return standoff(random, seed, pins);
+  const features = drawFeatures(random, pins);
+  const plan = randomPlan(seed, { ...optionsFor(random, features, pins), ...pins, mode: "mixed" });
+  const orders = { seed, clients: plan.clients, trouble: plan.heal.at };
+  const actions = [
+    ...plan.actions,
+    // A plan in which the members change has these orders already.
+    ...(features.includes("new code") && !features.includes("changed members") ? codeOrders(orders) : []),
+    ...(features.includes("a state transfer") ? absence(random, plan) : []),
+    ...(pins["keep-up"] === true ? [] : strikes(random, plan, features)),
+  ];
+  return { ...plan, actions: actions.toSorted((a, b) => a.at - b.at) };
+}
+
+/** Nothing changes: from the start, some replicas lie and others are down, in any positions, and as many as f allows. */
+function standoff(random: Random, seed: number, pins: Pins): Plan {
+  const hasStakes = pins.stakes !== undefined || (mayDrawStakes(pins) && random.chance(CHANCES.stakes));
+  const features = truthy<Feature>(["lies", hasStakes && "stakes", random.chance(0.5) && "more replicas"]);
+  const options = optionsFor(random, features, pins);
+  const lies = { liars: options.liars ?? 0, behaviour: lieOfAnyGroup(random, pins.protocol ?? DEFAULT_PROTOCOL) };
+  const brief = { clients: 1, requests: 2, window: 1, trouble: 100, "delay-ms": 2, checkpoint: 32 };
+  const plan = randomPlan(seed, { ...options, ...CALM, ...lies, ...brief, ...pins, mode: "mixed" });
+  const down = plan.heal.core.length === 0 ? [] : without(range(plan.replicas), ...plan.heal.core, ...lyingReplicas(plan));
+  return { ...plan, actions: [...at(0, killAll(down)), ...plan.actions] };
+}
+
+function mayDrawStakes({ f, replicas, began, liars = 0, changes = 0 }: Pins): boolean {
+  return f === undefined && replicas === undefined && began !== "earlier" && liars <= 1 && changes === 0;
+}
+
+/** In random order, so that neither of two features that exclude each other is favoured. */
+function drawFeatures(random: Random, pins: Pins): readonly Feature[] {
+  const { protocol = DEFAULT_PROTOCOL, changes = 0 } = pins;
+  const features = truthy<Feature>([pins.stakes !== undefined && "stakes", changes > 0 && "changed members"]);
+  const excluded = truthy<Feature>([
+    !mayDrawStakes(pins) && "stakes",
+    pins.crashes === 0 && "kills",
+    pins["power-cuts"] === 0 && "power failures",
+    pins.changes === 0 && "changed members",
+    (pins.cuts === 0 || pins["keep-up"] === true) && "a state transfer",
+    // Lost disks, changed members and upgrades begin epochs.
+    "a new epoch",
+  ]);
+  const chance = random.pick(CHANCES.feature);
+  for (const feature of random.sample(without(FEATURES, ...features, ...excluded), FEATURES.length))
+    if (random.chance(chance) && canCombine(protocol, [...features, feature])) features.push(feature);
+  return features;
+}
+
+function optionsFor(random: Random, features: readonly Feature[], pins: Pins): Pins {
+  const { protocol = DEFAULT_PROTOCOL } = pins;
+  const has = (feature: Feature) => features.includes(feature);
+  const upTo = (most: number, feature: Feature) => (has(feature) ? 1 + random.below(most) : 0);
+  const size = drawSize(random, features, pins);
+  const { toleratesLies } = protocolNamed(protocol);
+  // Liars and lost disks share f.
+  const liarsMax = has("a lost disk") && (size.f > 1 || random.chance(0.5)) ? size.f - 1 : size.f;
+  const liars = toleratesLies ? Math.min(liarsMax, upTo(size.f, "lies")) : 0;
+  const lyingClients = has("lies") && !toleratesLies && pins.service === undefined ? 1 : 0;
+  return {
+    ...(random.chance(CHANCES.badLinks) ? { ambushes: 0, mishaps: 0 } : CALM),
+    ...size,
+    scene: "none",
+    clients: 2 + lyingClients,
+    requests: has("a state transfer") ? 16 : 8,
+    bursts: 0,
+    trouble: 3_000,
+    "delay-ms": random.pick([2, 10, 30]),
+    "timeout-ms": random.pick([200, 1_000]),
+    healed: "few",
+    checkpoint: random.pick(has("a state transfer") ? [1, 2] : [2, 4, 32]),
+    auth: has("MACs") ? "macs" : "signatures",
+    reads: has("fast reads") ? "fast" : "ordered",
+    began: has("an upgrade") && !has("stakes") && hasPast(protocol) ? "earlier" : "now",
+    liars,
+    ...(liars > 0 && random.chance(0.5) && { behaviour: lieOfAnyGroup(random, protocol) }),
+    "lying-clients": lyingClients,
+    crashes: upTo(2, "kills"),
+    "power-cuts": upTo(1, "power failures"),
+    wipes: upTo(2, "a lost disk"),
+    changes: upTo(2, "changed members"),
+    trials: has("kills") ? random.below(2) : 0,
+  };
+}
+
+/** `f` counts replicas, even with stakes. */
+function drawSize(random: Random, features: readonly Feature[], pins: Pins): Pins & { readonly f: number } {
+  const { replicasFor } = protocolNamed(pins.protocol ?? DEFAULT_PROTOCOL);
+  const isLarge = features.includes("more replicas");
+  if (features.includes("stakes")) {
+    const stakes = pins.stakes ?? drawStakes(random, isLarge ? 5 + random.below(4) : 4);
+    return { stakes, replicas: stakes.length, f: mostFaulty({ stakes, faults: faultyStake(stakes) }) };
+  }
+  const f = pins.f ?? (isLarge && pins.replicas === undefined ? random.pick([1, 2]) : 1);
+  const spare = isLarge && f === 1 ? random.pick([1, 2]) : 0;
+  return { f, replicas: replicasFor(f) + spare };
+}
+
+/** Each group of lies is as likely as another. Otherwise, the few that only this kind of protocol has would be rare. */
+function lieOfAnyGroup(random: Random, protocol: string): string {
+  const usual = simProtocolNamed(protocol).lies.filter(({ occasion }) => occasion.share === null);
+  return random.pick(random.pick([...groupBy(usual, ({ group }) => group).values()])).name;
+}
+
+/** A correct replica is cut off for so long that the others discard the batches that it has missed. */
+function absence(random: Random, plan: Plan): readonly Action[] {
+  const all = range(plan.replicas);
+  const away = random.sample(without(all, ...lyingReplicas(plan)), 1);
+  const since = random.below(plan.heal.at / 4);
+  return [...at(since, part(away, without(all, ...away))), ...at(since + Math.floor(plan.heal.at / 2), HEAL_LINKS)];
+}
+
+function strikes(random: Random, plan: Plan, features: readonly Feature[]): readonly Action[] {
+  const all = range(plan.replicas);
+  const stops = truthy<Strike["fault"]>([
+    features.includes("kills") && "kill",
+    features.includes("power failures") && "power-cut",
+  ]);
+  const choices: readonly (readonly Pick<Strike, "fault" | "replica">[])[] = [
+    [],
+    ...stops.map((fault) => [{ fault }]),
+    ...stops.map((fault) => [{ fault, replica: random.pick(all) }]),
+    ...stops.map((fault) => all.map((replica) => ({ fault, replica }))),
+    // Only a replica that counts as faulty anyway can lose its disk.
+    ...random.sample(forgetful(plan), 1).map((replica) => [{ fault: "wipe", replica } as const]),
+  ];
+  const milestones = features.flatMap((feature) => MILESTONES_OF[feature] ?? []).filter(() => random.chance(CHANCES.strike));
+  return milestones.flatMap((milestone) => {
+    const faults = [...(random.chance(CHANCES.alone) ? [{ fault: "isolate" } as const] : []), ...random.pick(choices)];
+    const when = { at: random.pick([0, 0, random.below(plan.heal.at)]), milestone, ms: random.pick([50, 300, 1_500]) };
+    return faults.map((fault): Action => ({ kind: "strike", ...when, ...fault }));
+  });
+}
