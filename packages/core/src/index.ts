@@ -2,6 +2,7 @@ export * from "./base/bytes.js";
 export * from "./base/collections.js";
 export * from "./base/ids.js";
 export * from "./base/invariant.js";
+export * from "./base/leaders.js";
 export * from "./base/messages.js";
 export { nearest } from "./base/nearest.js";
 export * from "./base/quorum.js";

@@ -33,7 +33,7 @@ for (const protocol of ["bullshark", "mysticeti"])
       expect(loaded).to.include.members([0, 1, 2, 3]).and.have.length(stats.answered);
     });
 
-    for (const behaviour of ["dangling-links", "rival-blocks", "reordered-fields", "collude", "silent"])
+    for (const behaviour of ["dangling-links", "rival-blocks", "split-votes", "reordered-fields", "collude", "silent"])
       it(`answers all clients despite the lie ${behaviour} @long`, () => {
         const { stats } = run({ liars: 1, behaviour });
         expect(Math.min(stats.lies, stats.answered)).to.be.at.least(8);

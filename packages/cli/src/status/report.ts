@@ -1,19 +1,11 @@
+import { strandedLines, upgradeLines } from "./upgrade.js";
 import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { dirFlag, type ReplicaLink } from "@bft/replica";
+import type { ReplicaLink } from "@bft/replica";
 import { absenceDetail } from "../cluster/model/absence.js";
 import { isDag } from "../cluster/model/dag.js";
 import { linksByFault, ONLY_OPERATOR } from "../cluster/model/links.js";
-import {
-  type ClusterModel,
-  currentPrimary,
-  currentView,
-  isHonest,
-  LOST_DISK,
-  lastExecutedBy,
-  type Observation,
-  stateOf,
-} from "../cluster/model/model.js";
+import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "../cluster/model/model.js";
 import { toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
 import { heldBy, sizeText, stakeNote } from "../cluster/stakes.js";
 import { authWarning } from "../cluster/unauthenticated.js";
@@ -41,7 +33,8 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
     ...tableLines(replicaColumns(model, width, false), replicas),
     ...replicas.flatMap(faultyLinkLines),
     ...replicas.flatMap((replica) => notesAbout(replica, model)),
-    ...upgradeLines(model),
+    ...upgradeLines(model, verdict),
+    ...strandedLines(model),
     [span(servesText(verdict, stakeNote(facts, heldBy(facts, answering))), toneOf(verdict))],
   ];
 }
@@ -50,24 +43,6 @@ function servesText({ kind, serves, up, of, quorum, headline, why }: Verdict, st
   if (serves) return `serves: ${up} of ${of} up${stake}, quorum ${quorum}${why === null ? "" : ` (${why})`}`;
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
   return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed("; ", why)}`;
-}
-
-/** Nobody can tell a replica that awaits its upgrade from a liar that never announces one. */
-function upgradeLines({ replicas, facts }: ClusterModel): readonly Line[] {
-  const reporters = replicas.filter(isHonest);
-  const [latest] = reporters.toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
-  const ids = latest?.status.machine.notUpgraded ?? [];
-  if (ids.length === 0) return [];
-  const named = replicasNamed(ids.map((id) => ({ id })));
-  const [has, them] = ids.length === 1 ? ["has", "it"] : ["have", "them"];
-  const replace =
-    ids.length > facts.faults
-      ? ""
-      : `, or replace ${ids.length === 1 ? "it" : "each"}: bft replace ${ids[0]}${dirFlag(facts.dir)}`;
-  return [
-    [span(`${named} ${has} not announced an upgrade, so the rules of an earlier release still hold`, "warn")],
-    [span(`if that lasts, restart ${them} with this release${replace}`, "dim")],
-  ];
 }
 
 /** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages cut off)`. */

@@ -104,6 +104,36 @@ describe("the output of bft status", () => {
     ]);
   });
 
+  it("offers a backup instead of bft replace if such a cluster has stakes", () => {
+    const waiting = seen(allUp(1, (id, n) => status(id, n, { machine: { notUpgraded: [2] } })));
+    const facts = { ...waiting.facts, stakes: [4, 3, 2, 1], faults: 3, quorum: 7 };
+    expect(
+      statusLines({ ...waiting, facts }, 100)
+        .map(lineText)
+        .slice(-3, -1),
+    ).to.deep.equal([
+      "replica 2 has not announced an upgrade, so leaders don't follow stake yet",
+      "if that lasts, run all replicas with this release and without lies, or save the data for a new cluster: bft backup rescued.backup",
+    ]);
+  });
+
+  it("names the command that saves the data if too few replicas have reached an epoch", () => {
+    const textIf = (ahead: number[]) => {
+      const machineOf = (id: number) =>
+        ahead.includes(id)
+          ? { view: 1_000_000, lastExecuted: 5 }
+          : { lastExecuted: 4, abstaining: id === 3 ? { until: null } : null };
+      const split = seen(allUp(1, (id, n) => status(id, n, { machine: machineOf(id) })));
+      return statusLines({ ...split, facts: { ...split.facts, protocol: "mysticeti" } }, 100)
+        .map(lineText)
+        .join("\n");
+    };
+    expect(textIf([1]))
+      .to.contain("only replica 1 has begun epoch 1")
+      .and.contain("bft backup rescued.backup --from 1");
+    for (const ahead of [[], [0, 1], [3]]) expect(textIf(ahead)).not.to.contain("bft backup");
+  });
+
   it("says whether the cluster can serve requests", () => {
     expect(statusLines(seen(allUp()), 100).map(lineText).at(-1)).to.equal("serves: 4 of 4 up, quorum 3");
     expect(

@@ -1,7 +1,7 @@
-import { type AnyBlock, Dag, type Digest, NOTHING_SAVED, range } from "@bft/core";
+import { type AnyBlock, Dag, type Digest, NOTHING_SAVED, range, faultyStake, without } from "@bft/core";
 import { expect } from "chai";
 import type { LinkMessage } from "../../src/runtime/one-file/links/messages.js";
-import { Drawn, FULL, give, passedOn, verdictsOf } from "../support/dag.js";
+import { Drawn, FULL, give, passedOn, verdictsOf, madeBy } from "../support/dag.js";
 import { batchNamed, batchOf, requestOf } from "../support/forge.js";
 import { OneFileReplica, reasonsIn, signedBy } from "../support/hosted.js";
 import { effectsIn, messagesIn } from "../support/lone-replica.js";
@@ -38,6 +38,41 @@ describe("what liars can't do with links", () => {
     const effects = second.deliver(...answers.map((each) => signedBy(3, each)));
     expect([reasonsIn(effects), effectsIn(effects, "block-added").length]).to.deep.equal([[], 2]);
   });
+
+  it("fill the room for rivals, so that a replica refuses one that it needs", () => {
+    const stakes = [1, 1_000, 1_000, 1_000, 1, 1, 1, 1, 1];
+    const config = { replicas: stakes.length, faults: faultyStake(stakes), stakes };
+    const { machine } = new OneFileReplica("mysticeti", 3, { ...NOTHING_SAVED, lost: true }, config);
+    const routesOf = (ids: number[]): number[][] => [
+      [],
+      ...ids.flatMap((id) => routesOf(without(ids, id)).map((rest) => [id, ...rest])),
+    ];
+    const room = 16 * stakes.length;
+    const flood = routesOf([4, 5, 6, 7, 8])
+      .slice(0, room)
+      .map((route, nth) => passedOn(4 + (nth % 5), rival(nth), route));
+    expect(effectsIn(machine.deliver(...flood), "block-added")).to.have.length(room);
+
+    const needed = rival(room);
+    expect(reasonsIn(machine.deliver(passedOn(1, needed)))).to.deep.equal(["rival-block"]);
+    machine.deliver(signedBy(1, { kind: "have-blocks", links: [{ ...needed.link, id: needed.id as Digest }] }));
+    expect(reasonsIn(machine.deliver(passedOn(2, needed)))).to.deep.equal(["rival-block"]);
+    expect(effectsIn(machine.deliver(passedOn(1, needed)), "block-added")).to.have.length(1);
+  });
+
+  for (const protocol of ["mysticeti", "bullshark"] as const)
+    it(`make an idle replica of ${protocol} begin a round at once`, () => {
+      const after = (batch = batchOf()) => {
+        const { machine } = new OneFileReplica(protocol, 3);
+        give(machine, new Drawn(protocol, []).block(0, 1, [], batch));
+        return machine;
+      };
+      const idle = after();
+      expect(madeBy(idle)).to.have.length(0);
+      idle.fire("pace");
+      expect(madeBy(idle)).to.have.length(1);
+      expect(madeBy(after(batchNamed("work")))).to.have.length(1);
+    });
 
   it("forge, shorten, reuse or prolong a route", () => {
     const { message } = passedOn(1, rival(0), [4, 5]);

@@ -17,6 +17,7 @@ import {
   type SeqNum,
   stakesField,
   toHex,
+  areUneven,
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, isProtocol, protocolNamed } from "@bft/core/protocols";
 import {
@@ -53,6 +54,8 @@ export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WI
 
 /** The rules of execution with which a new cluster begins. */
 export const RULES = 2;
+/** The same, and leaders follow stake. Only clusters with uneven stakes need this number, which release 0.6.0 refuses. */
+export const RULES_WITH_STAKES = 3;
 
 /** Refuses unknown settings, which are usually misspelt. `bft up` would otherwise drop them silently. */
 function settings<Entries extends v.ObjectEntries>(entries: Entries) {
@@ -115,7 +118,7 @@ const clusterConfigSchema = settings({
    * replicas have them (core/src/runtime/earlier-releases/upgrade.ts). Earlier releases refuse a cluster with this
    * setting.
    */
-  rules: v.optional(v.literal(RULES)),
+  rules: v.optional(v.picklist([RULES, RULES_WITH_STAKES])),
   /** With `fast`, reads aren't ordered, but reads and writes both need a quorum of matching answers. */
   reads: v.picklist(["ordered", "fast"]),
   /**
@@ -340,6 +343,7 @@ export function rulesForClients(config: ClusterConfig): ClientRules {
 
 export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaConfig {
   const { replicas, faults, clients, timeouts, limits, start, auth } = cluster;
+  const beganByHead = areUneven(cluster.stakes) && cluster.rules !== RULES_WITH_STAKES;
   return {
     self: replicaId(self),
     replicas: replicas.length,
@@ -351,6 +355,8 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     ...limits,
     ...(auth === "macs" && { macs: true }),
     ...(cluster.rules === undefined && { beganEarlier: true }),
+    // The cluster's copy of a module chooses its own leaders, so it gains nothing from a change.
+    ...(beganByHead && { beganByHead, keepsEarlierRules: isCustomModule(cluster.protocol) }),
     ...(start && { start: { seq: start.seq as SeqNum, stateDigest: start.stateDigest as Digest } }),
   };
 }

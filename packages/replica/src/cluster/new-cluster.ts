@@ -13,6 +13,7 @@ import {
   toHex,
   unknownFields,
   windowOf,
+  areUneven,
 } from "@bft/core";
 import { addProtocol, type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
@@ -37,6 +38,7 @@ import {
   whyMessagesDontFit,
   whyNotRead,
   whyStakesDontFit,
+  RULES_WITH_STAKES,
 } from "./config.js";
 import {
   type ClusterChanges,
@@ -193,7 +195,7 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
     faults,
     replicas: replicas.map(({ key, ...replica }) => ({ ...replica, ...publicPart(key) })),
     clients: clientKeys.map(publicPart),
-    rules: RULES,
+    rules: areUneven(settings.stakes) ? RULES_WITH_STAKES : RULES,
     encryption: "none",
     operator: toHex(operator.publicKey),
     metrics: null,

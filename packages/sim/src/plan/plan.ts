@@ -111,8 +111,13 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly operationSteps: number;
   /** With MACs, replies and PBFT's commits are not signed. */
   readonly auth?: "macs";
-  /** An earlier release has created the cluster, and its replicas have just been upgraded. */
+  /**
+   * An earlier release has created the cluster: 0.6.0 if it has stakes, and otherwise 0.4.0.
+   * Its replicas have just been upgraded, except those that wait for an `upgrade` action.
+   */
   readonly began?: "earlier";
+  /** In transcripts of release 0.6.0, leaders take turns by head for the whole run, whatever their stakes. */
+  readonly leaders?: "by-head";
   /** By default, half of the clients want their requests to be executed in order. */
   readonly inOrder?: "never";
   /** The speed of each replica's clock, where 1 is true time. */
@@ -184,6 +189,8 @@ export type UntimedAction = Readonly<
   | { kind: "fire"; replica: number; timer: string }
   /** The liar `replica`, which must behave `on-cue`, asks its program for this lie about its messages of one round. */
   | { kind: "cue"; replica: number; behaviour: string; message: string; height: number; round: number }
+  /** The replica restarts with this release. Until then, it announces no upgrade. */
+  | { kind: "upgrade"; replica: number }
   | Strike
   | Gated
   | Carry

@@ -29,13 +29,12 @@ function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, .
 
 /** Stakes decide the size of the cluster. The seed decides whether its faulty replicas are few or many. */
 function withStakes(seed: number, pins: Pins): Pins {
-  const { stakes, liars, changes = 0, began } = pins;
+  const { stakes, liars, changes = 0 } = pins;
   if (stakes === undefined) return pins;
   if (changes > 0) throw new RangeError("the members of a cluster with stakes cannot change");
-  if (began === "earlier") throw new RangeError("no earlier release has created a cluster with stakes");
   const most = mostFaulty({ stakes, faults: faultyStake(stakes) });
   const f = liars === undefined && pins.mode !== "mixed" ? 1 + new Random(seed, "faulty replicas").below(most) : most;
-  return { ...pins, f, replicas: stakes.length, changes, began: "now" };
+  return { ...(pins.mode !== "mixed" && { began: "now" }), ...pins, f, replicas: stakes.length, changes };
 }
 
 function planOfMode(seed: number, { like, ...given }: Pins): Plan {

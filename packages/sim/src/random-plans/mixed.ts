@@ -56,6 +56,7 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
     // A plan in which the members change has these orders already.
     ...(features.includes("new code") && !features.includes("changed members") ? codeOrders(orders) : []),
     ...(features.includes("a state transfer") ? absence(random, plan) : []),
+    ...(features.includes("an upgrade") ? upgrades(random, plan) : []),
     ...(pins["keep-up"] === true ? [] : strikes(random, plan, features)),
   ];
   return { ...plan, actions: actions.toSorted((a, b) => a.at - b.at) };
@@ -73,8 +74,8 @@ function standoff(random: Random, seed: number, pins: Pins): Plan {
   return { ...plan, actions: [...at(0, killAll(down)), ...plan.actions] };
 }
 
-function mayDrawStakes({ f, replicas, began, liars = 0, changes = 0 }: Pins): boolean {
-  return f === undefined && replicas === undefined && began !== "earlier" && liars <= 1 && changes === 0;
+function mayDrawStakes({ f, replicas, liars = 0, changes = 0 }: Pins): boolean {
+  return f === undefined && replicas === undefined && liars <= 1 && changes === 0;
 }
 
 /** In random order, so that neither of two features that exclude each other is favoured. */
@@ -120,7 +121,7 @@ function optionsFor(random: Random, features: readonly Feature[], pins: Pins): P
     checkpoint: random.pick(has("a state transfer") ? [1, 2] : [2, 4, 32]),
     auth: has("MACs") ? "macs" : "signatures",
     reads: has("fast reads") ? "fast" : "ordered",
-    began: has("an upgrade") && !has("stakes") && hasPast(protocol) ? "earlier" : "now",
+    began: has("an upgrade") && (has("stakes") ? !isOfUser(protocol) : hasPast(protocol)) ? "earlier" : "now",
     liars,
     ...(liars > 0 && random.chance(0.5) && { behaviour: lieOfAnyGroup(random, protocol) }),
     "lying-clients": lyingClients,
@@ -157,6 +158,13 @@ function absence(random: Random, plan: Plan): readonly Action[] {
   const away = random.sample(without(all, ...lyingReplicas(plan)), 1);
   const since = random.below(plan.heal.at / 4);
   return [...at(since, part(away, without(all, ...away))), ...at(since + Math.floor(plan.heal.at / 2), HEAL_LINKS)];
+}
+
+/** Once the cluster has data, its replicas restart with this release: all at once, or each at its own time. */
+function upgrades(random: Random, { replicas, heal }: Plan): readonly Action[] {
+  const anyTime = () => random.below(heal.at / 2);
+  const together = random.chance(0.5) ? anyTime() : null;
+  return range(replicas).map((replica) => ({ at: together ?? anyTime(), kind: "upgrade", replica }));
 }
 
 function strikes(random: Random, plan: Plan, features: readonly Feature[]): readonly Action[] {

@@ -17,6 +17,7 @@ const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, strin
   ambush: "kill at the next {moment} after {changes} changes, {records} records torn, for {ms} ms",
   strike: "at the next {milestone}, {fault} {victim} for {ms} ms",
   damage: "damage the {part} of {replica}",
+  upgrade: "upgrade {replica}",
   install: "install {replica}",
   mislay: "mislay the {file} of {replica}",
   abandon: "abandon the replacement of {replica}",
@@ -151,7 +152,7 @@ export function readUntimedActions(text: string, replicas: number): readonly Unt
   const fault = parseFaultWith(text, IDS_OR_NONE);
   if (fault.ok) return actionsOfFault(fault.value, replicas);
   throw new Unreadable(
-    `${fault.error}; a transcript can also contain: client … submits, client … reads, power-cut, wipe, damage, install, mislay, abandon, restart client, part, clog, lose, at height … hold back, isolate, cut client, slow, deliver, the 1st … takes, liar … tells, fire, replace, grow, shrink, end of faults`,
+    `${fault.error}; a transcript can also contain: client … submits, client … reads, power-cut, wipe, damage, install, upgrade, at the next …, mislay, abandon, restart client, part, clog, lose, at height … hold back, isolate, cut client, slow, deliver, the 1st … takes, liar … tells, fire, replace, grow, shrink, end of faults`,
   );
 }
 

@@ -1,4 +1,4 @@
-import { idList, readStakes } from "@bft/core";
+import { idList, readStakes, areUneven } from "@bft/core";
 import type { Plan } from "../plan/plan.js";
 import { clipped, readIds, readNumber, readWhole, refuse, Unreadable } from "./text.js";
 
@@ -103,6 +103,19 @@ const ofPlan = settingsIn((head) => head);
 const ofSettings = settingsIn((head) => head.settings);
 const ofNetwork = settingsIn((head) => head.network);
 
+const leaderOrders = choice({ "by head": "by-head", "by stake": undefined });
+
+/** Transcripts of release 0.6.0 lack this line. It matters only with uneven stakes. */
+const leaders: Setting = {
+  name: "replica.leaderAt",
+  usual: "by head",
+  write: (head) => leaderOrders.write(areUneven(head.stakes) ? head.settings.leaders : "by-head"),
+  read(head, text) {
+    const order = leaderOrders.read(text, "replica.leaderAt");
+    if (order !== undefined) Object.assign(head.settings, { leaders: order });
+  },
+};
+
 export const SETTINGS: readonly Setting[] = [
   ofPlan("purpose", "purpose", matching(/^.+$/, "one line that says what the scenario shows")),
   ofPlan("seed", "seed", whole),
@@ -112,6 +125,7 @@ export const SETTINGS: readonly Setting[] = [
   ofPlan("f", "faults", whole),
   ofPlan("replicas", "replicas", count(1)),
   ofPlan("stakes", "stakes", stakes, "none"),
+  leaders,
   ofPlan("clients", "clients", count(0)),
   ofPlan("liars", "liars", liars("replica")),
   ofPlan("twins", "twins", ids),

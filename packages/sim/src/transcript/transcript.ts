@@ -1,4 +1,4 @@
-import { faultyStake, type TraceEvent } from "@bft/core";
+import { faultyStake, type TraceEvent, areUneven } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
 import type { Action, Plan, Trial, UntimedAction } from "../plan/plan.js";
 import { drawPlan } from "../random-plans/draw.js";
@@ -171,6 +171,7 @@ function readSettings(lines: Lines): Head {
   }
   const absent = SETTINGS.filter(({ name }) => !numbers.has(name));
   for (const { usual, read } of absent) if (usual !== undefined) read(plan, usual);
+  if (!areUneven(plan.stakes)) Reflect.deleteProperty(plan.settings, "leaders");
   const missing = absent.filter(({ usual }) => usual === undefined).map(({ name }) => name);
   if (missing.length > 0)
     throw new Unreadable(`settings are missing above the script: ${missing.join(", ")}; add a line such as "${missing[0]}: …"`);

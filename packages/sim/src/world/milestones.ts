@@ -1,4 +1,4 @@
-import { type ExecutedRequest, isCodeOperation, type MachineStatus, type UntimedEvent } from "@bft/core";
+import { type ExecutedRequest, isCodeOperation, type UntimedEvent } from "@bft/core";
 import type { Milestone } from "../plan/plan.js";
 
 /** Notices when a change takes effect on the first correct replica. The other replicas are then still before it. */
@@ -13,13 +13,11 @@ export class Milestones {
   }
 
   /** The milestones that a correct replica reaches with this event, before any other one. */
-  firstIn(event: UntimedEvent & { readonly seq: number | null }, status: () => MachineStatus | null): readonly Milestone[] {
+  firstIn(event: UntimedEvent & { readonly seq: number | null }, hasTodaysRules: () => boolean): readonly Milestone[] {
     const milestone = milestoneIn(event);
     if (milestone === null || event.seq === null || event.seq <= (this.reached.get(milestone) ?? -1)) return [];
     this.reached.set(milestone, event.seq);
-    if (milestone !== "epoch" || !this.#isUpgrading) return [milestone];
-    const now = status();
-    if (now === null || now.notUpgraded !== undefined) return [milestone];
+    if (milestone !== "epoch" || !this.#isUpgrading || !hasTodaysRules()) return [milestone];
     this.#isUpgrading = false;
     this.reached.set("change of rules", event.seq);
     return [milestone, "change of rules"];

@@ -25,6 +25,10 @@ export class SimMember extends SimReplica implements Member {
     return super.up || this.#asked !== null;
   }
 
+  get hasTodaysRules(): boolean {
+    return !this.awaitsUpgrade && this.machine !== null && this.machine.inspect().notUpgraded === undefined;
+  }
+
   state(): Snapshot {
     return this.machine === null ? null : inheritedStateOf(this.machine).state.root;
   }

@@ -19,6 +19,7 @@ import {
   withBatchNames,
   withHeard,
   without,
+  areUneven,
 } from "@bft/core";
 import { Random } from "../base/random.js";
 import type { Behaviour } from "../lies/lie.js";
@@ -64,6 +65,8 @@ export abstract class SimReplica {
   lies = 0;
   crashes = 0;
   transfers = 0;
+  /** True while the replica acts like one of the release that has created its cluster. */
+  awaitsUpgrade: boolean;
   cluster: Cluster;
   /** The cluster in which this replica was new. */
   readonly joined: Cluster;
@@ -107,12 +110,13 @@ export abstract class SimReplica {
 
   /** @param disk the disk of the previous replica with this id, if the new replica takes it over */
   constructor(process: number, world: Environment, cluster: Cluster, disk?: SimDisk) {
-    const { replicas, seed, settings, liars, twins } = world.plan;
+    const { replicas, seed, settings, liars, twins, actions } = world.plan;
     this.process = process;
     this.id = (twins[process - replicas] ?? process) as ReplicaId;
     this.principal = replicaPrincipal(this.id);
     this.world = world;
     this.cluster = this.joined = cluster;
+    this.awaitsUpgrade = cluster.number === 0 && actions.some((each) => each.kind === "upgrade" && each.replica === process);
     this.#config = this.#configIn(cluster);
     this.key = cluster.keys[this.id] ?? "";
     this.#saves = new Random(seed, `replica ${process}`);
@@ -187,6 +191,7 @@ export abstract class SimReplica {
       faults,
       ...stakesField(this.world.plan),
       ...(start && { start }),
+      ...(this.awaitsUpgrade && { keepsEarlierRules: true }),
     };
   }
 
@@ -479,7 +484,7 @@ export abstract class SimReplica {
 }
 
 export function settingsOf(
-  { seed, clients, settings }: Plan,
+  { seed, clients, settings, stakes }: Plan,
   self: ReplicaId,
 ): Omit<ReplicaConfig, "replicas" | "faults" | "start"> {
   // Most runs keep no batches below the stable checkpoint.
@@ -494,7 +499,9 @@ export function settingsOf(
     clients,
     ...settings,
     macs,
-    beganEarlier: settings.began === "earlier",
+    beganEarlier: settings.began === "earlier" && stakes === undefined,
+    beganByHead: areUneven(stakes) && (settings.began === "earlier" || settings.leaders === "by-head"),
+    keepsEarlierRules: settings.leaders === "by-head",
     intervalsKept,
     wholeNewViewBytes,
     operationBytesMax: OPERATION_BYTES_MAX,

@@ -14,6 +14,7 @@ import {
   type SignedOf,
   type TraceEvent,
   type UntimedEvent,
+  areUneven,
 } from "@bft/core";
 import { faultText } from "../base/faults.js";
 import { asReceived, type MacRule, simPorts } from "../base/keys.js";
@@ -94,7 +95,7 @@ export class World implements Environment {
     this.protocol = simProtocolNamed(plan.protocol);
     this.protocol.begin?.(plan, () => this.scheduler.now);
     this.detail = detail;
-    this.milestones = new Milestones(plan.settings.began !== undefined);
+    this.milestones = new Milestones(plan.settings.began !== undefined && (plan.stakes === undefined || areUneven(plan.stakes)));
     this.gates = new Gates(plan.actions);
     this.hasChanges = plan.actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink");
     this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
@@ -199,6 +200,12 @@ export class World implements Environment {
         return this.start(replica);
       case "install":
         say(`${name} starts for the first time`);
+        return this.start(replica);
+      case "upgrade":
+        say(`${name} restarts with this release`);
+        if (replica === undefined) return;
+        replica.crash(0, 0, "process");
+        replica.awaitsUpgrade = false;
         return this.start(replica);
       case "pause":
         say(`${name} is paused`);
@@ -310,7 +317,7 @@ export class World implements Environment {
     this.#onEvent({ at: Math.round(this.scheduler.now * 1_000) / 1_000, ...untimed });
     if (untimed.kind === "crashed") this.link(untimed.replica, false);
     if (!("seq" in untimed && "replica" in untimed) || this.replicas[untimed.replica]?.isLying !== false) return;
-    const milestones = this.milestones.firstIn(untimed, () => this.replicas[untimed.replica]?.status() ?? null);
+    const milestones = this.milestones.firstIn(untimed, () => this.replicas[untimed.replica]?.hasTodaysRules === true);
     // The replica ends its step first.
     for (const strike of this.strikes)
       if (milestones.includes(strike.milestone)) this.scheduler.after(0, () => this.#strike(strike, untimed.replica));

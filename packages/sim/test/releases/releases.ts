@@ -1,3 +1,5 @@
+import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
+import { type Plan } from "../../src/plan/plan.js";
 import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
@@ -66,4 +68,15 @@ export function adapted(machine: Machine, its: Protocol, today: Protocol, isLiar
     inspect: () => machine.inspect(),
     state: () => machine.state(),
   };
+}
+
+/** The same plan, in which each replica runs the code of release 0.6.0 until its `upgrade` action. */
+export function fromRelease060(plan: Plan): Plan {
+  const simulated = simProtocolNamed(plan.protocol);
+  const [today, its] = [simulated.core, protocolIn("0.6.0", plan.protocol, TODAY)];
+  const replica: typeof today.replica = (config, ...rest) =>
+    config.keepsEarlierRules ? adapted(its.replica(config, ...rest), its, today, true) : today.replica(config, ...rest);
+  const name = `${plan.protocol} of 0.6.0`;
+  addSimProtocol({ ...simulated, core: { ...today, name, replica } });
+  return { ...plan, protocol: name };
 }

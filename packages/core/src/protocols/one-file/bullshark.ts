@@ -39,7 +39,7 @@ export default {
     /** The round of this replica's last header, and for each author the round of the last header that it has signed. */
     const my = replica.remember({ round: 0, acked: Array.from({ length: replica.replicas }, () => 0) });
 
-    const leaderOf = (round: number) => (round > 0 && round % 2 === 0 ? (round / 2) % replica.replicas : null);
+    const leaderOf = (round: number) => (round > 0 && round % 2 === 0 ? replica.leaderAt(round / 2) : null);
     const verticesAt = (round: number) => dag.at("vertex", round);
     const anchorAt = (round: number) => verticesAt(round).find(({ from }) => from === leaderOf(round));
     const stakeOf = (links: readonly Link[]) => replica.stakeOf(links.map(({ from }) => from));
@@ -135,7 +135,10 @@ export default {
       const isAwaited = leaderOf(complete) === replica.id && my.round < complete && complete > dag.committed;
       const round = isAwaited ? complete : complete + 1;
       // Unlike in the paper, the rounds stop while there is nothing to order.
-      if (round <= my.round || !(replica.isBusy || dag.pending.length > 0 || dag.top >= round)) return;
+      const isIdle = !replica.isBusy && dag.pending.length === 0;
+      if (round <= my.round || (isIdle && dag.top < round)) return;
+      // A liar can still begin one empty round after the other, so those are paced.
+      if (isIdle && round > complete && !replica.waited("pace", replica.timeout / 30, round)) return;
       // The paper knows the network's delay. Here, the timeout grows while nothing is committed.
       const timeout = replica.timeout * Math.ceil((round - dag.committed) / 4);
       if (!isAwaited && !mayLeave(complete) && !replica.waited("leader", timeout, round)) return;

@@ -33,7 +33,7 @@ export default {
     /** The round of this replica's last block. */
     const my = replica.remember({ round: 0 });
 
-    const leaderOf = (round: number) => round % replica.replicas;
+    const leaderOf = (round: number) => replica.leaderAt(round);
     const blocksAt = (round: number) => dag.at("block", round);
     const isQuorum = (blocks: readonly Link[]) => replica.stakeOf(blocks.map(({ from }) => from)) >= replica.quorum;
     /** A lying leader can have several. */
@@ -131,7 +131,10 @@ export default {
       replica.view = Math.max(my.round, complete);
       replica.leader = leaderOf(replica.view);
       // Unlike in the paper, the rounds stop while there is nothing to order.
-      if (round <= my.round || !(replica.isBusy || dag.pending.length > 0 || dag.top >= round)) return;
+      const isIdle = !replica.isBusy && dag.pending.length === 0;
+      if (round <= my.round || (isIdle && dag.top < round)) return;
+      // A liar can still begin one empty round after the other, so those are paced.
+      if (isIdle && round > complete && !replica.waited("pace", replica.timeout / 30, round)) return;
       // The paper knows the network's delay. Here, the timeout grows while nothing is committed.
       const timeout = replica.timeout * Math.ceil((round - dag.committed) / 4);
       if (round > complete && !isReady(round) && !replica.waited("leader", timeout, round)) return;

@@ -46,8 +46,7 @@ export default {
 
   start(replica) {
     const { id: self, replicas, quorum, faults } = replica;
-    // Unlike in the paper, stake gives no more turns, because a liar could then lead several rounds in a row.
-    const proposerOf = (height: number, round: number) => (height + round) % replicas;
+    const proposerOf = (height: number, round: number) => replica.leaderAt(height + round);
     /** The voting power of those that have sent these messages. */
     const power = (messages: ReadonlyMap<number, unknown>) =>
       replica.totalStake === replicas ? messages.size : replica.stakeOf(messages.keys());

@@ -109,7 +109,18 @@ const SIGNATURES_MAX = 5_000;
 /** The signatures in this many recent batches are not checked again. */
 const CHECKED_MAX = 256;
 /** These members of `Replica` need certificates. */
-const RUNTIME_CALLS = ["remember", "rememberEach", "tell", "heard", "certificate", "fetch", "waited", "hash", "stakeOf"] as const;
+const RUNTIME_CALLS = [
+  "remember",
+  "rememberEach",
+  "tell",
+  "heard",
+  "certificate",
+  "fetch",
+  "waited",
+  "hash",
+  "stakeOf",
+  "leaderAt",
+] as const;
 const RUNTIME_ONLY = [...RUNTIME_CALLS, "oldest", "backlog", "stable", "low", "high", "nothing", "totalStake"] as const;
 
 /**

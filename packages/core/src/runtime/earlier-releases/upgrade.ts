@@ -1,5 +1,6 @@
+import { type ReplicatedState } from "../replication/replicated-state.js";
 import { range } from "../../base/collections.js";
-import type { ReplicaId, SessionId } from "../../base/ids.js";
+import { type ReplicaId, type SessionId, type SeqNum } from "../../base/ids.js";
 import type { QuorumSystem } from "../../base/quorum.js";
 import type { ClientTable } from "../replication/client-table.js";
 import type { ReplicaConfig } from "../replication/config.js";
@@ -17,9 +18,38 @@ import { joinerId } from "../replication/epochs.js";
 //
 // A liar can keep back its mark, and nobody can tell it from a correct replica that awaits its upgrade. So the earlier
 // rules can last, and must be safe to live with: see earlier-forms.ts and repeated-joins.ts in one-file/replica.
+//
+// In release 0.6.0, leaders took turns by head, whatever their stakes. Its clusters change to leaders by stake in the
+// same way, with a mark of their own. No block or vote outlasts its epoch, so each is judged by one order of leaders.
 
 /** Earlier releases choose sessions below this number. */
 const MARK = 2 ** 48;
+/** Release 0.6.0 chooses sessions below this number. */
+const STAKE_MARK = 2 * MARK;
+
+/** How a cluster began, and whether this replica asks for a change. */
+export type Origin = Pick<ReplicaConfig, "beganEarlier" | "beganByHead" | "keepsEarlierRules">;
+
+type Replica = Readonly<{ config: ReplicaConfig; state: ReplicatedState }>;
+
+export function leadsByHead({ config, state }: Replica): boolean {
+  return config.beganByHead === true && !state.hasAdoptedLeadersByStake;
+}
+
+/** The replicas whose marks a change of the rules waits for. Null if the cluster has today's rules. */
+export function missingMarks(r: Replica): readonly ReplicaId[] | null {
+  const { clients, hasLaterRules } = r.state;
+  if (!hasLaterRules) return notUpgraded(clients, r.config.replicas);
+  if (!leadsByHead(r)) return null;
+  return (range(r.config.replicas) as ReplicaId[]).filter((id) => clients.last(joinerId(id)).session < STAKE_MARK);
+}
+
+/** Call this when a join has begun an epoch at `seq`. */
+export function changeRulesIfAllAgree(r: Replica, seq: SeqNum): void {
+  if (missingMarks(r)?.length !== 0) return;
+  if (r.state.hasLaterRules) r.state.adoptLeadersByStake(seq);
+  else r.state.adoptLaterRules(seq);
+}
 
 /** A single replica has nobody to agree with. */
 export function beginsWithLaterRules({ beganEarlier, replicas }: ReplicaConfig): boolean {
@@ -27,7 +57,9 @@ export function beginsWithLaterRules({ beganEarlier, replicas }: ReplicaConfig):
 }
 
 /** The session with which a process asks to join. */
-export function markedSession(session: SessionId, { beganEarlier }: Pick<ReplicaConfig, "beganEarlier">): SessionId {
+export function markedSession(session: SessionId, { beganEarlier, beganByHead, keepsEarlierRules }: Origin): SessionId {
+  if (keepsEarlierRules === true) return session;
+  if (beganByHead === true) return (STAKE_MARK + session) as SessionId;
   return beganEarlier === true ? ((MARK + session) as SessionId) : session;
 }
 

@@ -135,6 +135,11 @@ export interface Replica extends EarlierCalls {
   /** The stake that these replicas hold together, such as `heard(…).keys()`. A replica counts only once. */
   stakeOf(replicas: Iterable<number>): number;
   /**
+   * The replica that leads in this turn, such as a round. Without stakes, that is `turn % replicas`.
+   * With stakes, each replica's share of the turns is its share of the stake.
+   */
+  leaderAt(turn: number): number;
+  /**
    * Returns a certificate if a quorum has sent such votes, and null otherwise. `isUsable` can reject some of the votes.
    */
   certificate(name: string, fields: Fields, isUsable?: (vote: Message, from: number) => boolean): Certificate | null;

@@ -1,15 +1,14 @@
 import type { ReplicaId, SeqNum, Timestamp } from "../../base/ids.js";
 import type { QuorumSystem } from "../../base/quorum.js";
-import { markedSession, notUpgraded } from "../earlier-releases/upgrade.js";
+import { changeRulesIfAllAgree, markedSession, missingMarks, type Origin } from "../earlier-releases/upgrade.js";
 import type { ClientTable, Place } from "./client-table.js";
-import type { ReplicaConfig } from "./config.js";
 import { joinerId } from "./epochs.js";
 import type { Request } from "./messages.js";
 import type { ReplicaBase } from "./replica-base.js";
 import type { ReplicatedState } from "./replicated-state.js";
 
 type Joiner = Pick<ReplicaBase<Request>, "self" | "session" | "state"> & {
-  readonly config?: Pick<ReplicaConfig, "beganEarlier">;
+  readonly config?: Origin;
 };
 
 /**
@@ -59,9 +58,10 @@ export function wantsToJoin({
   config,
 }: Pick<ReplicaBase<Request>, "self" | "standing" | "state" | "config">): boolean {
   if (standing === "lost-votes") return true;
-  if (state.hasLaterRules) return false;
+  const missing = missingMarks({ config, state });
+  if (missing === null || config.keepsEarlierRules === true) return false;
   // The last replica without a mark might have left the cluster. Then any join completes the change.
-  const [first = 0, ...others] = notUpgraded(state.clients, config.replicas);
+  const [first = 0, ...others] = missing;
   return first === self || others.includes(self);
 }
 
@@ -70,7 +70,7 @@ export function wantsToJoin({
  * A lying leader can propose its own join, so `JoinLimits` is not enough.
  */
 export function executeJoin(
-  { state, system }: Pick<ReplicaBase<Request>, "state" | "system">,
+  { config, state, system }: Pick<ReplicaBase<Request>, "config" | "state" | "system">,
   seq: SeqNum,
   request: Place & Pick<Request, "oldest">,
 ): void {
@@ -78,7 +78,7 @@ export function executeJoin(
   if (state.hasLaterRules && system.weakQuorum > 1 && isTooSoon(clients, system, seq, request)) return;
   clients.record(request, { timestamp: request.timestamp, seq, results: [] });
   state.beginEpoch(seq, system.replicas);
-  if (!state.hasLaterRules && notUpgraded(clients, system.replicas).length === 0) state.adoptLaterRules(seq);
+  changeRulesIfAllAgree({ config, state }, seq);
 }
 
 /**

@@ -159,7 +159,8 @@ export const MEMORY_BOUNDS = {
   /**
    * A liar's blocks in the DAG (one-file/links/store.ts): in each round, one through each other replica. The count is
    * for one liar, and for one commit in each round. Rounds without a commit stay until a later one commits.
-   * Two, three and four liars have 2, 5 and 16 routes to each replica (one-file/links/route.ts). `rivals` ends there.
+   * Two, three and four liars have 2, 5 and 16 routes to each replica (one-file/links/route.ts). Beyond
+   * `rivals`, a replica takes only blocks that it has asked for.
    */
   blocks: {
     keptIn: "with-links",

@@ -20,6 +20,8 @@ const END = "e/end";
 const EARLIER = "e/earlier";
 /** Only in clusters of earlier releases: the sequence number since which the later rules hold (upgrade.ts). */
 const LATER_RULES = "e/rules";
+/** Only in clusters of release 0.6.0: the sequence number since which leaders follow stake (upgrade.ts). */
+const LEADERS_BY_STAKE = "e/leaders";
 /** Only with links: how far the DAG is executed (one-file/links/position.ts). */
 export const DAG_POSITION = "e/dag";
 
@@ -55,6 +57,15 @@ export class ReplicatedState {
   adoptLaterRules(seq: SeqNum): void {
     this.#hasLaterRules = true;
     this.tree.put(LATER_RULES, String(seq));
+  }
+
+  /** Changes only when an epoch begins. */
+  get hasAdoptedLeadersByStake(): boolean {
+    return this.tree.get(LEADERS_BY_STAKE) !== undefined;
+  }
+
+  adoptLeadersByStake(seq: SeqNum): void {
+    this.tree.put(LEADERS_BY_STAKE, String(seq));
   }
 
   get epoch(): Epoch {

@@ -119,7 +119,7 @@ const BATCH_STEPS = REQUEST_STEPS_MAX;
 
 /** Sends no replies, so that a replica can also use this function to replay its log. */
 export function executeRequests<R extends Place & Pick<Request, "operations" | "oldest">>(
-  r: Pick<ReplicaBase<MessageBase>, "service" | "system" | "state" | "pool" | "canEnd">,
+  r: Pick<ReplicaBase<MessageBase>, "service" | "system" | "state" | "pool" | "canEnd" | "config">,
   seq: SeqNum,
   requests: Iterable<R>,
   onExecuted: (request: R, reply: CachedReply) => void = () => undefined,

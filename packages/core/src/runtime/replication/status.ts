@@ -1,16 +1,17 @@
 import type { MessageBase } from "../../base/messages.js";
-import { notUpgraded } from "../earlier-releases/upgrade.js";
+import { missingMarks } from "../earlier-releases/upgrade.js";
 import type { MachineStatus } from "../machine.js";
 import type { ReplicaBase } from "./replica-base.js";
 import { namesOf } from "./request-pool.js";
 
 export function plainStatus(
-  r: Pick<ReplicaBase<MessageBase>, "self" | "system" | "pool" | "lastExecuted" | "standing" | "state">,
+  r: Pick<ReplicaBase<MessageBase>, "self" | "config" | "system" | "pool" | "lastExecuted" | "standing" | "state">,
   view: number,
   primary: number | null,
   { seq, stateDigest }: MachineStatus["checkpoint"],
   highWaterMark: number,
 ): MachineStatus {
+  const notUpgraded = r.config.keepsEarlierRules === true ? null : missingMarks(r);
   return {
     view,
     primary,
@@ -25,7 +26,7 @@ export function plainStatus(
     checkpointVotes: [],
     checkpoint: { seq, stateDigest },
     abstaining: r.standing === "lost-votes" ? { until: null } : null,
-    ...(!r.state.hasLaterRules && { notUpgraded: notUpgraded(r.state.clients, r.system.replicas) }),
+    ...(notUpgraded !== null && { notUpgraded }),
     transfer: null,
     slots: [],
     quorum: r.system.quorum,

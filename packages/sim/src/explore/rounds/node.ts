@@ -13,6 +13,7 @@ import {
   type Tally,
   Timers,
   totalStake,
+  leaderAt,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import { areEqual, type Fields, type Message, type Replica } from "../views/envelopes.js";
@@ -192,6 +193,10 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
 
   get oldest(): string | null {
     return this.state.requests[0]?.digest ?? null;
+  }
+
+  leaderAt(turn: number): number {
+    return leaderAt(this.#setting.plan, turn);
   }
 
   stakeOf(ids: Iterable<number>): number {

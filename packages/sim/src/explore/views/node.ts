@@ -9,6 +9,7 @@ import {
   type Tally,
   Timers,
   totalStake,
+  leaderAt,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import {
@@ -87,6 +88,10 @@ export class PlainNode
 
   get totalStake(): number {
     return totalStake(this.#setting.plan);
+  }
+
+  leaderAt(turn: number): number {
+    return leaderAt(this.#setting.plan, turn);
   }
 
   stakeOf(ids: Iterable<number>): number {

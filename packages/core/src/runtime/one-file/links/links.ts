@@ -4,8 +4,8 @@ import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
 import { DAG_POSITION } from "../../replication/replicated-state.js";
 import type { Message } from "../interface.js";
 import type { RuntimeReason } from "../replica/drop-reasons.js";
-import { type Lasting, stepRecord } from "../replica/log.js";
-import { codec, type ProtocolMessage } from "../replica/messages.js";
+import { type Recovered, stepRecord } from "../replica/log.js";
+import { codec, type ProtocolMessage, type RuntimeRecord } from "../replica/messages.js";
 import type { Reader } from "../replica/reader.js";
 import type { RuntimeState } from "../replica/state.js";
 import type { SignedVote } from "../replica/values.js";
@@ -45,16 +45,25 @@ export class Links {
   readonly waiting: Waiting;
   readonly #r: RuntimeState;
   readonly #rules: LinkRules;
+  /**
+   * The blocks of the previous epoch, until a stable checkpoint has passed its end. They are the only proof of its last
+   * commits. Older epochs need none: a quorum has worked in the previous one, so there are enough witnesses.
+   */
+  #ended: BlockStore | null;
   /** The seats whose blocks had to be fetched in this status interval. It is not worth waiting for their next ones. */
   readonly #withholding = new Set<number>();
   #isTimerRunning = false;
   /** How many offers each replica has got. If the blocks do not fit into one, their parts take turns. */
   readonly #pages = new Map<ReplicaId, number>();
 
-  constructor(r: RuntimeState, saved: Lasting["blocks"], rules: LinkRules) {
+  /** @param previous the blocks of the epoch that has just ended, or null after a restart */
+  constructor(r: RuntimeState, saved: Recovered["blocks"], previous: BlockStore | null, rules: LinkRules) {
+    const storeOf = (epoch: number) => new BlockStore(r, epoch, saved.get(epoch) ?? []);
+    const ending = r.decisions.get(r.state.epoch.start);
+    this.#ended = ending === undefined ? null : (previous ?? storeOf(ending.epoch));
     this.#r = r;
     this.#rules = rules;
-    this.store = new BlockStore(r, saved);
+    this.store = storeOf(r.state.epoch.number);
     this.waiting = new Waiting(this.store.dag, r.config);
     this.report = new DagReport(r, this.store.dag, rules.leaderOf);
   }
@@ -72,7 +81,8 @@ export class Links {
     if (!this.#rules.accepts(block.message, from)) return "refused";
     if (!dag.lacks(block)) return dag.blocks.has(block.id) ? "duplicate" : "below-window";
     if (!isValidRoute(this.#r, block.id, from, route)) return "malformed";
-    const arrived = { block, vote: { from, message: block.message, payload, signature }, sender, route };
+    const isAskedFor = this.waiting.hasAsked(sender, block.id);
+    const arrived = { block, vote: { from, message: block.message, payload, signature }, sender, route, isAskedFor };
     if (!this.store.hasRoomFor(arrived)) return "rival-block";
     const isFetched = sender !== from;
     if (isFetched) this.#withholding.add(block.from);
@@ -114,7 +124,7 @@ export class Links {
 
   #answer(ids: readonly string[], asker: ReplicaId): void {
     const r = this.#r;
-    for (const { vote, block, route } of [...new Set(ids)].flatMap((id) => this.store.find(id) ?? [])) {
+    for (const { vote, block, route } of [...new Set(ids)].flatMap((id) => this.store.find(id) ?? this.#ended?.find(id) ?? [])) {
       const { from: author, payload, signature } = vote;
       if (!spendOnBytes(r, asker, payload.length + SIGNING_BYTES)) return;
       // After a power failure, this replica must not sign the same route for a rival.
@@ -175,8 +185,9 @@ export class Links {
    */
   offer(to: ReplicaId, executed: SeqNum): void {
     const r = this.#r;
-    const { dag, epoch, stablePosition } = this.store;
-    if (executed < r.stable.seq) return;
+    const store = executed < r.state.epoch.start ? this.#ended : this.store;
+    if (store === null || executed < r.stable.seq) return;
+    const { dag, epoch, stablePosition } = store;
     const decision = r.decisions.get(Math.min(executed, r.lastExecuted) as SeqNum);
     const position = decision === undefined ? stablePosition : positionIn(decision.position, epoch);
     const useful = [...dag.blocks.values()].filter((block) => !isNeedless(position, block));
@@ -188,6 +199,18 @@ export class Links {
       .slice(first, first + LINKS_OFFERED_MAX)
       .map(({ round, from, id }) => ({ round, from, id: id as Digest }));
     r.send(to, r.sign({ kind: "have-blocks", links }));
+  }
+
+  /** Call this when a checkpoint has become stable. */
+  discard(): void {
+    if (this.#r.stable.seq >= this.#r.state.epoch.start) this.#ended = null;
+    this.#ended?.discard();
+    this.store.discard();
+  }
+
+  /** What must stay in the log after a stable checkpoint. */
+  records(): readonly RuntimeRecord[] {
+    return [...(this.#ended?.records() ?? []), ...this.store.records()];
   }
 
   onInterval(): void {

@@ -4,7 +4,7 @@ import { trieGet } from "../../../state/store/trie.js";
 import { Batch } from "../../replication/batch.js";
 import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
 import { DAG_POSITION } from "../../replication/replicated-state.js";
-import type { Lasting } from "../replica/log.js";
+import type { SavedBlock } from "../replica/log.js";
 import type { RuntimeRecord } from "../replica/messages.js";
 import type { RuntimeState } from "../replica/state.js";
 import { pack, type SignedVote } from "../replica/values.js";
@@ -26,9 +26,9 @@ export class BlockStore {
   /** What the replicated state has said about the position when it was last read. */
   #positionText: string | undefined;
 
-  constructor(r: RuntimeState, saved: Lasting["blocks"]) {
+  constructor(r: RuntimeState, epoch: number, saved: readonly SavedBlock[]) {
     this.#r = r;
-    this.epoch = r.state.epoch.number;
+    this.epoch = epoch;
     this.dag = new Dag(r.config.replicas, ({ commands }) => commands.some((request) => !r.state.clients.isPast(request)));
     for (const each of saved) {
       if ("vote" in each) this.add(this.#arrivalOf(each.vote, each.route));
@@ -43,7 +43,8 @@ export class BlockStore {
   }
 
   #arrivalOf(vote: SignedVote, route: Route = []): Arrived {
-    const { forms, seats, ports } = this.#r;
+    const { forms, ports } = this.#r;
+    const seats = this.#r.seatsIn(this.epoch);
     return {
       block: blockOf(forms.table as MessageTable, this.epoch, seats.seatOf(vote.from), vote.message, ports.hash),
       vote,
@@ -56,11 +57,15 @@ export class BlockStore {
     return this.#arrivals.get(id);
   }
 
-  /** There is room for one block of each author, round and route (route.ts). */
-  hasRoomFor({ block, route }: Arrived): boolean {
+  /**
+   * There is room for one block of each author, round and route (route.ts). Many liars have too many routes, so beyond a
+   * limit, this replica takes only blocks that it has asked for. It must take those, because it might need them.
+   */
+  hasRoomFor({ block, route, isAskedFor = false }: Arrived): boolean {
     const rivals = this.dag.rivalsOf(block);
     const hasSameRoute = ({ id }: AnyBlock) => sameItems(signersOf((this.find(id) as Arrived).route), signersOf(route));
-    return rivals.length < MEMORY_BOUNDS.blocks.also.rivals(this.#r.config) && !rivals.some(hasSameRoute);
+    const isWelcome = isAskedFor || rivals.length < MEMORY_BOUNDS.blocks.also.rivals(this.#r.config);
+    return isWelcome && !rivals.some(hasSameRoute);
   }
 
   add(arrived: Arrived): void {

@@ -1,3 +1,5 @@
+import { leadsByHead } from "../../earlier-releases/upgrade.js";
+import { leaderAt } from "../../../base/leaders.js";
 import { sameItems } from "../../../base/collections.js";
 import type { ReplicaId } from "../../../base/ids.js";
 import type { Signed } from "../../../base/messages.js";
@@ -57,6 +59,8 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
   readonly #r: RuntimeState;
   readonly #seats: Seats;
   readonly #bySeat: Staked;
+  /** The stakes that decide who leads. They stay the same for the whole epoch. */
+  readonly #turns: Staked & { readonly replicas: number };
   /** Null if the protocol has no links. */
   readonly #blocks: BlockStore | null;
   readonly #executedAtStart: number;
@@ -78,6 +82,7 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
     this.quorum = system.quorum;
     this.totalStake = totalStake(system);
     this.#bySeat = { stakes: system.stakes?.map((_, seat) => stakeOfOne(system, this.#seats.idAt(seat))) };
+    this.#turns = { replicas: config.replicas, ...(!leadsByHead(r) && this.#bySeat) };
     this.timeout = config.viewChangeTimeoutMs;
     this.origin = state.epoch.start;
     this.messages = new HeardMessages(protocol, config, this.#seats);
@@ -347,6 +352,10 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
 
   stakeOf(seats: Iterable<number>): number {
     return stakeOf(this.#bySeat, seats);
+  }
+
+  leaderAt(turn: number): number {
+    return leaderAt(this.#turns, turn);
   }
 
   protected hasFormed(tally: Tally, fields: Fields): boolean {

@@ -1,3 +1,4 @@
+import { getOrCreate } from "../../../base/collections.js";
 import { beginWith, endRecovery, replayState } from "../../recovery/storage.js";
 import type { Batch } from "../../replication/batch.js";
 import { RecoveryError, type SavedState } from "../../replication/replica-base.js";
@@ -39,11 +40,15 @@ export interface Changes<T extends Told = Told> {
 export interface Lasting {
   readonly memory: Record<string, unknown>;
   readonly told: Map<string, Told>;
-  /** With links: the blocks that have arrived, and those that this replica has told. */
-  readonly blocks: (Readonly<{ vote: SignedVote; route: Route }> | Told)[];
 }
 
-export const nothingLasting = (): Lasting => ({ memory: {}, told: new Map(), blocks: [] });
+/** A block in the log: one that has arrived, or one that this replica has told. */
+export type SavedBlock = Readonly<{ vote: SignedVote; route: Route }> | Told;
+
+/** What a log has besides decisions. Only protocols with links have `blocks`, which are listed by epoch. */
+export type Recovered = Readonly<{ lasting: Lasting; blocks: ReadonlyMap<number, readonly SavedBlock[]> }>;
+
+export const nothingLasting = (): Lasting => ({ memory: {}, told: new Map() });
 
 export function stepRecord(r: RuntimeState, { memory, told, decisions }: Changes): RuntimeRecord {
   const writer = new Writer("the protocol's memory", null);
@@ -71,8 +76,10 @@ export function restate(r: RuntimeState, memory: Entries, told: Iterable<Told>):
  * last epoch.
  * @throws RecoveryError if the records cannot be read
  */
-export function recover(r: RuntimeState, saved: SavedState, reader: Reader, execute: (decision: Decision) => void): Lasting {
+export function recover(r: RuntimeState, saved: SavedState, reader: Reader, execute: (decision: Decision) => void): Recovered {
   let lasting = nothingLasting();
+  const blocks = new Map<number, SavedBlock[]>();
+  const blocksOf = (epoch: number) => getOrCreate(blocks, epoch, () => []);
   const batches = new Map<string, Batch>();
   beginWith(r, saved, recordCodec);
   for (const record of r.savedRecords(saved)) {
@@ -84,15 +91,16 @@ export function recover(r: RuntimeState, saved: SavedState, reader: Reader, exec
       for (const decision of first.decisions) if (isNext(r, decision)) execute(decision);
       const isNewEpoch = r.state.epoch.number > number;
       if (isNewEpoch) lasting = nothingLasting();
-      if (record.epoch !== r.state.epoch.number) continue;
+      const isCurrent = record.epoch === r.state.epoch.number;
       // Certificates name their voters by the seats of the epoch (seats.ts).
-      const step = isNewEpoch ? readStep(r, reader, record, batches) : first;
+      const step = isNewEpoch && isCurrent ? readStep(r, reader, record, batches) : first;
+      blocksOf(record.epoch).push(...step.told.filter(({ message }) => r.linkedKinds.has(message.kind)));
+      if (!isCurrent) continue;
       Object.assign(lasting.memory, step.memory);
       for (const each of step.told) noteTold(lasting.told, each);
-      lasting.blocks.push(...step.told.filter(({ message }) => r.linkedKinds.has(message.kind)));
     } else if (record.kind === "block") {
       const { epoch, vote } = readBlock(reader, record, batches);
-      if (epoch === number) lasting.blocks.push({ vote, route: record.route });
+      blocksOf(epoch).push({ vote, route: record.route });
     } else {
       replayState(r, record);
       if (r.state.epoch.number > number) lasting = nothingLasting();
@@ -100,7 +108,7 @@ export function recover(r: RuntimeState, saved: SavedState, reader: Reader, exec
   }
   r.written = new Set(batches.keys());
   endRecovery(r);
-  return lasting;
+  return { lasting, blocks };
 }
 
 type Step = Omit<Changes, "memory"> & Pick<Lasting, "memory">;

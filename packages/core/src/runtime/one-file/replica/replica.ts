@@ -73,10 +73,10 @@ const RULES: RuleTable<Runtime, HelpMessage, RuntimeReason> = {
  */
 export function runtimeReplica(title: string, protocol: Protocol, context: Context, saved: SavedState): Machine<RuntimeMessage> {
   const r = new Runtime(title, protocol, context);
-  const lasting = recover(r, saved, r.reader, (decision) => execute(r, decision));
+  const recovered = recover(r, saved, r.reader, (decision) => execute(r, decision));
   r.takeEffects();
   r.endReplay(saved, { kind: "amnesia" });
-  startInstance(r, lasting);
+  startInstance(r, recovered);
   return {
     reasonToLeaveUnread(via, { payload }) {
       const message = via.role === "replica" ? codec.kindOf(payload) : null;
@@ -90,10 +90,7 @@ export function runtimeReplica(title: string, protocol: Protocol, context: Conte
       // Once the digest of a state is complete, its checkpoint can become stable, which makes room for more batches.
       if (digestCheckpoints(r)) react(r);
       askForBatches(r);
-      r.saveStable(() => [
-        ...restate(r, r.instance.remembered.saved(), r.instance.told.values()),
-        ...(r.links?.store.records() ?? []),
-      ]);
+      r.saveStable(() => [...restate(r, r.instance.remembered.saved(), r.instance.told.values()), ...(r.links?.records() ?? [])]);
       return r.takeEffects();
     },
     inspect: () => inspect(r),

@@ -16,7 +16,7 @@ import type { Protocol } from "../interface.js";
 import { Links } from "../links/links.js";
 import { provenView } from "./describe.js";
 import { Instance, type Reaction } from "./instance.js";
-import { type Lasting, nothingLasting, stepRecord } from "./log.js";
+import { type Recovered, nothingLasting, stepRecord } from "./log.js";
 import { Reader } from "./reader.js";
 import { RepeatedJoins } from "./repeated-joins.js";
 import { type Context, type Decision, type Executed, RuntimeState } from "./state.js";
@@ -83,9 +83,9 @@ export class Runtime extends RuntimeState {
   }
 }
 
-export function startInstance(r: Runtime, lasting: Lasting): void {
+export function startInstance(r: Runtime, { lasting, blocks }: Recovered): void {
   if (r.linkedKinds.size > 0)
-    r.links = new Links(r, lasting.blocks, {
+    r.links = new Links(r, blocks, r.links?.store ?? null, {
       reader: r.reader,
       accepts: (message, from) => r.instance.accepts(message, from),
       leaderOf: (round) => r.guard.run(() => r.instance.leaderOf(round)),
@@ -101,13 +101,13 @@ function beginEpoch(r: Runtime): void {
   noteEpoch(r);
   r.instance.timers.cancelAll();
   release(r);
-  startInstance(r, nothingLasting());
+  startInstance(r, { lasting: nothingLasting(), blocks: new Map() });
 }
 
 function discard(r: Runtime, checkpoint: StableCheckpoint): void {
   const { decisions, offered } = r;
   r.instance?.forget(checkpoint.seq);
-  r.links?.store.discard();
+  r.links?.discard();
   r.witnesses.forget(checkpoint.seq);
   for (const [seq, decision] of decisions) {
     if (seq > checkpoint.seq) continue;

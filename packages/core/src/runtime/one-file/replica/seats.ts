@@ -1,8 +1,8 @@
 import type { ReplicatedState } from "../../replication/replicated-state.js";
 
 /** The replica in seat 0. Under the rules of earlier releases, each replica keeps its seat. */
-export function firstLeaderOf({ hasLaterRules, epoch }: ReplicatedState, replicas: number): number {
-  return hasLaterRules ? epoch.number % replicas : 0;
+export function firstLeaderOf({ hasLaterRules }: ReplicatedState, epoch: number, replicas: number): number {
+  return hasLaterRules ? epoch % replicas : 0;
 }
 
 /**

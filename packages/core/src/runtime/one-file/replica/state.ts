@@ -83,7 +83,11 @@ export class RuntimeState extends CheckpointingReplica<RuntimeMessage, RuntimeRe
   }
 
   get seats(): Seats {
-    return new Seats(firstLeaderOf(this.state, this.config.replicas), this.config.replicas);
+    return this.seatsIn(this.state.epoch.number);
+  }
+
+  seatsIn(epoch: number): Seats {
+    return new Seats(firstLeaderOf(this.state, epoch, this.config.replicas), this.config.replicas);
   }
 
   /**
