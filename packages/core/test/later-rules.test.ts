@@ -19,8 +19,9 @@ import { SETTINGS } from "./support/settings.js";
 /** The replicated state of four replicas, and a function that executes the next batch. */
 function cluster(hasLaterRules: boolean) {
   const state = new ReplicatedState(16, hasLaterRules);
-  const pool = new RequestPool({ ...SETTINGS, self: 0 as never, replicas: 4, faults: 1, clients: 2 });
-  const r = { state, pool, system: byzantineQuorums(4, 1), service: SERVICES.get("kv") as Service, canEnd: true };
+  const config = { ...SETTINGS, self: 0 as never, replicas: 4, faults: 1, clients: 2 };
+  const pool = new RequestPool(config);
+  const r = { config, state, pool, system: byzantineQuorums(4, 1), service: SERVICES.get("kv") as Service, canEnd: true };
   let seq = 0;
   const execute = (...requests: readonly Request[]) => executeRequests(r, ++seq as SeqNum, requests).length;
   const skip = (batches: number) => {

@@ -30,8 +30,7 @@ export class RandomPlans {
     const disks = crashes === 0 ? { wipes: 0, mishaps: 0, trials: 0 } : {};
     this.#pins = { ...(mayGrow === true ? anySize : pins), ...lies, ...disks };
     this.#hasStops = crashes !== 0;
-    // Mixed plans are short anyway, and draw their own number of replicas.
-    this.#smallShare = pins.mode === "mixed" ? 0 : tuningWithout(withoutIdeas).portfolio.smallPlan;
+    this.#smallShare = tuningWithout(withoutIdeas).portfolio.smallPlan;
     this.#seed = FIRST_SEED + (seed - 1) * PLANS_PER_SEED;
     this.#steering = new Steering(this.#seed, true);
   }

@@ -27,7 +27,7 @@ const SHAPES: Readonly<Record<string, (random: Random, nth: number, count: numbe
   /** Most replicas can be faulty at once. */
   "many small ones": (random, nth, count) => (nth < Math.max(2, count / 3) ? 1_000 : 1 + random.below(9)),
   /** The large one can be needed for each quorum, or be a quorum alone. */
-  "one large one": (random, nth, count) => (nth === 0 ? 2 + random.below(3 * count) : 1),
+  "one large one": (random, nth, count) => (nth === 0 ? random.pick([2 + random.below(3 * count), 1_000]) : 1),
   "a long tail": (random, nth) => Math.ceil((500_000 + random.below(500_000)) / (nth + 1)),
 };
 

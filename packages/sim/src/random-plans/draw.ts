@@ -23,7 +23,7 @@ export function drawPlan(seed: number, { without: checkers, ...pins }: Pins): Pl
 }
 
 /** Like the features in options.ts, mixed plans begin after seed 200. They need to choose most options themselves. */
-function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, ...others }: Pins): boolean {
+function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, size: _size, ...others }: Pins): boolean {
   return seed > 200 && seed % 5 === 3 && canMix(protocol) && Object.values(others).every((value) => value === undefined);
 }
 
@@ -40,16 +40,14 @@ function withStakes(seed: number, pins: Pins): Pins {
 function planOfMode(seed: number, { like, ...given }: Pins): Plan {
   const own = simProtocolNamed(given.protocol ?? DEFAULT_PROTOCOL).pins?.(new Random(seed, "options of the protocol"), given);
   const pinned = { ...own, ...given };
-  const alike = like === undefined || pinned.mode === "mixed" ? pinned : optionsLike(seed, like, pinned);
+  // Mixed plans are short anyway, and choose their own size.
+  if (pinned.mode === "mixed") return mixedPlan(seed, pinned);
+  const alike = like === undefined ? pinned : optionsLike(seed, like, pinned);
   const pins = alike.size === "small" ? smallPins(seed, alike) : alike;
   const { mode, rounds, f, protocol } = drawOptions(seed, pins);
   const { planByRounds } = simProtocolNamed(protocol);
   if (planByRounds !== undefined && (mode === "twins" || mode === "views")) return planByRounds(seed, mode === "twins", given);
   switch (mode) {
-    case "random":
-      return randomPlan(seed, pins);
-    case "mixed":
-      return mixedPlan(seed, pins);
     case "twins":
       if (pins.stakes !== undefined)
         throw new RangeError("mode=twins has no stakes; for twins with stakes, use: bft sim explore");
@@ -61,6 +59,8 @@ function planOfMode(seed: number, { like, ...given }: Pins): Plan {
     case "fuzz-small":
     case "fuzz-any":
       return randomPlan(seed, { ...FUZZING, liars: f, behaviour: mode, ...pins });
+    default:
+      return randomPlan(seed, pins);
   }
 }
 

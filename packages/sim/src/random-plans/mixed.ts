@@ -19,6 +19,10 @@ const CHANCES = {
   feature: [0.3, 0.5, 0.7],
   /** That links fail as in other random plans. Good links let a run get through more changes. */
   badLinks: 0.25,
+  /** That a client lies beside the replicas. */
+  lyingClient: 0.25,
+  /** That new epochs come from liars that keep joining. */
+  joiningLiar: 0.3,
   /** That a fault waits for a milestone that the plan's features can cause. */
   strike: 0.6,
   /** That the first replica's last messages are lost with it, so that it stays the only one beyond the milestone. */
@@ -27,6 +31,7 @@ const CHANCES = {
 
 const MILESTONES_OF: Readonly<Partial<Record<Feature, readonly Milestone[]>>> = {
   "a lost disk": ["epoch"],
+  "a new epoch": ["epoch"],
   "changed members": ["end of a cluster", "start of a cluster"],
   "new code": ["change of code"],
   "an upgrade": ["epoch", "change of rules"],
@@ -88,8 +93,6 @@ function drawFeatures(random: Random, pins: Pins): readonly Feature[] {
     pins["power-cuts"] === 0 && "power failures",
     pins.changes === 0 && "changed members",
     (pins.cuts === 0 || pins["keep-up"] === true) && "a state transfer",
-    // Lost disks, changed members and upgrades begin epochs.
-    "a new epoch",
   ]);
   const chance = random.pick(CHANCES.feature);
   for (const feature of random.sample(without(FEATURES, ...features, ...excluded), FEATURES.length))
@@ -106,7 +109,9 @@ function optionsFor(random: Random, features: readonly Feature[], pins: Pins): P
   // Liars and lost disks share f.
   const liarsMax = has("a lost disk") && (size.f > 1 || random.chance(0.5)) ? size.f - 1 : size.f;
   const liars = toleratesLies ? Math.min(liarsMax, upTo(size.f, "lies")) : 0;
-  const lyingClients = has("lies") && !toleratesLies && pins.service === undefined ? 1 : 0;
+  const hasLyingClient = has("lies") && (!toleratesLies || random.chance(CHANCES.lyingClient));
+  // Only in kv does a lying client keep to its own keys.
+  const lyingClients = hasLyingClient && pins.service === undefined ? 1 : 0;
   return {
     ...(random.chance(CHANCES.badLinks) ? { ambushes: 0, mishaps: 0 } : CALM),
     ...size,
@@ -124,6 +129,8 @@ function optionsFor(random: Random, features: readonly Feature[], pins: Pins): P
     began: has("an upgrade") && (has("stakes") ? !isOfUser(protocol) : hasPast(protocol)) ? "earlier" : "now",
     liars,
     ...(liars > 0 && random.chance(0.5) && { behaviour: lieOfAnyGroup(random, protocol) }),
+    // Lost disks, changed members and upgrades begin epochs, too.
+    ...(liars > 0 && has("a new epoch") && random.chance(CHANCES.joiningLiar) && { behaviour: "join" }),
     "lying-clients": lyingClients,
     crashes: upTo(2, "kills"),
     "power-cuts": upTo(1, "power failures"),

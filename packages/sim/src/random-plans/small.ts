@@ -12,7 +12,7 @@ export function smallPins(seed: number, pins: Pins): Pins {
   const drawn = drawOptions(seed, { f: 1, ...pins });
   const { mode, scene, protocol, f, requests, trials, healed, hiccups, trouble } = drawn;
   // These choose their own size.
-  if (mode === "views" || mode === "mixed" || mode === "twins" || scene !== "none") return { f, ...pins };
+  if (mode === "views" || mode === "twins" || scene !== "none") return { f, ...pins };
   const clients = Math.min(drawn.clients, Math.max(3, drawn["lying-clients"] + 1));
   const cluster = { f, replicas: protocolNamed(protocol).replicasFor(f), clients };
   const faults = { trials: Math.min(trials, 1), trouble: hiccups > 0 ? trouble : Math.min(trouble, 4_000) };

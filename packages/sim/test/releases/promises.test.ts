@@ -25,12 +25,13 @@ const brokenIn = (plan: Plan) => simulate(plan).violation?.checker ?? null;
 const writes = (count: number, everyMs: number) => range(count).flatMap((nth) => at(nth * everyMs, ask(0, `set x ${nth}`)));
 
 describe("a DAG in which only one replica has executed a join @long", () => {
-  const join = [
-    ...writes(1, 0),
-    ...at(500, lag([0], [1, 2, 3], 120), lag([1, 2], [1, 2], 60), { kind: "wipe", replica: 3 }, restart(3)),
-    ...at(500, { kind: "strike", milestone: "epoch", fault: "isolate", ms: 8_000 }),
-  ];
-  for (const protocol of ["mysticeti", "bullshark"]) {
+  // The slow links let one replica commit with a message that the others don't have yet.
+  for (const [protocol, late] of Object.entries({ mysticeti: [1, 2], bullshark: [2] })) {
+    const join = [
+      ...writes(1, 0),
+      ...at(500, lag([0], late, 120), lag([0, 1, 2], [3], 300), { kind: "wipe", replica: 3 }, restart(3)),
+      ...at(500, { kind: "strike", milestone: "epoch", fault: "isolate", ms: 8_000 }),
+    ];
     const plan = planOf(protocol, join);
 
     it(`is stranded by release 0.6.0, and recovers with the upgrade (${protocol})`, () => {
@@ -54,6 +55,13 @@ describe("leaders by stake @long", () => {
     expect(brokenIn(upgraded(plan, NEVER))).to.equal("liveness");
     expect(brokenIn({ ...plan, settings: { ...plan.settings, leaders: "by-head" } })).to.equal("liveness");
     expect(brokenIn(plan)).to.equal(null);
+  });
+
+  it("let a replica that is a quorum alone work off the requests that have piled up in another one's turn", () => {
+    const requests = range(760).flatMap((nth) => at(1, ask(nth % 12, `set x ${nth}`)));
+    const cluster = { stakes: [1_000, 1, 1, 1], faults: 334, clients: 12, heal: { at: 100, core: [0], withinMs: 50_000 } };
+    const plan = planOf("tendermint", [...at(0, killAll([1, 2, 3])), ...requests], cluster);
+    expect(brokenIn({ ...plan, settings: { ...plan.settings, batchOperationsMax: 1 } })).to.equal(null);
   });
 
   for (const protocol of ["tendermint", "bullshark", "mysticeti"]) {

@@ -1,3 +1,4 @@
+import { SPARE_BATCHES } from "../../replication/memory-bounds.js";
 import { leadsByHead } from "../../earlier-releases/upgrade.js";
 import { leaderAt } from "../../../base/leaders.js";
 import { sameItems } from "../../../base/collections.js";
@@ -379,6 +380,8 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
     // A replica that is behind proposes nothing, because the next batch is already decided.
     if (isBehind || this.#isFull(isWindowed ? except.length : 0)) return null;
     if (isWindowed && except.length >= config.pipelineDepth) return null;
+    // A replica that is a quorum alone could decide without end in one event. The rules run again after the execution.
+    if (this.#decisions.length >= SPARE_BATCHES && stakeOfOne(config, config.self) >= this.quorum) return null;
     const batches = [...except, ...this.#decisions.map((decision) => decision.batch)];
     // The keys are cached, because a leader can call `take` with the same `except` for each new request.
     if (!sameItems(batches, this.#excepted.batches)) {
