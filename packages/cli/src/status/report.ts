@@ -1,4 +1,3 @@
-import { strandedLines, upgradeLines } from "./upgrade.js";
 import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
@@ -13,6 +12,7 @@ import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
 import { compact, countsText, prefixed, printable, replicasNamed } from "../terminal/text.js";
 import { replicaColumns } from "./replica-cells.js";
+import { strandedLines, upgradeLines } from "./upgrade.js";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {
   const { facts, replicas } = model;

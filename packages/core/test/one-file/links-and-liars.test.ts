@@ -1,7 +1,7 @@
-import { type AnyBlock, Dag, type Digest, NOTHING_SAVED, range, faultyStake, without } from "@bft/core";
+import { type AnyBlock, Dag, type Digest, faultyStake, NOTHING_SAVED, range, without } from "@bft/core";
 import { expect } from "chai";
 import type { LinkMessage } from "../../src/runtime/one-file/links/messages.js";
-import { Drawn, FULL, give, passedOn, verdictsOf, madeBy } from "../support/dag.js";
+import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "../support/dag.js";
 import { batchNamed, batchOf, requestOf } from "../support/forge.js";
 import { OneFileReplica, reasonsIn, signedBy } from "../support/hosted.js";
 import { effectsIn, messagesIn } from "../support/lone-replica.js";

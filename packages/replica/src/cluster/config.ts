@@ -1,4 +1,5 @@
 import {
+  areUneven,
   type ClientRules,
   clientId,
   clientPrincipal,
@@ -17,7 +18,6 @@ import {
   type SeqNum,
   stakesField,
   toHex,
-  areUneven,
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, isProtocol, protocolNamed } from "@bft/core/protocols";
 import {

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import {
+  areUneven,
   isCustomModule,
   NEVER_VOTED,
   replicaId,
@@ -13,7 +14,6 @@ import {
   toHex,
   unknownFields,
   windowOf,
-  areUneven,
 } from "@bft/core";
 import { addProtocol, type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
@@ -33,12 +33,12 @@ import {
   isSpread,
   noService,
   RULES,
+  RULES_WITH_STAKES,
   type ServiceModule,
   VERSION_WITH_INITIAL_STATE,
   whyMessagesDontFit,
   whyNotRead,
   whyStakesDontFit,
-  RULES_WITH_STAKES,
 } from "./config.js";
 import {
   type ClusterChanges,

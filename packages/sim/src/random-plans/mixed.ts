@@ -1,7 +1,7 @@
 import { faultyStake, groupBy, mostFaulty, range, truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { Random } from "../base/random.js";
-import { at, HEAL_LINKS, part, killAll } from "../plan/actions.js";
+import { at, HEAL_LINKS, killAll, part } from "../plan/actions.js";
 import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.js";
 import type { Pins } from "../plan/option-list.js";
 import { type Action, forgetful, lyingReplicas, type Milestone, type Plan, type Strike } from "../plan/plan.js";

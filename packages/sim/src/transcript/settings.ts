@@ -1,4 +1,4 @@
-import { idList, readStakes, areUneven } from "@bft/core";
+import { areUneven, idList, readStakes } from "@bft/core";
 import type { Plan } from "../plan/plan.js";
 import { clipped, readIds, readNumber, readWhole, refuse, Unreadable } from "./text.js";
 

@@ -1,4 +1,4 @@
-import { faultyStake, type TraceEvent, areUneven } from "@bft/core";
+import { areUneven, faultyStake, type TraceEvent } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
 import type { Action, Plan, Trial, UntimedAction } from "../plan/plan.js";
 import { drawPlan } from "../random-plans/draw.js";

@@ -1,4 +1,5 @@
 import {
+  areUneven,
   clientPrincipal,
   type Effect,
   HAND_OVER_TIMER,
@@ -19,7 +20,6 @@ import {
   withBatchNames,
   withHeard,
   without,
-  areUneven,
 } from "@bft/core";
 import { Random } from "../base/random.js";
 import type { Behaviour } from "../lies/lie.js";

@@ -1,4 +1,5 @@
 import {
+  areUneven,
   type ClientId,
   type ClientMessage,
   distinct,
@@ -14,7 +15,6 @@ import {
   type SignedOf,
   type TraceEvent,
   type UntimedEvent,
-  areUneven,
 } from "@bft/core";
 import { faultText } from "../base/faults.js";
 import { asReceived, type MacRule, simPorts } from "../base/keys.js";

@@ -1,5 +1,3 @@
-import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
-import { type Plan } from "../../src/plan/plan.js";
 import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
@@ -7,6 +5,8 @@ import { gunzipSync } from "node:zlib";
 import { type Effect, getOrCreate, type Machine, type Protocol, type Signed } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { inProject } from "../../../../test/support/project.js";
+import type { Plan } from "../../src/plan/plan.js";
+import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
 
 /** The protocols of one release. `modules` are those that `bft new protocol` copies. */
 interface Core {

@@ -8,12 +8,12 @@ import {
   type Filter,
   Interpreter,
   inOrder,
+  leaderAt,
   range,
   stakeOf,
   type Tally,
   Timers,
   totalStake,
-  leaderAt,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import { areEqual, type Fields, type Message, type Replica } from "../views/envelopes.js";

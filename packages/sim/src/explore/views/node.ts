@@ -4,12 +4,12 @@ import {
   enoughOf,
   type Filter,
   Interpreter,
+  leaderAt,
   serves,
   stakeOf,
   type Tally,
   Timers,
   totalStake,
-  leaderAt,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import {

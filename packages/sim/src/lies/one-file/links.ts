@@ -1,7 +1,7 @@
-import { encodeWire, isObject, type Link, range, stakeOf, type DagBlock, stakeOfOne, without } from "@bft/core";
-import { inGroup, type Liar, type Lie, type Behaviour } from "../lie.js";
+import { type DagBlock, encodeWire, isObject, type Link, range, stakeOf, stakeOfOne, without } from "@bft/core";
+import { type Behaviour, inGroup, type Liar, type Lie } from "../lie.js";
 import { colluding } from "./collude.js";
-import { type Deceit, fieldsWith, isHash, type Said, say, sayTo, withFields, batchOf } from "./said.js";
+import { batchOf, type Deceit, fieldsWith, isHash, type Said, say, sayTo, withFields } from "./said.js";
 import { Speaker } from "./speaker.js";
 
 /** How many false blocks come with each true one. */

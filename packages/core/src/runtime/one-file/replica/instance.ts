@@ -1,12 +1,12 @@
-import { SPARE_BATCHES } from "../../replication/memory-bounds.js";
-import { leadsByHead } from "../../earlier-releases/upgrade.js";
-import { leaderAt } from "../../../base/leaders.js";
 import { sameItems } from "../../../base/collections.js";
 import type { ReplicaId } from "../../../base/ids.js";
+import { leaderAt } from "../../../base/leaders.js";
 import type { Signed } from "../../../base/messages.js";
 import { type Staked, stakeOf, stakeOfOne, totalStake } from "../../../base/stakes.js";
 import { encodeWireBriefly } from "../../../base/wire/cbor.js";
+import { leadsByHead } from "../../earlier-releases/upgrade.js";
 import { Batch, EMPTY_DIGEST, makeBatch } from "../../replication/batch.js";
+import { SPARE_BATCHES } from "../../replication/memory-bounds.js";
 import { claimOf } from "../../replication/messages.js";
 import { requestKey } from "../../replication/request-pool.js";
 import type { Certificate, Batch as CustomBatch, Message, Proof, Replica } from "../interface.js";

@@ -16,7 +16,7 @@ import type { Protocol } from "../interface.js";
 import { Links } from "../links/links.js";
 import { provenView } from "./describe.js";
 import { Instance, type Reaction } from "./instance.js";
-import { type Recovered, nothingLasting, stepRecord } from "./log.js";
+import { nothingLasting, type Recovered, stepRecord } from "./log.js";
 import { Reader } from "./reader.js";
 import { RepeatedJoins } from "./repeated-joins.js";
 import { type Context, type Decision, type Executed, RuntimeState } from "./state.js";
