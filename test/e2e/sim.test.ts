@@ -110,6 +110,7 @@ describe("bft sim @long", () => {
     const [first, second] = strict.stdout.split("\n", 2).map((each) => JSON.parse(each));
     expect(first).to.include({ outcome: "passed", stale: null });
     expect(second).to.deep.include({ outcome: "stale", violated: null, stale: { line, reason: "this timer is not running" } });
+    expect(second.counts).to.deep.equal({ passed: 1, failed: 0, stale: 1 });
     const single = await lab.run("sim", "replay", "kept/b.txt", "--strict");
     expect(single.stdout).to.include(`verdict: ${why}\n`);
     expect([strict.code, single.code]).to.deep.equal([1, 1]);

@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { truthy } from "@bft/core";
+import { truthy, mapFields } from "@bft/core";
 import { orNull, shellWord } from "@bft/replica";
 import type { Transcript } from "@bft/sim";
 import type { Output } from "../command-line/output.js";
@@ -42,6 +42,8 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
       violation,
       undecided,
       ...outcomeFields(replay),
+      // Scripts expect one line for each file, so the counts get no line of their own.
+      ...(file === files.at(-1) && { counts: mapFields(outcomes, ({ length }) => length) }),
     });
     const verdict = replay.stale === null ? verdictLine(violation, undecided) : staleLine(replay.stale);
     output.lines(

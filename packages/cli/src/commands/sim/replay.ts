@@ -33,7 +33,7 @@ export default command({
     "The command tells a violation with a picture of its views, the story of each view, and its cause. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
     "A transcript has one of three outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; or it is stale, because its script no longer applies from some line on. A repair can make a transcript stale, but so can a change that leaves the bug in.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
-    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted.',
+    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted. The last verdict of a folder has counts: {passed, failed, stale}.',
     "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
