@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { epochOf } from "@bft/core";
 import {
   type ClusterConfig,
   ClusterTrace,
@@ -195,6 +196,16 @@ describe("a cluster of an earlier release @long", () => {
     await lab.up();
     const { results } = await lab.submit(...Object.keys(JOINED));
     expect(results.map(({ value }) => value)).to.deep.equal(Object.values(JOINED));
+  });
+
+  it("changes to leaders by stake, and keeps release 0.6.0 from starting it again", async () => {
+    unpack(lab.dir, "3/74cc-stakes");
+    await onFreePorts(join(lab.cluster, "cluster.json"));
+    await lab.ok("up", "--detach");
+    expect((await loadCluster(lab.cluster)).rules).to.equal("2 to 3");
+    await until("the leaders follow stake", async () => (await lab.status(0)).machine.notUpgraded === undefined);
+    expect(epochOf((await lab.status(0)).machine.view)).to.be.above(0);
+    expect(await lab.value("get k200")).to.equal("v200");
   });
 
   for (const name of ["3/e946-votes", "3/74cc-votes"])

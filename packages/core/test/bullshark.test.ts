@@ -41,7 +41,6 @@ describe("Bullshark", () => {
   it("Narwhal: a replica signs one header of an author and round, also after a restart", () => {
     const signer = new OneFileReplica("bullshark", 3);
     expect(kinds(signer.hear([0, drawn().block(0, 1, []).message]))).to.include("ack");
-    signer.machine.fire("pace");
     const restarted = signer.machine.restarted();
     restarted.deliver(passedOn(1, drawn().block(0, 1, [], batchNamed("x"))));
     expect([restarted.status.dag?.blocks.length, restarted.said("own")]).to.deep.equal([1, []]);

@@ -9,7 +9,8 @@ import {
   type Service,
 } from "@bft/core";
 import { expect } from "chai";
-import { ReplicatedState } from "../src/runtime/replication/replicated-state.js";
+import { missingMarks } from "../src/runtime/earlier-releases/upgrade.js";
+import { continuedAfter, ReplicatedState } from "../src/runtime/replication/replicated-state.js";
 import { RequestPool } from "../src/runtime/replication/request-pool.js";
 import { executeRequests } from "../src/runtime/replication/requests.js";
 import { ports, requestOf } from "./support/forge.js";
@@ -103,5 +104,17 @@ describe("the state for a backup", () => {
     expect(state.held.after(1)?.root).to.equal(wanted);
     state.held.age();
     expect(state.held.after(1)).to.equal(null);
+  });
+});
+
+describe("a backup of a cluster of 0.6.0 whose leaders follow stake", () => {
+  it("doesn't change the leaders of a cluster that 0.6.0 restores from it", () => {
+    const { state, execute } = cluster(true);
+    execute(joinBy(1, 1, 2 ** 49).message);
+    state.adoptLeadersByStake();
+    const config = { ...SETTINGS, self: 0 as never, replicas: 4, faults: 1, clients: 2, beganByHead: true };
+    expect(missingMarks({ config, state })).to.equal(null);
+    state.restore(continuedAfter(1, state.snapshot()));
+    expect(missingMarks({ config, state })).to.deep.equal([0, 1, 2, 3]);
   });
 });

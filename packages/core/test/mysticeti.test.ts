@@ -1,4 +1,3 @@
-import { type AnyBlock } from "@bft/core";
 import { expect } from "chai";
 import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
 import { OneFileReplica, reasonsIn } from "./support/hosted.js";
@@ -65,10 +64,7 @@ describe("Mysticeti", () => {
   it("Qiu, Xiao and Shao: a replica that is behind leaves out round r only if round r-2 is decided", () => {
     const late = replica(0);
     // All blocks wait for the first one. Replica 0 leads round 4, so the last commit is that of round 3.
-    const [first, ...rest] = drawn(...Array<string>(6).fill(WITHOUT_0)).blocks;
-    give(late, ...rest.toReversed());
-    late.fire("pace");
-    give(late, first as AnyBlock);
+    give(late, ...drawn(...Array<string>(6).fill(WITHOUT_0)).blocks.toReversed());
     expect(roundsOf(late)).to.deep.equal([1, 6]);
   });
 

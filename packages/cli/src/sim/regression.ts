@@ -1,7 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { truthy, mapFields } from "@bft/core";
+import { mapFields, truthy } from "@bft/core";
 import { orNull, shellWord } from "@bft/replica";
 import type { Transcript } from "@bft/sim";
 import type { Output } from "../command-line/output.js";

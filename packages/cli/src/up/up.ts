@@ -1,7 +1,17 @@
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { adviceAbout, faultyStake, isCustomModule, isLogName, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
+import {
+  adviceAbout,
+  faultyStake,
+  isCustomModule,
+  isLogName,
+  mostFaulty,
+  stakesField,
+  truthy,
+  warningAbout,
+  whyNoStakes,
+} from "@bft/core";
 import { type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
 import {
   type Backup,
@@ -48,6 +58,9 @@ import { warnOfDifferences } from "../user-code/differences.js";
 import { protocolChanged, serviceToReplicate, sourceChanged } from "./custom-service.js";
 import { lockCluster, watchDown } from "./lock.js";
 
+/** So many liars have thousands of routes for their blocks (docs/dag.md). */
+const MANY_LIARS = 5;
+
 interface Start {
   readonly cluster: Cluster;
   readonly created: boolean;
@@ -69,6 +82,10 @@ export async function runCluster(request: RunRequest, { output, signals }: Conte
   refuseIfEnded(dir);
   using lock = lockCluster(dir);
   const { config, created } = await prepareCluster(request, output);
+  if (protocolNamed(config.protocol).hasLinks && mostFaulty(config) >= MANY_LIARS)
+    output.note(
+      `in a DAG, ${MANY_LIARS} or more liars that flood it with rival blocks can delay requests for minutes, even within f`,
+    );
   const stopping = new AbortController();
   using down = watchDown(dir, () => stopping.abort());
   const start = { cluster: { dir, config }, created, stopping, isDownAsked: down.isAsked, output };

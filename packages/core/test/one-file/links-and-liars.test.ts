@@ -4,6 +4,7 @@ import type { LinkMessage } from "../../src/runtime/one-file/links/messages.js";
 import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "../support/dag.js";
 import { batchNamed, batchOf, requestOf } from "../support/forge.js";
 import { OneFileReplica, reasonsIn, signedBy } from "../support/hosted.js";
+import { joinBy } from "../support/joins.js";
 import { effectsIn, messagesIn } from "../support/lone-replica.js";
 
 const drawn = (rounds = 0) => new Drawn("mysticeti", Array<string>(rounds).fill(FULL));
@@ -47,31 +48,46 @@ describe("what liars can't do with links", () => {
       [],
       ...ids.flatMap((id) => routesOf(without(ids, id)).map((rest) => [id, ...rest])),
     ];
-    const room = 16 * stakes.length;
+    const room = 2 * stakes.length;
     const flood = routesOf([4, 5, 6, 7, 8])
       .slice(0, room)
       .map((route, nth) => passedOn(4 + (nth % 5), rival(nth), route));
     expect(effectsIn(machine.deliver(...flood), "block-added")).to.have.length(room);
 
-    const needed = rival(room);
-    expect(reasonsIn(machine.deliver(passedOn(1, needed)))).to.deep.equal(["rival-block"]);
-    machine.deliver(signedBy(1, { kind: "have-blocks", links: [{ ...needed.link, id: needed.id as Digest }] }));
-    expect(reasonsIn(machine.deliver(passedOn(2, needed)))).to.deep.equal(["rival-block"]);
-    expect(effectsIn(machine.deliver(passedOn(1, needed)), "block-added")).to.have.length(1);
+    const needed = passedOn(1, rival(room));
+    expect(reasonsIn(machine.deliver(needed)), "nothing waits").to.deep.equal(["surplus-block"]);
+    give(machine, drawn().block(1, 1, [], batchNamed("work")));
+    for (const _ of range(2)) machine.fire("status");
+    const more = [8, 7, 6].map((signer) => passedOn(8, rival(room + signer), [signer]));
+    expect(reasonsIn(machine.deliver(...more)), "a small liar adds one").to.deep.equal(["surplus-block", "surplus-block"]);
+    expect(effectsIn(machine.deliver(needed), "block-added")).to.have.length(1);
   });
 
   for (const protocol of ["mysticeti", "bullshark"] as const)
-    it(`make an idle replica of ${protocol} begin a round at once`, () => {
-      const after = (batch = batchOf()) => {
+    it(`make an idle replica of ${protocol} race through empty rounds`, () => {
+      const dag = new Drawn(protocol, Array(28).fill("012 012 012 -"));
+      const after = (batch: ReturnType<typeof batchOf>) => {
         const { machine } = new OneFileReplica(protocol, 3);
-        give(machine, new Drawn(protocol, []).block(0, 1, [], batch));
+        give(
+          machine,
+          ...dag.blocks,
+          dag.block(
+            0,
+            29,
+            range(3).map((from) => dag.at(28, from).link),
+            batch,
+          ),
+        );
         return machine;
       };
-      const idle = after();
-      expect(madeBy(idle)).to.have.length(0);
-      idle.fire("pace");
-      expect(madeBy(idle)).to.have.length(1);
-      expect(madeBy(after(batchNamed("work")))).to.have.length(1);
+      const hasFollowed = (machine: ReturnType<typeof after>) => madeBy(machine).some(({ round }) => round === 29);
+      expect(hasFollowed(after(batchNamed("work")))).to.equal(true);
+      for (const batch of [batchOf(), batchOf(joinBy(0, 6))]) {
+        const idle = after(batch);
+        expect(hasFollowed(idle)).to.equal(false);
+        idle.fire("pace");
+        expect(hasFollowed(idle)).to.equal(true);
+      }
     });
 
   it("forge, shorten, reuse or prolong a route", () => {

@@ -107,8 +107,6 @@ describe("links between messages", () => {
 
   it("hands out all of its own blocks after a restart", () => {
     const { machine } = new OneFileReplica("mysticeti", 3);
-    give(machine, full(1).at(1, 0));
-    machine.fire("pace");
     give(machine, ...new Drawn("mysticeti", ["0 1 2 -", "012 012 012 -"]).blocks);
     expect(fetch(machine.restarted(), full(1).at(1, 3))).to.have.length(1);
   });

@@ -54,8 +54,10 @@ export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WI
 
 /** The rules of execution with which a new cluster begins. */
 export const RULES = 2;
-/** The same, and leaders follow stake. Only clusters with uneven stakes need this number, which release 0.6.0 refuses. */
+/** The same, and leaders follow stake. Only clusters with uneven stakes need this number, which 0.6.0 refuses. */
 export const RULES_WITH_STAKES = 3;
+/** A cluster of 0.6.0 whose leaders change their order. That release would go on in the old one, so it must refuse. */
+export const CHANGED_RULES = "2 to 3";
 
 /** Refuses unknown settings, which are usually misspelt. `bft up` would otherwise drop them silently. */
 function settings<Entries extends v.ObjectEntries>(entries: Entries) {
@@ -118,7 +120,7 @@ const clusterConfigSchema = settings({
    * replicas have them (core/src/runtime/earlier-releases/upgrade.ts). Earlier releases refuse a cluster with this
    * setting.
    */
-  rules: v.optional(v.picklist([RULES, RULES_WITH_STAKES])),
+  rules: v.optional(v.picklist([RULES, RULES_WITH_STAKES, CHANGED_RULES])),
   /** With `fast`, reads aren't ordered, but reads and writes both need a quorum of matching answers. */
   reads: v.picklist(["ordered", "fast"]),
   /**

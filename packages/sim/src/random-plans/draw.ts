@@ -22,9 +22,10 @@ export function drawPlan(seed: number, { without: checkers, ...pins }: Pins): Pl
   return checkers === undefined ? plan : { ...plan, without: checkers };
 }
 
-/** Like the features in options.ts, mixed plans begin after seed 200. They need to choose most options themselves. */
-function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, size: _size, ...others }: Pins): boolean {
-  return seed > 200 && seed % 5 === 3 && canMix(protocol) && Object.values(others).every((value) => value === undefined);
+/** After seed 200, a third of the small plans are mixed, if they are free to choose their options. */
+function isMixed(seed: number, { protocol, service: _service, stakes: _stakes, size, ...others }: Pins): boolean {
+  const isFree = Object.values(others).every((value) => value === undefined);
+  return size === "small" && seed > 200 && seed % 3 === 0 && isFree && canMix(protocol);
 }
 
 /** Stakes decide the size of the cluster. The seed decides whether its faulty replicas are few or many. */

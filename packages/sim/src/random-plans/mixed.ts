@@ -67,7 +67,7 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
   return { ...plan, actions: actions.toSorted((a, b) => a.at - b.at) };
 }
 
-/** Nothing changes: from the start, some replicas lie and others are down, in any positions, and as many as f allows. */
+/** From the start, some replicas lie and others are down, in any positions, and as many as f allows. */
 function standoff(random: Random, seed: number, pins: Pins): Plan {
   const hasStakes = pins.stakes !== undefined || (mayDrawStakes(pins) && random.chance(CHANCES.stakes));
   const features = truthy<Feature>(["lies", hasStakes && "stakes", random.chance(0.5) && "more replicas"]);

@@ -22,7 +22,16 @@ import { Random } from "../base/random.js";
 import type { Violation } from "../checkers/checker.js";
 import { falseCopy } from "../lies/false-copy.js";
 import { kill, powerCut, restart } from "../plan/actions.js";
-import { type Action, type Change, type Delivery, forgetful, type Plan, type Strike, type Telling, type UntimedAction } from "../plan/plan.js";
+import {
+  type Action,
+  type Change,
+  type Delivery,
+  forgetful,
+  type Plan,
+  type Strike,
+  type Telling,
+  type UntimedAction,
+} from "../plan/plan.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";

@@ -81,7 +81,7 @@ describe("mixed plans", () => {
   }
 
   it("are among the plans of bft sim run", () => {
-    const plans = range(100, 201).map((seed) => drawPlan(seed, { protocol: "mysticeti" }));
+    const plans = range(100, 201).map((seed) => drawPlan(seed, { protocol: "mysticeti", size: "small" }));
     expect(plans.filter(({ stakes }) => stakes !== undefined)).not.to.deep.equal([]);
   });
 });

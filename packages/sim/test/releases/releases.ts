@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { compileFunction } from "node:vm";
 import { gunzipSync } from "node:zlib";
+import * as todaysCore from "@bft/core";
 import { type Effect, getOrCreate, type Machine, type Protocol, type Signed } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
 import { inProject } from "../../../../test/support/project.js";
@@ -28,7 +29,13 @@ function coreOf(release: string): Core {
   return getOrCreate(cores, release, () => {
     const code = gunzipSync(readFileSync(inProject("test", "releases", "cores", `${release}.cjs.gz`))).toString();
     const module = { exports: {} };
-    compileFunction(code, ["module", "require"])(module, createRequire(inProject("packages", "core", "package.json")));
+    // The simulator gives this core today's services, so both must know the same errors.
+    const shared = code.replace(/^var (Operation|OutOfSteps|Store)Error = /gm, "$&today.$1Error ?? ");
+    compileFunction(shared, ["module", "require", "today"])(
+      module,
+      createRequire(inProject("packages", "core", "package.json")),
+      todaysCore,
+    );
     return module.exports as Core;
   });
 }

@@ -38,6 +38,8 @@ export default {
     const { dag } = replica;
     /** The round of this replica's last header, and for each author the round of the last header that it has signed. */
     const my = replica.remember({ round: 0, acked: Array.from({ length: replica.replicas }, () => 0) });
+    /** The last round that this replica has begun with requests to order. */
+    const work = replica.remember({ busyRound: 0 });
 
     const leaderOf = (round: number) => (round > 0 && round % 2 === 0 ? replica.leaderAt(round / 2) : null);
     const verticesAt = (round: number) => dag.at("vertex", round);
@@ -137,8 +139,9 @@ export default {
       // Unlike in the paper, the rounds stop while there is nothing to order.
       const isIdle = !replica.isBusy && dag.pending.length === 0;
       if (round <= my.round || (isIdle && dag.top < round)) return;
-      // A liar can still begin one empty round after the other, so those are paced.
-      if (isIdle && round > complete && !replica.waited("pace", replica.timeout / 30, round)) return;
+      // A liar can still begin one empty round after the other. So after the first few, they are paced.
+      const isPaced = isIdle && round > Math.max(complete, work.busyRound + 4);
+      if (isPaced && !replica.waited("pace", replica.timeout / 30, round)) return;
       // The paper knows the network's delay. Here, the timeout grows while nothing is committed.
       const timeout = replica.timeout * Math.ceil((round - dag.committed) / 4);
       if (!isAwaited && !mayLeave(complete) && !replica.waited("leader", timeout, round)) return;
@@ -148,6 +151,7 @@ export default {
       const batch = replica.take({ except, orEmpty: true });
       if (batch === null) return;
       my.round = round;
+      if (!isIdle) work.busyRound = round;
       // Those of earlier rounds are weak links: they get the requests of slow replicas executed.
       const parents = dag.latest("vertex", round - 1).map(({ link }) => link);
       replica.tell({ kind: "header", round, parents, batch });

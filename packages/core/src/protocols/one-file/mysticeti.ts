@@ -32,6 +32,8 @@ export default {
     const { dag } = replica;
     /** The round of this replica's last block. */
     const my = replica.remember({ round: 0 });
+    /** The last round that this replica has begun with requests to order. */
+    const work = replica.remember({ busyRound: 0 });
 
     const leaderOf = (round: number) => replica.leaderAt(round);
     const blocksAt = (round: number) => dag.at("block", round);
@@ -133,8 +135,9 @@ export default {
       // Unlike in the paper, the rounds stop while there is nothing to order.
       const isIdle = !replica.isBusy && dag.pending.length === 0;
       if (round <= my.round || (isIdle && dag.top < round)) return;
-      // A liar can still begin one empty round after the other, so those are paced.
-      if (isIdle && round > complete && !replica.waited("pace", replica.timeout / 30, round)) return;
+      // A liar can still begin one empty round after the other. So after the first few, they are paced.
+      const isPaced = isIdle && round > Math.max(complete, work.busyRound + 4);
+      if (isPaced && !replica.waited("pace", replica.timeout / 30, round)) return;
       // The paper knows the network's delay. Here, the timeout grows while nothing is committed.
       const timeout = replica.timeout * Math.ceil((round - dag.committed) / 4);
       if (round > complete && !isReady(round) && !replica.waited("leader", timeout, round)) return;
@@ -142,6 +145,7 @@ export default {
       const batch = replica.take({ except, orEmpty: true });
       if (batch === null) return;
       my.round = round;
+      if (!isIdle) work.busyRound = round;
       replica.tell({ kind: "block", round, parents: parentsFor(round), batch });
     }
 

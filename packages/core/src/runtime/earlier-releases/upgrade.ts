@@ -47,7 +47,7 @@ export function missingMarks(r: Replica): readonly ReplicaId[] | null {
 /** Call this when a join has begun an epoch at `seq`. */
 export function changeRulesIfAllAgree(r: Replica, seq: SeqNum): void {
   if (missingMarks(r)?.length !== 0) return;
-  if (r.state.hasLaterRules) r.state.adoptLeadersByStake(seq);
+  if (r.state.hasLaterRules) r.state.adoptLeadersByStake();
   else r.state.adoptLaterRules(seq);
 }
 

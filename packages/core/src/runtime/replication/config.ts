@@ -30,7 +30,7 @@ export interface ReplicaConfig extends Staked {
   readonly start?: { readonly seq: SeqNum; readonly stateDigest: Digest };
   /** True if an earlier release has created the cluster. It then changes to the later rules by itself (upgrade.ts). */
   readonly beganEarlier?: boolean;
-  /** True if release 0.6.0 has created the cluster, with uneven stakes. Its leaders then change their order (upgrade.ts). */
+  /** True if release 0.6.0 has created the cluster, with uneven stakes. Its order of leaders changes (upgrade.ts). */
   readonly beganByHead?: boolean;
   /** If true, this replica announces no upgrade, so its cluster keeps the rules with which it began. */
   readonly keepsEarlierRules?: boolean;

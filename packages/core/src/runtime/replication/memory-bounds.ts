@@ -159,14 +159,13 @@ export const MEMORY_BOUNDS = {
   /**
    * A liar's blocks in the DAG (one-file/links/store.ts): in each round, one through each other replica. The count is
    * for one liar, and for one commit in each round. Rounds without a commit stay until a later one commits.
-   * Two, three and four liars have 2, 5 and 16 routes to each replica (one-file/links/route.ts). Beyond
-   * `rivals`, a replica takes only blocks that it has asked for.
+   * `rivals` covers all routes of two liars. More liars can add a surplus (one-file/links/surplus.ts).
    */
   blocks: {
     keptIn: "with-links",
     count: (config) => (config.replicas - 1) * (slots(config) + SPARE_BATCHES + ROUNDS_KEPT),
     bytes: largestBatch,
-    also: { rivals: ({ replicas }) => 16 * replicas, roundsAhead: 64 },
+    also: { rivals: ({ replicas }) => 2 * replicas, surplusPerInterval: 64, roundsAhead: 64 },
   },
 } satisfies Readonly<Record<string, Bound>>;
 

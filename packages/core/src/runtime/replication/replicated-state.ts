@@ -7,7 +7,7 @@ import { MerkleStore, PrefixStore } from "../../state/store/store.js";
 import { type Snapshot, trieGet, trieScan } from "../../state/store/trie.js";
 import type { Machine } from "../machine.js";
 import { ClientTable, isReadable } from "./client-table.js";
-import { EPOCHS_MAX, type Epoch, epochAfter, FIRST_EPOCH, nextWithRemainder } from "./epochs.js";
+import { CLIENTS_MAX, EPOCHS_MAX, type Epoch, epochAfter, FIRST_EPOCH, nextWithRemainder } from "./epochs.js";
 import { HeldStates } from "./held-states.js";
 import { readReconfiguration } from "./reconfiguration.js";
 import { type Standing, standingInNextCluster } from "./standing.js";
@@ -20,7 +20,10 @@ const END = "e/end";
 const EARLIER = "e/earlier";
 /** Only in clusters of earlier releases: the sequence number since which the later rules hold (upgrade.ts). */
 const LATER_RULES = "e/rules";
-/** Only in clusters of release 0.6.0: the sequence number since which leaders follow stake (upgrade.ts). */
+/**
+ * Only in clusters of release 0.6.0, once leaders follow stake (upgrade.ts). Its value is that of `EARLIER`, so it
+ * doesn't count in a cluster that 0.6.0 has restored from a backup.
+ */
 const LEADERS_BY_STAKE = "e/leaders";
 /** Only with links: how far the DAG is executed (one-file/links/position.ts). */
 export const DAG_POSITION = "e/dag";
@@ -61,11 +64,11 @@ export class ReplicatedState {
 
   /** Changes only when an epoch begins. */
   get hasAdoptedLeadersByStake(): boolean {
-    return this.tree.get(LEADERS_BY_STAKE) !== undefined;
+    return this.tree.get(LEADERS_BY_STAKE) === (this.tree.get(EARLIER) ?? "0");
   }
 
-  adoptLeadersByStake(seq: SeqNum): void {
-    this.tree.put(LEADERS_BY_STAKE, String(seq));
+  adoptLeadersByStake(): void {
+    this.tree.put(LEADERS_BY_STAKE, this.tree.get(EARLIER) ?? "0");
   }
 
   get epoch(): Epoch {
@@ -158,6 +161,9 @@ export function continuedAfter(seq: number, state: Snapshot): Snapshot {
   tree.delete(EPOCH);
   tree.delete(DAG_POSITION);
   tree.delete(END);
+  // The old replicas' joins say nothing about the release that the new ones run (upgrade.ts).
+  for (const [key] of trieScan(state, "c/", "c0", Number.POSITIVE_INFINITY))
+    if (Number.parseInt(key.slice(2), 10) >= CLIENTS_MAX) tree.delete(key);
   // The new cluster begins with the code that its folder contains.
   forgetCode(tree);
   return tree.snapshot();

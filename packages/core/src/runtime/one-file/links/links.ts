@@ -16,6 +16,7 @@ import { readBlock } from "./reading.js";
 import { DagReport, type LeaderOf } from "./report.js";
 import { isValidRoute, type Route, routeOnward } from "./route.js";
 import { BlockStore, recordOf } from "./store.js";
+import { Surplus } from "./surplus.js";
 import { Waiting } from "./waiting.js";
 
 /** The timer runs for this share of the time that a leader gets. */
@@ -45,6 +46,7 @@ export class Links {
   readonly waiting: Waiting;
   readonly #r: RuntimeState;
   readonly #rules: LinkRules;
+  readonly #surplus: Surplus;
   /**
    * The blocks of the previous epoch, until a stable checkpoint has passed its end. They are the only proof of its last
    * commits. Older epochs need none: a quorum has worked in the previous one, so there are enough witnesses.
@@ -65,6 +67,7 @@ export class Links {
     this.#rules = rules;
     this.store = storeOf(r.state.epoch.number);
     this.waiting = new Waiting(this.store.dag, r.config);
+    this.#surplus = new Surplus(r, this.store.dag);
     this.report = new DagReport(r, this.store.dag, rules.leaderOf);
   }
 
@@ -81,9 +84,9 @@ export class Links {
     if (!this.#rules.accepts(block.message, from)) return "refused";
     if (!dag.lacks(block)) return dag.blocks.has(block.id) ? "duplicate" : "below-window";
     if (!isValidRoute(this.#r, block.id, from, route)) return "malformed";
-    const isAskedFor = this.waiting.hasAsked(sender, block.id);
-    const arrived = { block, vote: { from, message: block.message, payload, signature }, sender, route, isAskedFor };
+    const arrived = { block, vote: { from, message: block.message, payload, signature }, sender, route };
     if (!this.store.hasRoomFor(arrived)) return "rival-block";
+    if (!this.#surplus.allows(arrived)) return "surplus-block";
     const isFetched = sender !== from;
     if (isFetched) this.#withholding.add(block.from);
     const missing = block.links.filter((link) => dag.lacks(link));
@@ -146,7 +149,8 @@ export class Links {
     store.follow();
     const admitted: SignedVote[] = [];
     for (const arrived of this.waiting.complete(Math.max(round, store.dag.committed) + MEMORY_BOUNDS.blocks.also.roundsAhead)) {
-      if (!store.dag.lacks(arrived.block) || !store.hasRoomFor(arrived)) continue;
+      if (!store.dag.lacks(arrived.block) || !store.hasRoomFor(arrived) || !this.#surplus.allows(arrived)) continue;
+      this.#surplus.count(arrived);
       store.add(arrived);
       admitted.push(arrived.vote);
     }
@@ -215,6 +219,7 @@ export class Links {
 
   onInterval(): void {
     this.#withholding.clear();
+    this.#surplus.onInterval();
     this.waiting.onInterval();
     if (!this.#isTimerRunning) this.onTimer(FETCH_TIMER);
   }

@@ -2,8 +2,10 @@ import { sameItems } from "../../../base/collections.js";
 import type { ReplicaId } from "../../../base/ids.js";
 import { trieGet } from "../../../state/store/trie.js";
 import { Batch } from "../../replication/batch.js";
-import { MEMORY_BOUNDS } from "../../replication/memory-bounds.js";
+import { joinerIn } from "../../replication/epochs.js";
+import type { Request } from "../../replication/messages.js";
 import { DAG_POSITION } from "../../replication/replicated-state.js";
+import { requestKey } from "../../replication/request-pool.js";
 import type { SavedBlock } from "../replica/log.js";
 import type { RuntimeRecord } from "../replica/messages.js";
 import type { RuntimeState } from "../replica/state.js";
@@ -29,7 +31,10 @@ export class BlockStore {
   constructor(r: RuntimeState, epoch: number, saved: readonly SavedBlock[]) {
     this.#r = r;
     this.epoch = epoch;
-    this.dag = new Dag(r.config.replicas, ({ commands }) => commands.some((request) => !r.state.clients.isPast(request)));
+    // A liar can sign any number of joins that never execute. A correct replica sends its own to all, until it does.
+    const isNews = (request: Request) =>
+      joinerIn(request) === null ? !r.state.clients.isPast(request) : r.pool.get(requestKey(request)) !== undefined;
+    this.dag = new Dag(r.config.replicas, ({ commands }) => commands.some(isNews));
     for (const each of saved) {
       if ("vote" in each) this.add(this.#arrivalOf(each.vote, each.route));
       else {
@@ -57,15 +62,10 @@ export class BlockStore {
     return this.#arrivals.get(id);
   }
 
-  /**
-   * There is room for one block of each author, round and route (route.ts). Many liars have too many routes, so beyond a
-   * limit, this replica takes only blocks that it has asked for. It must take those, because it might need them.
-   */
-  hasRoomFor({ block, route, isAskedFor = false }: Arrived): boolean {
-    const rivals = this.dag.rivalsOf(block);
+  /** There is room for one block of each author, round and route (route.ts). */
+  hasRoomFor({ block, route }: Arrived): boolean {
     const hasSameRoute = ({ id }: AnyBlock) => sameItems(signersOf((this.find(id) as Arrived).route), signersOf(route));
-    const isWelcome = isAskedFor || rivals.length < MEMORY_BOUNDS.blocks.also.rivals(this.#r.config);
-    return isWelcome && !rivals.some(hasSameRoute);
+    return !this.dag.rivalsOf(block).some(hasSameRoute);
   }
 
   add(arrived: Arrived): void {

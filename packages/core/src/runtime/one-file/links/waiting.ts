@@ -14,7 +14,7 @@ import type { Route } from "./route.js";
  * A block as it has arrived. Its `sender` is the author, or a replica that has passed it on.
  * A correct sender has all that the block links to, so the sender pays for the block and is asked for the rest.
  */
-export type Arrived = Readonly<{ block: AnyBlock; vote: SignedVote; sender: ReplicaId; route: Route; isAskedFor?: boolean }>;
+export type Arrived = Readonly<{ block: AnyBlock; vote: SignedVote; sender: ReplicaId; route: Route }>;
 
 /** A block or a list that is of no use after so many status intervals is dropped. It can come again. */
 const INTERVALS_KEPT = 8;
@@ -30,15 +30,6 @@ interface Share {
   offer: Readonly<{ links: readonly Link[]; since: number }> | null;
   /** The ids that it was asked for in this status interval. */
   readonly asked: Set<string>;
-  /** The latest ids that it was asked for at any time. Over a slow link, an answer takes many intervals. */
-  readonly awaited: Set<string>;
-}
-
-function noteAsked({ asked, awaited }: Share, id: string): void {
-  asked.add(id);
-  awaited.delete(id);
-  awaited.add(id);
-  if (awaited.size > INTERVALS_KEPT * LINKS_ASKED_MAX) awaited.delete(awaited.values().next().value as string);
 }
 
 /** The blocks that wait for what they link to. Each sender has its own share, so a liar can displace only its own. */
@@ -65,11 +56,7 @@ export class Waiting {
   }
 
   #shareOf(sender: ReplicaId): Share {
-    return getOrCreate(
-      this.#shares,
-      sender,
-      (): Share => ({ blocks: new Map(), offer: null, asked: new Set(), awaited: new Set() }),
-    );
+    return getOrCreate(this.#shares, sender, (): Share => ({ blocks: new Map(), offer: null, asked: new Set() }));
   }
 
   add(arrived: Arrived, missing: readonly Link[]): void {
@@ -129,10 +116,6 @@ export class Waiting {
     for (const { blocks } of this.#shares.values()) for (const entry of blocks.values()) this.#drop(entry);
   }
 
-  hasAsked(sender: ReplicaId, id: string): boolean {
-    return this.#shares.get(sender)?.awaited.has(id) === true;
-  }
-
   #mayAsk({ asked, blocks }: Share, link: Link): boolean {
     return asked.size < LINKS_ASKED_MAX && !asked.has(link.id) && !blocks.has(link.id) && this.#dag.lacks(link);
   }
@@ -143,7 +126,7 @@ export class Waiting {
     const ids: string[] = [];
     for (const link of links) {
       if (!this.#mayAsk(share, link) || [...this.#shares.values()].some(({ asked }) => asked.has(link.id))) continue;
-      noteAsked(share, link.id);
+      share.asked.add(link.id);
       ids.push(link.id);
     }
     return ids;
@@ -161,7 +144,7 @@ export class Waiting {
       for (const link of [...(share.offer?.links ?? []), ...linked]) {
         if (!this.#mayAsk(share, link)) continue;
         if (this.#missed.delete(link.id)) {
-          noteAsked(share, link.id);
+          share.asked.add(link.id);
           getOrCreate(questions, sender, () => []).push(link.id);
         } else missed.add(link.id);
       }

@@ -13,6 +13,7 @@ export const RUNTIME_REASONS = {
   "no-room": bound("this replica has to execute the large batches before it first"),
   "already-proven": repeat("enough others have already voted in the same way"),
   duplicate: repeat("this replica has already received it"),
+  "surplus-block": bound("its author has so many blocks in this round that more are taken only slowly, and only when needed"),
   "rival-block": bound("its author already has a block in this round, which has come the same way"),
   "conflicting-vote": fault("its signer had already signed another state, so it lies"),
   "stable-checkpoint-bad-certificate": fault("too few replicas have signed what it claims"),

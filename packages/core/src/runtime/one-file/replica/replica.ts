@@ -287,8 +287,8 @@ function handle(r: Runtime, from: ReplicaId, reaction: () => Reaction | RuntimeR
   const { checks } = r.reader;
   const changes = r.guard.handle(reaction);
   if (typeof changes === "string") {
-    // A correct replica can pass on a liar's costly block that is no longer needed.
-    if (changes !== "duplicate" && changes !== "below-window") spend(r, from, "own", (r.reader.checks - checks) / 2);
+    // A correct replica can pass on a liar's costly block that is no longer needed, or not yet.
+    if (!["duplicate", "below-window", "surplus-block"].includes(changes)) spend(r, from, "own", (r.reader.checks - checks) / 2);
     return changes;
   }
   if (changes !== null) carryOut(r, changes, from);
