@@ -43,7 +43,8 @@ describe("the skeleton of an adapter in Rust, which needs cargo, clippy and rust
 
   it("builds, and the search finds the fork of its stand-in", async () => {
     inSkeleton("./build.sh", "--locked");
-    const { code, stdout } = await lab.run("sim", "run", "--protocol", "mine/replica", "--jobs", "1", "--without", "liveness");
+    const program = join(lab.dir, "mine", "replica");
+    const { code, stdout } = await lab.run("sim", "run", "--protocol", program, "--jobs", "1", "--without", "liveness");
     expect(code, stdout).to.equal(1);
     expect(stdout).to.include("a fork at height").and.not.include("does not always do the same");
   });

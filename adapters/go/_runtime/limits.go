@@ -99,8 +99,10 @@ func printPlace(returnAddress uintptr) {
 	function := findfunc(returnAddress - 1)
 	file, line := funcline1(function, returnAddress-1, false)
 	inLibrary := library != "" && stringslite.HasPrefix(file, library)
+	// Go's cache keeps the path by which an earlier build has reached a downloaded toolchain.
+	inDownload := stringslite.Index(file, "/.runtime/go/") >= 0 || stringslite.Index(file, "/golang.org/toolchain@") >= 0
 	isOwn := stringslite.HasSuffix(file, "/bft.go") && stringslite.HasPrefix(funcname(function), "main.")
-	if stringslite.HasSuffix(file, ".go") && !inLibrary && !isOwn {
+	if stringslite.HasSuffix(file, ".go") && !inLibrary && !inDownload && !isOwn {
 		print("  at ", file, ":", line, "\n")
 	}
 }
