@@ -88,7 +88,7 @@ func (a *adapter) Receive(from int, in Message) {
 	a.gossip.receive(from, in)
 }
 
-// CatchUp does what the reactor does for a peer that is behind. The engine checks the votes, and decides by itself.
+// CatchUp stands in for the reactor of a peer that is ahead. The engine checks the votes, and decides by itself.
 func (a *adapter) CatchUp(decided Decision) {
 	a.gossip.catchUp(int64(decided.Height), unpack(storedIn(decided).Proof))
 }

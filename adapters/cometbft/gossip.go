@@ -23,7 +23,7 @@ const peerAhead p2p.ID = "ahead"
 
 // gossip stands in for the reactor, which polls for what each peer needs next.
 // Here, a replica sends its messages at once, and the receiver keeps those that have come too early.
-// From time to time, it sends its status, and its peers answer with what their reactors would send.
+// From time to time, it sends its status, and its peers answer with what it might lack. README.md lists the differences.
 type gossip struct {
 	node     *Node
 	engine   *consensus.State
@@ -118,7 +118,7 @@ func (g *gossip) ask() {
 	g.node.SendToOthers(Message{Type: "status", Height: uint64(e.Height), Round: uint64(e.Round), Data: JSON(own)})
 }
 
-// answer has the rules of the reactor's gossipDataRoutine and gossipVotesForHeight.
+// answer follows the reactor's gossipDataRoutine and gossipVotesForHeight, but keeps no record of what it has sent.
 func (g *gossip) answer(to int, in Message) {
 	e, round := g.engine, int32(in.Round)
 	if int64(in.Height) != e.Height {
@@ -158,7 +158,7 @@ func (g *gossip) receive(from int, in Message) {
 	g.feed()
 }
 
-// catchUp plays a peer that has decided this height. Like its reactor, it answers until the engine has decided too.
+// catchUp plays a peer that has decided this height. It repeats its answer until the engine has decided too.
 func (g *gossip) catchUp(height int64, commit packet) {
 	g.commits[height] = commit
 	g.keep(peerAhead, commit, true)
@@ -206,7 +206,7 @@ func (g *gossip) offer(in *received) (isTaken, isDone bool) {
 		check(e.AddProposalBlockPart(height, round, m.Part, in.peer))
 		return true, true
 	case *consensus.VoteMessage:
-		if height == e.Height && round > e.Round && e.CommitRound >= 0 { // the reactor sends the votes of the peer's round
+		if height == e.Height && round > e.Round && e.CommitRound >= 0 {
 			return false, false
 		}
 		if isTaken = !in.isRepetition || !g.has(m.Vote); isTaken {

@@ -164,6 +164,7 @@ var notTested = []string{
 	"snapshots, compaction, changes of members, learners and transfers of leadership",
 	"ReadIndex and leases: reads go through the log",
 	"forwarded proposals: clients ask all replicas, and the adapter filters requests that are in the log twice",
+	"the server's store and its limits: bft executes the requests, and none is refused for its size or because applying lags behind",
 	"the server's concurrency: the adapter saves, sends and applies in this order, after each single input",
 	"the transport: messages are JSON, no peer is reported as unreachable, and errors of Step and Propose are ignored",
 	"the files of the log and the database: state and entries are saved as one record, which is never torn",
