@@ -1,4 +1,4 @@
-//! The peers that the engine has blocked. As in commonware's network, no message passes to or from them.
+//! The peers that the engine has blocked. Their messages are dropped, and the engine's don't reach them.
 
 use crate::signatures::Key;
 use commonware_utils::{NZUsize, channel::ring, ordered::Set};
