@@ -200,6 +200,9 @@ func (g *gossip) offer(in *received) (isTaken, isDone bool) {
 		check(e.SetProposal(m.Proposal, in.peer))
 		return true, true
 	case *consensus.BlockPartMessage:
+		if in.peer == peerAhead { // as in the reactor's gossipDataForCatchup
+			round = e.Round
+		}
 		if height == e.Height && round > e.Round {
 			return false, false
 		}

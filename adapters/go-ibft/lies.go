@@ -17,7 +17,7 @@ var lies = map[string]string{
 	"wrong-hash":     "proposes another block under the true hash",
 	"usurp":          "proposes although it doesn't lead",
 	"impersonate":    "also speaks in the names of the others, without their signatures",
-	"next-round":     "says the same about the next round",
+	"next-round":     "says the same about the next round, with the hash of this one",
 	"hide-lock":      "asks for a round, and hides its lock",
 	"proof-short":    "proposes another block, with only its own vote as proof",
 	"proof-repeated": "proposes another block, with its own vote several times as proof",
