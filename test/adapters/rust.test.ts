@@ -63,7 +63,9 @@ describe("the skeleton of an adapter in Rust, which needs cargo, clippy and rust
       ["channel", "3000s"],
       ["condition", "3000s"],
       ["park", "3000s"],
-      ["early-thread", "30ms"],
+      ["early-thread", "3000s"],
+      ["early-reader", "0ns"],
+      ["reader", "0ns"],
       ["worker", "0ns"],
     ])
       it(`runs ${habit} in ${took} of the false clock, also in a process that is used again`, () => {

@@ -22,7 +22,13 @@ static MONOTONIC: AtomicU64 = AtomicU64::new(START);
 /// After a wait, `SystemTime` stands until the simulator has caught up. So the replicas' dates stay together.
 static DATE: AtomicU64 = AtomicU64::new(START);
 
-thread_local!(static READS: Cell<u64> = const { Cell::new(0) });
+static EVENT: AtomicU64 = AtomicU64::new(0);
+
+thread_local! {
+    /// How often this thread has read the clock in the event `READS_IN`, since its last wait.
+    static READS: Cell<u64> = const { Cell::new(0) };
+    static READS_IN: Cell<u64> = const { Cell::new(0) };
+}
 
 pub fn begin_run(ms: u64) {
     SIMULATED.store(ms * 1_000_000, Relaxed);
@@ -34,7 +40,7 @@ pub fn set(ms: u64) {
     let passed = now.saturating_sub(SIMULATED.swap(now, Relaxed));
     MONOTONIC.fetch_add(passed, Relaxed);
     DATE.fetch_max(START + now, Relaxed);
-    READS.set(0);
+    EVENT.fetch_add(1, Relaxed);
     limits::begin_event(now);
 }
 
@@ -61,7 +67,8 @@ fn time_left(time: timespec, clock: Option<clockid_t>) -> u64 {
 }
 
 /// `really_wait` gets a timeout on the real clock, and says whether that has run out.
-fn wait(duration: u64, really_wait: impl FnOnce(timespec) -> bool) {
+/// The replica really waits only if `needs_real_time` says that another thread can make a difference.
+fn wait(duration: u64, needs_real_time: fn() -> bool, really_wait: impl FnOnce(timespec) -> bool) {
     READS.set(0);
     if duration > LONGEST_WAIT {
         really_wait(to_timespec(duration));
@@ -69,12 +76,7 @@ fn wait(duration: u64, really_wait: impl FnOnce(timespec) -> bool) {
         let due = SIMULATED.load(Relaxed) + duration;
         limits::while_thread_waits(due, || really_wait(to_timespec(duration)));
     } else {
-        // Only another thread could end the wait early, or get something done meanwhile.
-        let real = if limits::has_further_threads() {
-            duration
-        } else {
-            0
-        };
+        let real = if needs_real_time() { duration } else { 0 };
         if really_wait(to_timespec(real)) {
             MONOTONIC.fetch_add(duration, Relaxed);
             DATE.fetch_add(duration, Relaxed);
@@ -85,8 +87,12 @@ fn wait(duration: u64, really_wait: impl FnOnce(timespec) -> bool) {
 /// The source of `Instant::now` and `SystemTime::now`.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn clock_gettime(clock: clockid_t, time: *mut timespec) -> c_int {
+    let event = EVENT.load(Relaxed);
+    if READS_IN.replace(event) != event {
+        READS.set(0);
+    }
     READS.set(READS.get() + 1);
-    if READS.get() > FREE_READS {
+    if READS.get() > FREE_READS && !limits::is_early_thread() {
         counter(clock).fetch_add(READ_TAKES, Relaxed);
     }
     // SAFETY: the caller provides a timespec.
@@ -105,7 +111,8 @@ unsafe extern "C" fn clock_nanosleep(
     let is_deadline = flags & libc::TIMER_ABSTIME != 0;
     // SAFETY: the caller provides a timespec, and ppoll gets no descriptors.
     unsafe {
-        wait(time_left(*time, is_deadline.then_some(clock)), |real| {
+        let duration = time_left(*time, is_deadline.then_some(clock));
+        wait(duration, limits::has_engine_threads, |real| {
             libc::ppoll(null_mut(), 0, &real, null_mut());
             true
         });
@@ -134,7 +141,9 @@ pub fn wait_for_futex(
     let (mut result, mut error) = (0, 0);
     // SAFETY: each thread has its own errno.
     unsafe {
-        wait(time_left(time, is_deadline.then_some(clock)), |real| {
+        let duration = time_left(time, is_deadline.then_some(clock));
+        // Even an early thread can end this wait, such as a logger that confirms a flush.
+        wait(duration, limits::has_further_threads, |real| {
             result = futex(
                 libc::FUTEX_WAIT | (operation & libc::FUTEX_PRIVATE_FLAG),
                 &real,

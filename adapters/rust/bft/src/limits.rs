@@ -45,12 +45,29 @@ fn is_further(thread: pid_t) -> bool {
     thread != REPLICA_THREAD.load(Relaxed) && thread != process::id() as pid_t
 }
 
+fn is_early(thread: pid_t) -> bool {
+    EARLY_THREADS
+        .get()
+        .is_some_and(|early| early.contains(&thread))
+}
+
+pub fn is_early_thread() -> bool {
+    is_early(this_thread())
+}
+
 pub fn is_further_thread() -> bool {
     is_further(this_thread())
 }
 
 pub fn has_further_threads() -> bool {
     threads().into_iter().any(is_further)
+}
+
+/// Says whether a further thread can work for the engine. An early thread doesn't.
+pub fn has_engine_threads() -> bool {
+    threads()
+        .into_iter()
+        .any(|thread| is_further(thread) && !is_early(thread))
 }
 
 /// `wait` says whether its time has run out.

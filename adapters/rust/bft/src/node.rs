@@ -93,7 +93,7 @@ impl Node {
         self.pipe.lock().unwrap().pool.clone()
     }
 
-    /// The latest decision, even after a restart.
+    /// The latest decision. It survives a restart, unless the declaration has `fetches_blocks`.
     pub fn last(&self) -> Option<Decision> {
         self.last.lock().unwrap().clone()
     }
