@@ -19,12 +19,7 @@ const REBROADCAST_MS: u64 = 1000;
 /// Without a pause, empty blocks would take all the time of the search.
 const BLOCK_TIME: Duration = Duration::from_millis(50);
 
-enum Timer {
-    Engine(Timeout),
-    BuildBlock(Round),
-}
-
-/// What surrounds the core during one height.
+/// What surrounds the core.
 pub struct Host {
     pub node: Node,
     pub height: Height,
@@ -37,8 +32,11 @@ pub struct Host {
     /// The votes that the core has accepted, with their signatures. Liars make certificates of them.
     pub votes: BTreeMap<Vote, u64>,
     /// Malachite requires the same block if it asks again after a restart.
-    built: BTreeMap<Round, Block>,
-    timers: BTreeMap<String, Timer>,
+    built: BTreeMap<(Height, Round), Block>,
+    /// The core's timeouts, by the name of their timer.
+    timeouts: BTreeMap<String, Timeout>,
+    /// The blocks that the application is building, by the name of their timer. The core can't cancel them.
+    building: BTreeMap<String, (Height, Round)>,
 }
 
 impl Host {
@@ -52,8 +50,20 @@ impl Host {
             blocks: BTreeMap::new(),
             votes: BTreeMap::new(),
             built: BTreeMap::new(),
-            timers: BTreeMap::new(),
+            timeouts: BTreeMap::new(),
+            building: BTreeMap::new(),
         }
+    }
+
+    /// Timers and inputs of the old height stay, because it is for the core to cancel or ignore them.
+    pub fn start_height(&mut self, height: Height) {
+        // The write-ahead log holds one height.
+        self.node.save(&[]);
+        self.height = height;
+        self.has_decided = false;
+        self.blocks.clear();
+        self.votes.clear();
+        self.built.clear();
     }
 
     /// Answers the effects that are questions, and carries out the others.
@@ -98,6 +108,10 @@ impl Host {
 
     fn carry_out(&mut self, effect: Effect<Chain>) {
         match effect {
+            #[cfg(not(feature = "before-0-7"))]
+            Effect::WalAppend(height, ..) if height != self.height => {
+                eprintln!("the log ignores an entry of height {height}")
+            }
             Effect::WalAppend(.., entry, _) => self.append(version::log_entry(entry)),
             Effect::PublishConsensusMsg(message, _) => {
                 self.sync_log();
@@ -112,21 +126,27 @@ impl Host {
                 self.sync_log();
                 self.node.round(height.0, number(round))
             }
-            Effect::GetValue(_, round, ..) => {
-                self.start_timer("block".into(), BLOCK_TIME, Timer::BuildBlock(round))
+            Effect::GetValue(height, round, ..) => {
+                let name = format!("block({height}, {round})");
+                self.node.start_timer(&name, BLOCK_TIME);
+                self.building.insert(name, (height, round));
             }
-            Effect::ScheduleTimeout(timeout, _) => self.start_timer(
-                timeout.to_string(),
-                duration(timeout),
-                Timer::Engine(timeout),
-            ),
+            Effect::ScheduleTimeout(timeout, _) => {
+                let name = timeout.to_string();
+                self.node.start_timer(&name, duration(timeout));
+                self.timeouts.insert(name, timeout);
+            }
             Effect::CancelTimeout(timeout, _) => {
                 let name = timeout.to_string();
-                if self.timers.remove(&name).is_some() {
+                if self.timeouts.remove(&name).is_some() {
                     self.node.stop_timer(&name);
                 }
             }
-            Effect::CancelAllTimeouts(_) => self.stop_timers(),
+            Effect::CancelAllTimeouts(_) => {
+                for name in std::mem::take(&mut self.timeouts).keys() {
+                    self.node.stop_timer(name);
+                }
+            }
             Effect::Decide(certificate, ..) => {
                 self.sync_log();
                 let block = &self.blocks[&certificate.value_id];
@@ -155,28 +175,18 @@ impl Host {
 
     /// What the core must hear when this timer fires.
     pub fn fire(&mut self, name: &str) -> Option<Input<Chain>> {
-        Some(match self.timers.remove(name)? {
-            Timer::Engine(timeout) => Input::TimeoutElapsed(timeout),
-            Timer::BuildBlock(round) => {
-                let block = self.built.get(&round).cloned().unwrap_or_else(|| Block {
-                    height: self.height,
-                    nonce: (self.node.seed << 16) + number(round),
-                    requests: self.node.pool(),
-                });
-                Input::Propose(LocallyProposedValue::new(self.height, round, block))
-            }
-        })
-    }
-
-    pub fn stop_timers(&mut self) {
-        for name in std::mem::take(&mut self.timers).keys() {
-            self.node.stop_timer(name);
+        if let Some(timeout) = self.timeouts.remove(name) {
+            return Some(Input::TimeoutElapsed(timeout));
         }
-    }
-
-    fn start_timer(&mut self, name: String, after: Duration, timer: Timer) {
-        self.node.start_timer(&name, after);
-        self.timers.insert(name, timer);
+        let (height, round) = self.building.remove(name)?;
+        let earlier = self.built.get(&(height, round)).cloned();
+        let block = earlier.unwrap_or_else(|| Block {
+            height,
+            nonce: (self.node.seed << 16) + number(round),
+            requests: self.node.pool(),
+        });
+        let value = LocallyProposedValue::new(height, round, block);
+        Some(Input::Propose(value))
     }
 
     fn publish(&self, packet: impl Into<Packet>) {
@@ -208,7 +218,8 @@ impl Host {
             }
             Entry::Block(proposal) => {
                 if proposal.author.0 == self.node.id {
-                    self.built.insert(proposal.round, proposal.block.clone());
+                    let place = (proposal.height, proposal.round);
+                    self.built.insert(place, proposal.block.clone());
                 }
                 self.blocks.insert(proposal.block.id(), proposal.block);
             }

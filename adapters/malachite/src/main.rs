@@ -124,10 +124,7 @@ impl Replica {
     fn start_next_height(&mut self) {
         let node = self.host.node.clone();
         let height = next_height(&node);
-        // The write-ahead log holds one height.
-        node.save(&[]);
-        self.host.stop_timers();
-        self.host = Host::new(node.clone(), height);
+        self.host.start_height(height);
         self.reported_lock = None;
         self.process(version::start_height(&node, height));
     }

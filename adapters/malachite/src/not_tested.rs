@@ -7,9 +7,9 @@ pub const NOT_TESTED: &[&str] = &[
     "the sync protocol: the simulator hands a replica that is behind the true decisions, and the core never sees their certificates",
     "the files of the write-ahead log: a power cut loses the last unsynced entries, but no entry is torn, and no write fails",
     "Malachite's checks of signatures and certificates: the adapter has its own, with stand-ins for signatures and hashes",
-    "a real application: a block takes 50 ms to build, never comes late, is valid if it has the right height, and is stored at once when decided",
+    "a real application: a block always takes 50 ms to build, is valid if it has the right height, and is stored at once when decided",
     "the time after a decision: the next height starts at once, no height is restarted, and evidence is ignored",
     "vote extensions, changes of validators, and nodes that don't vote",
-    "other settings: only ProposalAndParts runs, proposers take turns whatever their stakes, timeouts are the adapter's, and integer overflows don't panic",
+    "other settings: only ProposalAndParts runs, proposers take turns whatever their stakes, and timeouts are the adapter's",
     "other lies than those in lies.rs, such as malformed bytes, forged proposals, unknown signers, extreme rounds, other heights and floods",
 ];
