@@ -8,14 +8,14 @@ use bft::Node;
 use commonware_actor::Feedback;
 use commonware_consensus::simplex::types::{Activity, Context as Slot};
 use commonware_consensus::simplex::{self, Plan, elector::RoundRobin};
-use commonware_consensus::{
-    Automaton, CertifiableAutomaton, Relay, Reporter, Viewable, types::View,
-};
+use commonware_consensus::types::{Round, View};
+use commonware_consensus::{Automaton, CertifiableAutomaton, Relay, Reporter, Viewable};
 use commonware_cryptography::sha256::Digest;
 use commonware_parallel::Sequential;
 use commonware_runtime::{Clock, Spawner};
 use commonware_utils::channel::oneshot;
-use std::time::Duration;
+use futures::future::{Either, select};
+use std::{pin::pin, time::Duration};
 
 /// Without a pause, empty blocks would take all the time of the search.
 const BLOCK_TIME: Duration = Duration::from_millis(100);
@@ -44,6 +44,29 @@ impl Application {
             certified: View::zero(),
         }
     }
+
+    /// Works on a question of the engine for as long as the engine wants the answer.
+    fn answer<T: Send + 'static>(
+        &self,
+        work: impl Future<Output = T> + Send + 'static,
+    ) -> oneshot::Receiver<T> {
+        let (mut sender, receiver) = oneshot::channel();
+        self.context.clone().spawn(|_| async move {
+            let answer = match select(pin!(sender.closed()), pin!(work)).await {
+                Either::Left(_) => return,
+                Either::Right((answer, _)) => answer,
+            };
+            let _ = sender.send(answer);
+        });
+        receiver
+    }
+
+    /// Waits for a block. Only one that is notarized is fetched from the peers.
+    async fn wait_for(&self, digest: Digest, notarized_in: Option<View>) {
+        let hash = Hash::of(digest);
+        let arrival = self.chain.lock().unwrap().subscribe(hash, notarized_in);
+        let _ = arrival.await;
+    }
 }
 
 impl Automaton for Application {
@@ -51,41 +74,48 @@ impl Automaton for Application {
     type Digest = Digest;
 
     async fn propose(&mut self, slot: Self::Context) -> oneshot::Receiver<Digest> {
-        let (sender, receiver) = oneshot::channel();
-        let Self { node, chain, .. } = self.clone();
-        self.context.clone().spawn(move |context| async move {
-            context.sleep(BLOCK_TIME).await;
+        let this = self.clone();
+        self.answer(async move {
+            let (parent_view, parent) = slot.parent;
+            this.wait_for(parent, Some(parent_view)).await;
+            this.context.sleep(BLOCK_TIME).await;
             let block = Block {
                 view: slot.view().get(),
-                parent: Hash::of(slot.parent.1),
-                nonce: node.seed,
-                requests: node.pool(),
+                parent: Hash::of(parent),
+                nonce: this.node.seed,
+                requests: this.node.pool(),
             };
-            if sender.send(block.hash().digest()).is_ok() {
-                chain.lock().unwrap().store([block]);
-            }
-        });
-        receiver
+            let digest = block.hash().digest();
+            this.chain.lock().unwrap().store([block]);
+            digest
+        })
     }
 
     /// Whether the parent is allowed is for the engine to check.
     async fn verify(&mut self, slot: Self::Context, digest: Digest) -> oneshot::Receiver<bool> {
-        let (mut sender, receiver) = oneshot::channel();
-        if let Some(block) = self.chain.lock().unwrap().blocks.get(&Hash::of(digest)) {
-            let fits = block.view == slot.view().get() && block.parent.digest() == slot.parent.1;
-            let _ = sender.send(fits);
-        } else {
-            // A missing block is not an invalid one, so the question stays open.
-            self.context
-                .clone()
-                .spawn(|_| async move { sender.closed().await });
-        }
-        receiver
+        let this = self.clone();
+        self.answer(async move {
+            let (parent_view, parent) = slot.parent;
+            this.wait_for(parent, Some(parent_view)).await;
+            this.wait_for(digest, None).await;
+            let chain = this.chain.lock().unwrap();
+            let block = chain.blocks.get(&Hash::of(digest));
+            block.is_some_and(|it| it.view == slot.view().get() && it.parent.digest() == parent)
+        })
     }
 }
 
-/// Certifies every notarized block.
-impl CertifiableAutomaton for Application {}
+impl CertifiableAutomaton for Application {
+    /// As with `marshal`, a block must be on disk before the vote to finalize it, and no earlier.
+    async fn certify(&mut self, round: Round, digest: Digest) -> oneshot::Receiver<bool> {
+        let this = self.clone();
+        self.answer(async move {
+            this.wait_for(digest, Some(round.view())).await;
+            this.chain.lock().unwrap().sync(Hash::of(digest));
+            true
+        })
+    }
+}
 
 /// Sends nothing, because a block travels with its leader's vote to notarize it.
 impl Relay for Application {

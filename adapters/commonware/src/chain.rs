@@ -4,6 +4,7 @@ use crate::disk::Entry;
 use bft::{Decision, Message, Node};
 use commonware_consensus::types::View;
 use commonware_cryptography::sha256::Digest;
+use commonware_utils::channel::oneshot;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::successors;
@@ -55,12 +56,22 @@ impl Block {
     }
 }
 
+/// A task that waits for a block. Dropping this wakes it.
+struct Subscriber {
+    hash: Hash,
+    notarized_in: Option<View>,
+    task: oneshot::Sender<()>,
+}
+
 pub type SharedChain = Arc<Mutex<Chain>>;
 
 /// All blocks that a replica has seen.
 pub struct Chain {
     node: Node,
     pub blocks: BTreeMap<Hash, Block>,
+    /// The blocks that a crash would lose.
+    unsynced: BTreeSet<Hash>,
+    subscribers: Vec<Subscriber>,
     /// The height of each decided block.
     heights: BTreeMap<Hash, u64>,
     /// Finalized blocks that are missing, or whose ancestors are.
@@ -74,28 +85,43 @@ impl Chain {
             Entry::Block(block) => Some((block.hash(), block)),
             _ => None,
         });
-        let mut chain = Self {
+        Self {
             node: node.clone(),
             blocks: blocks.collect(),
+            unsynced: BTreeSet::new(),
+            subscribers: Vec::new(),
             heights: BTreeMap::from([(GENESIS, 0)]),
             waiting: BTreeSet::new(),
             asked: BTreeSet::new(),
-        };
-        if let Some(last) = node.last() {
-            let decided = chain.ancestry(Hash::parse(&last.value));
-            chain.heights = decided.zip((0..=last.height).rev()).collect();
         }
-        chain
     }
 
-    /// Writes blocks to disk, so that a replica can always show a block that it has voted for.
+    /// Keeps blocks in memory.
     pub fn store(&mut self, blocks: impl IntoIterator<Item = Block>) {
         for block in blocks {
-            if self.blocks.insert(block.hash(), block.clone()).is_none() {
-                Entry::Block(block).append(&self.node);
+            let hash = block.hash();
+            if self.blocks.insert(hash, block).is_none() {
+                self.unsynced.insert(hash);
             }
         }
         self.advance();
+    }
+
+    pub fn sync(&mut self, hash: Hash) {
+        if self.unsynced.remove(&hash) {
+            Entry::Block(self.blocks[&hash].clone()).append(&self.node);
+        }
+    }
+
+    /// The channel closes when the block is here.
+    pub fn subscribe(&mut self, hash: Hash, notarized_in: Option<View>) -> oneshot::Receiver<()> {
+        let (task, arrival) = oneshot::channel();
+        self.keep_waiting(Subscriber {
+            hash,
+            notarized_in,
+            task,
+        });
+        arrival
     }
 
     pub fn finalize(&mut self, view: View, hash: Hash) {
@@ -130,7 +156,22 @@ impl Chain {
         successors(Some(hash), |hash| Some(self.blocks.get(hash)?.parent))
     }
 
+    /// Drops the subscriber if its block is here, or if it has given up.
+    fn keep_waiting(&mut self, subscriber: Subscriber) {
+        let hash = subscriber.hash;
+        if hash == GENESIS || self.blocks.contains_key(&hash) || subscriber.task.is_closed() {
+            return;
+        }
+        if let Some(view) = subscriber.notarized_in {
+            self.ask(view, hash);
+        }
+        self.subscribers.push(subscriber);
+    }
+
     fn advance(&mut self) {
+        for subscriber in std::mem::take(&mut self.subscribers) {
+            self.keep_waiting(subscriber);
+        }
         for (view, hash) in self.waiting.clone().into_iter().rev() {
             let is_new = |hash: &Hash| !self.heights.contains_key(hash);
             let path: Vec<_> = self.ancestry(hash).take_while(is_new).collect();
@@ -146,6 +187,7 @@ impl Chain {
 
     /// Believes the engine even if the height has another block, so that bft sees the fork.
     fn decide(&mut self, hash: Hash) {
+        self.sync(hash);
         let block = &self.blocks[&hash];
         let height = self.heights[&block.parent] + 1;
         self.heights.insert(hash, height);
