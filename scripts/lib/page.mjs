@@ -41,24 +41,34 @@ function minified(script) {
 }
 
 /**
- * The page can't show a DAG or run a program. These texts replace the modules that only those need.
+ * The page runs no DAG, program or transcript, and its clusters have neither stakes nor an earlier release.
+ * These texts replace the modules that only those need.
  * @type {Record<string, string>}
  */
 const LEFT_OUT = {
+  "core/dist/base/stake-lists.js": "export const whyNotStakes = () => null, readStakes = null;",
   "core/dist/protocols/dag.js": "export const DAG_PROTOCOLS = {};",
   "core/dist/runtime/one-file/links/links.js": "export class Links {}",
   "core/dist/runtime/one-file/links/messages.js": "export const LINK_MESSAGES = {}, BLOCK_RECORD = {}, FETCH_TIMER = null;",
+  "core/dist/runtime/one-file/replica/earlier-forms.js": "export class EarlierForms { areValid = false; canBeLarge = false }",
+  "core/dist/runtime/one-file/replica/repeated-joins.js": "export class RepeatedJoins { onEpoch() {} isRepeated() {} }",
   "sim/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
+  "sim/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
   "sim/dist/lies/one-file/links.js": "export const withLinkLies = (lies) => lies;",
   "sim/dist/plan/holds.js": "export class Holds { add() {} clear() {} }",
+  "sim/dist/transcript/wording.js":
+    "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",
   "sim/dist/world/gates.js": "export class Gates { open() {} heal() {} }",
+  "sim/dist/world/milestones.js": "export class Milestones { firstIn() { return []; } }",
+  "sim/dist/world/passages.js": "export class Passages { heal() {} }",
+  "sim/dist/world/script/messages.js": "export class ScriptedMessages {}",
 };
 
 /** @type {import("esbuild").Plugin} */
 const leavingOut = {
   name: "leaving-out",
   setup({ onLoad }) {
-    onLoad({ filter: /(dag|gates|holds|links|messages)\.js$/ }, (file) => {
+    onLoad({ filter: /dist.*\.js$/ }, (file) => {
       const contents = LEFT_OUT[path.relative(inRoot("packages"), file.path).replaceAll(path.sep, "/")];
       return contents === undefined ? undefined : { contents };
     });
