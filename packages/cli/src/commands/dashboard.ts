@@ -94,7 +94,7 @@ async function showFinding(
   if (story === null)
     throw new CliError(
       "no-violation",
-      `${file} has no violation to play; to see its events: bft sim replay ${shellWord(file)}`,
+      `${file} has no violation to play; to see its events: bft sim replay ${shellWord(file)} --events`,
       2,
     );
   if (svg === undefined && (output.json || !hasScreen())) return output.answer({ story }, storyLines(story));

@@ -99,7 +99,7 @@ function saved({ attack, slowdown }: Measured, { protocol, faults, behaviour }: 
     behaviour !== undefined && `--behaviour ${shellWord(behaviour)}`,
     `--from ${seed} --seeds 1`,
   ]);
-  const replay = `bft sim replay ${shellWord(violation?.inControl ? silent : lying)}`;
+  const replay = `bft sim replay ${shellWord(violation?.inControl ? silent : lying)} --events`;
   return { attack, slowdown, repeat: `bft sim slowdown ${flags.join(" ")}`, replay };
 }
 
