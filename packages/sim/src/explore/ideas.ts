@@ -58,7 +58,7 @@ export const IDEAS = {
     machines: { variants: { ...machines.variants, checkpoints: 0 } },
   }),
   "single-steps": withoutSearch("singleSteps"),
-  "random-plans": withoutSearch("randomPlans", "crashPoints"),
+  "random-plans": withoutSearch("randomPlans", "mixedPlans", "crashPoints"),
 } satisfies Record<string, (tuning: Tuning) => Changes>;
 
 /** The name of one of the `IDEAS`. */

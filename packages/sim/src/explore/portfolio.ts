@@ -133,7 +133,7 @@ export class Portfolio {
       this.#add("random-plans", from(laterMs, shares.randomPlans), randomPlans);
       if (canMix(plan.protocol) && pins.mode === undefined) {
         const mixed = new RandomPlans({ ...pins, mode: "mixed" }, { ...options, mayGrow });
-        const share = hasLinks === true ? this.#tuning.mixedPlansWithLinks : shares.mixedPlans;
+        const share = shares.mixedPlans * (hasLinks === true ? this.#tuning.mixedPlansWithLinks : 1);
         this.#add("random-plans", from(laterMs, share), this.#wholeRuns(mixed, "randomPlans"));
       }
       if (!hasSecretViews) this.#add("crash-points", from(laterMs, shares.crashPoints), crashPoints);

@@ -20,8 +20,8 @@ const portfolio = {
     completeAtFirst: 0.12,
     complete: 1,
   },
-  /** A DAG has no complete search, so mixed plans get that share. */
-  mixedPlansWithLinks: 1,
+  /** A DAG has no complete search, and only whole runs reach its epochs. So mixed plans get this many shares. */
+  mixedPlansWithLinks: 8,
   /** Shares for other protocols. Here, all searches run the same machines. */
   machines: {
     singleSteps: 0.1,

@@ -1,6 +1,7 @@
-import { faultyStake, groupBy, mostFaulty, range, truthy, without } from "@bft/core";
+import { faultyStake, mostFaulty, range, truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
 import { Random } from "../base/random.js";
+import { LINK_LIES } from "../lies/one-file/links.js";
 import { at, HEAL_LINKS, killAll, part } from "../plan/actions.js";
 import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.js";
 import type { Pins } from "../plan/option-list.js";
@@ -12,7 +13,11 @@ import { codeOrders, randomPlan } from "./random-plan.js";
 
 const CHANCES = {
   /** That a plan is a `standoff`. Those cost a tenth of the others, and have many positions to try. */
-  standoff: 0.8,
+  standoff: 0.5,
+  /** That any other plan has only one change, and few requests. It is cheap, and no other change mends its harm. */
+  oneChange: 0.75,
+  /** That a liar in a DAG lies about blocks and links. Most other lies need votes or views, which a DAG might lack. */
+  linkLie: 0.7,
   /** That a standoff has stakes, with which the positions of the faulty replicas matter most. */
   stakes: 0.9,
   /** That a plan has a feature. Each plan draws one of these, so that some have few features, and some nearly all. */
@@ -24,9 +29,9 @@ const CHANCES = {
   /** That new epochs come from liars that keep joining. */
   joiningLiar: 0.3,
   /** That a fault waits for a milestone that the plan's features can cause. */
-  strike: 0.6,
+  strike: 0.9,
   /** That the first replica's last messages are lost with it, so that it stays the only one beyond the milestone. */
-  alone: 0.7,
+  alone: 0.85,
 };
 
 const MILESTONES_OF: Readonly<Partial<Record<Feature, readonly Milestone[]>>> = {
@@ -37,6 +42,8 @@ const MILESTONES_OF: Readonly<Partial<Record<Feature, readonly Milestone[]>>> = 
   "an upgrade": ["epoch", "change of rules"],
   "a state transfer": ["state transfer", "checkpoint"],
 };
+
+const CHANGES: readonly Feature[] = ["a lost disk", "changed members", "new code", "an upgrade", "a state transfer"];
 
 /** Programs, and protocols without certificates, have no epochs. */
 export function canMix(protocol = DEFAULT_PROTOCOL): boolean {
@@ -53,8 +60,10 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
   const random = new Random(seed, "mixed");
   const { acceptsStakes } = protocolNamed(pins.protocol ?? DEFAULT_PROTOCOL);
   if (acceptsStakes === true && random.chance(CHANCES.standoff)) return standoff(random, seed, pins);
-  const features = drawFeatures(random, pins);
-  const plan = randomPlan(seed, { ...optionsFor(random, features, pins), ...pins, mode: "mixed" });
+  const isBrief = random.chance(CHANCES.oneChange);
+  const features = drawFeatures(random, pins, isBrief);
+  const brief = isBrief && !features.includes("a state transfer") && { requests: 2, checkpoint: 32, trials: 0 };
+  const plan = randomPlan(seed, { ...optionsFor(random, features, pins), ...brief, ...pins, mode: "mixed" });
   const orders = { seed, clients: plan.clients, trouble: plan.heal.at };
   const actions = [
     ...plan.actions,
@@ -72,7 +81,7 @@ function standoff(random: Random, seed: number, pins: Pins): Plan {
   const hasStakes = pins.stakes !== undefined || (mayDrawStakes(pins) && random.chance(CHANCES.stakes));
   const features = truthy<Feature>(["lies", hasStakes && "stakes", random.chance(0.5) && "more replicas"]);
   const options = optionsFor(random, features, pins);
-  const lies = { liars: options.liars ?? 0, behaviour: lieOfAnyGroup(random, pins.protocol ?? DEFAULT_PROTOCOL) };
+  const lies = { liars: options.liars ?? 0, behaviour: drawLie(random, pins.protocol ?? DEFAULT_PROTOCOL) };
   const brief = { clients: 1, requests: 2, window: 1, trouble: 100, "delay-ms": 2, checkpoint: 32 };
   const plan = randomPlan(seed, { ...options, ...CALM, ...lies, ...brief, ...pins, mode: "mixed" });
   const down = plan.heal.core.length === 0 ? [] : without(range(plan.replicas), ...plan.heal.core, ...lyingReplicas(plan));
@@ -84,7 +93,7 @@ function mayDrawStakes({ f, replicas, liars = 0, changes = 0 }: Pins): boolean {
 }
 
 /** In random order, so that neither of two features that exclude each other is favoured. */
-function drawFeatures(random: Random, pins: Pins): readonly Feature[] {
+function drawFeatures(random: Random, pins: Pins, hasOneChange: boolean): readonly Feature[] {
   const { protocol = DEFAULT_PROTOCOL, changes = 0 } = pins;
   const features = truthy<Feature>([pins.stakes !== undefined && "stakes", changes > 0 && "changed members"]);
   const excluded = truthy<Feature>([
@@ -94,6 +103,11 @@ function drawFeatures(random: Random, pins: Pins): readonly Feature[] {
     pins.changes === 0 && "changed members",
     (pins.cuts === 0 || pins["keep-up"] === true) && "a state transfer",
   ]);
+  if (hasOneChange) {
+    const possible = without(CHANGES, ...features, ...excluded).filter((each) => canCombine(protocol, [...features, each]));
+    features.push(...random.sample(possible, 1));
+    excluded.push(...CHANGES, "a new epoch", "more replicas");
+  }
   const chance = random.pick(CHANCES.feature);
   for (const feature of random.sample(without(FEATURES, ...features, ...excluded), FEATURES.length))
     if (random.chance(chance) && canCombine(protocol, [...features, feature])) features.push(feature);
@@ -107,7 +121,7 @@ function optionsFor(random: Random, features: readonly Feature[], pins: Pins): P
   const size = drawSize(random, features, pins);
   const { toleratesLies } = protocolNamed(protocol);
   // Liars and lost disks share f.
-  const liarsMax = has("a lost disk") && (size.f > 1 || random.chance(0.5)) ? size.f - 1 : size.f;
+  const liarsMax = has("a lost disk") ? size.f - 1 : size.f;
   const liars = toleratesLies ? Math.min(liarsMax, upTo(size.f, "lies")) : 0;
   const hasLyingClient = has("lies") && (!toleratesLies || random.chance(CHANCES.lyingClient));
   // Only in kv does a lying client keep to its own keys.
@@ -128,7 +142,7 @@ function optionsFor(random: Random, features: readonly Feature[], pins: Pins): P
     reads: has("fast reads") ? "fast" : "ordered",
     began: has("an upgrade") && (has("stakes") ? !isOfUser(protocol) : hasPast(protocol)) ? "earlier" : "now",
     liars,
-    ...(liars > 0 && random.chance(0.5) && { behaviour: lieOfAnyGroup(random, protocol) }),
+    ...(liars > 0 && random.chance(0.5) && { behaviour: drawLie(random, protocol) }),
     // Lost disks, changed members and upgrades begin epochs, too.
     ...(liars > 0 && has("a new epoch") && random.chance(CHANCES.joiningLiar) && { behaviour: "join" }),
     "lying-clients": lyingClients,
@@ -153,10 +167,10 @@ function drawSize(random: Random, features: readonly Feature[], pins: Pins): Pin
   return { f, replicas: replicasFor(f) + spare };
 }
 
-/** Each group of lies is as likely as another. Otherwise, the few that only this kind of protocol has would be rare. */
-function lieOfAnyGroup(random: Random, protocol: string): string {
-  const usual = simProtocolNamed(protocol).lies.filter(({ occasion }) => occasion.share === null);
-  return random.pick(random.pick([...groupBy(usual, ({ group }) => group).values()])).name;
+function drawLie(random: Random, protocol: string): string {
+  const { core, lies } = simProtocolNamed(protocol);
+  if (core.hasLinks && random.chance(CHANCES.linkLie)) return random.pick(LINK_LIES).name;
+  return random.pick(lies.filter(({ occasion }) => occasion.share === null)).name;
 }
 
 /** A correct replica is cut off for so long that the others discard the batches that it has missed. */
@@ -191,7 +205,7 @@ function strikes(random: Random, plan: Plan, features: readonly Feature[]): read
   const milestones = features.flatMap((feature) => MILESTONES_OF[feature] ?? []).filter(() => random.chance(CHANCES.strike));
   return milestones.flatMap((milestone) => {
     const faults = [...(random.chance(CHANCES.alone) ? [{ fault: "isolate" } as const] : []), ...random.pick(choices)];
-    const when = { at: random.pick([0, 0, random.below(plan.heal.at)]), milestone, ms: random.pick([50, 300, 1_500]) };
+    const when = { at: random.pick([0, 0, 0, random.below(plan.heal.at)]), milestone, ms: random.pick([50, 300, 1_500]) };
     return faults.map((fault): Action => ({ kind: "strike", ...when, ...fault }));
   });
 }

@@ -84,7 +84,7 @@ function reorderedFields({ halves }: Liar): Deceit {
 
 const telling = (deceit: (liar: Liar) => Deceit) => (liar: Liar) => Speaker.of(liar).saying(deceit(liar));
 
-const LINK_LIES: readonly Lie[] = inGroup("blocks and links", {
+export const LINK_LIES: readonly Lie[] = inGroup("blocks and links", {
   "dangling-links": {
     summary: "also sends blocks that link to blocks that don't exist",
     holds: "such blocks wait in the liar's own share of the memory, and only the liar is asked for what is missing",
