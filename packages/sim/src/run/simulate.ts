@@ -1,4 +1,4 @@
-import { distinct, type ExecutedRequest, sum, type TraceEvent } from "@bft/core";
+import { distinct, type ExecutedRequest, isCodeOperation, sum, type TraceEvent } from "@bft/core";
 import type { Violation } from "../checkers/checker.js";
 import { checkHistory } from "../linearizability/check.js";
 import { answered, historyOf } from "../linearizability/history.js";
@@ -201,7 +201,10 @@ export function historyCheck(plan: Plan) {
       if (event.kind === "executed" && !liars.includes(event.replica)) order.add(event);
     },
     finish(at: number): Violation | null {
-      const history = historyOf(clientEvents);
+      // The history lacks the requests of lying clients, but whether a change of the code succeeds depends on them.
+      const history = historyOf(clientEvents).filter(
+        ({ operations }) => plan.lyingClients.length === 0 || !operations.some(isCodeOperation),
+      );
       if (order.explains(history, service)) return null;
       const verdict = checkHistory(history, { service, budget: STEPS_MAX });
       check.undecided = verdict.verdict === "unknown";
