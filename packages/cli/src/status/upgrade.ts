@@ -44,7 +44,7 @@ export function strandedLines(model: ClusterModel): readonly Line[] {
   if (behind.length === 0 || heldBy(facts, ahead) > facts.faults || heldBy(facts, behind) >= facts.quorum) return [];
   return warning(
     `only ${replicasNamed(ahead)} ${ahead.length === 1 ? "has" : "have"} begun epoch ${epoch}, and the others are too few to decide`,
-    `if that lasts although all replicas and links work, ${rescue(model, latest)}`,
+    `if that lasts after you have restarted all replicas with this release, ${rescue(model, latest)}`,
   );
 }
 
