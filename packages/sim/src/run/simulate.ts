@@ -201,12 +201,12 @@ export function historyCheck(plan: Plan) {
       if (event.kind === "executed" && !liars.includes(event.replica)) order.add(event);
     },
     finish(at: number): Violation | null {
-      // The history lacks the requests of lying clients, but whether a change of the code succeeds depends on them.
-      const history = historyOf(clientEvents).filter(
-        ({ operations }) => plan.lyingClients.length === 0 || !operations.some(isCodeOperation),
-      );
+      const history = historyOf(clientEvents);
       if (order.explains(history, service)) return null;
-      const verdict = checkHistory(history, { service, budget: STEPS_MAX });
+      // The search for another order can't judge new code: a refused order uses up a version, and a migration counts
+      // the keys of lying clients, whose requests the history lacks.
+      const ofService = history.filter(({ operations }) => !operations.some(isCodeOperation));
+      const verdict = checkHistory(ofService, { service, budget: STEPS_MAX });
       check.undecided = verdict.verdict === "unknown";
       if (verdict.verdict !== "violated") return null;
       const [last] = verdict.offending.filter(answered).sort((a, b) => b.returned - a.returned);

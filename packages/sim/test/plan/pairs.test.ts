@@ -80,6 +80,11 @@ describe("mixed plans", () => {
     });
   }
 
+  it("raise no false alarm if a migration counts the keys of a lying client @long", () => {
+    const plan = drawPlan(128, { protocol: "bullshark", mode: "mixed" });
+    expect([plan.lyingClients.length, simulate(plan).violation]).to.deep.equal([1, null]);
+  });
+
   it("are among the plans of bft sim run", () => {
     const plans = range(100, 201).map((seed) => drawPlan(seed, { protocol: "mysticeti", size: "small" }));
     expect(plans.filter(({ stakes }) => stakes !== undefined)).not.to.deep.equal([]);
