@@ -83,15 +83,24 @@ importers:
       '@bft/grader':
         specifier: workspace:*
         version: link:../grader
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
       '@bft/net':
         specifier: workspace:*
         version: link:../net
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
       '@bft/play':
         specifier: workspace:*
         version: link:../play
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
+      '@bft/search':
+        specifier: workspace:*
+        version: link:../search
       '@bft/sim':
         specifier: workspace:*
         version: link:../sim
@@ -159,12 +168,33 @@ importers:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
+      '@bft/search':
+        specifier: workspace:*
+        version: link:../search
       '@bft/sim':
         specifier: workspace:*
         version: link:../sim
+
+  packages/lies:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
+      '@noble/hashes':
+        specifier: 2.5.0
+        version: 2.5.0
 
   packages/net:
     dependencies:
@@ -184,11 +214,23 @@ importers:
         specifier: 5.1.0
         version: 5.1.0(bare-buffer@3.7.1)(bare-events@2.9.2)(bare-url@2.5.8)
 
+  packages/observe:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+
   packages/play:
     dependencies:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
       '@bft/sim':
         specifier: workspace:*
         version: link:../sim
@@ -239,14 +281,32 @@ importers:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
 
+  packages/search:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
+      '@bft/sim':
+        specifier: workspace:*
+        version: link:../sim
+
   packages/sim:
     dependencies:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
-      '@noble/hashes':
-        specifier: 2.5.0
-        version: 2.5.0
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
       valibot:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)

@@ -1,4 +1,4 @@
-import { behaviourOf, behavioursOf } from "@bft/sim/lies";
+import { behaviourOf, behavioursOf } from "@bft/lies";
 import { meanOf } from "@bft/sim/perf";
 import { type BenchResult, bench, load, withCluster } from "../bench-command.js";
 import { median, type Row, row, type Section } from "../report.js";

@@ -20,7 +20,7 @@ const external = ["sodium-native", "esbuild", "typescript", "ts-node", "tsx", "r
 /** The types that users' programs and modules can import, and where the compiler writes them. */
 const types = {
   "client.d.ts": "cli/dist/client.d.ts",
-  "lie.d.ts": "sim/dist/lies/lie-interface.d.ts",
+  "lie.d.ts": "lies/dist/lie-interface.d.ts",
   "service.d.ts": "replica/dist/user-service/interface.d.ts",
 };
 

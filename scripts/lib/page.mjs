@@ -52,9 +52,9 @@ const LEFT_OUT = {
   "core/dist/runtime/one-file/links/messages.js": "export const LINK_MESSAGES = {}, BLOCK_RECORD = {}, FETCH_TIMER = null;",
   "core/dist/runtime/one-file/replica/earlier-forms.js": "export class EarlierForms { areValid = false; canBeLarge = false }",
   "core/dist/runtime/one-file/replica/repeated-joins.js": "export class RepeatedJoins { onEpoch() {} isRepeated() {} }",
-  "sim/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
-  "sim/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
-  "sim/dist/lies/one-file/links.js": "export const withLinkLies = (lies) => lies, LINK_LIES = [];",
+  "observe/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
+  "observe/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
+  "lies/dist/one-file/links.js": "export const withLinkLies = (lies) => lies, LINK_LIES = [];",
   "sim/dist/plan/holds.js": "export class Holds { add() {} clear() {} }",
   "sim/dist/transcript/wording.js":
     "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",

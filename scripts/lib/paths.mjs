@@ -10,7 +10,7 @@ export function inRoot(...parts) {
   return path.join(root, ...parts);
 }
 
-export const packageNames = ["core", "net", "replica", "sim", "play", "gateway", "grader", "cli"];
+export const packageNames = ["core", "net", "replica", "observe", "lies", "sim", "search", "play", "gateway", "grader", "cli"];
 
 /**
  * Lists all files in a folder and its subfolders, as paths relative to the folder. Does not follow links.

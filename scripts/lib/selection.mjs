@@ -17,7 +17,17 @@ const LONG = "@long";
  */
 
 /** Folders of quick tests, which start in this order, so that most mistakes show in the first seconds. All others follow. */
-const QUICKEST = ["packages/core/", "packages/net/", "test/architecture/", "packages/grader/", "packages/play/", "packages/sim/"];
+const QUICKEST = [
+  "packages/core/",
+  "packages/net/",
+  "test/architecture/",
+  "packages/grader/",
+  "packages/play/",
+  "packages/observe/",
+  "packages/lies/",
+  "packages/sim/",
+  "packages/search/",
+];
 
 /** Of the long tests, the longest start first, so that all processes are busy until the end. */
 const LONGEST = /(?:mutants|solution|hunt|e2e\/(?:grade|hosts.*|own-protocol|play|scenario|upgrade)|experiment\/run)\.test/;

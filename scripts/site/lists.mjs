@@ -26,7 +26,7 @@ function table(head, rows) {
 
 /** Returns a page in Markdown with all lies of `bft byzantine --list`. */
 export async function liesPage() {
-  const { behavioursOf, CLIENT_BEHAVIOURS } = await load("sim", "dist", "lies.js");
+  const { behavioursOf, CLIENT_BEHAVIOURS } = await load("lies", "dist", "index.js");
   /** @param {string} title @param {readonly Lie[]} lies @param {string} holds */
   const section = (title, lies, holds) => {
     const rows = lies.map((lie) => [lie.group, `\`${lie.name}\``, lie.summary, lie.holds]);

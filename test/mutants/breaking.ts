@@ -2,7 +2,7 @@ import type * as multipaxos from "../../build/rules/multipaxos.js";
 import type * as own from "../../build/rules/own.js";
 import type * as pbft from "../../build/rules/pbft.js";
 import type * as raft from "../../build/rules/raft.js";
-import type { simPorts } from "../../packages/sim/src/base/keys.js";
+import type { simPorts } from "../../packages/lies/src/base/keys.js";
 import type { Mutant } from "./mutant.js";
 
 /** Rules for the host of a machine. The simulator follows them, and so do real processes. */
@@ -11,7 +11,7 @@ interface DriverRules {
 }
 
 const DRIVER_FILES: Readonly<Record<string, string>> = {
-  simPorts: "packages/sim/src/base/keys.ts",
+  simPorts: "packages/lies/src/base/keys.ts",
 } satisfies Record<keyof DriverRules, string>;
 
 /** Everything that is declared in the folder of a protocol, or shared by all protocols, by its name. */

@@ -1,4 +1,5 @@
-import type { Checker, Pins, Plan, Violation } from "@bft/sim";
+import type { Checker, Violation } from "@bft/observe";
+import type { Pins, Plan } from "@bft/sim";
 import { MUTANTS } from "./catalogue/index.js";
 import { UNJUDGED } from "./catalogue/unjudged.js";
 import type { Ground, Limits, Order, Report, Search } from "./hunt.js";

@@ -10,12 +10,12 @@ import { UNJUDGED } from "./catalogue/unjudged.js";
 import { type Edit, type Mutant, OWN } from "./mutant.js";
 import { during } from "./tools.js";
 
-export type Simulator = typeof import("@bft/sim");
+export type Simulator = typeof import("@bft/sim") & typeof import("@bft/search") & typeof import("@bft/observe");
 type Exports = Readonly<Record<string, unknown>>;
 
 /** A copy of the core in which everything is exported (scripts/lib/rules.mjs). */
 const core = (...parts: readonly string[]) => inProject("build", "rules", "core", ...parts);
-const simulator = (...parts: readonly string[]) => inProject("packages", "sim", "src", ...parts);
+const source = (name: string, file = "index.ts") => inProject("packages", name, "src", file);
 
 /** The source files for imports that normally lead to compiled code. */
 const ENTRIES: Readonly<Record<string, string>> = {
@@ -25,8 +25,14 @@ const ENTRIES: Readonly<Record<string, string>> = {
   "@bft/core/multipaxos": core("protocols", "multipaxos", "index.ts"),
   "@bft/core/protocols": core("protocols", "index.ts"),
   "@bft/core/raft": core("protocols", "raft", "index.ts"),
-  "@bft/sim": simulator("index.ts"),
-  "#sha256": simulator("base", "sha256.ts"),
+  "@bft/sim": source("sim"),
+  "@bft/sim/faults": source("sim", "base/faults.ts"),
+  "@bft/sim/program": source("sim", "program-runs/index.ts"),
+  "@bft/search": source("search"),
+  "@bft/lies": source("lies"),
+  "@bft/observe": source("observe"),
+  "@bft/observe/account": source("observe", "account/index.ts"),
+  "#sha256": source("lies", "base/sha256.ts"),
 };
 
 export const FILES = JSON.parse(readFileSync(inProject("build", "rules", "files.json"), "utf8")) as Files;
@@ -68,7 +74,9 @@ export class Modules {
   static async read(): Promise<Modules> {
     const protocols = [...new Set(MUTANTS.map(({ protocol }) => protocol))];
     const contents = [
-      'export * as simulator from "@bft/sim"; export { addProtocol } from "@bft/core/protocols";',
+      ...["observe", "sim", "search"].map((name) => `import * as ${name} from "@bft/${name}";`),
+      "export const simulator = { ...observe, ...sim, ...search };",
+      'export { addProtocol } from "@bft/core/protocols";',
       ...protocols.map((name) => `export * as "${name}" from "./${name in FILES ? `${name}.js` : `core/${fileOf(name)}`}";`),
     ].join("\n");
     const stdin = { contents, resolveDir: inProject("build", "rules") };

@@ -16,8 +16,8 @@ import {
   without,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { behaviourOf, Random } from "@bft/lies";
 import { DEFAULT_LIMITS } from "@bft/replica";
-import { behaviourOf, Random } from "@bft/sim/lies";
 import { requestOf } from "../../packages/core/test/support/forge.js";
 import { portsOf } from "../../packages/core/test/support/keys.js";
 import { Scheduler } from "../../packages/sim/src/world/scheduler.js";

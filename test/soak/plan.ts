@@ -1,6 +1,6 @@
 import type { ProtocolName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { behavioursOf, Random } from "@bft/sim/lies";
+import { behavioursOf, Random } from "@bft/lies";
 import { DAMAGES, type Damage } from "./damage.js";
 
 /** One action on the cluster: a bft command, or an action that has no command. */

@@ -1,10 +1,11 @@
 // Searches one case with one seed, and prints the result. Each search has a new process, as it has for a user.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { FLAWED as PUBLISHED } from "@bft/core/flaws";
 import type { CustomProtocol } from "@bft/core/protocols";
-import type { Pins, SearchOptions } from "@bft/sim";
+import type { SearchOptions } from "@bft/search";
+import type { Pins } from "@bft/sim";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import { compileLess } from "../../packages/cli/src/sim/engine.js";
 import type { Simulator } from "../mutants/modules.js";
@@ -43,7 +44,9 @@ async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchO
   const { addProtocol } = await load<typeof import("@bft/core/protocols")>("packages/core/dist/protocols/index.js");
   const protocol = `./${subject.name}.js`;
   addProtocol(protocol, module as CustomProtocol);
-  return search(await load("packages/sim/dist/index.js"), { protocol, ...pins }, limits);
+  // Up to release 0.6.0, the search is a part of `sim`.
+  const name = existsSync(join(contender.checkout, "packages/search")) ? "search" : "sim";
+  return search(await load(`packages/${name}/dist/index.js`), { protocol, ...pins }, limits);
 }
 
 /** Two of the published protocols have a second flaw, which `bft flaws` leaves out, too. */

@@ -5,7 +5,7 @@ import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { distinct, groupBy, range } from "@bft/core";
-import { IDEAS, type Idea } from "@bft/sim";
+import { IDEAS, type Idea } from "@bft/search";
 import { inProject } from "../support/project.js";
 import { CASES, type Case, SAMPLE } from "./cases.js";
 import { type Contender, cellOf, type Result, rowOf, type Trial } from "./table.js";

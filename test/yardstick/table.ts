@@ -1,5 +1,5 @@
 import { sum } from "@bft/core";
-import type { Idea } from "@bft/sim";
+import type { Idea } from "@bft/search";
 import type { Case } from "./cases.js";
 
 /** One of the searches that are compared: that of a built checkout, without some of its ideas. */

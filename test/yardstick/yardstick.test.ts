@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { type Finding, ViewSearch } from "@bft/sim";
+import { type Finding, ViewSearch } from "@bft/search";
 import { expect } from "chai";
 import { MUTANTS } from "../mutants/catalogue/index.js";
 import { CASES, FLAWED, type Flawed, moduleOf, SAMPLE } from "./cases.js";

@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
-import { HarmSearch } from "@bft/sim";
+import { HarmSearch } from "@bft/search";
 import { unusedIn } from "./command-line/custom-code.js";
 import type { HelperNews, HelperOrder } from "./explore/searching.js";
 import { pinsOf } from "./sim/subject.js";

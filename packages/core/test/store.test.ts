@@ -13,7 +13,7 @@ import {
   treeOf,
   trieAppend,
 } from "@bft/core";
-import { Random } from "@bft/sim";
+import { Random } from "@bft/lies";
 import { expect } from "chai";
 import fc from "fast-check";
 import { ports } from "./support/forge.js";

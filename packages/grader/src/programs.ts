@@ -18,9 +18,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { jsonIn } from "@bft/core";
+import { AT_LIMIT } from "@bft/observe";
 import { ignoring, orNull } from "@bft/replica";
 import {
-  AT_LIMIT,
   FIRST_LINE,
   HangError,
   LOG_ELSEWHERE,

@@ -1,7 +1,7 @@
 import { range, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, addProtocol, type CustomProtocol, DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { type BehaviourInfo, behaviourOf, behavioursOf, lieOf, readLiesWith } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
-import { type BehaviourInfo, behaviourOf, behavioursOf, lieOf, readLiesWith } from "@bft/sim/lies";
 import { Lesson } from "./lesson.js";
 import { PageState } from "./page-state.js";
 import { CLIENTS, linkText, readLink, type Setup } from "./run/orders.js";

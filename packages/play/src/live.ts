@@ -1,8 +1,8 @@
+import type { BehaviourInfo } from "@bft/lies";
+import type { Chart } from "@bft/observe/chart";
 import type { Order } from "@bft/sim/interactive";
-import type { BehaviourInfo } from "@bft/sim/lies";
 import { PageState } from "./page-state.js";
 import { Playback } from "./playback.js";
-import type { Chart } from "./run/chart.js";
 import { orderText } from "./run/orders.js";
 import { runOf } from "./run/recording.js";
 import { type Facts, type Groups, type ReplicaState, Run } from "./run/run.js";

@@ -1,5 +1,5 @@
+import type { BehaviourInfo } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
-import type { BehaviourInfo } from "@bft/sim/lies";
 import type { Playback } from "./playback.js";
 import { draw } from "./screen.js";
 

@@ -1,6 +1,6 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
+import { behavioursOf } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
-import { behavioursOf } from "@bft/sim/lies";
 import { expect } from "chai";
 import { type Arbitrary, array, assert, constantFrom, integer, oneof, property, record, subarray } from "fast-check";
 import { Lesson } from "../src/lesson.js";

@@ -1,5 +1,5 @@
 import type { TraceEvent } from "@bft/core";
-import type { Violation } from "@bft/sim/interactive";
+import type { Violation } from "@bft/observe";
 import type { Player } from "../src/player.js";
 import { orderText } from "../src/run/orders.js";
 import type { Run } from "../src/run/run.js";

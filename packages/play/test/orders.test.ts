@@ -1,5 +1,5 @@
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
-import { lieOf, readLiesWith } from "@bft/sim/lies";
+import { lieOf, readLiesWith } from "@bft/lies";
 import { expect } from "chai";
 import { assert, constantFrom, property, string } from "fast-check";
 import { type Link, linkText, readLink, translated } from "../src/run/orders.js";

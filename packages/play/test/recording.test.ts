@@ -1,6 +1,6 @@
 import { expect } from "chai";
+import type { Chart } from "../../observe/src/chart.js";
 import { Playback } from "../src/playback.js";
-import type { Chart } from "../src/run/chart.js";
 import { runOf } from "../src/run/recording.js";
 import { factsOf, Run } from "../src/run/run.js";
 import { captionAt } from "../src/text/caption.js";

@@ -1,29 +1,27 @@
-export { Random } from "./base/random.js";
-export type { Checker, ClusterFacts, Violation } from "./checkers/checker.js";
-export { type Harm, harmOf, isLead } from "./checkers/harm.js";
-export { explore, type Progress } from "./explore/complete/search.js";
-export { CrashPoints } from "./explore/crash-points.js";
-export type { Finding } from "./explore/finding.js";
-export { FREEDOMS, type Freedom } from "./explore/freedoms.js";
-export { type Harmful, HarmSearch } from "./explore/harm.js";
-export { IDEAS, type Idea } from "./explore/ideas.js";
-export { Walks } from "./explore/machines/walk.js";
-export { planFor } from "./explore/plan.js";
-export { type Found, Portfolio, type SearchOptions, type Survey, viewSearchFor } from "./explore/portfolio.js";
-export { ProgramSearch, type ProgramSurvey } from "./explore/programs/search.js";
-export type { ProgramOptions } from "./explore/programs/setting.js";
-export { ViewSearch } from "./explore/views/search.js";
-export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
-export { type HistoryFile, parseHistory } from "./linearizability/file.js";
-export { type History, type HistoryOperation, historyOf } from "./linearizability/history.js";
-export { type Beginning, ExecutedOrder } from "./linearizability/known-order.js";
+export { ask, at, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
+export { EVERY_TYPE } from "./plan/holds.js";
 export * from "./plan/option-list.js";
-export { type Action, lyingReplicas, type Plan, type UntimedAction } from "./plan/plan.js";
-export { addService, examplesOf } from "./plan/service.js";
-export { Checks } from "./protocols/checks.js";
+export {
+  type Action,
+  type Gated,
+  type Ids,
+  isSteered,
+  lyingReplicas,
+  MOMENTS,
+  PARTS,
+  type Plan,
+  type UntimedAction,
+} from "./plan/plan.js";
+export { addService, examplesOf, serviceOf } from "./plan/service.js";
+export { areLiarsToTry, sampleLiars, sampleWithin, unevenStakes } from "./plan/stakes.js";
+export { simProtocolNamed } from "./protocols/registry.js";
 export { drawPlan, twinsPlan, twinsScenarios } from "./random-plans/draw.js";
+export { canMix } from "./random-plans/mixed.js";
 export * from "./random-plans/options.js";
+export { HEALED_WITHIN_MS } from "./random-plans/random-plan.js";
 export { Steering } from "./random-plans/steering.js";
+export { factsOf } from "./run/facts.js";
+export { viewIn } from "./run/fruitless-views.js";
 export { reasonIn, type SimulationReport, type SimulationStats, simulate, whyDifferent } from "./run/simulate.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
 export { PROBES, shrinkSteps } from "./shrink/shrink.js";
@@ -39,3 +37,10 @@ export { formatterFor } from "./transcript/event.js";
 export { keptTranscript } from "./transcript/keep.js";
 export { replayOf } from "./transcript/replay.js";
 export { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "./transcript/transcript.js";
+export type { Step } from "./world/environment.js";
+export { type Crossing, isGated } from "./world/gates.js";
+export { kindOf } from "./world/limits.js";
+export { recover } from "./world/recovery.js";
+export { Scheduler } from "./world/scheduler.js";
+export { settingsOf } from "./world/sim-replica.js";
+export { type Flight, World } from "./world/world.js";

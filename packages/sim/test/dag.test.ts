@@ -1,5 +1,6 @@
 import type { TraceEvent } from "@bft/core";
-import { CALM, Checks, drawPlan, type Pins, simulate } from "@bft/sim";
+import { Checks } from "@bft/observe";
+import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { factsOf } from "../src/run/facts.js";
 

@@ -1,4 +1,4 @@
-import { CLIENT_BEHAVIOURS } from "@bft/sim/lies";
+import { CLIENT_BEHAVIOURS } from "@bft/lies";
 import { expect } from "chai";
 import { until } from "../../support/lab.js";
 import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.js";

@@ -1,6 +1,6 @@
 import { ascending, type TraceEvent } from "@bft/core";
+import { type Account, Ledger, type Rules, rulesOf } from "@bft/observe/account";
 import { ClusterPaths, measuredClock, TraceFollower, traceNow } from "@bft/replica";
-import { type Account, Ledger, type Rules, rulesOf } from "@bft/sim/account";
 import type { Cluster } from "../cluster/cluster.js";
 
 /** A replica writes its events this much later. Younger events wait, so that those of all replicas come in order. */

@@ -1,6 +1,6 @@
 import { groupBy, type TraceEvent, viewName } from "@bft/core";
-import type { Lane } from "@bft/play";
-import { type Account, batchName, Ledger, liesIn, resultsText, rulesOf } from "@bft/sim/account";
+import { type Account, batchName, Ledger, liesIn, resultsText, rulesOf } from "@bft/observe/account";
+import type { Lane } from "@bft/observe/chart";
 import { liesShownBy } from "../cluster/model/dag.js";
 import type { Arranged } from "./arrange.js";
 import type { Transmission } from "./pairing.js";

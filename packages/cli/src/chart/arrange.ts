@@ -1,5 +1,5 @@
 import { getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import { type Band, PHASES, type Phase, type Row } from "@bft/play";
+import { type Band, PHASES, type Phase, type Row } from "@bft/observe/chart";
 import { isOfView, phaseName } from "./chart.js";
 import type { Collected } from "./collect.js";
 import { type EventOf, requestIn, requestKey, type Scope, topicOf } from "./selection.js";

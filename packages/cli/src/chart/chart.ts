@@ -1,5 +1,5 @@
 import { wordsOf } from "@bft/core/protocols";
-import { type Chart, type ChartMessage, type Lane, type MarkKind, type Phase, VIEW_PHASES } from "@bft/play";
+import { type Chart, type ChartMessage, type Lane, type MarkKind, type Phase, VIEW_PHASES } from "@bft/observe/chart";
 
 export function isOfView(phase: string): boolean {
   return (VIEW_PHASES as readonly string[]).includes(phase);

@@ -1,5 +1,5 @@
 import { ascending, type BatchName, batchNameOf, groupBy, range, type TraceEvent } from "@bft/core";
-import type { ReplicaState } from "@bft/play";
+import type { ReplicaState } from "@bft/observe/chart";
 import { isOfView } from "./chart.js";
 import { isNew, RepeatFilter } from "./repeats.js";
 import { type EventOf, type Replay, requestIn, type Scope, topicOf } from "./selection.js";

@@ -14,8 +14,8 @@ import {
 } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { SOUND_LINK } from "@bft/net";
-import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/play";
-import { batchName, resultsText } from "@bft/sim/account";
+import { batchName, resultsText } from "@bft/observe/account";
+import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/observe/chart";
 import { faultWords } from "../cluster/model/links.js";
 import { counted, plural } from "../terminal/text.js";
 import { type Accounts, accountsOf, findingsIn, ledgerFor, markLies, markOtherLies } from "./accounts.js";

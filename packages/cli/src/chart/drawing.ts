@@ -1,4 +1,4 @@
-import type { MarkKind } from "@bft/play";
+import type { MarkKind } from "@bft/observe/chart";
 import { type Attributes, round, tag, title, xmlText } from "../picture/markup.js";
 import type { Tone } from "../terminal/line.js";
 import { glyphs, shorten } from "../terminal/text.js";

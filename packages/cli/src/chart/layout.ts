@@ -1,4 +1,4 @@
-import type { Band, Chart } from "@bft/play";
+import type { Band, Chart } from "@bft/observe/chart";
 import { tag } from "../picture/markup.js";
 import { pointsIn } from "../picture/size.js";
 import { widthOf } from "../terminal/text.js";

@@ -1,5 +1,5 @@
 import { groupBy } from "@bft/core";
-import type { Chart, ChartMessage, Mark } from "@bft/play";
+import type { Chart, ChartMessage, Mark } from "@bft/observe/chart";
 import { prefixed, printable } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";
 

@@ -1,6 +1,6 @@
 import { getOrCreate, operationsText, type Statement, type TraceEvent } from "@bft/core";
-import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/play";
-import { resultsText } from "@bft/sim/account";
+import { resultsText } from "@bft/observe/account";
+import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/observe/chart";
 import type { Arranged } from "./arrange.js";
 import { phaseName } from "./chart.js";
 import { obstacleOn, snapshotAfter, UNKNOWN } from "./collect.js";

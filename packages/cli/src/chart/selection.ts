@@ -1,5 +1,5 @@
 import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
-import type { Chart, Phase } from "@bft/play";
+import type { Chart, Phase } from "@bft/observe/chart";
 
 export type Selection =
   | { readonly kind: "seq"; readonly seq: number }

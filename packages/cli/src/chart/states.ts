@@ -1,6 +1,6 @@
 import { ascending } from "@bft/core";
-import type { ReplicaState, SlotState, StateChange } from "@bft/play";
-import { type Account, type Ledger, sendersIn, tallyOf, toldIn } from "@bft/sim/account";
+import { type Account, type Ledger, sendersIn, tallyOf, toldIn } from "@bft/observe/account";
+import type { ReplicaState, SlotState, StateChange } from "@bft/observe/chart";
 import type { Arranged } from "./arrange.js";
 import { type ReplicaSnapshot, snapshotAfter, UNKNOWN } from "./collect.js";
 

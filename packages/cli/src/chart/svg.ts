@@ -1,6 +1,7 @@
 import { clamp, distinct, EMPTY_DIGEST, getOrCreate, groupBy, range, runsOf, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { type Band, type Chart, type ChartMessage, contentsOf, keyOf, type Lane, type Mark } from "@bft/play";
+import type { Band, Chart, ChartMessage, Lane, Mark } from "@bft/observe/chart";
+import { contentsOf, keyOf } from "@bft/play";
 import { svgImage, tag, title, xmlText } from "../picture/markup.js";
 import { PAGE_MM } from "../picture/size.js";
 import { counted, prefixed, shorten, wrapped } from "../terminal/text.js";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { extname } from "node:path";
-import type { Chart } from "@bft/play";
+import type { Chart } from "@bft/observe/chart";
 import { mergedHeaderLine } from "@bft/replica";
 import { LineWriter, type Output, outputWidth, writeRows, writingTo } from "../command-line/output.js";
 import { pngOf } from "../picture/png.js";

@@ -1,6 +1,6 @@
 import { listed, stakesField, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import type { Chart } from "@bft/play";
+import type { Chart } from "@bft/observe/chart";
 import { ClusterTrace, type MergedHeader, readMerged, shellWord, type TraceWindow, traceNow } from "@bft/replica";
 import { type Cluster, clusterAt, clustersIn, crashedIn } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { SERVICES, type Service } from "@bft/core";
+import { checkHistory, type History, type HistoryFile, parseHistory, STEPS_MAX, valueText } from "@bft/observe";
+import { checkJepsen, formatOf, type JepsenVerdict } from "@bft/observe/jepsen";
 import { decodeText, jsonProblem } from "@bft/replica";
-import { checkHistory, type History, type HistoryFile, parseHistory, STEPS_MAX } from "@bft/sim";
-import { checkJepsen, formatOf, type JepsenVerdict, valueText } from "@bft/sim/jepsen";
 import { CliError, misuse, whyUnreadable } from "../command-line/errors.js";
 import { type Line, paragraph } from "../terminal/line.js";
 import { cut } from "../terminal/text.js";

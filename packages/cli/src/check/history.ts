@@ -1,5 +1,4 @@
 import type { TraceEvent } from "@bft/core";
-import { type ClusterTrace, ENGINE, initialState, isSpread, serviceOf } from "@bft/replica";
 import {
   type Beginning,
   checkHistory,
@@ -8,7 +7,8 @@ import {
   historyOf,
   type LinearizabilityVerdict,
   STEPS_MAX,
-} from "@bft/sim";
+} from "@bft/observe";
+import { type ClusterTrace, ENGINE, initialState, isSpread, serviceOf } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
 import { reasonOf } from "../command-line/errors.js";
 import { counted } from "../terminal/text.js";

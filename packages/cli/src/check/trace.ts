@@ -14,8 +14,8 @@ import {
 } from "@bft/core";
 import { protocolNamed, trustsLeader, usesRuntime } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
+import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/observe";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
-import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/sim";
 import { missingTexts } from "../cluster/collect.js";
 import type { ClusterModel } from "../cluster/model/model.js";
 import { reasonOf } from "../command-line/errors.js";

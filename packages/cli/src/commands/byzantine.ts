@@ -1,7 +1,7 @@
 import { truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
+import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { clusterExists, dirFlag, shellWord } from "@bft/replica";
-import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/lies";
 import { UNFIT } from "@bft/sim/program";
 import { refuseIfStopped } from "../cluster/cluster.js";
 import { excessOf, faultWarnings } from "../cluster/model/fault-count.js";

@@ -1,6 +1,6 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { loadCluster } from "@bft/replica";
-import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/lies";
 import type { Command } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import { allowCustomModules } from "../command-line/custom-code.js";

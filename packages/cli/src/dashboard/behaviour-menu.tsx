@@ -1,5 +1,5 @@
 import { trustsLeader } from "@bft/core/protocols";
-import type { BehaviourInfo } from "@bft/sim/lies";
+import type { BehaviourInfo } from "@bft/lies";
 import { instructiveFirst } from "../faults/behaviours.js";
 import { type Line, span } from "../terminal/line.js";
 import { charactersOf, fit, glyphs } from "../terminal/text.js";

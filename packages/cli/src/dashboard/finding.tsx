@@ -1,6 +1,6 @@
 import { viewName } from "@bft/core";
+import { type Account, stepsOf } from "@bft/observe/account";
 import { accountFor, type Plan, type Story } from "@bft/sim";
-import { type Account, stepsOf } from "@bft/sim/account";
 import { Box, useApp, useInput, useWindowSize } from "ink";
 import { useEffect, useState } from "react";
 import { gridLines, legendLines } from "../sim/grid.js";

@@ -1,6 +1,6 @@
 import { distinct } from "@bft/core";
+import type { Account } from "@bft/observe/account";
 import { AdminClient, ClusterPaths, isSpread, traceNow } from "@bft/replica";
-import type { Account } from "@bft/sim/account";
 import { followHistories, roundTripsAfter } from "../account/histories.js";
 import { LiveAccounts } from "../account/live-accounts.js";
 import type { Cluster } from "../cluster/cluster.js";

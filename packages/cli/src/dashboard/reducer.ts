@@ -1,6 +1,6 @@
 import { clamp } from "@bft/core";
+import { behavioursOf } from "@bft/lies";
 import type { Fault } from "@bft/sim/faults";
-import { behavioursOf } from "@bft/sim/lies";
 import isEqual from "react-fast-compare";
 import { isDag } from "../cluster/model/dag.js";
 import { isIsolated } from "../cluster/model/links.js";

@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { behavioursOf } from "@bft/sim/lies";
+import { behavioursOf } from "@bft/lies";
 import { type Key, render, useApp, useInput, usePaste } from "ink";
 import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
 import type { Cluster } from "../cluster/cluster.js";

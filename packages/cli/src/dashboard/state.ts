@@ -1,6 +1,6 @@
-import type { Account } from "@bft/sim/account";
+import type { BehaviourInfo } from "@bft/lies";
+import type { Account } from "@bft/observe/account";
 import type { Fault } from "@bft/sim/faults";
-import type { BehaviourInfo } from "@bft/sim/lies";
 import type { Key } from "ink";
 import type { AccountNews } from "../account/live-accounts.js";
 import type { ClusterModel } from "../cluster/model/model.js";

@@ -2,7 +2,7 @@ import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { groupBy, sum } from "@bft/core";
-import { Random } from "@bft/sim";
+import { Random } from "@bft/lies";
 import { MODEL, type Part, partsOf, type Run, settingOf, sumOf } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSyn
 import path from "node:path";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
 import { sha256 } from "@bft/net";
+import { accept, type Parsed, refuse } from "@bft/observe";
 import { builtModule, decodeText, namesIn, orNull, shellWord, splitOrigin } from "@bft/replica";
-import { accept, type Parsed, refuse } from "@bft/sim/faults";
 import {
   type Experiment,
   type Figures,

@@ -1,5 +1,5 @@
 import { amountText, distinct, groupBy, listed, range, type Said, type SlotStatus, stakeOf, without } from "@bft/core";
-import { awaitedChange, divergenceText, outcomeOf } from "@bft/sim/account";
+import { awaitedChange, divergenceText, outcomeOf } from "@bft/observe/account";
 import { absences, being, both, whyAbsent, whyNotVoting } from "../cluster/model/absence.js";
 import { isCut } from "../cluster/model/links.js";
 import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../cluster/model/model.js";

@@ -9,8 +9,8 @@ import {
   viewName,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { batchText } from "@bft/observe/account";
 import { type ClusterConfig, hasEnded, rulesForClients } from "@bft/replica";
-import { batchText } from "@bft/sim/account";
 import {
   type ClusterModel,
   credible,

@@ -1,6 +1,6 @@
 import { groupBy, type RequestName, readTraceEvent, type Statement, type TraceEvent } from "@bft/core";
+import { type Account, Ledger, type Rules } from "@bft/observe/account";
 import { ClusterTrace, type TraceWindow, traceNow } from "@bft/replica";
-import { type Account, Ledger, type Rules } from "@bft/sim/account";
 import { rulesIn } from "../account/live-accounts.js";
 import { requestKey } from "../chart/selection.js";
 import { type Cluster, crashedIn } from "../cluster/cluster.js";

@@ -1,17 +1,9 @@
 import { listed, truthy } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
+import { harmOf } from "@bft/observe";
 import { shellWord } from "@bft/replica";
-import {
-  type Finding,
-  FREEDOMS,
-  type Freedom,
-  type Harmful,
-  harmOf,
-  type Plan,
-  type Progress,
-  type SearchOptions,
-  type Survey,
-} from "@bft/sim";
+import { type Finding, FREEDOMS, type Freedom, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
+import type { Plan } from "@bft/sim";
 import { isProgram, programNamed } from "../command-line/custom-code.js";
 import { outputWidth } from "../command-line/output.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";

@@ -1,5 +1,5 @@
 import { listed, truthy, without } from "@bft/core";
-import type { ProgramSurvey } from "@bft/sim";
+import type { ProgramSurvey } from "@bft/search";
 import { type ProgramProtocol, TWIN } from "@bft/sim/program";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { printable } from "../terminal/text.js";

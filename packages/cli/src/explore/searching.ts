@@ -1,17 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { distinct, objectOf, sum, truthy } from "@bft/core";
-import {
-  type Found,
-  type Harmful,
-  HarmSearch,
-  keptTranscript,
-  type ProgramSurvey,
-  planFor,
-  type SearchOptions,
-  type Survey,
-  writeTranscript,
-} from "@bft/sim";
+import { type Found, type Harmful, HarmSearch, type ProgramSurvey, planFor, type SearchOptions, type Survey } from "@bft/search";
+import { keptTranscript, writeTranscript } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
 import { unusedIn } from "../command-line/custom-code.js";
 import { compileLess } from "../sim/engine.js";

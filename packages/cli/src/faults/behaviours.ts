@@ -1,7 +1,7 @@
 import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { dirFlag, shellWord } from "@bft/replica";
-import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/sim/lies";
 import { type ClusterModel, currentPrimary, isLying } from "../cluster/model/model.js";
 import { allowCustomModules, isProgram } from "../command-line/custom-code.js";
 import { asMisuse, CliError, didYouMean } from "../command-line/errors.js";

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isCustomModule } from "@bft/core";
+import type { Parsed } from "@bft/observe";
 import {
   AdminClient,
   builtModule,
@@ -15,7 +16,7 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
-import type { Fault, Parsed } from "@bft/sim/faults";
+import type { Fault } from "@bft/sim/faults";
 import { faultAt, type Selector } from "@bft/sim/perf";
 import { type Cluster, groupOf, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
 import type { StartReport } from "../cluster/replicas.js";

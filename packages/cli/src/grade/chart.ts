@@ -1,6 +1,7 @@
 import { groupBy, operationsText, type TraceEvent } from "@bft/core";
-import type { Chart, Row } from "@bft/play";
-import { type Plan, simulate, type Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import type { Chart, Row } from "@bft/observe/chart";
+import { type Plan, simulate } from "@bft/sim";
 import { judge, type ProgramProtocol, shortStory } from "@bft/sim/program";
 import { type Placed, processOf } from "../chart/arrange.js";
 import { UNKNOWN } from "../chart/collect.js";

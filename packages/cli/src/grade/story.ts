@@ -1,6 +1,7 @@
 import { groupBy, type TraceEvent } from "@bft/core";
 import { type Grading, NOT_LIED_TO, planOf, type TestResult, testOf } from "@bft/grader";
-import { lyingReplicas, type Plan, shrinkSteps, type Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import { lyingReplicas, type Plan, shrinkSteps } from "@bft/sim";
 import { judge, liesIn } from "@bft/sim/program";
 import { storyFor, storyLines } from "../sim/story.js";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";

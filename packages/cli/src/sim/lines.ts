@@ -1,6 +1,7 @@
 import { groupBy, isCustomModule, listed, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats, type Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats } from "@bft/sim";
 import { boundText } from "../cluster/stakes.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { compact, counted, fit, printable, shorten, timeSpan } from "../terminal/text.js";

@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
+import type { Violation } from "@bft/observe";
 import { orNull } from "@bft/replica";
-import { type Plan, PROBES, shrinkSteps, simulate, type Violation } from "@bft/sim";
+import { type Plan, PROBES, shrinkSteps, simulate } from "@bft/sim";
 import type { Signals } from "../terminal/signals.js";
 import { ProgressLine, sizeText } from "./lines.js";
 

@@ -1,4 +1,5 @@
-import { type Beat, type Plan, rowsOf, type Scene, STORY_SIZE, type Story, storyOf, type Violation, type Words } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import { type Beat, type Plan, rowsOf, type Scene, STORY_SIZE, type Story, storyOf, type Words } from "@bft/sim";
 import { tracerFor } from "../command-line/custom-code.js";
 import { outputWidth } from "../command-line/output.js";
 import { type Line, lineText, lineWidth, paragraph, span } from "../terminal/line.js";

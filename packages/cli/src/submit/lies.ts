@@ -1,6 +1,6 @@
 import { setTimeout } from "node:timers/promises";
+import { type Finding, isComplete } from "@bft/observe/account";
 import { ClusterPaths, type SubmitOutcome } from "@bft/replica";
-import { type Finding, isComplete } from "@bft/sim/account";
 import { followHistories } from "../account/histories.js";
 import { LiveAccounts } from "../account/live-accounts.js";
 import type { Cluster } from "../cluster/cluster.js";

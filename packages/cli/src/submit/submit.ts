@@ -1,6 +1,7 @@
 import { addAbortSignal, type Readable } from "node:stream";
 import { amountText, type OperationResult, requestText, stakeOf, truthy, viewName, without } from "@bft/core";
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
+import type { Finding } from "@bft/observe/account";
 import {
   ClusterClient,
   LineDecoder,
@@ -10,7 +11,6 @@ import {
   type SubmitOutcome,
   TextError,
 } from "@bft/replica";
-import type { Finding } from "@bft/sim/account";
 import { type Cluster, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
 import { verdictOf } from "../cluster/model/verdict.js";
 import { stakeNote } from "../cluster/stakes.js";

@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Account, Ledger, rulesOf } from "@bft/sim/account";
+import { type Account, Ledger, rulesOf } from "@bft/observe/account";
 import { type Order, quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { stepped } from "../../src/dashboard/figure/replay.js";
 import { reduce } from "../../src/dashboard/reducer.js";

@@ -1,4 +1,4 @@
-import { batchName, findingsOf, Ledger, rulesOf, stepsOf } from "@bft/sim/account";
+import { batchName, findingsOf, Ledger, rulesOf, stepsOf } from "@bft/observe/account";
 import { expect } from "chai";
 import { accountsAfter, eventsAfter, lying } from "./examples.js";
 

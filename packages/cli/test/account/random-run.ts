@@ -1,8 +1,7 @@
 import { clientId, clientPrincipal, range, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random } from "@bft/sim";
-import { type Order, quietPlan, SimulatedCluster, simPorts } from "@bft/sim/interactive";
-import { behavioursOf } from "@bft/sim/lies";
+import { behavioursOf, Random, simPorts } from "@bft/lies";
+import { type Order, quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { killing, lying } from "./examples.js";
 
 const LIES = [

@@ -1,6 +1,6 @@
 import { range, type TraceEvent } from "@bft/core";
-import type { Chart, ChartMessage } from "@bft/play";
-import { type Account, batchName, Ledger, rulesOf, type Step, stepsOf, subjectName } from "@bft/sim/account";
+import { type Account, batchName, Ledger, rulesOf, type Step, stepsOf, subjectName } from "@bft/observe/account";
+import type { Chart, ChartMessage } from "@bft/observe/chart";
 import { expect } from "chai";
 import { drawChart } from "../../src/chart/draw.js";
 import { gridLines } from "../../src/dashboard/figure/grid.js";

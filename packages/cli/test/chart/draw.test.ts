@@ -1,5 +1,5 @@
 import type { TraceEvent } from "@bft/core";
-import type { Chart, ChartMessage, ReplicaState } from "@bft/play";
+import type { Chart, ChartMessage, ReplicaState } from "@bft/observe/chart";
 import { ANY } from "@bft/sim";
 import { expect } from "chai";
 import { outcomeOf } from "../../src/chart/chart.js";

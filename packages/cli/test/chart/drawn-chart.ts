@@ -1,4 +1,4 @@
-import type { Chart, ChartMessage } from "@bft/play";
+import type { Chart, ChartMessage } from "@bft/observe/chart";
 
 /** Text that a client could send. */
 export const HOSTILE = `</script><img src=x onerror=alert(1)>"'&;#end\u2028\u0007-->`;

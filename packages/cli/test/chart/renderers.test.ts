@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import type { Chart } from "@bft/play";
+import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import { chartMermaid } from "../../src/chart/mermaid.js";
 import { chartSvg, PAGE_COLOURS } from "../../src/chart/svg.js";

@@ -1,5 +1,5 @@
 import type { TraceEvent } from "@bft/core";
-import type { Chart } from "@bft/play";
+import type { Chart } from "@bft/observe/chart";
 import { CALM, drawPlan, type Pins, type Plan, simulate } from "@bft/sim";
 import { drawChart } from "../../src/chart/draw.js";
 import type { ChartFacts, Selection } from "../../src/chart/selection.js";

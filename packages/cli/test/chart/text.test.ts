@@ -1,4 +1,4 @@
-import type { Chart } from "@bft/play";
+import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import { chartLines } from "../../src/chart/text.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";

@@ -1,5 +1,5 @@
 import { range } from "@bft/core";
-import { type Account, stepsOf } from "@bft/sim/account";
+import { type Account, stepsOf } from "@bft/observe/account";
 import { expect } from "chai";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { DashboardState, Press } from "../../src/dashboard/state.js";

@@ -1,4 +1,4 @@
-import type { Chart } from "@bft/play";
+import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import type { Observation } from "../../src/cluster/model/model.js";
 import { isComplete } from "../../src/play/live-server.js";

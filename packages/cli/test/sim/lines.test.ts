@@ -1,4 +1,5 @@
-import { drawPlan, PLAN_OPTIONS, type Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import { drawPlan, PLAN_OPTIONS } from "@bft/sim";
 import { expect } from "chai";
 import {
   type HuntEnd,

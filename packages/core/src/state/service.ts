@@ -140,3 +140,8 @@ export interface ServiceBuilder {
   /** Calls `code` only if `version` is not cached. @throws Error with the same message on every replica */
   serviceOf(version: string, code: () => string): Service;
 }
+
+export function sameResults(a: readonly OperationResult[], b: readonly OperationResult[]): boolean {
+  if (a === b) return true;
+  return a.length === b.length && a.every(({ ok, value }, index) => ok === b[index]?.ok && value === b[index]?.value);
+}

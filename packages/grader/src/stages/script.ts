@@ -1,16 +1,16 @@
 import { byzantineReplicas, getOrCreate, range, without } from "@bft/core";
+import { Random } from "@bft/lies";
+import type { EventOf } from "@bft/observe";
 import {
   ask,
   at,
   type Conditions,
   cut,
   drawPlan,
-  type EventOf,
   judge,
   kill,
   type Plan,
   type ProgramProtocol,
-  Random,
   type Trouble,
   type UntimedActions,
   worldOf,

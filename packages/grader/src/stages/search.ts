@@ -1,6 +1,7 @@
 import { getOrCreate } from "@bft/core";
-import { harmOf, type ProgramOptions, ProgramSearch } from "@bft/sim";
-import { AT_LIMIT, judge, type Plan, type ProgramProtocol, worldOf } from "@bft/sim/program";
+import { AT_LIMIT, harmOf } from "@bft/observe";
+import { type ProgramOptions, ProgramSearch } from "@bft/search";
+import { judge, type Plan, type ProgramProtocol, worldOf } from "@bft/sim/program";
 
 /** What the search may do in a stage: only what the course has taught by then. */
 export interface Freedoms extends Pick<ProgramOptions, "liars" | "lies" | "restarts" | "lockstep"> {

@@ -1,5 +1,5 @@
 import { EMPTY_DIGEST, groupBy } from "@bft/core";
-import type { Chart, ChartMessage, Execution } from "./chart.js";
+import type { Chart, ChartMessage, Execution } from "@bft/observe/chart";
 
 /** `ink` is the colour of text on top of `fill`. */
 export type Colour = Readonly<Record<"fill" | "ink", string>>;

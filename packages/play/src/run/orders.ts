@@ -1,7 +1,7 @@
 import { protocolNamed } from "@bft/core/protocols";
+import { behaviourOf } from "@bft/lies";
 import { faultText, parseFault } from "@bft/sim/faults";
 import type { Order } from "@bft/sim/interactive";
-import { behaviourOf } from "@bft/sim/lies";
 
 export interface Setup {
   readonly protocol: string;

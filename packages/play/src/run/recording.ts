@@ -1,5 +1,5 @@
 import { distinct, EMPTY_DIGEST, groupBy } from "@bft/core";
-import type { Chart, ReplicaState as RecordedState } from "./chart.js";
+import type { Chart, ReplicaState as RecordedState } from "@bft/observe/chart";
 import { contentsOf, keyOf } from "./contents.js";
 import { clientAt, type Facts, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.js";
 

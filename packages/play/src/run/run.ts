@@ -1,6 +1,6 @@
 import { ascending, groupBy, type ProtocolWords, range, runsOf, type SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Chart } from "./chart.js";
+import type { Chart } from "@bft/observe/chart";
 import { Contents } from "./contents.js";
 
 export function factsOf(protocol: string, faults: number, replicas = protocolNamed(protocol).replicasFor(faults)): Facts {

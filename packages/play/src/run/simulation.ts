@@ -9,19 +9,11 @@ import {
   toHex,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { findingsOf, Ledger, rulesOf } from "@bft/sim/account";
+import { simPorts } from "@bft/lies";
+import type { Violation } from "@bft/observe";
+import { findingsOf, Ledger, rulesOf } from "@bft/observe/account";
 import { allGroups } from "@bft/sim/faults";
-import {
-  type Flight,
-  type Order,
-  quietPlan,
-  SimulatedCluster,
-  simPorts,
-  simulate,
-  tracedRun,
-  type Violation,
-  writeTranscript,
-} from "@bft/sim/interactive";
+import { type Flight, type Order, quietPlan, SimulatedCluster, simulate, tracedRun, writeTranscript } from "@bft/sim/interactive";
 import { CLIENTS, type Setup } from "./orders.js";
 import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.js";
 

@@ -1,4 +1,5 @@
 import { quoted, range, without } from "@bft/core";
+import { accept, type Parsed, refuse } from "@bft/observe";
 
 const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
 
@@ -23,17 +24,6 @@ export type Fault<R = readonly number[]> = Readonly<
 >;
 
 export const FAULT_WORDS = ["kill", "restart", "pause", "resume", "byzantine", "partition", "link", "heal"] as const;
-
-/** `error` is one sentence that says why the text is invalid. */
-export type Parsed<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: string };
-
-export function accept<T>(value: T): Parsed<T> {
-  return { ok: true, value };
-}
-
-export function refuse(error: string): Parsed<never> {
-  return { ok: false, error };
-}
 
 export function parseEach<T>(texts: readonly string[], parse: (text: string) => Parsed<T>): Parsed<readonly T[]> {
   const all = texts.map(parse);

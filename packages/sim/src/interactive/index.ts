@@ -1,5 +1,3 @@
-export { simPorts } from "../base/keys.js";
-export type { Violation } from "../checkers/checker.js";
 export { quietPlan } from "../plan/plan.js";
 export { simulate } from "../run/simulate.js";
 export { tracedRun, writeTranscript } from "../transcript/transcript.js";

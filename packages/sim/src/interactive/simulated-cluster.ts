@@ -1,9 +1,8 @@
 import type { MachineStatus, TraceEvent } from "@bft/core";
+import { Checks, type Violation } from "@bft/observe";
 import type { Fault } from "../base/faults.js";
-import type { Violation } from "../checkers/checker.js";
 import { actionsOfFault, ask, kill, restart } from "../plan/actions.js";
 import type { Action, Change, Plan, UntimedAction } from "../plan/plan.js";
-import { Checks } from "../protocols/checks.js";
 import { factsOf } from "../run/facts.js";
 import { historyCheck } from "../run/simulate.js";
 import { type Flight, World } from "../world/world.js";

@@ -1,5 +1,5 @@
 import { type Digest, getOrCreate, type Ports, type Principal } from "@bft/core";
-import { simPorts } from "../base/keys.js";
+import { simPorts } from "@bft/lies";
 import type { Scheduler } from "../world/scheduler.js";
 
 /** An array's `shift` gets slow if many items wait. */

@@ -1,6 +1,7 @@
 import { isCustomModule } from "@bft/core";
-import { accept, type Fault, type Parsed, parseDuration, parseFaultWith, refuse } from "../base/faults.js";
-import { behavioursOf } from "../lies.js";
+import { behavioursOf } from "@bft/lies";
+import { accept, type Parsed, refuse } from "@bft/observe";
+import { type Fault, parseDuration, parseFaultWith } from "../base/faults.js";
 import { primaryIn, type Selector, type Statuses, select, selectorsFor, withIds } from "../scenario/selector.js";
 import { faultsOf, type Setting } from "./setting.js";
 

@@ -1,7 +1,7 @@
 import { ascending, distinct, isObject, runsOf } from "@bft/core";
+import { behavioursOf } from "@bft/lies";
+import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { accept, type Parsed, refuse } from "../base/faults.js";
-import { behavioursOf } from "../lies.js";
 import { expected, notOneOf } from "../scenario/parse/mistakes.js";
 import { fields, identifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "../scenario/parse/schemas.js";
 import { type Problem, YamlFile } from "../scenario/parse/yaml-file.js";

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "../base/faults.js";
+import { accept, type Parsed, refuse } from "@bft/observe";
 import { notOneOf } from "../scenario/parse/mistakes.js";
 import { asDecimal } from "./quantities.js";
 

@@ -17,9 +17,7 @@ import {
   sum,
   without,
 } from "@bft/core";
-import { asReceived } from "../base/keys.js";
-import type { Behaviour } from "../lies/lie.js";
-import { simulatedLiar } from "../protocols/registry.js";
+import { asReceived, type Behaviour, simulatedLiar } from "@bft/lies";
 import { type Scheduler, timersOf } from "../world/scheduler.js";
 import { SimLog } from "../world/sim-disk.js";
 import { whyDropped } from "../world/sim-replica.js";

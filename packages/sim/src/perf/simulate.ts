@@ -11,8 +11,7 @@ import {
   sum,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
-import { replicaIds } from "../lies/lie.js";
+import { Random, replicaIds } from "@bft/lies";
 import { actionsOfFault } from "../plan/actions.js";
 import type { UntimedAction } from "../plan/plan.js";
 import { serviceNamed } from "../plan/service.js";

@@ -1,5 +1,5 @@
 import { fittingIn, mostFaulty, range, type Staked, stakeOf, stakeOfOne, without } from "@bft/core";
-import type { Random } from "../base/random.js";
+import type { Random } from "@bft/lies";
 import type { Ids, Plan } from "./plan.js";
 
 type Cluster = Pick<Plan, "replicas" | "faults" | "stakes">;

@@ -1,5 +1,5 @@
 import { isCustomModule, range } from "@bft/core";
-import type { Random } from "../base/random.js";
+import type { Random } from "@bft/lies";
 import type { PlanOptions } from "./option-list.js";
 import { examplesOf } from "./service.js";
 

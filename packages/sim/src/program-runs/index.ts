@@ -1,6 +1,3 @@
-export { Random } from "../base/random.js";
-export type { EventOf } from "../checkers/checker.js";
-export { UNFIT } from "../lies/program/index.js";
 export {
   ask,
   at,
@@ -21,11 +18,19 @@ export {
   type UntimedActions,
 } from "../plan/actions.js";
 export type { Plan, UntimedAction } from "../plan/plan.js";
-export { TWIN } from "../program/lie-effects.js";
+export { Journal } from "../program/journal.js";
+export { partsOf } from "../program/json.js";
+export { ON_CUE, TWIN } from "../program/lie-effects.js";
 export type { Line } from "../program/lines.js";
-export { AT_LIMIT, HangError, LOG_ELSEWHERE, type Program, ProgramError, shown, UnrunnableError } from "../program/program.js";
+export { idIn, type Said } from "../program/lines.js";
+export { HangError, LOG_ELSEWHERE, type Program, ProgramError, shown, UnrunnableError } from "../program/program.js";
+export type { Topic } from "../program/topic.js";
+export { UNFIT } from "../program-lies/index.js";
+export { FILIBUSTER, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
 export { addSimProtocol } from "../protocols/registry.js";
 export { drawPlan } from "../random-plans/draw.js";
 export { type Conditions, judge, liesIn } from "./judge.js";
-export { FIRST_LINE, type ProgramProtocol, programProtocol, whyUnusable } from "./protocol.js";
+export { FIRST_LINE, isProgramProtocol, type ProgramProtocol, programProtocol, whyUnusable } from "./protocol.js";
+export type { Habits } from "./rounds/habits.js";
+export { recoveryMs } from "./rounds/plan.js";
 export { lying, shortStory, type Trouble, worldOf } from "./worlds.js";

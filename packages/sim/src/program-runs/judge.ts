@@ -1,10 +1,8 @@
 import { distinct, InvariantError, type TraceEvent } from "@bft/core";
-import type { EventKind, EventOf, Violation } from "../checkers/checker.js";
-import type { Knowledge } from "../checkers/knowledge.js";
-import { FLOOD, flood, prompt } from "../checkers/program.js";
+import { behaviourOf } from "@bft/lies";
+import { type EventKind, type EventOf, FLOOD, flood, type Knowledge, prompt, type Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { idOf } from "../program/lines.js";
-import { behaviourOf } from "../protocols/registry.js";
 import { simulate } from "../run/simulate.js";
 import type { ProgramProtocol } from "./protocol.js";
 

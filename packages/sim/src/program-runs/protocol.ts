@@ -10,10 +10,8 @@ import {
   type UntimedEvent,
   untimedEventText,
 } from "@bft/core";
-import { Random } from "../base/random.js";
-import { sameDecisions, singleVotes } from "../checkers/decisions.js";
-import { FLOOD, flood, tooEarly } from "../checkers/program.js";
-import { liesFor } from "../lies/program/index.js";
+import { Random } from "@bft/lies";
+import { AT_LIMIT, FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { Declaration } from "../program/declaration.js";
@@ -22,7 +20,8 @@ import { TWIN } from "../program/lie-effects.js";
 import { codec, type Line, type ProgramMessage, type Said, telling } from "../program/lines.js";
 import { describeRecord, NOTHING_RETAINED, programMachine } from "../program/machine.js";
 import { Processes } from "../program/processes.js";
-import { AT_LIMIT, type Program, ProgramError, readActions, shown } from "../program/program.js";
+import { type Program, ProgramError, readActions, shown } from "../program/program.js";
+import { liesFor } from "../program-lies/index.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
 import { ANY, NO_STOPS } from "../random-plans/options.js";
 import { type Habits, habitsOf } from "./rounds/habits.js";

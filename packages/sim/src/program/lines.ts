@@ -18,8 +18,7 @@ import {
   type SignedOf,
   tellingOf,
 } from "@bft/core";
-import { sha256 } from "#sha256";
-import { simPorts } from "../base/keys.js";
+import { sha256, simPorts } from "@bft/lies";
 
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 export type JsonObject = Extract<Json, { readonly [name: string]: Json }>;

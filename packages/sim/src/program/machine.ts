@@ -17,7 +17,7 @@ import {
   stakesField,
   type View,
 } from "@bft/core";
-import { signAs } from "../base/keys.js";
+import { signAs } from "@bft/lies";
 import type { Decision } from "./blocks.js";
 import type { Journal } from "./journal.js";
 import { codec, digestOf, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.js";

@@ -24,9 +24,6 @@ export class UnrunnableError extends ProgramError {
 /** The program doesn't answer, and its adapter can't tell whether the engine or the false clock is to blame. */
 export class HangError extends ProgramError {}
 
-/** Begins the message of a `ProgramError` if the program has not failed by itself, but reached a limit of bft. */
-export const AT_LIMIT = "was ended by bft, because it";
-
 export const LOG_ELSEWHERE = "print debug output to stderr, also that of libraries, because standard output is for answers";
 
 const SHOWN_LENGTH = 100;

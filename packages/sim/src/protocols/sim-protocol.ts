@@ -1,8 +1,6 @@
-import type { MessageBase, Protocol, Retained, Signed, UntimedEvent } from "@bft/core";
-import type { Random } from "../base/random.js";
-import type { Checker, ClusterFacts } from "../checkers/checker.js";
-import type { Knowledge } from "../checkers/knowledge.js";
-import type { Lie } from "../lies/lie.js";
+import type { MessageBase, Protocol, Signed, UntimedEvent } from "@bft/core";
+import type { Lie, Random } from "@bft/lies";
+import type { ProtocolChecks } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
@@ -15,17 +13,11 @@ export interface Tested {
   readonly heights: number;
 }
 
-/** Facts about a protocol that only the simulator and the checkers need. */
-export interface SimProtocol<M extends MessageBase = MessageBase> {
+/** A protocol with its lies, its checkers, and the facts that only the simulator needs. */
+export interface SimProtocol<M extends MessageBase = MessageBase> extends ProtocolChecks {
   readonly core: Protocol<M>;
   /** The first lie is the default. */
   readonly lies: readonly Lie<M>[];
-  readonly checkers: readonly ((knowledge: Knowledge) => Checker)[];
-  /**
-   * The most that a correct replica keeps in memory, whatever others send.
-   * `leadersMax` bounds the number of leaders so far.
-   */
-  readonly bounds: (facts: ClusterFacts, leadersMax: number) => Retained;
   /** True if replicas limit the signature checks and the writes that another replica can cause (world/limits.ts). */
   readonly hasBudgets?: true;
   /** Options of all random plans, unless the user has chosen other values. */

@@ -1,6 +1,6 @@
 import { faultyStake, mostFaulty, range, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
+import { Random } from "@bft/lies";
 import { actionsOfFault, ask, at, HEAL_LINKS } from "../plan/actions.js";
 import type { OptionName, Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";

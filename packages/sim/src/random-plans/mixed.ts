@@ -1,7 +1,6 @@
 import { faultyStake, mostFaulty, range, truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
-import { LINK_LIES } from "../lies/one-file/links.js";
+import { LINK_LIES, Random } from "@bft/lies";
 import { at, HEAL_LINKS, killAll, part } from "../plan/actions.js";
 import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.js";
 import type { Pins } from "../plan/option-list.js";

@@ -1,8 +1,6 @@
 import { isCustomModule, range, stakesField, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
-import { CLIENT_EXCESSES } from "../lies/clients.js";
-import { EXCESS_NAMES } from "../lies/excess.js";
+import { CLIENT_EXCESSES, EXCESS_NAMES, Random } from "@bft/lies";
 import { hasPast } from "../plan/features.js";
 import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "../plan/option-list.js";
 import { simProtocolNamed } from "../protocols/registry.js";

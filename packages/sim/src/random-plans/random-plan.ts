@@ -14,8 +14,7 @@ import {
   without,
 } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
-import { NO_OPS, THIEF } from "../lies/clients.js";
+import { behaviourOf, NO_OPS, Random, THIEF } from "@bft/lies";
 import { ask, at, clog, cut, cutClient, HEAL_LINKS, kill, part, powerCut, restart } from "../plan/actions.js";
 import type { OptionName, Pins } from "../plan/option-list.js";
 import {
@@ -32,7 +31,7 @@ import {
   type UntimedAction,
 } from "../plan/plan.js";
 import { largestWork, nextWork } from "../plan/workload.js";
-import { behaviourOf, losableOf, simProtocolNamed } from "../protocols/registry.js";
+import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import { signatureFor } from "../world/clusters.js";
 import { drawOptions } from "./options.js";
 import { type Draft, withRoles } from "./roles.js";

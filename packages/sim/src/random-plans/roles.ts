@@ -11,13 +11,11 @@ import {
   without,
 } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
-import { CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES } from "../lies/clients.js";
-import type { Lie } from "../lies/lie.js";
+import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, type Lie, Random } from "@bft/lies";
 import type { PlanOptions } from "../plan/option-list.js";
 import type { Ids, Plan } from "../plan/plan.js";
 import { sampleLiars, sampleWithin } from "../plan/stakes.js";
-import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
+import { simProtocolNamed } from "../protocols/registry.js";
 import { ANY } from "./options.js";
 
 /** The options of a seed, and the roles that it gives to replicas and clients (`withRoles`). */

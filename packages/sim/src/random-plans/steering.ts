@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { Random } from "../base/random.js";
+import { Random } from "@bft/lies";
 
 /**
  * Seeds come in blocks of this size.

@@ -1,7 +1,7 @@
 import { type ClientId, clientPrincipal, mostFaulty, noOp, stakeOf, stakesField } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { simPorts } from "../base/keys.js";
-import type { ClusterFacts, Timing } from "../checkers/checker.js";
+import { simPorts } from "@bft/lies";
+import type { ClusterFacts, Timing } from "@bft/observe";
 import { HICCUP_SHARE, lyingReplicas, type Plan } from "../plan/plan.js";
 
 export function factsOf(plan: Plan): ClusterFacts {

@@ -1,6 +1,6 @@
 import { isObject, stakeOf, type TraceEvent, viewInEpoch, viewName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Violation } from "../checkers/checker.js";
+import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import type { World } from "../world/world.js";
 

@@ -1,10 +1,6 @@
 import { distinct, type ExecutedRequest, isCodeOperation, sum, type TraceEvent } from "@bft/core";
-import type { Violation } from "../checkers/checker.js";
-import { checkHistory } from "../linearizability/check.js";
-import { answered, historyOf } from "../linearizability/history.js";
-import { ExecutedOrder } from "../linearizability/known-order.js";
+import { answered, Checks, checkHistory, ExecutedOrder, historyOf, type Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
-import { Checks } from "../protocols/checks.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import type { Tested } from "../protocols/sim-protocol.js";
 import { operated } from "../world/clusters.js";

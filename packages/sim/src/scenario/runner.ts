@@ -1,6 +1,5 @@
-import { ascending, listed, type QuorumSystem, stakeOf } from "@bft/core";
+import { ascending, type ByKind, byKind, listed, type QuorumSystem, stakeOf } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { type ByKind, byKind } from "../base/collections.js";
 import { allGroups, faultText } from "../base/faults.js";
 import { type Expectations, PROPERTIES } from "./parse/conditions.js";
 import type { Scenario } from "./parse/scenario.js";

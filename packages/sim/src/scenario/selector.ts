@@ -1,5 +1,6 @@
 import { ascending, type MachineStatus, moreThanFaulty } from "@bft/core";
-import { accept, type Fault, type Parsed, parseEach, refuse } from "../base/faults.js";
+import { accept, type Parsed, refuse } from "@bft/observe";
+import { type Fault, parseEach } from "../base/faults.js";
 import { notOneOf } from "./parse/mistakes.js";
 
 /**

@@ -1,6 +1,6 @@
 import { ascending, distinct, firstWith, range, stakeOf, stakeOfOne, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Violation } from "../checkers/checker.js";
+import type { Violation } from "@bft/observe";
 import {
   type Action,
   forgetful,

@@ -1,5 +1,5 @@
-import { sha256 } from "#sha256";
-import type { Violation } from "../checkers/checker.js";
+import { sha256 } from "@bft/lies";
+import type { Violation } from "@bft/observe";
 import { isSteered, type Plan } from "../plan/plan.js";
 import { allPasses, isWithinFaults } from "./passes.js";
 import { hasRandomNetwork, isCarry, scriptedPlans } from "./scripted.js";

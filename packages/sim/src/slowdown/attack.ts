@@ -1,9 +1,8 @@
 import { range, without } from "@bft/core";
-import { Random } from "../base/random.js";
-import { CLIENT_BEHAVIOURS, CLIENT_DELAYS } from "../lies/clients.js";
+import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS, Random } from "@bft/lies";
 import { ask, at, kill, lie, restart } from "../plan/actions.js";
 import { type Action, NO_FAULTS, type Plan, quietPlan } from "../plan/plan.js";
-import { behaviourOf, simProtocolNamed } from "../protocols/registry.js";
+import { simProtocolNamed } from "../protocols/registry.js";
 
 /** Who tries to slow the cluster: one replica, or one client. */
 export type Culprit = "liar" | "client";

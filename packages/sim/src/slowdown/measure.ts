@@ -1,4 +1,4 @@
-import { checkerOf, type Violation } from "../checkers/checker.js";
+import { checkerOf, type Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
 import { type SimulationStats, simulate } from "../run/simulate.js";
 import { type Attack, CLIENTS } from "./attack.js";

@@ -1,7 +1,5 @@
 import { protocolNamed } from "@bft/core/protocols";
-import type { Account } from "../account/account.js";
-import { Ledger } from "../account/ledger.js";
-import { rulesOf } from "../account/rules.js";
+import { type Account, Ledger, rulesOf } from "@bft/observe/account";
 import type { Plan } from "../plan/plan.js";
 import { viewIn } from "../run/fruitless-views.js";
 import { simulate } from "../run/simulate.js";

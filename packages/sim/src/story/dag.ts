@@ -1,6 +1,6 @@
 import { type DagBlock, type DagLeader, groupBy, listed, range, replicaList, stakeOf, truthy, viewName } from "@bft/core";
-import { DagPicture, type HeldDag, type LeaderVerdict } from "../account/dag.js";
-import { harmOf } from "../checkers/harm.js";
+import { harmOf } from "@bft/observe";
+import { DagPicture, type HeldDag, type LeaderVerdict } from "@bft/observe/account";
 import { ids, type Names } from "./names.js";
 import type { Plot } from "./plot.js";
 import type { Beat, Story } from "./story.js";

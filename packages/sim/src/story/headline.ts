@@ -1,6 +1,6 @@
 import { distinct, groupBy } from "@bft/core";
-import { answerText, operationsName } from "../account/words.js";
-import { type Harm, harmOf, riskOf } from "../checkers/harm.js";
+import { type Harm, harmOf, riskOf } from "@bft/observe";
+import { answerText, operationsName } from "@bft/observe/account";
 import { isSteered } from "../plan/plan.js";
 import type { Ending } from "./drafts.js";
 import { ids, type Names, timeText } from "./names.js";

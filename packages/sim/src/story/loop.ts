@@ -1,5 +1,5 @@
 import { distinct, range } from "@bft/core";
-import { capital } from "../account/words.js";
+import { capital } from "@bft/observe/account";
 import type { Loop } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { countText, type Names } from "./names.js";

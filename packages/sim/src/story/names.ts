@@ -1,5 +1,5 @@
 import { ascending, distinct, groupBy, isObject, listed, replicaList, truthy, viewInEpoch, viewName } from "@bft/core";
-import { capital, operationsName } from "../account/words.js";
+import { capital, operationsName } from "@bft/observe/account";
 import type { Fields } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { NIL, operationsOf, type Saying, UNKNOWN } from "./reading.js";

@@ -1,5 +1,5 @@
 import type { Signed, TraceEvent } from "@bft/core";
-import type { EventOf } from "../checkers/checker.js";
+import type { EventOf } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
 
 // What a `Recording` notes about a run.

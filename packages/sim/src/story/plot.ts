@@ -1,7 +1,7 @@
 import { distinct, getOrCreate, groupBy, type Protocol, range, stakeOf, votesNeeded, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { rulesOf } from "../account/rules.js";
-import type { Violation } from "../checkers/checker.js";
+import type { Violation } from "@bft/observe";
+import { rulesOf } from "@bft/observe/account";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import type { Execution, Fields, Letter, Noted, Reaction } from "./notes.js";

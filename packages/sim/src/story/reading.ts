@@ -14,7 +14,7 @@ import {
   type Statement,
   VIEWS_PER_EPOCH,
 } from "@bft/core";
-import { simPorts } from "../base/keys.js";
+import { simPorts } from "@bft/lies";
 import type { Fields } from "./notes.js";
 
 /** What a message says, in the same form for all protocols. */

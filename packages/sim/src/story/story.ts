@@ -1,8 +1,7 @@
-import type { Grid, Words } from "../account/grid.js";
-import type { Violation } from "../checkers/checker.js";
-import type { Harm } from "../checkers/harm.js";
+import type { Harm, Violation } from "@bft/observe";
+import type { Grid, Words } from "@bft/observe/account";
 
-export type * from "../account/grid.js";
+export type { Grid, Row, Tone, Words } from "@bft/observe/account";
 
 /** A violation, told as a headline, a picture and sentences. It is plain data, for the terminal, JSON and the page. */
 export interface Story {

@@ -1,5 +1,5 @@
 import { distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
-import { capital } from "../account/words.js";
+import { capital } from "@bft/observe/account";
 import { isSteered } from "../plan/plan.js";
 import { arrowsOf, type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";

@@ -1,5 +1,5 @@
 import { distinct, FAILED, groupBy, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
-import { capital } from "../account/words.js";
+import { capital } from "@bft/observe/account";
 import { arrowsOf, type Draft, draft, WEIGHTS } from "./drafts.js";
 import { marksOfTalk } from "./marks.js";
 import { countText, ids, idsDo, type Names, sendersOf, votesWithin } from "./names.js";

@@ -1,7 +1,6 @@
 import { distinct, getOrCreate, listed, range, runsOf, sum, truthy, viewName } from "@bft/core";
-import { capital } from "../account/words.js";
-import { short, type Violation } from "../checkers/checker.js";
-import { harmOf } from "../checkers/harm.js";
+import { harmOf, short, type Violation } from "@bft/observe";
+import { capital } from "@bft/observe/account";
 import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
 import { dagScenesOf } from "./dag.js";

@@ -1,5 +1,5 @@
 import { groupBy, truthy, without } from "@bft/core";
-import { capital } from "../account/words.js";
+import { capital } from "@bft/observe/account";
 import { arrowsOf, type Draft, draft, type Loop, type Question, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";

@@ -1,5 +1,5 @@
 import { ascending, distinct, getOrCreate, groupBy, listed, stakeIn, truthy } from "@bft/core";
-import { capital } from "../account/words.js";
+import { capital } from "@bft/observe/account";
 import { arrowsOf, type Draft, draft, type Mark, type Placed, WEIGHTS } from "./drafts.js";
 import { incidentsOf, merged } from "./incidents.js";
 import { idsText, signersIn } from "./marks.js";

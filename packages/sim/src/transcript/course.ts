@@ -1,5 +1,5 @@
 import { distinct, messageIdOf, principalName } from "@bft/core";
-import type { Violation } from "../checkers/checker.js";
+import type { Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
 import { ON_CUE } from "../program/lie-effects.js";
 import type { Watcher } from "../run/simulate.js";

@@ -1,4 +1,4 @@
-import type { Violation } from "../checkers/checker.js";
+import type { Violation } from "@bft/observe";
 import type { Action, Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
 import { recover } from "../world/recovery.js";

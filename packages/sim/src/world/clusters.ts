@@ -21,7 +21,7 @@ import {
   type Snapshot,
   without,
 } from "@bft/core";
-import { replicaIds } from "../lies/lie.js";
+import { replicaIds } from "@bft/lies";
 import type { Change, Plan } from "../plan/plan.js";
 import { serviceOf } from "../plan/service.js";
 

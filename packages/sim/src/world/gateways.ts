@@ -1,5 +1,5 @@
 import { estimatedTime, range, stakeIn, stakeOfOne } from "@bft/core";
-import { Random } from "../base/random.js";
+import { Random } from "@bft/lies";
 import type { World } from "./world.js";
 
 const GATEWAYS = 8;

@@ -1,5 +1,5 @@
 import { clamp, range, without } from "@bft/core";
-import { lagMsOf } from "../checkers/liveness.js";
+import { lagMsOf } from "@bft/observe";
 import { kill, powerCut, restart } from "../plan/actions.js";
 import { lyingReplicas, type Trial } from "../plan/plan.js";
 import { freshWork } from "../plan/workload.js";

@@ -11,8 +11,7 @@ import {
   sameItems,
   type Timestamp,
 } from "@bft/core";
-import { Random } from "../base/random.js";
-import { type ClientBehaviour, createClientBehaviour } from "../lies/clients.js";
+import { type ClientBehaviour, createClientBehaviour, Random } from "@bft/lies";
 import type { Work } from "../plan/workload.js";
 import type { Cluster, Succeeded } from "./clusters.js";
 import type { Environment, Sender } from "./environment.js";

@@ -21,11 +21,9 @@ import {
   withHeard,
   without,
 } from "@bft/core";
-import { Random } from "../base/random.js";
-import type { Behaviour } from "../lies/lie.js";
+import { type Behaviour, Random, simulatedLiar } from "@bft/lies";
 import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
-import { simulatedLiar } from "../protocols/registry.js";
 import { Backups } from "./backups.js";
 import { type Cluster, EarlierClusters, type Succeeded } from "./clusters.js";
 import type { Environment, Sender } from "./environment.js";

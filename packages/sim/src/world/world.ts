@@ -16,11 +16,9 @@ import {
   type TraceEvent,
   type UntimedEvent,
 } from "@bft/core";
+import { asReceived, falseCopy, type MacRule, Random, simPorts } from "@bft/lies";
+import type { Violation } from "@bft/observe";
 import { faultText } from "../base/faults.js";
-import { asReceived, type MacRule, simPorts } from "../base/keys.js";
-import { Random } from "../base/random.js";
-import type { Violation } from "../checkers/checker.js";
-import { falseCopy } from "../lies/false-copy.js";
 import { kill, powerCut, restart } from "../plan/actions.js";
 import {
   type Action,

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { added, planOf, play } from "./play.js";
 import { FORKS, LIVELOCK, type Proof, STALLS } from "./proofs.js";
 
-/** explore/rounds.test.ts finds their scripts, and plays them against the repairs. */
+/** search/test/rounds.test.ts finds their scripts, and plays them against the repairs. */
 const OF_DAGS = ["aleo-commit", "mysticeti-jump"];
 
 function expectRepaired(name: string, proof: Proof): void {

@@ -1,7 +1,7 @@
 import { range, type TraceEvent } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol } from "@bft/core/protocols";
-import { readLiesWith } from "../../src/lies/custom-lie.js";
+import { readLiesWith } from "../../../lies/src/custom-lie.js";
 import type { Plan } from "../../src/plan/plan.js";
 import { simulate } from "../../src/run/simulate.js";
 import { parseTranscript } from "../../src/transcript/transcript.js";

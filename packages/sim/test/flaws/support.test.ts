@@ -1,10 +1,10 @@
 import { range } from "@bft/core";
 import { expect } from "chai";
+import { check, executes, FACTS, votes } from "../../../observe/test/checkers/support/trace.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
 import { checkClusterSizes } from "../../src/random-plans/options.js";
 import { simulate } from "../../src/run/simulate.js";
 import { differenceFrom, tracedRun } from "../../src/transcript/transcript.js";
-import { check, executes, FACTS, votes } from "../checkers/support/trace.js";
 import { added, planOf, play } from "./play.js";
 import { FORKS, type Proof } from "./proofs.js";
 

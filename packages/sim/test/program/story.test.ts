@@ -1,4 +1,5 @@
-import { type Finding, ProgramSearch, storyOf } from "@bft/sim";
+import { type Finding, ProgramSearch } from "@bft/search";
+import { storyOf } from "@bft/sim";
 import { type Program, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { ask, at } from "../../src/plan/actions.js";

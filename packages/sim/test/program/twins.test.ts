@@ -2,8 +2,8 @@ import type { TraceEvent } from "@bft/core";
 import { drawPlan, formatterFor, type Pins, type Plan, parseTranscript, simulate, whyDifferent, writeTranscript } from "@bft/sim";
 import { UNFIT } from "@bft/sim/program";
 import { expect } from "chai";
+import { behavioursOf } from "../../../lies/src/protocols/registry.js";
 import { habitsOf } from "../../src/program-runs/rounds/habits.js";
-import { behavioursOf } from "../../src/protocols/registry.js";
 import { type Mistake, type Options, SmallEngine } from "./small-engine.js";
 import { protocolOf } from "./support.js";
 

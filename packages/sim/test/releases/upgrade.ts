@@ -1,8 +1,7 @@
 import { range, type TraceEvent, without } from "@bft/core";
-import { Random } from "../../src/base/random.js";
+import { Random } from "../../../lies/src/base/random.js";
 import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.js";
 import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
-import { oneFileProtocol } from "../../src/protocols/one-file.js";
 import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";
 import type { SimProtocol } from "../../src/protocols/sim-protocol.js";
 import { type SimulationReport, simulate } from "../../src/run/simulate.js";
@@ -32,7 +31,7 @@ const REQUEST_EVERY_MS = 250;
 function simulatedAs(protocol: string, creator: string): SimProtocol {
   const today = protocolIn(TODAY, protocol, creator);
   if (!today.usesRuntime) return simProtocolNamed(protocol);
-  const plain = oneFileProtocol(today);
+  const plain = simProtocolNamed(today.name);
   return { ...plain, lies: [...plain.lies, ...FORM_LIES] };
 }
 

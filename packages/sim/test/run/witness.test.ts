@@ -1,5 +1,5 @@
 import { type ClientId, SERVICES, type Service, type Timestamp, treeOf } from "@bft/core";
-import { checkHistory, ExecutedOrder, type History, STEPS_MAX } from "@bft/sim";
+import { checkHistory, ExecutedOrder, type History, STEPS_MAX } from "@bft/observe";
 import { expect } from "chai";
 
 const kv = SERVICES.get("kv") as Service;

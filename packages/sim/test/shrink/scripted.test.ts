@@ -1,5 +1,6 @@
 import type { TraceEvent } from "@bft/core";
-import { hasRandomNetwork, type Plan, PROBES, scriptedPlans, shrinkSteps, simulate, type Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import { hasRandomNetwork, type Plan, PROBES, scriptedPlans, shrinkSteps, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { isCarry } from "../../src/shrink/scripted.js";
 import { added, planOf } from "../flaws/play.js";

@@ -1,4 +1,5 @@
-import type { Action, Plan, Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import type { Action, Plan } from "@bft/sim";
 import { expect } from "chai";
 import { type Shrunk, shrinkSteps } from "../../src/shrink/shrink.js";
 import { settingsFault } from "../../src/transcript/transcript.js";

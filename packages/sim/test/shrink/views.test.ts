@@ -1,5 +1,6 @@
 import { range } from "@bft/core";
-import { type Plan, PROBES, shrinkSteps, simulate, type Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import { type Plan, PROBES, shrinkSteps, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { fewerViews, viewStartsOf } from "../../src/shrink/views.js";
 import { added, planOf } from "../flaws/play.js";

@@ -1,7 +1,7 @@
 import { distinct, groupBy, range, type TraceEvent, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { lyingReplicas, type Plan, type Story } from "@bft/sim";
-import { operationsName } from "../../src/account/words.js";
+import { operationsName } from "../../../observe/src/account/words.js";
 
 // Reads the sentences of a story back, and holds them against the plain list of events. It shares no code with the
 // story, which is made from the replicas' steps and the bytes of their messages.

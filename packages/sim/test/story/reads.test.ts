@@ -1,6 +1,6 @@
 import { simulate, storyOf } from "@bft/sim";
 import { expect } from "chai";
-import { planFor } from "../../src/explore/plan.js";
+import { planFor } from "../../../search/src/driver/plan.js";
 import { ask, at, cutClient, HEAL_LINKS } from "../../src/plan/actions.js";
 
 describe("the story of a stall", () => {

@@ -1,5 +1,6 @@
 import type { TraceEvent } from "@bft/core";
-import type { Plan, SimulationReport, Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
+import type { Plan, SimulationReport } from "@bft/sim";
 import { expect } from "chai";
 import { formatEvent } from "../../src/transcript/event.js";
 import { differenceFrom, type TracedRun, tracedRun } from "../../src/transcript/transcript.js";

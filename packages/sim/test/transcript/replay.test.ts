@@ -1,22 +1,20 @@
 import { mapFields } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import { type Finding, ProgramSearch, viewSearchFor } from "@bft/search";
 import {
   drawPlan,
-  type Finding,
   keptTranscript,
   type Pins,
-  ProgramSearch,
   parseTranscript,
   replayOf,
   simulate,
   type Transcript,
-  viewSearchFor,
   writeTranscript,
 } from "@bft/sim";
 import { expect } from "chai";
-import { failing } from "../../src/explore/finding.js";
-import { planFor } from "../../src/explore/plan.js";
+import { failing } from "../../../search/src/driver/finding.js";
+import { planFor } from "../../../search/src/driver/plan.js";
 import { SmallEngine } from "../program/small-engine.js";
 import { protocolOf } from "../program/support.js";
 

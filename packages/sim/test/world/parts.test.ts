@@ -1,7 +1,7 @@
 import { changesFor, changesToSave, type Digest, Identity, type ReplicaId, replicaPrincipal, type SeqNum } from "@bft/core";
-import { Random } from "@bft/sim";
+import { Random } from "@bft/lies";
 import { expect } from "chai";
-import { simPorts } from "../../src/base/keys.js";
+import { simPorts } from "../../../lies/src/base/keys.js";
 import { type Network, networkOf } from "../../src/world/network.js";
 import { Scheduler, timersOf } from "../../src/world/scheduler.js";
 import { SimDisk, SimLog } from "../../src/world/sim-disk.js";

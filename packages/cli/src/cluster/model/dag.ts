@@ -1,5 +1,5 @@
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
-import { type Account, DagPicture, type Finding, findingsOf } from "@bft/sim/account";
+import { type Account, DagPicture, type Finding, findingsOf } from "@bft/observe/account";
 import { type ClusterModel, isHonest } from "./model.js";
 
 /** In a DAG, all replicas propose. A round's leader is no role, and nobody replaces it. */

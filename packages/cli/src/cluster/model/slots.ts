@@ -1,6 +1,6 @@
 import { ascending, clamp, range, type SlotStatus } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
-import { type Account, deceivedIn, liesIn } from "@bft/sim/account";
+import { type Account, deceivedIn, liesIn } from "@bft/observe/account";
 import { idsOf } from "../../terminal/text.js";
 import { isHonest, lastExecutedBy, type Machine, machinesOf, type Observation, type Reporter } from "./model.js";
 

@@ -1,16 +1,7 @@
 import { tellsViews } from "@bft/core/protocols";
+import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
-import {
-  differenceFrom,
-  formatterFor,
-  isLead,
-  type Plan,
-  Recording,
-  simulate,
-  storyFrom,
-  tracedRun,
-  whyDifferent,
-} from "@bft/sim";
+import { differenceFrom, formatterFor, type Plan, Recording, simulate, storyFrom, tracedRun, whyDifferent } from "@bft/sim";
 import { command } from "../../command-line/command.js";
 import { isProgram, listenToPrograms, tracerFor } from "../../command-line/custom-code.js";
 import { misuse } from "../../command-line/errors.js";

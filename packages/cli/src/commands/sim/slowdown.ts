@@ -1,9 +1,9 @@
 import { availableParallelism } from "node:os";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL, titleOf } from "@bft/core/protocols";
+import { CLIENT_BEHAVIOURS } from "@bft/lies";
 import { shellWord } from "@bft/replica";
 import { type AttackOptions, attackOf, type Culprit, culpritsOf, writeTranscript } from "@bft/sim";
-import { CLIENT_BEHAVIOURS } from "@bft/sim/lies";
 import { command } from "../../command-line/command.js";
 import { allowCustomModules } from "../../command-line/custom-code.js";
 import { asMisuse } from "../../command-line/errors.js";

@@ -17,7 +17,7 @@ import {
   toldIn,
   type Version,
   versionsOf,
-} from "@bft/sim/account";
+} from "@bft/observe/account";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
 import { glyphs, printable, shorten } from "../../terminal/text.js";
 

@@ -1,5 +1,5 @@
 import { truthy, viewName } from "@bft/core";
-import { type Account, outcomeOf, type Step, stepsOf, subjectName, tookMs } from "@bft/sim/account";
+import { type Account, outcomeOf, type Step, stepsOf, subjectName, tookMs } from "@bft/observe/account";
 import { Box } from "ink";
 import { isDag } from "../../cluster/model/dag.js";
 import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";

@@ -1,5 +1,5 @@
 import { distinct, range, replicaList, sum, truthy } from "@bft/core";
-import { type Account, batchName, liesIn, type Step } from "@bft/sim/account";
+import { type Account, batchName, liesIn, type Step } from "@bft/observe/account";
 import { fitLine, type Line, lineWidth, span } from "../../terminal/line.js";
 import { counted, glyphs, printable, shorten } from "../../terminal/text.js";
 import {

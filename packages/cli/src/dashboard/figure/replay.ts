@@ -1,5 +1,5 @@
 import { clamp } from "@bft/core";
-import { type Account, correctExecutions, isEmpty, liesIn, type Step, sendersIn, stepsOf } from "@bft/sim/account";
+import { type Account, correctExecutions, isEmpty, liesIn, type Step, sendersIn, stepsOf } from "@bft/observe/account";
 import type { AccountNews } from "../../account/live-accounts.js";
 
 /** The slow-motion replay of one number. */

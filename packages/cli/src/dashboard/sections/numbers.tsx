@@ -11,7 +11,7 @@ import {
   resultsText,
   sendersIn,
   tookMs,
-} from "@bft/sim/account";
+} from "@bft/observe/account";
 import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
 import { type ColumnOf, column, columnsThatFit, headLine, tableLines } from "../../terminal/table.js";
 import { glyphs, printable, shorten, timeSpan } from "../../terminal/text.js";

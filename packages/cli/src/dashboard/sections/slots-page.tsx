@@ -1,6 +1,6 @@
 import { clamp, mostVoters, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { stepsOf } from "@bft/sim/account";
+import { stepsOf } from "@bft/observe/account";
 import { Box } from "ink";
 import { isDag } from "../../cluster/model/dag.js";
 import type { ClusterModel, Observation } from "../../cluster/model/model.js";

@@ -1,8 +1,8 @@
 import { protocolNamed } from "@bft/core/protocols";
+import { behavioursOf, Random } from "@bft/lies";
 import type { LinkFault } from "@bft/net";
 import { allGroups, type Fault, parseFault } from "@bft/sim/faults";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
-import { behavioursOf, Random } from "@bft/sim/lies";
 import { expect } from "chai";
 import { newModel, observe } from "../../../src/cluster/model/observe.js";
 import { verdictOf } from "../../../src/cluster/model/verdict.js";

@@ -1,4 +1,4 @@
-import { Random } from "@bft/sim";
+import { Random } from "@bft/lies";
 import { expect } from "chai";
 import { coreOf, quorumOutlook } from "../../../src/cluster/model/quorum.js";
 import { verdictOf } from "../../../src/cluster/model/verdict.js";

@@ -29,7 +29,7 @@ export function minSeq(r: ReplicaState, V: ViewChanges): SeqNum {
 /**
  * §4.4: computes O from valid view-changes.
  * If you change this rule, also change its copies: `beginningOf` in pbft.ts, and `orderFrom` in
- * sim/src/checkers/pbft/new-view.ts. The checker has a copy, because it must not trust this code.
+ * observe/src/checkers/pbft/new-view.ts. The checker has a copy, because it must not trust this code.
  */
 export function computeO(r: ReplicaState, view: View, V: ViewChanges): readonly PrePrepare[] {
   const min = minSeq(r, V);

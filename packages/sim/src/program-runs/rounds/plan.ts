@@ -1,5 +1,5 @@
 import { clamp, mostFaulty, mostVoters, quorumSize, range, totalStake, without } from "@bft/core";
-import { Random } from "../../base/random.js";
+import { Random } from "@bft/lies";
 import { at, cutClient, kill, lie, restart } from "../../plan/actions.js";
 import type { Pins } from "../../plan/option-list.js";
 import type { Action, Plan } from "../../plan/plan.js";

@@ -1,5 +1,5 @@
+import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { accept, type Parsed, refuse } from "../../base/faults.js";
 import type { Selector } from "../selector.js";
 import { expected, quoted } from "./mistakes.js";
 import { fields, listOf, oneOf, reads } from "./schemas.js";

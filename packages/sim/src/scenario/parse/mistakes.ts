@@ -1,5 +1,5 @@
 import { isObject, nearest } from "@bft/core";
-import { type Parsed, refuse } from "../../base/faults.js";
+import { type Parsed, refuse } from "@bft/observe";
 
 export function expected(what: string, value: unknown): Parsed<never> {
   return refuse(`expected ${what}, got ${described(value)}`);

@@ -12,9 +12,10 @@ import {
   whyNoStakes,
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
+import { behavioursOf } from "@bft/lies";
+import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { accept, FAULT_WORDS, type Parsed, parseDuration, parseFaultWith, refuse } from "../../base/faults.js";
-import { behavioursOf } from "../../lies.js";
+import { FAULT_WORDS, parseDuration, parseFaultWith } from "../../base/faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import type { Action, Step, Submission } from "../scenario.js";
 import { selectorsFor } from "../selector.js";

@@ -1,7 +1,7 @@
 import { isCustomModule, isObject, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { accept, type Parsed, refuse } from "../../base/faults.js";
 import { expected, notOneOf, quoted } from "./mistakes.js";
 
 export const PROTOCOL = oneOf("a protocol", ALL_PROTOCOL_NAMES, isCustomModule);

@@ -21,7 +21,7 @@ import {
   toHex,
 } from "@bft/core";
 import { Batch, type Claimed, claimOf } from "@bft/core/pbft";
-import { sha256 } from "#sha256";
+import { sha256 } from "@bft/lies";
 
 export type Fields = Readonly<Record<string, unknown>>;
 

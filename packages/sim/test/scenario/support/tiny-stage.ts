@@ -1,5 +1,5 @@
 import { byzantineQuorums, type MachineStatus, type OperationResult, type ProtocolName, type QuorumSystem } from "@bft/core";
-import type { Violation } from "@bft/sim";
+import type { Violation } from "@bft/observe";
 import { type Fault, faultText } from "@bft/sim/faults";
 import type { Answer, Judgement, Stage } from "@bft/sim/scenario";
 

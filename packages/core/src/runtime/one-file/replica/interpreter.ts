@@ -25,7 +25,7 @@ export function kindsOf({ window, phases = [], words, skipsLateVotes }: Protocol
 /**
  * Runs a protocol's rules: which messages they see, in what order they run, and when an event is over.
  * A subclass stores what they hear, say and remember. `Instance` does that with bytes, signatures and a disk. The
- * search does it with plain objects (sim/src/explore/views/node.ts).
+ * search does it with plain objects (search/src/targets/plain/node.ts).
  */
 export abstract class Interpreter<Vote extends Proof> {
   leader: number | null = null;

@@ -1,0 +1,20 @@
+export * from "./account.js";
+export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
+export type * from "./grid.js";
+export { Ledger } from "./ledger.js";
+export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
+export { type Rules, rulesOf } from "./rules.js";
+export { awaitedChange, type Step, stepsOf } from "./steps.js";
+export {
+  answerText,
+  batchName,
+  batchText,
+  capital,
+  divergenceText,
+  type Finding,
+  findingsOf,
+  operationsName,
+  resultsText,
+  subjectName,
+  versionsText,
+} from "./words.js";

@@ -1,0 +1,256 @@
+import { LatestMap, type Protocol, type Statement, shortDigest, type TraceEvent } from "@bft/core";
+import type { Message } from "./account.js";
+import type { Attempt, Entry, Exchange } from "./entry.js";
+import type { Rules } from "./rules.js";
+
+type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
+
+/** Where the messages belong. `by` is the replica that mentions a number. */
+interface Entries {
+  entry(seq: number, by: number): Entry | null;
+  open(): readonly Entry[];
+  /** The entry of the number that the cluster has to decide next. */
+  waiting(): Entry | null;
+  isWaiting(): boolean;
+  /** The lie that a replica is set to tell now. */
+  lieOf(replica: number): string | undefined;
+  touch(entry: Entry): void;
+}
+
+/** One thing that a signed message says. A message can say several, such as a proposal that is also a vote. */
+interface Claim {
+  readonly attempt: Attempt;
+  readonly exchange: Exchange;
+  readonly from: number;
+  readonly says: string | null;
+}
+
+const MESSAGES_MAX = 1 << 15;
+const VIEWS_MAX = 64;
+/** A message that is dropped for such a reason would have counted earlier. */
+const TOO_LATE = /already|old|below|earlier/;
+/** Traces give the messages of all protocols the same few names. These are their places in a round. */
+const PLACES: Readonly<Record<string, number>> = { "pre-prepare": 0, accept: 0, prepare: 1, accepted: 1, commit: 2 };
+
+/** Follows each message from its sender to its receivers, and files it under the numbers that it is about. */
+export class Post {
+  readonly #rules: Rules;
+  readonly #protocol: Protocol;
+  readonly #entries: Entries;
+  readonly #claims = new LatestMap<string, readonly Claim[]>(MESSAGES_MAX, MESSAGES_MAX / 2);
+  readonly #changes = new LatestMap<number, Attempt>(VIEWS_MAX);
+  /** Links as `from>to`. */
+  readonly #cut = new Set<string>();
+  /** The replicas whose latest input is a timer. */
+  readonly #timedOut = new Set<number>();
+  /** For each replica: its latest input, and the messages that this has made it count. */
+  readonly #taken = new Map<number, { readonly id: string; readonly messages: readonly Message[] }>();
+
+  constructor(rules: Rules, protocol: Protocol, entries: Entries) {
+    this.#rules = rules;
+    this.#protocol = protocol;
+    this.#entries = entries;
+  }
+
+  forget(): void {
+    this.#claims.clear();
+    this.#changes.clear();
+  }
+
+  observe(event: TraceEvent): void {
+    switch (event.kind) {
+      case "sent":
+        if (event.statement.kind !== "other") this.#taken.delete(event.replica);
+        return this.#onSent(event);
+      case "took":
+        this.#timedOut.delete(event.replica);
+        return this.#onTook(event);
+      case "dropped":
+        return this.#onDropped(event);
+      case "lost":
+        for (const { message } of this.#copies(event.id, idIn(event.to))) if (message.fate === "sent") message.fate = "lost";
+        return;
+      case "timer-fired":
+        return void (event.timer === "status" ? this.#timedOut.delete(event.replica) : this.#timedOut.add(event.replica));
+      case "view-entered":
+        return this.#onEntered(event);
+      case "link-fault":
+        return this.#onLinks(event);
+      case "started":
+        for (const link of this.#cut) if (link.startsWith(`${event.replica}>`)) this.#cut.delete(link);
+    }
+  }
+
+  #onSent({ id, at, replica, to, statement }: EventOf<"sent">): void {
+    const claims = this.#claimsOf(statement, replica, at).filter(({ attempt }) => !attempt.entry.absent.has(replica));
+    if (claims.length > 0) this.#claims.set(id, claims);
+    for (const claim of claims) this.#send(claim, to);
+  }
+
+  #send({ attempt, exchange, from, says }: Claim, to: readonly number[]): void {
+    const { entry, phases } = attempt;
+    const { proposalIsVote, replicas } = this.#rules;
+    const isProposal = attempt.kind === "round" && exchange === phases[0];
+    const lie = this.#entries.lieOf(from);
+    if (says !== null && lie !== undefined && !entry.digests.has(says)) entry.reopen(from, lie, to);
+    if (says !== null) entry.mention(from, says, isProposal);
+    if (isProposal) attempt.leader ??= from;
+    // A vote that goes only to the leader is not counted by its sender. A candidate votes for itself.
+    if (exchange.isVote && (to.length !== 1 || phases.length > 2)) exchange.keep(from, says);
+    if (!exchange.isVote && phases[1]?.isVote && (proposalIsVote || !isProposal)) phases[1].keep(from, says);
+    for (const receiver of to)
+      if (receiver < replicas && !entry.absent.has(receiver))
+        exchange.send(from, receiver, says, this.#cut.has(`${from}>${receiver}`) ? "lost" : "sent");
+    this.#entries.touch(entry);
+  }
+
+  #claimsOf(statement: Statement, from: number, at: number): readonly Claim[] {
+    const inRound = (view: number, seq: number, place: number, says: string) => this.#inRound(from, at, view, seq, place, says);
+    switch (statement.kind) {
+      case "pre-prepare":
+      case "prepare":
+      case "commit":
+        return inRound(statement.view, statement.seq, PLACES[statement.kind] ?? 0, statement.digest);
+      case "accept":
+        return statement.values.flatMap(({ seq, digest }) => inRound(statement.view, seq, 0, digest));
+      case "accepted":
+        return [...this.#prefix(statement, from), ...inRound(statement.view, statement.seq, 1, statement.digest)];
+      case "view-change":
+        return claimIn(this.#change(statement.newView, at, "view-change", "new-view"), 0, from);
+      case "new-view": {
+        const announced = claimIn(this.#change(statement.view, at, "view-change", "new-view"), 1, from);
+        for (const { attempt } of announced) attempt.leader ??= from;
+        return [...announced, ...statement.prePrepares.flatMap(({ seq, digest }) => inRound(statement.view, seq, 0, digest))];
+      }
+      case "candidate":
+      case "promise":
+        return claimIn(this.#change(statement.view, at, "candidate", "promise"), statement.kind === "promise" ? 1 : 0, from);
+      case "other":
+        return claimIn(this.#timeout(statement.message, from, at), 0, from);
+      default:
+        return [];
+    }
+  }
+
+  #inRound(from: number, at: number, view: number, seq: number, place: number, says: string): readonly Claim[] {
+    const entry = this.#entries.entry(seq, from);
+    const attempt = entry === null || entry.absent.has(from) ? null : entry.round(view, at);
+    const { proposalIsVote, toleratesLies } = this.#rules;
+    // In PBFT, the backups count the pre-prepare as the primary's prepare (§4.2).
+    const isAlsoVote = place === 0 && proposalIsVote && toleratesLies;
+    return [...claimIn(attempt, place, from, says), ...(isAlsoVote ? claimIn(attempt, 1, from, says) : [])];
+  }
+
+  /** In Raft, a follower acknowledges all earlier entries too. */
+  #prefix({ view, seq }: { readonly view: number; readonly seq: number }, from: number): readonly Claim[] {
+    if (!this.#protocol.acknowledgesPrefix) return [];
+    return this.#entries.open().flatMap((entry) => {
+      const round = entry.attempts.find((each) => each.kind === "round" && each.view === view);
+      const told = round === undefined || entry.seq >= seq ? undefined : round.phases[0]?.find(round.leader ?? -1, from);
+      return told?.fate === "counted" ? claimIn(round ?? null, 1, from, told.says) : [];
+    });
+  }
+
+  #change(view: number, at: number, ...kinds: readonly ["view-change", "new-view"] | readonly ["candidate", "promise"]) {
+    const known = this.#changes.get(view);
+    if (known !== undefined) return known;
+    const { words, toleratesLies } = this.#rules;
+    const phases = kinds.map((kind, place) => [words.messages[kind] ?? kind, (place === 0) === toleratesLies] as const);
+    const change = this.#entries.waiting()?.begin("change", view, at, phases) ?? null;
+    if (change === null) return null;
+    if (toleratesLies) change.collector = this.#protocol.leaderOf(view, this.#rules.replicas);
+    this.#changes.set(view, change);
+    return change;
+  }
+
+  /**
+   * Traces don't know how a protocol of one file changes its leader.
+   * So this takes the first message that a replica sends because of a timer, while a request waits.
+   */
+  #timeout(name: string, from: number, at: number): Attempt | null {
+    const { usesRuntime = false, codec } = this.#protocol;
+    if (!usesRuntime || codec.kinds.includes(name) || !this.#entries.isWaiting()) return null;
+    const wasTimer = this.#timedOut.delete(from);
+    const entry = this.#entries.waiting();
+    const latest = entry?.attempts.at(-1);
+    if (latest?.kind === "change") return latest.phases[0]?.name === name ? latest : null;
+    return wasTimer ? (entry?.begin("change", null, at, [[name, true]]) ?? null) : null;
+  }
+
+  #onEntered({ replica, view, primary }: EventOf<"view-entered">): void {
+    const change = this.#changes.get(view);
+    if (change === undefined || change.entry.absent.has(replica) || change.entered.includes(replica)) return;
+    change.leader = primary;
+    change.entered = [...change.entered, replica].sort((a, b) => a - b);
+    this.#entries.touch(change.entry);
+  }
+
+  #onTook(event: EventOf<"took">): void {
+    const { id, replica, via, signer } = event;
+    if (!this.#claims.has(id)) this.#recover(event);
+    for (const claim of this.#claims.get(id) ?? []) {
+      const { attempt, exchange, from, says } = claim;
+      // A copy that another replica passes on matters only if the receiver has nothing from the signer.
+      const isNews = via === signer || exchange.find(from, replica) === undefined;
+      if (isNews && from !== replica && !attempt.entry.absent.has(replica)) exchange.send(from, replica, says);
+    }
+    const fresh = this.#copies(id, replica).filter(({ message }) => message.fate === "sent" || message.fate === "lost");
+    for (const { exchange, message } of fresh) exchange.arrive(message);
+    this.#taken.set(replica, { id, messages: fresh.map(({ message }) => message) });
+  }
+
+  /** A killed replica loses the end of its trace, so the receiver's event must do. */
+  #recover({ id, at, replica, signer, message, view, seq, says }: EventOf<"took">): void {
+    const [from, place] = [idIn(signer), PLACES[message]];
+    if (!(from < this.#rules.replicas) || place === undefined || view === null || seq === null || says === undefined) return;
+    const digests = [...(this.#entries.entry(seq, from)?.digests.keys() ?? [])];
+    const claims = this.#inRound(from, at, view, seq, place, digests.find((digest) => shortDigest(digest) === says) ?? says);
+    for (const claim of claims) this.#send(claim, [replica]);
+    this.#claims.set(id, claims);
+  }
+
+  #onDropped({ id, replica, reason }: EventOf<"dropped">): void {
+    if (id === null) return;
+    const { reasons } = this.#protocol.explanations;
+    const { kind, words } = (Object.hasOwn(reasons, reason) ? reasons[reason] : undefined) ?? { kind: "fault", words: reason };
+    const taken = this.#taken.get(replica);
+    for (const { message } of this.#copies(id, replica)) {
+      // A machine can drop a message after it has taken it.
+      const isUndone = (kind === "fault" || kind === "bound") && taken?.id === id && taken.messages.includes(message);
+      if (!isUndone && message.fate !== "sent" && message.fate !== "lost") continue;
+      if (kind === "fault") Object.assign(message, { fate: "refused", because: words });
+      // Otherwise, the message came too early, and its sender will repeat it.
+      else message.fate = kind === "repeat" || TOO_LATE.test(reason) ? "late" : "sent";
+    }
+  }
+
+  #onLinks({ replica, towards, fault }: EventOf<"link-fault">): void {
+    for (const to of towards) {
+      if (fault === "cut") this.#cut.add(`${replica}>${to}`);
+      else if (this.#cut.delete(`${replica}>${to}`)) this.#reconnected(to);
+    }
+  }
+
+  #reconnected(replica: number): void {
+    for (const entry of this.#entries.open()) if (entry.isDecided && !entry.hasExecuted(replica)) entry.absent.add(replica);
+  }
+
+  #copies(id: string, to: number) {
+    return (this.#claims.get(id) ?? []).flatMap(({ attempt: { entry }, exchange, from, says }) => {
+      const message = entry.absent.has(to) || from === to ? undefined : exchange.find(from, to, says);
+      if (message === undefined) return [];
+      this.#entries.touch(entry);
+      return { exchange, message };
+    });
+  }
+}
+
+function claimIn(attempt: Attempt | null, place: number, from: number, says: string | null = null): readonly Claim[] {
+  const exchange = attempt?.phases[place];
+  return attempt === null || exchange === undefined ? [] : [{ attempt, exchange, from, says }];
+}
+
+/** Not a number unless `name` is a replica. */
+function idIn(name: string): number {
+  return Number(/^replica (\d+)$/.exec(name)?.[1]);
+}

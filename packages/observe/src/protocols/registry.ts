@@ -1,0 +1,19 @@
+import type { ProtocolName } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { failed } from "../checkers/state.js";
+import { CRASH_TOLERANT_CHECKS, crashBounds } from "./crash-tolerant.js";
+import { oneFileChecks } from "./one-file.js";
+import { PBFT_CHECKS } from "./pbft.js";
+import type { ProtocolChecks } from "./protocol-checks.js";
+
+const known = new Map(Object.entries({ pbft: PBFT_CHECKS, multipaxos: CRASH_TOLERANT_CHECKS, raft: CRASH_TOLERANT_CHECKS }));
+
+export function addChecks(protocol: ProtocolName, checks: ProtocolChecks): void {
+  known.set(protocol, checks);
+}
+
+/** A user's own protocol gets generic checkers. @throws RangeError if there is no such protocol */
+export function checksOf(protocol: ProtocolName): ProtocolChecks {
+  const core = protocolNamed(protocol);
+  return known.get(protocol) ?? (core.usesRuntime ? oneFileChecks(core) : { checkers: [failed], bounds: crashBounds });
+}

@@ -1,0 +1,50 @@
+import { truthy } from "@bft/core";
+import { isSteered, lyingReplicas, type Plan } from "@bft/sim";
+
+/**
+ * What the fault model allows an adversary, besides losing and delaying messages and firing timers early. Each search
+ * notes those that it has used, and a verdict names the others with these words.
+ */
+export const FREEDOMS = {
+  liars: "liars",
+  "stops-for-good": "replicas that stop for good",
+  "timely-order": "an adversary that orders timely messages",
+  "liars-together": "liars that work together",
+  "uneven-stakes": "uneven stakes",
+  "postponed-timers": "liars that keep restarting timers",
+  "hurried-views": "liars that end views early",
+  restarts: "restarts",
+  "crashes-within-steps": "crashes between two writes",
+  "power-failures": "power failures",
+  "lost-disks": "lost disks",
+  "more-requests": "more than two requests",
+  checkpoints: "checkpoints",
+  "lying-clients": "lying clients",
+  "new-members": "changes of the members",
+} as const;
+
+/** The name of one of the `FREEDOMS`. */
+export type Freedom = keyof typeof FREEDOMS;
+
+/** @param executed the highest sequence number that the run has reached */
+export function freedomsIn(plan: Plan, executed: number): readonly Freedom[] {
+  const { actions, heal, replicas, settings, lyingClients } = plan;
+  const kinds = new Set(actions.map(({ kind }) => kind));
+  const liars = lyingReplicas(plan).length;
+  const isWithinStep = actions.some((each) => each.kind === "ambush" || ("effects" in each && each.effects > 0));
+  return truthy<Freedom>([
+    liars > 0 && "liars",
+    liars > 1 && "liars-together",
+    heal.core.length > 0 && heal.core.length + liars + (heal.deaf?.length ?? 0) < replicas && "stops-for-good",
+    new Set(plan.stakes).size > 1 && "uneven-stakes",
+    isSteered(plan) && "timely-order",
+    kinds.has("restart") && "restarts",
+    isWithinStep && "crashes-within-steps",
+    kinds.has("power-cut") && "power-failures",
+    (kinds.has("wipe") || kinds.has("damage")) && "lost-disks",
+    actions.filter(({ kind }) => kind === "submit").length > 2 && "more-requests",
+    executed >= settings.checkpointInterval && "checkpoints",
+    lyingClients.length > 0 && "lying-clients",
+    (kinds.has("replace") || kinds.has("grow") || kinds.has("shrink")) && "new-members",
+  ]);
+}

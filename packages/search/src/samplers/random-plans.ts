@@ -1,0 +1,57 @@
+import { Random } from "@bft/lies";
+import { drawPlan, type Pins, type Plan, Steering, simulate } from "@bft/sim";
+import type { Finding } from "../driver/finding.js";
+import { type Freedom, freedomsIn } from "../driver/freedoms.js";
+import { tuningWithout } from "../driver/ideas.js";
+import type { SampleOptions } from "../driver/options.js";
+
+/** Lower seeds lack some features, such as changes of the members (random-plans/options.ts). */
+const FIRST_SEED = 201;
+/** Each seed of the search has its own range of plans. */
+const PLANS_PER_SEED = 1_000;
+
+/** The runs of `bft sim run`: many requests, lying clients, and all of a protocol's behaviours. */
+export class RandomPlans {
+  runs = 0;
+  readonly used = new Set<Freedom>();
+  readonly #pins: Pins;
+  readonly #hasStops: boolean;
+  readonly #smallShare: number;
+  readonly #steering: Steering;
+  #seed: number;
+
+  constructor(pins: Pins, { seed, liars, crashes, mayGrow, withoutIdeas }: SampleOptions) {
+    const { f: _, ...anySize } = pins;
+    const lies = liars === undefined ? {} : { liars, ...(liars === 0 && { "lying-clients": 0 }) };
+    const disks = crashes === 0 ? { wipes: 0, mishaps: 0, trials: 0 } : {};
+    this.#pins = { ...(mayGrow === true ? anySize : pins), ...lies, ...disks };
+    this.#hasStops = crashes !== 0;
+    this.#smallShare = tuningWithout(withoutIdeas).portfolio.smallPlan;
+    this.#seed = FIRST_SEED + (seed - 1) * PLANS_PER_SEED;
+    this.#steering = new Steering(this.#seed, true);
+  }
+
+  next(): Finding | null {
+    const seed = this.#seed++;
+    const plan = this.#draw(seed);
+    const report = plan && simulate(plan);
+    this.#steering.learn(seed, report?.situations ?? []);
+    if (report === null) return null;
+    this.runs += 1;
+    for (const freedom of freedomsIn(report.plan, report.stats.executed)) this.used.add(freedom);
+    return report.violation && { plan: report.plan, violation: report.violation, cycle: null };
+  }
+
+  /** Null if the protocol refuses the cluster of this seed, or if the user has excluded its faults. */
+  #draw(seed: number): Plan | null {
+    const like = this.#steering.choose(seed);
+    const size = new Random(seed, "size").chance(this.#smallShare) ? "small" : "full";
+    try {
+      const plan = drawPlan(seed, { ...this.#pins, size, ...(like !== null && { like }) });
+      return this.#hasStops || !freedomsIn(plan, 0).includes("stops-for-good") ? plan : null;
+    } catch (error) {
+      if (error instanceof RangeError) return null;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,204 @@
+import { type AnyBlock, range, stakeOf } from "@bft/core";
+import type { Message } from "../plain/envelopes.js";
+import { DagNode, type NodeSnapshot, newNode, restarted, type Sent } from "./node.js";
+import type { DagSetting } from "./setting.js";
+
+/** An input of a correct replica. `fetched` is a liar's block that the correct replica `sender` passes on. */
+export type Step = Readonly<
+  { to: number; at: number } & (
+    | { kind: "request"; nth: number }
+    | { kind: "message"; from: number; message: Message }
+    | { kind: "fetched"; from: number; message: Message; sender: number }
+    | { kind: "timer"; timer: string }
+    | { kind: "restart" }
+  )
+>;
+
+/** A cluster between two rounds. */
+export interface Snapshot {
+  readonly setting: DagSetting;
+  readonly liars: readonly number[];
+  /** A liar can have two nodes. */
+  readonly nodes: readonly NodeSnapshot[];
+  /** How many requests of each client are in use. */
+  readonly requests: readonly number[];
+  /** The steps of each round. */
+  readonly steps: readonly (readonly Step[])[];
+  readonly now: number;
+  /** The time from which the network is timely, and the round at that time. */
+  readonly gst: Readonly<{ at: number; round: number }> | null;
+  /** The replica whose blocks were the only late ones in the last round (network.ts). */
+  readonly outcast: number | null;
+}
+
+export function beginningOf(setting: DagSetting, liars: readonly number[]): Snapshot {
+  const ids = range(setting.plan.replicas);
+  const nodes = ids.map((id) => newNode(id, ids.length));
+  return { setting, liars, nodes, requests: ids.map(() => 0), steps: [], now: 0, gst: null, outcast: null };
+}
+
+/** Carries out the adversary's moves. Blocks wait and are fetched as in core/src/runtime/one-file/links. */
+export class DagCluster {
+  readonly setting: DagSetting;
+  readonly liars: readonly number[];
+  nodes: DagNode[];
+  now: number;
+  gst: Snapshot["gst"];
+  outcast: number | null;
+  /** True if the rules of a correct replica have thrown, or have made two blocks for a round. */
+  isSuspicious = false;
+  readonly #requests: number[];
+  #earlier: Snapshot["steps"];
+  #steps: Step[] = [];
+
+  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast }: Snapshot) {
+    this.setting = setting;
+    this.liars = liars;
+    this.nodes = nodes.map((each) => new DagNode(setting, each));
+    this.now = now;
+    this.gst = gst;
+    this.outcast = outcast;
+    this.#requests = [...requests];
+    this.#earlier = steps;
+  }
+
+  snapshot(): Snapshot {
+    const { setting, liars, now, gst, outcast } = this;
+    this.#earlier = [...this.#earlier, this.#steps];
+    this.#steps = [];
+    return {
+      setting,
+      liars,
+      nodes: this.nodes.map((node) => node.snapshot()),
+      requests: [...this.#requests],
+      steps: this.#earlier,
+      now,
+      gst,
+      outcast,
+    };
+  }
+
+  lies(id: number): boolean {
+    return this.liars.includes(id);
+  }
+
+  get correct(): readonly DagNode[] {
+    return this.nodes.filter(({ id }) => !this.lies(id));
+  }
+
+  /** The latest round in which a correct replica has made a block. */
+  get round(): number {
+    return Math.max(...this.correct.map(({ state }) => state.round));
+  }
+
+  /** The correct replicas that have committed more than another one. */
+  get ahead(): readonly number[] {
+    const least = Math.min(...this.correct.map(({ dag }) => dag.committed));
+    return this.correct.filter(({ dag }) => dag.committed > least).map(({ id }) => id);
+  }
+
+  /** The same, but only if the others are a quorum without them. */
+  get loneCommitters(): readonly number[] {
+    return stakeOf(this.setting.plan, this.ahead) <= this.setting.plan.faults ? this.ahead : [];
+  }
+
+  get hasFork(): boolean {
+    const logs = this.correct.map(({ state }) => state.executed).sort((a, b) => b.length - a.length);
+    return logs.some((log) => log.some((batch, index) => batch !== logs[0]?.[index]));
+  }
+
+  /** Gives the replica a new request, unless it has one that is in no block yet. */
+  request(node: DagNode): void {
+    const nth = this.#requests[node.id] ?? 0;
+    const work = this.setting.workOf(node.id, nth);
+    if (work === undefined || node.take({ except: node.dag.pending.map(({ message }) => message["batch"]) }) !== null) return;
+    this.#requests[node.id] = nth + 1;
+    node.state.requests = [...node.state.requests, work.batch];
+    this.#note({ kind: "request", to: node.id, at: this.now, nth });
+    this.#react(node, []);
+  }
+
+  fire(node: DagNode, timer: string): void {
+    node.fire(timer);
+    // After GST, the simulator fires the timers itself.
+    if (this.gst === null) this.#note({ kind: "timer", to: node.id, at: this.now, timer });
+    this.#react(node, []);
+  }
+
+  restart(node: DagNode): void {
+    const next = new DagNode(this.setting, restarted(node.snapshot()));
+    this.nodes[this.nodes.indexOf(node)] = next;
+    this.#note({ kind: "restart", to: node.id, at: this.now });
+    this.#react(next, []);
+  }
+
+  /** Delivers these messages in order, and then whatever their blocks still lack. */
+  deliver(node: DagNode, messages: readonly Sent[]): void {
+    if (messages.length === 0) return;
+    node.state.due = node.state.due.filter((each) => !messages.includes(each));
+    if (this.lies(node.id)) {
+      for (const { block } of messages) if (block !== null) node.dag.add(block);
+      return this.#react(node, messages);
+    }
+    for (const sent of messages) {
+      const { from, message, block } = sent;
+      if (block !== null) this.#arrive(node, block, from);
+      else if (node.accepts(message, from)) {
+        this.#note({ kind: "message", to: node.id, at: this.now, from, message });
+        this.#react(node, [sent]);
+      }
+    }
+    while (this.#fetchOne(node)) {}
+  }
+
+  #fetchOne(node: DagNode): boolean {
+    for (const { block, sender } of node.state.waiting)
+      for (const link of block.links) {
+        const parent = node.dag.lacks(link) ? this.nodes.find(({ dag }) => dag.get(link))?.dag.get(link) : null;
+        if (parent && this.#arrive(node, parent, this.lies(parent.from) && !this.lies(sender) ? sender : parent.from))
+          return true;
+      }
+    return false;
+  }
+
+  /** Returns false if the runtime would drop the block. */
+  #arrive(node: DagNode, block: AnyBlock, sender: number): boolean {
+    const { dag, state, id: to } = node;
+    const { from, message } = block;
+    const isWelcome = (each: (typeof state.waiting)[number]) =>
+      dag.lacks(each.block) && (each.sender !== each.block.from || dag.rivalsOf(each.block).length === 0);
+    const isWaiting = state.waiting.some((each) => each.block.id === block.id && each.sender === sender);
+    if (isWaiting || !isWelcome({ block, sender }) || !node.accepts(message, from)) return false;
+    const step = { to, at: this.now, from, message };
+    this.#note(sender === from ? { kind: "message", ...step } : { kind: "fetched", ...step, sender });
+    state.waiting = [...state.waiting, { block, sender }];
+    const admitted: AnyBlock[] = [];
+    for (;;) {
+      const next = state.waiting.find((each) => !each.block.links.some((link) => dag.lacks(link)));
+      if (next === undefined && admitted.length === 0) return true;
+      state.waiting = state.waiting.filter((each) => each !== next);
+      if (next === undefined) this.#react(node, admitted.splice(0));
+      else if (isWelcome(next)) {
+        dag.add(next.block);
+        admitted.push(next.block);
+      }
+    }
+  }
+
+  #react(node: DagNode, news: Parameters<DagNode["react"]>[0]): void {
+    const isCorrect = !this.lies(node.id);
+    try {
+      for (const sent of node.react(news, this.now)) {
+        this.isSuspicious ||= isCorrect && sent.block !== null && node.dag.rivalsOf(sent.block).length > 1;
+        for (const other of this.nodes)
+          if (other !== node && (sent.to ?? other.id) === other.id) other.state.due = [...other.state.due, sent];
+      }
+    } catch {
+      this.isSuspicious ||= isCorrect;
+    }
+  }
+
+  #note(step: Step): void {
+    if (!this.lies(step.to)) this.#steps.push(step);
+  }
+}

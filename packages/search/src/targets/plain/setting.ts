@@ -1,0 +1,122 @@
+import {
+  Certified,
+  canonical,
+  encodeWire,
+  type Kinds,
+  kindsOf,
+  type MessageTable,
+  mismatchIn,
+  type Protocol,
+  quorumsIn,
+  type Signed,
+  type Tally,
+  talliesOf,
+} from "@bft/core";
+import { Batch, claimOf, makeBatch } from "@bft/core/pbft";
+import type { CustomProtocol } from "@bft/core/protocols";
+import type { Pins, Plan } from "@bft/sim";
+import { planFor } from "../../driver/plan.js";
+import { processesOf } from "../../replicas/processes.js";
+import { Certificate, Envelope, type Message, textOf, withCertificates } from "./envelopes.js";
+import { ObservedTable } from "./observed-table.js";
+
+const HASHES_MAX = 100_000;
+
+/** Everything that all runs of one size of cluster share. */
+export class Setting {
+  readonly plan: Plan;
+  readonly protocol: Protocol;
+  readonly module: CustomProtocol;
+  readonly quorum: number;
+  readonly tallies: readonly Tally[];
+  /** The kind of a proposal, and then the kinds of votes. */
+  readonly phases: readonly string[];
+  readonly viewField: string;
+  readonly seqField: string;
+  /** The search looks for a fork at the height after so many decisions. */
+  readonly decidedBefore: number;
+  /** One request of each client. Two are left at that height. */
+  readonly requests: readonly Signed[];
+  /** One batch for each request, and then the empty batch. */
+  readonly batches: readonly Batch[];
+  readonly kinds: Kinds;
+  /** Null if the protocol declares its messages. */
+  readonly observed: ObservedTable | null;
+  /** What liars build their messages from. */
+  readonly table: MessageTable;
+  /** The value behind each result of `hash`. */
+  readonly hashed = new Map<string, unknown>();
+  readonly #hashes = new Map<string, string>();
+  readonly #sha256: (bytes: Uint8Array) => string;
+  readonly #pins: Pins;
+
+  /** @throws RangeError if the protocol has no certificates, or does not work with these options */
+  constructor(pins: Pins, decidedBefore = 0) {
+    const plan = planFor(pins, [], 2 + decidedBefore);
+    const { protocol, requests, partsOf } = processesOf(plan);
+    if (protocol.plain === undefined) throw new RangeError(`${plan.protocol} has no certificates`);
+    const { module, table } = protocol.plain;
+    const system = quorumsIn(protocol, plan);
+    const { ports } = partsOf(0);
+    this.plan = plan;
+    this.decidedBefore = decidedBefore;
+    this.protocol = protocol;
+    this.module = module;
+    this.quorum = system.quorum;
+    this.tallies = talliesOf(module, system);
+    this.phases = module.phases ?? [];
+    this.viewField = module.words?.view ?? "view";
+    this.seqField = module.words?.seq ?? "seq";
+    this.requests = requests.map(({ signed }) => signed);
+    this.batches = [...this.requests.map((each) => [claimOf(each)]), []].map((claims) => makeBatch(claims as never, ports));
+    this.kinds = kindsOf(module, this.tallies);
+    this.observed = table === null ? new ObservedTable() : null;
+    this.table = table ?? (this.observed as ObservedTable).table;
+    this.#sha256 = ports.hash;
+    this.#pins = pins;
+  }
+
+  planWith(liars: readonly number[]): Plan {
+    return planFor(this.#pins, liars, this.requests.length);
+  }
+
+  envelope(from: number, message: Message, view: number): Envelope {
+    return new Envelope(from, message, view, message[this.viewField], message[this.seqField]);
+  }
+
+  /** Gives the same digests as a real replica, so that scripts can contain them. */
+  hash(value: unknown): string {
+    const text = textOf(value);
+    const known = this.#hashes.get(text);
+    if (known !== undefined) return known;
+    if (this.#hashes.size >= HASHES_MAX) for (const all of [this.#hashes, this.hashed]) all.clear();
+    const withoutVotes = (certificate: Certificate) => {
+      const { name, same } = Certificate.tallyOf(certificate);
+      return new Certified(name, same, certificate, []);
+    };
+    const digest = this.#sha256(encodeWire(canonical(withCertificates(value, withoutVotes))));
+    this.#hashes.set(text, digest);
+    this.hashed.set(digest, value);
+    return digest;
+  }
+
+  isAsDeclared(message: Message): boolean {
+    if (this.observed !== null) return true;
+    const type = this.table.get(message.kind);
+    if (type === undefined) return false;
+    const mismatch = mismatchIn(type, message, {
+      lengthOf: (max) => (typeof max === "number" ? max : this.plan.replicas),
+      isPart: ({ is }, value) => value instanceof (is === "batch" ? Batch : Certificate),
+    });
+    return mismatch === null;
+  }
+}
+
+/** Who lies in a run. Each liar runs two copies of the protocol with one key, its twins. */
+export interface Roles {
+  readonly setting: Setting;
+  readonly liars: readonly number[];
+  readonly correct: readonly number[];
+  /** Whether all correct replicas restart before each view. */
+  readonly restarts?: boolean;
+}

@@ -1,0 +1,52 @@
+import type { Random } from "@bft/lies";
+import { type Entry, lessTried } from "../../driver/archive.js";
+import type { Tuning } from "../../driver/tuning.js";
+import type { Snapshot } from "./cluster.js";
+
+/** Timely runs that have not decided yet, by the number of correct leaders that have failed in them. */
+export class Stalls {
+  readonly #levels: Entry<Snapshot>[][] = [];
+  readonly #random: Random;
+  readonly #tuning: Tuning;
+  #burst = 0;
+
+  constructor(random: Random, tuning: Tuning) {
+    this.#random = random;
+    this.#tuning = tuning;
+  }
+
+  add(snapshot: Snapshot, cell: number): void {
+    const { bucketMax, replace } = this.#tuning.archive;
+    const depth = snapshot.synchrony?.strategies.length ?? 0;
+    if (depth >= Math.max(2, this.#levels.length)) this.#burst = this.#tuning.synchrony.burst;
+    while (this.#levels.length <= depth) this.#levels.push([]);
+    const level = this.#levels[depth] as Entry<Snapshot>[];
+    const known = level.find((entry) => entry.cell === cell);
+    if (known === undefined) {
+      const place = level.length < bucketMax ? level.length : this.#random.below(bucketMax);
+      level[place] = { cell, item: snapshot, depth, tries: 0 };
+    } else if (this.#random.chance(replace)) known.item = snapshot;
+  }
+
+  /** One of the longest runs, if they are new. */
+  promising(): Snapshot | null {
+    if (this.#burst === 0) return null;
+    this.#burst -= 1;
+    const { burstLongest } = this.#tuning.synchrony;
+    const level = this.#levels.findLast(({ length }) => length > 0 && this.#random.chance(burstLongest));
+    return level === undefined ? null : lessTried(this.#random, level).item;
+  }
+
+  /** Prefers the longest runs. Null if a new run should begin. */
+  pick(): Snapshot | null {
+    const random = this.#random;
+    const { longest, newStall, triesMax } = this.#tuning.synchrony;
+    const levels = this.#levels.filter(({ length }) => length > 0);
+    const hasBegun = levels.some((level) => level !== this.#levels[0]);
+    const level = random.pick(random.chance(longest) ? levels.slice(-2) : levels);
+    if (level === undefined || random.chance(hasBegun ? newStall.later : newStall.atFirst)) return null;
+    const entry = lessTried(random, level);
+    if (entry.tries >= triesMax) level.splice(level.indexOf(entry), 1);
+    return entry.item;
+  }
+}

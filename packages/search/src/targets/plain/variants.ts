@@ -1,0 +1,53 @@
+import { mostFaulty, range, without } from "@bft/core";
+import { areLiarsToTry, type Pins, unevenStakes } from "@bft/sim";
+import type { Tuning } from "../../driver/tuning.js";
+import { type Roles, Setting } from "./setting.js";
+
+export type VariantName = keyof Tuning["variants"];
+
+/**
+ * The clusters that the search tries, each with all choices of its liars. tuning.ts says why.
+ * @param usual the smallest cluster, in which `liars` replicas lie
+ */
+export function variantsOf(
+  usual: Setting,
+  pins: Pins,
+  liars: number,
+  mayGrow: boolean,
+): Map<VariantName, () => readonly Roles[]> {
+  const { replicas, faults } = usual.plan;
+  const spare = pins.replicas === undefined && pins.stakes === undefined ? [1, 2] : [];
+  // With one liar fewer, a correct replica can stop for good.
+  const counts = mayGrow && liars > 0 ? [liars + 1, liars] : [];
+  const uneven = mayGrow && usual.protocol.acceptsStakes === true ? unevenStakes(replicas) : [];
+  const rolesFor = (setting: Setting | null) => rolesWith(setting, setting === null ? 0 : mostFaulty(setting.plan));
+  return new Map([
+    ["smallest", () => rolesWith(usual, liars)],
+    ["livelocks", () => (liars > 0 ? rolesWith(usual, liars) : [])],
+    ["withoutLiars", () => (liars > 0 ? rolesWith(usual, 0) : [])],
+    ["spareReplicas", () => spare.flatMap((more) => rolesWith(possible({ ...pins, replicas: replicas + more }), liars))],
+    ["pipelined", () => (usual.module.window === true ? rolesWith(possible({ ...pins, pipeline: 2 }), liars) : [])],
+    ["secondHeight", () => rolesWith(possible(pins, 1), liars)],
+    ["unevenStakes", () => uneven.flatMap((stakes) => rolesFor(possible({ ...pins, stakes })))],
+    ["twoLiars", () => counts.flatMap((count) => rolesWith(possible({ ...pins, f: faults + 1 }), count))],
+  ]);
+}
+
+/** Null if the protocol refuses these options. */
+function possible(pins: Pins, decidedBefore = 0): Setting | null {
+  try {
+    return new Setting(pins, decidedBefore);
+  } catch (error) {
+    if (error instanceof RangeError) return null;
+    throw error;
+  }
+}
+
+function rolesWith(setting: Setting | null, count: number): readonly Roles[] {
+  if (setting === null) return [];
+  const ids = range(setting.plan.replicas);
+  const choices = range(2 ** ids.length).map((bits) => ids.filter((id) => (bits >> id) & 1));
+  return choices
+    .filter((liars) => areLiarsToTry(setting.plan, liars, count))
+    .map((liars) => ({ setting, liars, correct: without(ids, ...liars) }));
+}

@@ -1,0 +1,355 @@
+import { getOrCreate } from "@bft/core";
+import { type Crossing, EVERY_TYPE, kill, lie, powerCut, restart } from "@bft/sim";
+import { idIn, type Topic } from "@bft/sim/program";
+import type { Strategy } from "../../driver/strategy.js";
+import type { Clocks } from "./clocks.js";
+import { REASONS, Round } from "./round.js";
+import { lineFor, type Script } from "./script.js";
+import { HOP_MS, powerOf, type Setting } from "./setting.js";
+import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
+import { PROGRAM_TUNING } from "./tuning.js";
+
+/** What the adversary needs from its run. */
+export interface Stage {
+  readonly setting: Setting;
+  readonly sight: Sight;
+  readonly script: Script;
+  readonly clocks: Clocks;
+  strategyFor(round: string): Strategy;
+  /** A correct replica has taken a step in its round. */
+  onProgress(): void;
+  /** More correct replicas have entered a round than a quorum can do without. */
+  onRound(round: string): void;
+}
+
+/** What a run needs from its adversary. */
+export type Opponent = Pick<Adversary, "stopped" | "stops" | "cuesFor" | "end">;
+
+type Sent = Readonly<{ message: Message; round: Round }>;
+
+/** A message that the adversary has stopped on one link. `reason` is null while it only waits for a moment. */
+type Stopped = Sent & { readonly crossing: Crossing; reason: (typeof REASONS)[number] | null };
+
+const TUNING = PROGRAM_TUNING.moves;
+
+/**
+ * Sees each message as it is sent. `Round` says which ones to stop; this class delivers them later, lies and restarts.
+ */
+export class Adversary {
+  readonly #stage: Stage;
+  readonly #rounds = new Map<string, Round>();
+  /** The rounds that the cluster has entered, in their order. */
+  readonly #entered: Round[] = [];
+  /** The highest round in which each process has spoken, at its latest height. */
+  readonly #places = new Map<number, Pick<Topic, "height" | "round">>();
+  readonly #sent = new Map<string, Sent>();
+  readonly #stopped = new Set<Stopped>();
+  readonly #cues = new Map<string, Readonly<{ message: string; names: readonly string[] }>>();
+  /** The messages that get lost because their senders die. */
+  readonly #lastWords = new Set<Message>();
+  /** The rounds in which liars try all their lies, each with the first false proposal that rivals the decision. */
+  readonly #challenges = new Map<Round, Message | null>();
+  readonly #lost: Crossing[] = [];
+  readonly #done = new Set<string>();
+  #isOver = false;
+
+  constructor(stage: Stage) {
+    this.#stage = stage;
+  }
+
+  /** The messages that have not arrived. */
+  get stopped(): readonly Crossing[] {
+    return [...this.#lost, ...[...this.#stopped].map(({ crossing }) => crossing)];
+  }
+
+  get #isCalm(): boolean {
+    return this.#isOver || this.#stage.sight.decisions < this.#stage.setting.calmDecisions;
+  }
+
+  stops(crossing: Crossing): boolean {
+    if (this.#isCalm) return false;
+    const { from, to, signed } = crossing;
+    const { message, round } = getOrCreate(this.#sent, `${from} ${idIn(signed)}`, () => this.#see(crossing));
+    if (this.#lastWords.has(message) || this.#isUselessLie(message, round)) {
+      this.#lost.push(crossing);
+      return true;
+    }
+    const verdict = round.judge(message, to, false);
+    if (verdict === "passes") {
+      round.noteHeard(message, to);
+      return false;
+    }
+    const stopped = { message, round, crossing, reason: typeof verdict === "number" ? null : verdict };
+    this.#stopped.add(stopped);
+    if (typeof verdict === "number") this.#later(verdict, () => this.#judgeAgain(stopped));
+    return true;
+  }
+
+  /** In a challenge, the replicas hear one false proposal, and the votes for it. */
+  #isUselessLie(message: Message, round: Round): boolean {
+    if (!message.isLie || !this.#challenges.has(round)) return false;
+    const { sight } = this.#stage;
+    const wantsOldLock = sight.rivals.length > 1 && round.happens("old lock", TUNING.oldLock);
+    const isRival =
+      message.phase === 0 && sight.rivalsDecision(message) && (!wantsOldLock || sight.rivals.includes(message.value));
+    const chosen = this.#challenges.get(round) ?? (isRival ? message : null);
+    this.#challenges.set(round, chosen);
+    return message.phase === 0 ? message !== chosen : message.value !== chosen?.value;
+  }
+
+  #see(crossing: Crossing): Sent {
+    const { sight, setting } = this.#stage;
+    const message = sight.read(crossing);
+    const { from, type, phase } = message;
+    const isStep = !message.isLie && (phase >= 0 || setting.habits.complaints.includes(type));
+    const round = this.#roundAt(this.#placeOf(message, isStep));
+    if (isStep && setting.correct.includes(from)) this.#enter(round, message);
+    round.noteSent(message);
+    sight.noteVote(message, round.name);
+    if (phase === 0) this.#recallVotes(message, round);
+    if (phase > 0 && isStep) this.#mixRounds(message, round);
+    if (isStep && this.#isFirst(`${from} ${type} in ${round.name}`)) {
+      if (setting.correct.includes(from)) this.#stage.onProgress();
+      this.#restart(message, round);
+      if (phase >= 0) this.#offerRival(message, round);
+      this.#timeOutEarly(message, round);
+      this.#deliverLate(message, round);
+      // The adversary had left room for this process's own vote, or has waited for it with the proposal.
+      if (phase > 0 && setting.habits.votesNil) this.#later(1, () => this.#reconsider(message, round));
+    }
+    return { message, round };
+  }
+
+  /** A message that names no round is about that of its sender, and each complaint then begins a new one. */
+  #placeOf(message: Message, isStep: boolean): Pick<Topic, "height" | "round"> {
+    const before = this.#places.get(message.from) ?? { height: message.height, round: 0 };
+    const place = message.hasRound
+      ? message
+      : { height: before.height, round: before.round + Number(isStep && message.phase < 0) };
+    if (isStep) this.#places.set(message.from, place);
+    return place;
+  }
+
+  #roundAt({ height, round }: Pick<Topic, "height" | "round">): Round {
+    const { setting, sight } = this.#stage;
+    const name = setting.habits.hasRoundsPerHeight ? `${height}/${round}` : `${round}`;
+    return getOrCreate(this.#rounds, name, () => new Round(name, this.#stage.strategyFor(name), setting, sight));
+  }
+
+  #enter(round: Round, { from, height }: Message): void {
+    const { setting } = this.#stage;
+    if (this.#entered.includes(round) || powerOf(setting, round.speakers.add(from)) <= setting.plan.faults) return;
+    this.#entered.push(round);
+    this.#stage.onRound(round.name);
+    this.#editMessages(round);
+    const before = this.#entered.at(-2);
+    if (setting.kind === "engine" && !setting.habits.hasRoundsPerHeight && round.happens("follow", TUNING.follow))
+      this.#later(1, () => this.#deliver((each) => each.round === before && this.#keepsContest(each)));
+    // The last height is settled. Whoever is still there is needed at this one.
+    if (setting.habits.hasRoundsPerHeight && this.#isFirst(`height ${height}`))
+      this.#later(1, () => this.#deliver(({ message, reason }) => message.height < height || reason === "decided"));
+  }
+
+  #reconsider({ from, type }: Message, round: Round): void {
+    const isAffected = (message: Message) => message.type === type || message.phase === 0;
+    for (const each of [...this.#stopped])
+      if (each.round === round && each.crossing.to === from && isAffected(each.message) && each.reason === "secret")
+        this.#judgeAgain(each);
+  }
+
+  #judgeAgain(stopped: Stopped): void {
+    const verdict = stopped.round.judge(stopped.message, stopped.crossing.to, true);
+    if (verdict === "passes" || typeof verdict === "number") this.#arrive(stopped);
+    else stopped.reason = verdict;
+  }
+
+  /** A value that is proposed again might need its old quorum, which most replicas have not seen. */
+  #recallVotes(proposal: Message, round: Round): void {
+    const { sight, setting } = this.#stage;
+    const { value } = proposal;
+    const probability = TUNING.oldVotes[sight.rivalsDecision(proposal) ? "rival" : "other"];
+    if (value === NIL || value === UNKNOWN || !round.happens("old votes", probability)) return;
+    const isOld = ({ message, round: its }: Stopped) =>
+      its !== round && message.value === value && message.phase < setting.habits.phases.length - 1;
+    this.#later(HOP_MS, () => this.#deliver(isOld));
+  }
+
+  /** A replica that votes gets the same votes of earlier rounds. It must not count them together. */
+  #mixRounds({ from, type, value }: Message, round: Round): void {
+    if (value === NIL || this.#stage.sight.ahead.length > 0 || !round.lockers.includes(from)) return;
+    const isAlike = ({ message, crossing }: Stopped) => crossing.to === from && message.type === type && message.value === value;
+    if (round.happens(`mixed ${type}`, TUNING.mixedRounds))
+      this.#later(1, () => this.#deliver((each) => each.round !== round && isAlike(each)));
+  }
+
+  /** After one of its steps, a process gets what it has missed in this round or an earlier one. */
+  #deliverLate({ from, type }: Message, round: Round): void {
+    const { setting, sight } = this.#stage;
+    if (!round.happens("late", setting.rates.late)) return;
+    const late = round.choose("late messages", (random) => ({
+      after: random.pick(this.#types),
+      isForAll: random.chance(TUNING.lateForAll),
+      round: random.pick([...this.#entered.slice(-TUNING.lateRounds), null]),
+      mayDecide: random.chance(TUNING.lateDecision),
+    }));
+    if (late.after !== type || !(late.isForAll || from === round.target)) return;
+    const isDecisive = ({ message, reason }: Stopped) =>
+      reason === "decided" || ((late.isForAll || sight.ahead.length > 0) && message.phase === setting.habits.phases.length - 1);
+    const isDue = (each: Stopped) => (late.round === null ? each.round !== round : each.round === late.round);
+    this.#later(1, () =>
+      this.#deliver((each) => each.crossing.to === from && isDue(each) && (late.mayDecide || !isDecisive(each))),
+    );
+  }
+
+  get #types(): readonly string[] {
+    const { phases, complaints } = this.#stage.setting.habits;
+    return [...phases, ...complaints];
+  }
+
+  /** After one of its steps, a replica dies, at once or within the next one. */
+  #restart(last: Message, round: Round): void {
+    const { from, type } = last;
+    const { setting, script } = this.#stage;
+    if (!setting.correct.includes(from) || !round.happens("restart", setting.rates.restarts)) return;
+    const crash = round.choose("crash", (random) => ({
+      after: random.pick(this.#types),
+      victims: random.pick(TUNING.victims),
+      afterMs: random.pick(TUNING.crashHops) * HOP_MS,
+      effects: random.pick(TUNING.crashEffects),
+      losesPower: setting.kind === "engine" && random.chance(TUNING.powerCut),
+      losesWords: random.chance(TUNING.lostWords),
+      isRepeated: random.chance(TUNING.repeatedCrash),
+      isTempted: random.chance(TUNING.temptation),
+    }));
+    if (crash.after !== type && !crash.isRepeated) return;
+    const victims = { one: [round.target], lockers: this.#stage.sight.locked, all: setting.correct }[crash.victims];
+    if (!victims.includes(from)) return;
+    if (crash.losesWords) {
+      this.#lastWords.add(last);
+      return this.#later(1, () => script.carryOut(kill(from)));
+    }
+    this.#later(crash.afterMs, () =>
+      script.carryOut((crash.losesPower ? powerCut : kill)(from, crash.effects, TUNING.tornRecords)),
+    );
+    const isTempting = ({ crossing, message, reason }: Stopped) =>
+      crossing.to === from && reason !== "decided" && (reason !== "secret" || message.phase === 0);
+    if (crash.isTempted) this.#later(crash.afterMs + TUNING.temptationHops * HOP_MS, () => this.#deliver(isTempting));
+  }
+
+  /** A replica that has voted restarts, and gets the round's other proposal, with the votes for it. */
+  #offerRival({ from, value }: Message, round: Round): void {
+    const { setting, script } = this.#stage;
+    if (from !== round.target || !round.happens("rival", setting.rates.restarts)) return;
+    const isRival = ({ round: its, crossing, message }: Stopped) =>
+      its === round && crossing.to === from && message.phase >= 0 && (message.value !== value || value === UNKNOWN);
+    const hasRival = [...this.#stopped].some((each) => isRival(each) && each.message.phase === 0);
+    if (!hasRival || !this.#isFirst(`rival in ${round.name}`)) return;
+    const afterMs = round.choose("moment", (random) => random.pick(TUNING.crashHops)) * HOP_MS;
+    this.#later(afterMs, () => script.carryOut(kill(from)));
+    this.#later(afterMs + 2 * HOP_MS, () => this.#deliver(isRival));
+  }
+
+  #timeOutEarly({ from, type }: Message, round: Round): void {
+    const { setting, clocks } = this.#stage;
+    if (setting.kind === "engine" || from !== round.target || !round.happens("early timeout", TUNING.earlyTimeout)) return;
+    if (type === round.choose("timeout", (random) => random.pick(this.#types))) this.#later(1, () => clocks.timeOut(from));
+  }
+
+  onCrash(replica: number): void {
+    this.#later(1, () => this.#stage.script.carryOut(restart(replica)));
+  }
+
+  /** The lies that a liar's program is asked for, about one of its messages. */
+  cuesFor(replica: number, topic: Topic): readonly string[] {
+    const { setting, script } = this.#stage;
+    const { height, round: number, type } = topic;
+    // A cue holds for the whole run, so the first answer for a round must stay.
+    const cues = getOrCreate(this.#cues, `${replica} ${height} ${number}`, () => {
+      const round = this.#isCalm ? null : this.#roundAt(topic);
+      if (!round?.happens("lie", setting.rates.lies)) return { message: EVERY_TYPE, names: [] };
+      const random = round.strategy.choice("lies");
+      const message = random.chance(TUNING.lieThroughout) ? EVERY_TYPE : random.pick(this.#types);
+      const names = random.sample(setting.lies.offered, random.pick(TUNING.liesAtOnce));
+      for (const behaviour of names) script.note({ kind: "cue", replica, behaviour, message, height, round: number });
+      return { message, names };
+    });
+    if (cues.names.length === 0) return this.#challengeFor(replica, topic);
+    return cues.message === EVERY_TYPE || cues.message === type ? cues.names : [];
+  }
+
+  /** A liar that proposes after a lone decision tries all its lies, because few of them bring a rival. */
+  #challengeFor(replica: number, topic: Topic): readonly string[] {
+    const { setting, script, sight } = this.#stage;
+    const { height, round: number, type: message } = topic;
+    return getOrCreate(this.#cues, `${replica} ${height} ${number} ${message}`, () => {
+      const phase = setting.habits.phases.indexOf(message);
+      if (this.#isCalm || phase < 0 || sight.ahead.length === 0) return { message, names: [] };
+      const round = this.#roundAt(topic);
+      if (phase === 0 && round.happens("challenge", TUNING.challenge)) getOrCreate(this.#challenges, round, () => null);
+      const { offered } = setting.lies;
+      const names = this.#challenges.has(round) ? round.strategy.choice("lies").sample(offered, offered.length) : [];
+      for (const behaviour of names) script.note({ kind: "cue", replica, behaviour, message, height, round: number });
+      return { message, names };
+    }).names;
+  }
+
+  /** From some round on, one copy of each twin tells one of the lies for which bft edits messages. */
+  #editMessages(round: Round): void {
+    const { setting, script } = this.#stage;
+    const { lies, rates, twins } = setting;
+    if (lies.edited.length === 0 || !round.happens("lie", rates.lies) || !this.#isFirst("edits")) return;
+    const random = round.strategy.choice("lies");
+    const name = random.pick(lies.edited);
+    for (const process of twins.map((copies) => random.pick(copies))) this.#later(1, () => script.carryOut(lie(process, name)));
+  }
+
+  /** Gives a stuck cluster the messages that reveal least. False if none is left. */
+  relent(): boolean {
+    const { ahead } = this.#stage.sight;
+    const past = this.#entered.slice(0, -1);
+    const recent = [...this.#stopped].filter(({ round, crossing }) => !past.includes(round) && !ahead.includes(crossing.to));
+    const isHarmless = ({ round, message, crossing }: Stopped) => !round.reveals(message, crossing.to);
+    if (this.#deliver((each) => each.reason === "spare" && isHarmless(each), recent)) return true;
+    return (
+      this.#deliver((each) => this.#keepsContest(each), recent) ||
+      this.#deliver((each) => this.#keepsContest(each)) ||
+      REASONS.some((reason) => this.#deliver((each) => each.reason === reason))
+    );
+  }
+
+  /** The last votes decide, and end the contest. The others only lock. */
+  #keepsContest({ message, reason }: Stopped): boolean {
+    return reason !== "decided" && message.phase !== this.#stage.setting.habits.phases.length - 1;
+  }
+
+  /** Stops nothing from now on. */
+  end(deliversRest: boolean): void {
+    this.#isOver = true;
+    if (deliversRest) this.#deliver(() => true);
+  }
+
+  /** True if there was such a message. */
+  #deliver(isDue: (stopped: Stopped) => boolean, among = [...this.#stopped]): boolean {
+    let hasDelivered = false;
+    for (const each of among) {
+      if (!isDue(each)) continue;
+      hasDelivered = true;
+      this.#arrive(each);
+    }
+    return hasDelivered;
+  }
+
+  #arrive(stopped: Stopped): void {
+    if (!this.#stopped.delete(stopped)) return;
+    stopped.round.noteHeard(stopped.message, stopped.crossing.to);
+    this.#stage.script.carryOut(lineFor("arrive", stopped.crossing));
+  }
+
+  #later(ms: number, act: () => void): void {
+    this.#stage.script.after(ms, () => this.#isOver || act());
+  }
+
+  #isFirst(occasion: string): boolean {
+    return this.#done.size < this.#done.add(occasion).size;
+  }
+}

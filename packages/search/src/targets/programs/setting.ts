@@ -1,0 +1,177 @@
+import { faultyStake, mostFaulty, range, stakeOf, without } from "@bft/core";
+import type { Random } from "@bft/lies";
+import {
+  type Action,
+  ANY,
+  ask,
+  at,
+  cutClient,
+  HEAL_LINKS,
+  type Ids,
+  lie,
+  type Pins,
+  type Plan,
+  sampleLiars,
+  unevenStakes,
+} from "@bft/sim";
+import { type Habits, ON_CUE, type ProgramProtocol, TWIN, UNFIT, worldOf } from "@bft/sim/program";
+import type { SampleOptions } from "../../driver/options.js";
+import { PROGRAM_TUNING } from "./tuning.js";
+
+/** What the search for programs is told. */
+export interface ProgramOptions extends SampleOptions {
+  /** The probabilities of a restart and of a lie in each round. By default, each run draws them. */
+  readonly lies?: number;
+  readonly restarts?: number;
+  /** The share of runs in lockstep, for a program of the course. */
+  readonly lockstep?: number;
+  /** Then each quorum needs all correct replicas, and no vote of a liar hides that one of theirs is lost. */
+  readonly areLiarsSilent?: boolean;
+  /** If true, a stall counts only if no message was lost, because the program need not send anything again. */
+  readonly needsReliableLinks?: boolean;
+}
+
+/** What stays the same in one run, and in all runs that go back to one of its situations. */
+export interface Setting {
+  /** The cluster and its clients, without faults. */
+  readonly plan: Plan;
+  readonly habits: Habits;
+  /** A program of the course declares nothing. */
+  readonly kind: "engine" | "course";
+  /** True if the adversary is that of lockstep.ts. */
+  readonly isLockstep: boolean;
+  readonly correct: Ids;
+  /** The two processes of each liar. */
+  readonly twins: readonly Ids[];
+  readonly quorum: number;
+  /** How strongly each round prefers its likeliest choices. */
+  readonly focus: number;
+  readonly calmDecisions: number;
+  /** The lies that the program tells on request, and those for which bft edits its messages. */
+  readonly lies: Readonly<Record<"offered" | "edited", readonly string[]>>;
+  /** Probabilities for each round. */
+  readonly rates: Readonly<Record<"lies" | "restarts" | "noise" | "late" | "discretion", number>>;
+}
+
+/** Each message takes this long. The adversary acts within a millisecond, so it can get ahead of any message. */
+export const HOP_MS = 2;
+/** Some engines make a block only if a request waits. */
+const REQUESTS_PER_CLIENT = { engine: 3, course: 2 };
+
+export function drawSetting(program: ProgramProtocol, pins: Pins, options: ProgramOptions, random: Random): Setting {
+  const tuning = PROGRAM_TUNING.setting;
+  const { core, declared } = program;
+  const habits = program.habits();
+  const kind = declared === null ? "course" : "engine";
+  const { faults, replicas, stakes, liars } = drawCluster(program, pins, options, random);
+  const twins = liars.map((id, index) => [id, replicas + index]);
+  const lies = liesOf(program, pins);
+  const focus = random.pick(tuning.focus);
+  const isUndisturbed = focus > 1 && random.chance(tuning.undisturbed);
+  const rates = {
+    lies: options.lies ?? random.pick(tuning.lies.filter((rate) => rate > 0 || (pins.behaviour ?? ANY) === ANY)),
+    restarts: declared?.restarts === false || options.crashes === 0 ? 0 : (options.restarts ?? random.pick(tuning.restarts)),
+    noise: isUndisturbed ? 0 : random.pick(tuning.noise),
+    late: isUndisturbed ? 0 : random.pick(tuning.late),
+    discretion: random.pick(tuning.discretion[kind]),
+  };
+  const isLockstep = kind === "course" && (pins.behaviour ?? ANY) === ANY && random.chance(options.lockstep ?? tuning.lockstep);
+  const audience = isLockstep
+    ? random.pick(PROGRAM_TUNING.lockstep.audiences[rates.restarts > 0 ? "withRestarts" : "otherwise"])
+    : random.pick(tuning.clients[kind]);
+  const deaf = deafToClients(audience, range(replicas + liars.length), twins, random);
+  const isOnce = kind === "course" && !isLockstep && random.chance(tuning.once);
+  const hasCues = isLockstep ? rates.lies > 0 : options.lies !== 0 && lies.offered.length > 0;
+  const plan = worldOf(core.name, random.below(2 ** 31), {
+    replicas,
+    twins: liars,
+    liars: hasCues ? liars.map((replica) => ({ replica, behaviour: ON_CUE })) : [],
+    clients: isLockstep && rates.restarts > 0 ? PROGRAM_TUNING.lockstep.clientsMax : deaf.length,
+    happens: [
+      ...at(0, options.areLiarsSilent || pins.behaviour === "silent" ? twins.flat().map((copy) => lie(copy, "silent")) : []),
+      ...deaf.flatMap((processes, client) => requestsOf(client, processes, audience === "all" ? REQUESTS_PER_CLIENT[kind] : 1)),
+      // While a client that has missed its answer waits to ask again, an engine can make hundreds of empty blocks.
+      ...(kind === "engine" && audience !== "all" ? at(HOP_MS, HEAL_LINKS) : []),
+    ],
+    network: {
+      delayMsMin: HOP_MS,
+      delayMsMax: HOP_MS,
+      duplicate: Number(random.chance(tuning.duplicates)),
+      ...(isOnce && { once: true }),
+    },
+    ...(isLockstep && rates.restarts > 0 && { retryMs: PROGRAM_TUNING.lockstep.retry.firstMs }),
+    ...(declared !== null && { retryMs: 2 * habits.timeoutMs }),
+  });
+  const settings = { ...plan.settings, statusIntervalMs: random.pick(tuning.blockTimeouts) * habits.timeoutMs };
+  return {
+    plan: { ...plan, faults, settings, ...(stakes && { stakes }), ...(pins.without && { without: pins.without }) },
+    habits,
+    kind,
+    isLockstep,
+    correct: without(range(replicas), ...liars),
+    twins,
+    quorum: core.quorums(replicas, faults, stakes).quorum,
+    focus,
+    calmDecisions: audience === "all" ? random.pick(tuning.calmDecisions) : 0,
+    lies,
+    rates,
+  };
+}
+
+function drawCluster({ core, declared }: ProgramProtocol, pins: Pins, options: ProgramOptions, random: Random) {
+  const tuning = PROGRAM_TUNING.setting;
+  const isFree = options.mayGrow === true && pins.stakes === undefined;
+  const f = (pins.f ?? 1) + Number(isFree && random.chance(tuning.larger));
+  const replicas = pins.stakes?.length ?? pins.replicas ?? core.replicasFor(f);
+  const isUneven = isFree && declared?.stakes === true && random.chance(tuning.stakes);
+  const stakes = isUneven ? random.pick(unevenStakes(replicas)) : pins.stakes;
+  const cluster = { replicas, faults: stakes ? faultyStake(stakes) : f, ...(stakes && { stakes }) };
+  const most = Math.min(replicas - 1, isFree ? mostFaulty(cluster) : (options.liars ?? mostFaulty(cluster)));
+  // One heavy liar can do other things than two light ones.
+  const count = stakes === undefined || most === 0 ? most : 1 + random.below(most);
+  return { ...cluster, liars: sampleLiars(random, cluster, random.chance(tuning.withoutLiars) ? 0 : count) };
+}
+
+function liesOf({ declared, lies }: ProgramProtocol, { behaviour = ANY }: Pins): Setting["lies"] {
+  const offered = Object.keys(declared?.lies ?? {});
+  if (behaviour === TWIN) return { offered: [], edited: [] };
+  if (behaviour !== ANY)
+    return offered.includes(behaviour) ? { offered: [behaviour], edited: [] } : { offered: [], edited: [behaviour] };
+  const fitting = lies.filter(({ name, group }) => group !== UNFIT && name !== TWIN).map(({ name }) => name);
+  // What remains for a program that signs only drops and delays messages, as the adversary does anyway.
+  return { offered, edited: declared?.signs === true || offered.length > 0 ? [] : fitting };
+}
+
+type Audience = "all" | "own" | "some" | "leaders" | "single";
+
+/** For each client, the processes that don't hear it. The copies of a twin always know different requests. */
+function deafToClients(audience: Audience, processes: Ids, twins: readonly Ids[], random: Random): readonly Ids[] {
+  if (audience === "all") return [0, 1].map((copy) => twins.flatMap((copies) => copies[copy] ?? []));
+  if (audience === "single") return [[]];
+  if (audience === "leaders") {
+    const { clients, furtherRequests } = PROGRAM_TUNING.lockstep;
+    const first = twins.find(([id]) => id === 0) ?? [0];
+    const own = range(Math.min(clients, processes.length)).map((client) => processes.filter((id) => id % clients !== client));
+    return [...own, ...range(random.pick(furtherRequests)).map(() => without(processes, ...first))];
+  }
+  const others = processes.map((own) => without(processes, own));
+  return audience === "own" ? others : others.map((ids) => random.sample(ids, ids.length - 1));
+}
+
+function requestsOf(client: number, deaf: Ids, count: number): readonly Action[] {
+  const requests = range(count).map((index) => ask(client, `set x ${10 * index + client}`));
+  return [...(deaf.length > 0 ? at(0, cutClient(client, ...deaf)) : []), ...at(1, requests)];
+}
+
+/** The id under which a process signs. */
+export function replicaOf({ plan }: Setting, process: number): number {
+  return process < plan.replicas ? process : (plan.twins[process - plan.replicas] as number);
+}
+
+/** The voting power of these processes. The copies of a twin count once. */
+export function powerOf(setting: Setting, processes: Iterable<number>): number {
+  return stakeOf(
+    setting.plan,
+    [...processes].map((process) => replicaOf(setting, process)),
+  );
+}

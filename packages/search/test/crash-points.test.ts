@@ -1,0 +1,21 @@
+import { CrashPoints } from "@bft/search";
+import { expect } from "chai";
+
+function usedIn(protocol: string, runs: number, crashes?: number) {
+  const search = new CrashPoints({ protocol, f: 1 }, { seed: 1, crashes });
+  while (search.runs < runs) expect(search.next()).to.equal(null);
+  return [...search.used];
+}
+
+describe("crashes at chosen moments", () => {
+  for (const protocol of ["pbft", "raft", "tendermint"])
+    it(`break no rule of ${protocol} @long`, () => {
+      expect(usedIn(protocol, 30)).to.include.members(["power-failures", "checkpoints", "lost-disks"]);
+    });
+
+  it("destroy no files if the user allows no faulty replica @long", () => {
+    expect(usedIn("raft", 30, 0))
+      .to.include("power-failures")
+      .and.not.include("lost-disks");
+  });
+});

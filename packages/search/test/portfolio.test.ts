@@ -1,0 +1,50 @@
+import { Portfolio } from "@bft/search";
+import { expect } from "chai";
+
+/** Each look at the clock takes `tickMs`. */
+function portfolioOf(protocol: string, options: Partial<ConstructorParameters<typeof Portfolio>[1]>, tickMs: number) {
+  let now = 0;
+  const clock = () => {
+    now += tickMs;
+    return now;
+  };
+  return new Portfolio({ protocol, f: 1 }, { seed: 1, bound: { views: 2, timeouts: 2 }, ...options }, clock);
+}
+
+describe("the searches of bft sim explore together", () => {
+  it("begin view by view, and then take turns", () => {
+    const portfolio = portfolioOf("tendermint", {}, 100);
+    const { survey } = portfolio;
+    for (let step = 0; step < 15; step++) expect(portfolio.step()).to.equal(null);
+    expect(survey.viewByView?.views).to.be.at.least(10);
+    expect([survey.randomRuns, portfolio.latest.replicaStates]).to.deep.equal([0, 0]);
+    for (let step = 0; step < 25; step++) expect(portfolio.step()).to.equal(null);
+    expect(survey.randomRuns).to.be.within(1, 4);
+    expect(portfolio.latest.replicaStates).to.be.greaterThan(0);
+  });
+
+  it("include the runs of bft sim run, unless that idea is switched off @long", () => {
+    const counts = [[], ["random-plans"] as const].map((withoutIdeas) => {
+      const portfolio = portfolioOf("raft", { withoutIdeas }, 1_000);
+      for (let step = 0; step < 10; step++) expect(portfolio.step()).to.equal(null);
+      return portfolio.survey.randomPlans;
+    });
+    expect(counts.map((count) => count > 0)).to.deep.equal([true, false]);
+  });
+
+  it("look only within the bound if that is given, and end with it", () => {
+    const portfolio = portfolioOf("hotstuff", { bound: { views: 1, timeouts: 0 }, liars: 0, aloneMs: 1 }, 0);
+    while (!portfolio.isOver) expect(portfolio.step()).to.equal(null);
+    const { complete, randomRuns, viewByView } = portfolio.survey;
+    expect([complete.views, randomRuns, viewByView?.views]).to.deep.equal([1, 0, 0]);
+  });
+
+  it("go on without the complete search if a protocol allows none, but not if a bound is given", () => {
+    const portfolio = portfolioOf("raft", { withoutIdeas: ["random-plans"] }, 1_000);
+    for (let step = 0; step < 8; step++) expect(portfolio.step()).to.equal(null);
+    expect(portfolio.survey.whyNotComplete).to.contain("cannot be compared");
+    expect(portfolio.survey.randomRuns).to.be.greaterThan(0);
+    expect(portfolio.survey.viewByView?.views).to.be.greaterThan(0);
+    expect(() => portfolioOf("raft", { aloneMs: 1_000 }, 1).step()).to.throw(RangeError, "cannot be compared");
+  });
+});

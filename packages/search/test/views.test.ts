@@ -1,0 +1,208 @@
+import type { TraceEvent } from "@bft/core";
+import { FLAWED } from "@bft/core/flaws";
+import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import { Random } from "@bft/lies";
+import { type Finding, ViewSearch } from "@bft/search";
+import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
+import { expect } from "chai";
+import { inProject } from "../../../test/support/project.js";
+import type { Flight } from "../../sim/src/world/world.js";
+import { DELAY_MS_MAX } from "../src/driver/plan.js";
+import { Strategy } from "../src/driver/strategy.js";
+import { AsynchronousView } from "../src/targets/plain/asynchronous.js";
+import { beginningOf, NOBODY, type Snapshot, stepsOf } from "../src/targets/plain/cluster.js";
+import { replayedTo } from "../src/targets/plain/confirm.js";
+import { votesIn } from "../src/targets/plain/envelopes.js";
+import { PlainNode } from "../src/targets/plain/node.js";
+import { INITIAL_STATE } from "../src/targets/plain/node-state.js";
+import { replayed } from "../src/targets/plain/replay.js";
+import { scriptOf } from "../src/targets/plain/script.js";
+import { Setting } from "../src/targets/plain/setting.js";
+import { awaitsTimer } from "../src/targets/plain/synchronous.js";
+
+function added(name: string, protocol: unknown): string {
+  addProtocol(`./views-${name}.js`, protocol as CustomProtocol);
+  return `./views-${name}.js`;
+}
+
+async function shipped(name: string): Promise<string> {
+  return added(name, (await import(inProject(`packages/core/dist/protocols/one-file/${name}.js`))).default);
+}
+
+function searched(protocol: string, views: number, options = {}, without?: readonly string[]) {
+  const search = new ViewSearch({ protocol, f: 1, ...(without && { without }) }, { seed: 1, ...options });
+  let found: Finding | null = null;
+  while (found === null && search.views < views) found = search.next();
+  return { found, search };
+}
+
+/** A random run of a few views, in which replica 1 lies if the protocol tolerates that. */
+function played(setting: Setting, seed: number): Snapshot {
+  const liars = setting.protocol.toleratesLies ? [1] : [];
+  const random = new Random(seed);
+  let snapshot = beginningOf({ setting, liars, correct: setting.planWith(liars).heal.core });
+  for (let view = 0; view < 4; view++) snapshot = new AsynchronousView(snapshot, new Strategy(random)).play().next;
+  return snapshot;
+}
+
+/** A message without its batches and certificates. */
+function gistOf(from: number, message: object): string {
+  const simple = Object.entries(message).filter(([, value]) => typeof value !== "object");
+  return JSON.stringify([from, simple.sort()]);
+}
+
+describe("the search view by view", () => {
+  for (const name of ["pbft", "hotstuff", "tendermint", "paxos"])
+    it(`runs the rules of ${name} as the real runtime does`, async () => {
+      const setting = new Setting({ protocol: await shipped(name), f: 1 });
+      let executions = 0;
+      for (const seed of [1, 2, 3]) {
+        const end = played(setting, seed);
+        const plan = scriptOf(replayedTo(end), { down: [], withinMs: 0 }, 0);
+        const { correct } = end.roles;
+        const real = correct.map((): string[] => []);
+        const said = new Set<string>();
+        const onEvent = (event: TraceEvent) =>
+          event.kind === "executed" && real[correct.indexOf(event.replica)]?.push(event.digest);
+        const onFlight = ({ signed: { signer, message } }: Flight) => {
+          const fields = setting.protocol.plain?.read(message) ?? {};
+          if (message.kind === "own" && correct.includes(signer.id)) said.add(gistOf(signer.id, fields));
+        };
+        simulate({ ...plan, heal: { ...plan.heal, core: [] } }, onEvent, [], { onFlight });
+        const executed = correct.map((id) => end.nodes[id]?.executed.map(({ digest }) => digest));
+        const posts = end.log.filter(({ author, to }) => correct.includes(author) && to !== author && to !== NOBODY);
+        expect(real, `seed ${seed}`).to.deep.equal(executed);
+        expect(said, `seed ${seed}`).to.deep.equal(
+          new Set(posts.map(({ author, envelope }) => gistOf(author, envelope.message))),
+        );
+        executions += real.flat().length;
+      }
+      expect(executions).to.be.greaterThan(0);
+    });
+
+  it("shows the rules the message of each sender that arrived last, whatever its kind", () => {
+    const setting = new Setting({ protocol: "tendermint", f: 1 });
+    const node = new PlainNode(setting, 0, 0, INITIAL_STATE);
+    const vote = (kind: string, round: number) => ({ kind, height: 1, round, digest: null });
+    for (const message of [vote("prevote", 0), vote("precommit", 0), vote("prevote", 1)])
+      node.react(setting.envelope(2, message, 0), 0);
+    expect(node.heard({ height: 1 }).get(2)).to.deep.equal(vote("prevote", 1));
+  });
+
+  it("lets no liar use a vote that a correct replica has not sent", () => {
+    const setting = new Setting({ protocol: "hotstuff", f: 1 });
+    const ends = [1, 2, 3, 4, 5, 6].map((seed) => played(setting, seed));
+    const lies = ends.flatMap(({ history }) =>
+      stepsOf(history).filter((step) => step.kind === "message" && step.envelope.from === 1 && votesIn(step.envelope).length > 0),
+    );
+    expect(lies).to.not.have.length(0);
+    const { run } = replayed({ roles: (ends[0] as Snapshot).roles, firsts: [], steps: lies });
+    expect(run.steps).to.deep.equal([]);
+  });
+
+  it("takes quick views for no livelock while a timer has run through a whole turn of the leaders", () => {
+    const roles = { setting: new Setting({ protocol: "hotstuff", f: 1 }), liars: [], correct: [0, 1, 2, 3] };
+    const synchrony = { after: null, now: 300, ends: [60, 120, 180, 240, 300], strategies: [], down: [], hurry: null };
+    const withTimerSince = (at: number) => {
+      const timers = [{ name: "copy", round: 0, ms: 1_000, due: at + 1_000, fired: false }];
+      const snapshot = beginningOf(roles);
+      return { ...snapshot, synchrony, nodes: snapshot.nodes.with(2, { ...INITIAL_STATE, timers }) };
+    };
+    expect([50, 70].map((at) => awaitsTimer(withTimerSince(at)))).to.deep.equal([true, false]);
+  });
+
+  it("finds a fork, always the same one, and its transcript repeats it", () => {
+    const protocol = added("dbft", FLAWED["dbft"]?.(false));
+    const [found, again] = [1, 2].map(() => searched(protocol, 5_000, {}, ["liveness"]).found as Finding) as [Finding, Finding];
+    expect(again).to.deep.equal(found);
+    const parsed = parseTranscript(writeTranscript({ purpose: "a fork", plan: found.plan, violated: "agreement", trace: null }));
+    expect(parsed.ok && simulate(parsed.transcript.plan).violation?.checker).to.be.oneOf(["agreement", "finality"]);
+  });
+
+  it("finds a stall in which all replicas are correct and running, unless liveness is left out", () => {
+    const protocol = added("dbft-four", FLAWED["dbft-four"]?.(false));
+    const { found, search } = searched(protocol, 20_000, { liars: 0, crashes: 0 });
+    expect(found?.violation.checker).to.equal("liveness");
+    expect(found?.plan.heal.core).to.have.length(found?.plan.replicas ?? 0);
+    expect(searched(protocol, search.views, { liars: 0, crashes: 0 }, ["liveness"]).found).to.equal(null);
+  });
+
+  it("finds the flaw of dbft-lock without a hint", () => {
+    expect(searched(added("dbft-lock", FLAWED["dbft-lock"]?.(false)), 5_000).found?.violation.checker).to.equal("liveness");
+  });
+
+  it("finds the fork of ibft-seal, whose flaw also allows a livelock", () => {
+    const { found } = searched(added("ibft-seal", FLAWED["ibft-seal"]?.(false)), 5_000, {}, ["liveness"]);
+    expect(found?.violation.checker).to.be.oneOf(["agreement", "finality", "decisions"]);
+  });
+
+  it("cuts a stall down to the views that cause it, even if the shortest run depends on the timing", () => {
+    const { found } = searched(added("ibft", FLAWED["ibft"]?.(false)), 5_000, { seed: 3 });
+    expect(found?.violation.checker).to.equal("liveness");
+    expect(found?.plan.actions).to.have.length.below(50);
+  });
+
+  /** All replicas choose the same batch, so a view change can't cause a fork. */
+  function agreedOrder(replica: Parameters<CustomProtocol["start"]>[0]) {
+    const first = replica.waiting + replica.executed < 2 ? null : replica.take();
+    const batches = first === null ? [] : [first, replica.take({ except: [first] }) ?? first];
+    return batches.sort((a, b) => a.digest.localeCompare(b.digest));
+  }
+
+  /** The leader of a view proposes, and a quorum of votes decides. No view fails unless a liar makes it. */
+  const toy = (rules: { readonly believes?: true; readonly follows?: true; readonly forgets?: true }): CustomProtocol => ({
+    tolerates: "lies",
+    clientsAsk: "all",
+    certificates: { voted: { of: "vote", same: ["seq", "view", "digest"] } },
+    start(replica) {
+      const initial = { view: 0, voted: -1 };
+      const my = rules.forgets === true ? initial : replica.remember(initial);
+      return {
+        accepts: ({ kind, seq, batch, voted }) =>
+          kind !== "decided" || (voted.seq === seq && (rules.believes === true || voted.digest === batch.digest)),
+        onMessage({ kind, view }) {
+          if (rules.follows === true && kind === "skip" && view === my.view) my.view += 1;
+        },
+        advance() {
+          const [seq, { view }] = [replica.executed + 1, my];
+          Object.assign(replica, { view, leader: view % replica.replicas });
+          if (!replica.isBusy) return;
+          for (const decided of replica.heard({ kind: "decided", seq }).values())
+            return replica.execute(decided["batch"], decided);
+          if (rules.follows === true && replica.waited("view", 1_000, view)) replica.tell({ kind: "skip", view });
+          const [batch = null] = rules.follows === true ? agreedOrder(replica) : [replica.take()];
+          const isReady = rules.follows !== true || replica.waited("more requests", 200, view);
+          if (batch !== null && isReady && replica.id === replica.leader) replica.tell({ kind: "proposal", seq, view, batch });
+          const proposal = replica.heard({ kind: "proposal", seq, view }).get(view % replica.replicas);
+          if (proposal === undefined || (rules.follows === true && proposal["batch"].digest !== batch?.digest)) return;
+          const about = { seq, view, digest: proposal["batch"].digest };
+          if (my.voted < 100 * seq + view) replica.tell({ kind: "vote", ...about });
+          my.voted = Math.max(my.voted, 100 * seq + view);
+          const voted = replica.certificate("voted", about);
+          if (voted !== null) replica.execute(proposal["batch"], { kind: "decided", seq, batch: proposal["batch"], voted });
+        },
+      };
+    },
+  });
+
+  it("invents a message that no twin would send, even for a protocol without a table", () => {
+    const { found } = searched(added("believing", toy({ believes: true })), 5_000, {}, ["liveness"]);
+    expect(found?.violation.checker).to.equal("agreement");
+    expect(searched(added("careful", toy({})), 300, {}, ["liveness"]).found).to.equal(null);
+  });
+
+  it("finds a vote that is not on the disk, and restarts a replica to show it", () => {
+    const { found } = searched(added("forgetful", toy({ forgets: true })), 5_000, {}, ["liveness"]);
+    expect(found?.plan.actions.map(({ kind }) => kind)).to.include("restart");
+  });
+
+  it("confirms a livelock in a network whose delays the simulator itself bounds @long", () => {
+    // With a third request, the toy's replicas don't agree on the order, and simply stall.
+    const { found } = searched(added("following", toy({ follows: true })), 30_000, { withoutIdeas: ["later-heights"] });
+    expect(found?.violation.checker).to.equal("liveness");
+    const { network, heal, actions } = (found as Finding).plan;
+    expect(network.delayMsMax).to.equal(DELAY_MS_MAX);
+    expect(new Set(actions.filter(({ at }) => at > heal.at).map(({ kind }) => kind))).to.deep.equal(new Set(["deliver", "tell"]));
+    expect(found?.cycle).to.not.equal(null);
+  });
+});
