@@ -42,6 +42,7 @@ function minified(script) {
 
 /**
  * The page runs no DAG, program or transcript, and its clusters have neither stakes nor an earlier release.
+ * Its clients never lie, and its runs end without a period of recovery.
  * These texts replace the modules that only those need.
  * @type {Record<string, string>}
  */
@@ -54,13 +55,16 @@ const LEFT_OUT = {
   "core/dist/runtime/one-file/replica/repeated-joins.js": "export class RepeatedJoins { onEpoch() {} isRepeated() {} }",
   "observe/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
   "observe/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
+  "lies/dist/clients.js": "export let CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, NO_OPS, THIEF, createClientBehaviour;",
   "lies/dist/one-file/links.js": "export const withLinkLies = (lies) => lies, LINK_LIES = [];",
   "sim/dist/plan/holds.js": "export class Holds { add() {} clear() {} }",
+  "sim/dist/run/fruitless-views.js": "export class FruitlessViews { watch() {} observe() {} judge(found) { return found; } }",
   "sim/dist/transcript/wording.js":
     "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",
   "sim/dist/world/gates.js": "export class Gates { open() {} heal() {} }",
   "sim/dist/world/milestones.js": "export class Milestones { firstIn() { return []; } }",
   "sim/dist/world/passages.js": "export class Passages { heal() {} }",
+  "sim/dist/world/recovery.js": "export const recover = (world) => world.end();",
   "sim/dist/world/script/messages.js": "export class ScriptedMessages {}",
 };
 
