@@ -1,10 +1,9 @@
 import { availableParallelism } from "node:os";
-import { Worker } from "node:worker_threads";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
 import { bundled } from "../command-line/bundled.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import { numberFlag } from "../command-line/flags.js";
-import { answerOf } from "../command-line/worker.js";
+import { type Thread, ThreadPool } from "../command-line/worker.js";
 
 export interface Task {
   readonly setting: Setting;
@@ -31,11 +30,11 @@ export interface Pool {
 export function startPool(experiment: Experiment, tasks: number, jobs = availableParallelism()): Pool {
   const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_MB, maxOldGenerationSizeMb: 8192 };
   const size = Math.min(jobs, tasks);
-  const workers = Array.from({ length: size }, () => new Worker(bundled("experiment-worker.js"), { resourceLimits }));
+  const pool = new ThreadPool<Task, Measured>(bundled("experiment-worker.js"), size, { resourceLimits });
 
-  async function runOn(worker: Worker, run: Run): Promise<Measured> {
+  async function runOn(thread: Thread<Task, Measured>, run: Run): Promise<Measured> {
     const task: Task = { setting: settingOf(experiment, run), operations: experiment.operations };
-    return answerOf<Measured>(worker, task).catch((error: unknown) => {
+    return thread(task).catch((error: unknown) => {
       throw new CliError("run-failed", `the run of ${partText(run)} failed: ${reasonOf(error)}`);
     });
   }
@@ -43,13 +42,9 @@ export function startPool(experiment: Experiment, tasks: number, jobs = availabl
   return {
     size,
     share<T>(items: readonly T[], work: (item: T, runner: Runner) => Promise<unknown>): Promise<unknown> {
-      const waiting = items.values();
-      const takeItems = async (worker: Worker) => {
-        for (const item of waiting) await work(item, (run) => runOn(worker, run));
-      };
-      return Promise.all(workers.map(takeItems));
+      return pool.share(items.length, (index, thread) => work(items[index] as T, (run) => runOn(thread, run)));
     },
-    close: () => Promise.all(workers.map((worker) => worker.terminate())),
+    close: () => pool.close(),
   };
 }
 

@@ -1,9 +1,8 @@
 import { EventEmitter, once } from "node:events";
-import { Worker } from "node:worker_threads";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
 import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "../command-line/errors.js";
-import { answerOf } from "../command-line/worker.js";
+import { ThreadPool } from "../command-line/worker.js";
 import { compileLess } from "./engine.js";
 import { flagsToRepeat, type PinTexts } from "./subject.js";
 
@@ -100,16 +99,13 @@ export async function hunt({ from, seeds, keepGoing, steering, runners, stop, on
 /** A thread runs one seed at a time, and ends at the first error. */
 export function startWorkers(file: string, jobs: number, pins: PinTexts) {
   compileLess();
-  const workers = Array.from({ length: jobs }, () => new Worker(file, { workerData: pins }));
-  return {
-    runners: workers.map((worker) => runnerOf(worker, pins)),
-    close: () => Promise.all(workers.map((worker) => worker.terminate())),
-  };
+  const pool = new ThreadPool<SeedTask, SeedOutcome>(file, jobs, { workerData: pins });
+  return { runners: pool.threads.map((thread) => runnerOf(thread, pins)), close: () => pool.close() };
 }
 
-function runnerOf(worker: Worker, pins: PinTexts): SeedRunner {
+function runnerOf(thread: SeedRunner, pins: PinTexts): SeedRunner {
   return (task) =>
-    answerOf<SeedOutcome>(worker, task).catch((error: unknown) => {
+    thread(task).catch((error: unknown) => {
       const { seed, like } = task;
       refuseIfUnrunnable(error);
       if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);

@@ -1,9 +1,7 @@
-import { Worker } from "node:worker_threads";
-import { range } from "@bft/core";
 import { type Attack, type AttackOptions, attackOf, type Slowdown } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
 import { CliError, misuse, reasonOf } from "../command-line/errors.js";
-import { answerOf } from "../command-line/worker.js";
+import { ThreadPool } from "../command-line/worker.js";
 import { compileLess } from "../sim/engine.js";
 
 /** An attack, and what it has cost. */
@@ -23,24 +21,20 @@ export interface Attacks {
 /** Runs the attacks in worker threads. They end in any order. @throws CliError at the first error */
 export async function runAttacks({ options, from, seeds, jobs, stop, onMeasured }: Attacks): Promise<void> {
   compileLess();
-  const workers = range(Math.min(jobs, seeds)).map(() => new Worker(bundled("slowdown-worker.js"), { workerData: options }));
-  let next = from;
-  let isOver = false;
-  async function work(worker: Worker): Promise<void> {
-    while (!isOver && next < from + seeds) {
-      const seed = next++;
-      const slowdown = await answerOf<Slowdown>(worker, { seed }).catch((error: unknown) => {
-        if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);
-        throw new CliError("simulator-failed", `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`);
-      });
-      if (!isOver) onMeasured({ attack: attackOf(seed, options), slowdown });
-    }
-  }
+  const file = bundled("slowdown-worker.js");
+  const pool = new ThreadPool<{ seed: number }, Slowdown>(file, Math.min(jobs, seeds), { workerData: options });
+  const measuring = pool.share(seeds, async (index, thread) => {
+    const seed = from + index;
+    const slowdown = await thread({ seed }).catch((error: unknown) => {
+      if (error instanceof RangeError) throw misuse(`seed ${seed}: ${error.message}`);
+      throw new CliError("simulator-failed", `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`);
+    });
+    if (!pool.isClosed) onMeasured({ attack: attackOf(seed, options), slowdown });
+  });
   try {
-    await Promise.race([Promise.all(workers.map(work)), stop]);
+    await Promise.race([measuring, stop]);
   } finally {
-    isOver = true;
-    await Promise.all(workers.map((worker) => worker.terminate()));
+    await pool.close();
   }
 }
 
