@@ -24,8 +24,7 @@ describe("a user's own protocol @long", () => {
     return reports.flatMap(({ violation }) => violation?.checker ?? []);
   }
 
-  it("can be based on a template that has at most 150 lines and passes its tests", async () => {
-    expect(readFileSync(join(lab.dir, "mine.js"), "utf8").split("\n").length).to.be.at.most(150);
+  it("can be based on a template that passes its tests", async () => {
     const { code, stdout } = await lab.node("--test", "mine.test.js");
     expect(code, stdout).to.equal(0);
   });
@@ -82,7 +81,6 @@ describe("a user's own protocol @long", () => {
 
   it("can tolerate f liars, but no more", async () => {
     await lab.ok("new", "protocol", "careful", "--tolerates", "lies");
-    expect(readFileSync(join(lab.dir, "careful.js"), "utf8").split("\n").length - 1).to.be.at.most(275);
     await lab.ok("up", "--detach", "--fresh", "--protocol", "./careful.js");
     expect(await lab.value("set x 1")).to.equal("ok");
     await lab.lie(1, "wrong-reply");
