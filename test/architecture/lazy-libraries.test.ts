@@ -44,3 +44,23 @@ describe("large libraries", () => {
     expect(onDemand("bench.js")).to.include.members(["plots", "PNG renderer"]);
   });
 });
+
+describe("the simulator and the search", () => {
+  /** Their sources in a file of the bundle, and in the files that it can load later. */
+  function sourcesIn(file: string): readonly string[] {
+    return [...loadedBy(path.join(bundle, file), true)]
+      .flatMap((each): string[] => JSON.parse(readFileSync(`${each}.map`, "utf8")).sources)
+      .filter((source) => /\/(sim|search)\/(src|dist)\//.test(source));
+  }
+
+  // `bft up` starts replica-main.cjs, which can require the other CommonJS files. `bft run` is a replica itself.
+  const commonJs = readdirSync(bundle).filter((file) => file.endsWith(".cjs"));
+  for (const file of [...commonJs, "start.js", "commands/run.js"])
+    it(`are not loaded by a replica through ${file}, even if it lies`, () => {
+      expect(sourcesIn(file)).to.deep.equal([]);
+    });
+
+  it("are loaded by the threads of bft sim explore", () => {
+    expect(sourcesIn("explore-worker.js").join()).to.include("/sim/src/").and.include("/search/src/");
+  });
+});

@@ -1,3 +1,4 @@
+export { parseDuration } from "./base/duration.js";
 export { accept, type Parsed, refuse } from "./base/parsed.js";
 export {
   AT_LIMIT,

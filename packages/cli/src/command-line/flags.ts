@@ -1,7 +1,7 @@
 import { isCustomModule, viewNamed } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { parseDuration } from "@bft/observe";
 import { CLIENTS_MAX, FAULTS_MAX } from "@bft/replica";
-import { parseDuration } from "@bft/sim/faults";
 import { Args, Flags, type Interfaces } from "@oclif/core";
 import { misuse } from "./errors.js";
 

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { nearest } from "@bft/core";
-import { parseDuration } from "@bft/sim/faults";
+import { parseDuration } from "@bft/observe";
 import { expect } from "chai";
 import { fitLine, lineText, painter, span, wantsColour } from "../../src/terminal/line.js";
 import { columnsThatFit } from "../../src/terminal/table.js";

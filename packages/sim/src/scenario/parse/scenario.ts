@@ -13,9 +13,9 @@ import {
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
-import { accept, type Parsed, refuse } from "@bft/observe";
+import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { FAULT_WORDS, parseDuration, parseFaultWith } from "../../base/faults.js";
+import { FAULT_WORDS, parseFaultWith } from "../../base/faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import type { Action, Step, Submission } from "../scenario.js";
 import { selectorsFor } from "../selector.js";
