@@ -1,5 +1,5 @@
 import { range, type TraceEvent } from "@bft/core";
-import { type Account, batchName, Ledger, rulesOf, type Step, stepsOf, subjectName } from "@bft/observe/account";
+import { type Account, type AccountStep, batchName, Ledger, rulesOf, stepsOf, subjectName } from "@bft/observe/account";
 import type { Chart, ChartMessage } from "@bft/observe/chart";
 import { expect } from "chai";
 import { drawChart } from "../../src/chart/draw.js";
@@ -16,7 +16,7 @@ const TIMES = Number(process.env["ACCOUNT_RUNS"] ?? 1);
 const RUNS = { pbft: 130, raft: 40, multipaxos: 30, hotstuff: 25, tendermint: 25 };
 
 /** The figure as a reader sees it: the text of each cell by column and row, and the batch behind each letter. */
-function readFigure(account: Account, step: Step) {
+function readFigure(account: Account, step: AccountStep) {
   const [head = "", , ...rows] = gridLines(account, step, { columns: 300, rows: 40, data: null }).map(lineText);
   const starts = [0, ...[...head.matchAll(/\S+( \S+)*/g)].map(({ index }) => index)];
   const cells = starts.map((from, column) => rows.map((row) => row.slice(from, starts[column + 1]).trim()));
@@ -36,7 +36,7 @@ function isCountTrue(count: string, signs: readonly string[]): boolean {
   );
 }
 
-function falseLights(account: Account, step: Step, truth: Truth): readonly string[] {
+function falseLights(account: Account, step: AccountStep, truth: Truth): readonly string[] {
   const act = account.acts[step.act];
   if (act?.kind !== "round") return [];
   const { view, phases } = act;

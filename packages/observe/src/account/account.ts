@@ -75,7 +75,7 @@ export interface Phase {
   readonly name: string;
   /** True if a replica needs a quorum of these messages. */
   readonly isVote: boolean;
-  readonly messages: readonly Message[];
+  readonly messages: readonly Delivery[];
 }
 
 /**
@@ -85,7 +85,7 @@ export interface Phase {
 export type Fate = "sent" | "counted" | "late" | "refused" | "lost";
 
 /** A replica's own vote is a message to itself. */
-export interface Message {
+export interface Delivery {
   readonly from: number;
   readonly to: number;
   /** The digest of a batch, or null in a change. */
@@ -126,12 +126,12 @@ export interface Tally {
 /** The proposal that a replica holds in a round. A leader holds its own. */
 export function toldIn({ kind, phases: [proposal] }: Act, replica: number): string | null {
   if (kind !== "round") return null;
-  const holds = ({ from, to, fate }: Message) => from === replica || (to === replica && fate === "counted");
+  const holds = ({ from, to, fate }: Delivery) => from === replica || (to === replica && fate === "counted");
   return proposal?.messages.find(holds)?.says ?? null;
 }
 
 export function tallyOf(rules: Rules, act: Act, { messages }: Phase, replica: number): Tally {
-  const stake = (votes: readonly Message[]) => stakeIn(rules, votes, ({ from }) => from);
+  const stake = (votes: readonly Delivery[]) => stakeIn(rules, votes, ({ from }) => from);
   const counted = messages.filter(({ to, fate }) => to === replica && fate === "counted");
   const [most] = [...groupBy(counted, ({ says }) => says).values()].sort((a, b) => stake(b) - stake(a));
   const hasQuorum = most !== undefined && stake(most) >= rules.quorum;

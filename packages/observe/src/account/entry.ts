@@ -1,5 +1,5 @@
 import { ascending, getOrCreate, stakeOf, without } from "@bft/core";
-import type { Act, Execution, Fate, Message, Phase, Reply } from "./account.js";
+import type { Act, Delivery, Execution, Fate, Phase, Reply } from "./account.js";
 import type { Rules } from "./rules.js";
 
 /** A liar can invent any number of views and digests. */
@@ -15,7 +15,7 @@ export class Exchange {
   readonly isVote: boolean;
   readonly #rules: Rules;
   /** By receiver. */
-  readonly #messages = new Map<number, Writable<Message>[]>();
+  readonly #messages = new Map<number, Writable<Delivery>[]>();
 
   constructor(name: string, isVote: boolean, rules: Rules) {
     this.name = name;
@@ -30,12 +30,12 @@ export class Exchange {
       all.push({ from, to, says, fate, because: null });
   }
 
-  find(from: number, to: number, says?: string | null): Writable<Message> | undefined {
+  find(from: number, to: number, says?: string | null): Writable<Delivery> | undefined {
     return this.#messages.get(to)?.find((each) => each.from === from && (says === undefined || each.says === says));
   }
 
   /** A replica counts one message of each sender, and none once it has a quorum. */
-  arrive(message: Writable<Message>): void {
+  arrive(message: Writable<Delivery>): void {
     const counted = this.#messages.get(message.to)?.filter(({ fate }) => fate === "counted") ?? [];
     const votersFor = (says: string | null) => counted.flatMap((each) => (each.says === says ? each.from : []));
     const hasQuorum = counted.some(({ says }) => stakeOf(this.#rules, votersFor(says)) >= this.#rules.quorum);
@@ -48,7 +48,7 @@ export class Exchange {
   keep(replica: number, says: string | null): void {
     if (this.find(replica, replica) !== undefined) return;
     this.send(replica, replica, says);
-    this.arrive(this.find(replica, replica) as Message);
+    this.arrive(this.find(replica, replica) as Delivery);
   }
 
   read(): Phase {

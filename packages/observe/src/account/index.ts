@@ -4,7 +4,7 @@ export type * from "./grid.js";
 export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
 export { type Rules, rulesOf } from "./rules.js";
-export { awaitedChange, type Step, stepsOf } from "./steps.js";
+export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";
 export {
   answerText,
   batchName,

@@ -1,5 +1,5 @@
 import { LatestMap, type Protocol, type Statement, shortDigest, type TraceEvent } from "@bft/core";
-import type { Message } from "./account.js";
+import type { Delivery } from "./account.js";
 import type { Attempt, Entry, Exchange } from "./entry.js";
 import type { Rules } from "./rules.js";
 
@@ -44,7 +44,7 @@ export class Post {
   /** The replicas whose latest input is a timer. */
   readonly #timedOut = new Set<number>();
   /** For each replica: its latest input, and the messages that this has made it count. */
-  readonly #taken = new Map<number, { readonly id: string; readonly messages: readonly Message[] }>();
+  readonly #taken = new Map<number, { readonly id: string; readonly messages: readonly Delivery[] }>();
 
   constructor(rules: Rules, protocol: Protocol, entries: Entries) {
     this.#rules = rules;

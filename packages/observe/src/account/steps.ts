@@ -40,7 +40,7 @@ import {
 } from "./words.js";
 
 /** One moment in the replay of a number. */
-export interface Step {
+export interface AccountStep {
   /** The phase in the protocol's words, or `request`, `reply` or `outcome`. */
   readonly name: string;
   /** An index into the account's acts. -1 if there is none yet. */
@@ -53,7 +53,7 @@ export interface Step {
 }
 
 /** Tells a number phase by phase. If it is stuck, the last step is the phase in which it waits. */
-export function stepsOf(account: Account): readonly Step[] {
+export function stepsOf(account: Account): readonly AccountStep[] {
   const { acts } = account;
   const lies = liesIn(account);
   const isOpen = outcomeOf(account).kind === "open";
@@ -69,7 +69,7 @@ export function stepsOf(account: Account): readonly Step[] {
   const isBroken = findings.some(({ kind }) => kind === "broken");
   const falseReplies = lies.filter(({ kind }) => kind === "false-reply");
   const reply = sentences(executionText(account), ...aboutLiars(account, falseReplies), answerSentence(account));
-  return truthy<Step>([
+  return truthy<AccountStep>([
     ...steps,
     { ...end, name: "reply", text: reply, mood: falseReplies.length > 0 ? "lie" : "plain" },
     findings.length > 0 && {
@@ -83,14 +83,14 @@ export function stepsOf(account: Account): readonly Step[] {
 
 /** The view change for which an undecided sequence number waits, with the sentences that say how far it has got. */
 export function awaitedChange(account: Account): { readonly view: number; readonly text: string } | null {
-  const { act, mood, text } = stepsOf(account).at(-1) as Step;
+  const { act, mood, text } = stepsOf(account).at(-1) as AccountStep;
   const { view = null, collector = null } = account.acts[act] ?? {};
   return mood === "waits" && collector !== null && view !== null ? { view, text } : null;
 }
 
 /** An open number rests at the phase that lacks votes. A change that too few replicas ask for does not hide it. */
-function waiting(account: Account, steps: readonly Step[]): readonly Step[] {
-  const last = steps.at(-1) as Step;
+function waiting(account: Account, steps: readonly AccountStep[]): readonly AccountStep[] {
+  const last = steps.at(-1) as AccountStep;
   const stuck = steps.findLast(({ act }) => account.acts[act]?.kind === "round");
   const change = account.acts[last.act];
   const [asking] = change?.kind === "change" && change.leader === null ? change.phases : [];
@@ -104,7 +104,7 @@ function waiting(account: Account, steps: readonly Step[]): readonly Step[] {
   return [...steps, { ...stuck, mood: "waits" }];
 }
 
-type Told = Omit<Step, "act">;
+type Told = Omit<AccountStep, "act">;
 
 function sentences(...parts: readonly (string | null | false)[]): string {
   return truthy(parts).join(" ");
@@ -125,7 +125,7 @@ function downText(ids: readonly number[]): string | false {
   return ids.length > 0 && `${capital(replicasDo(ids, "are", "is"))} down.`;
 }
 
-function requestStep(account: Account): Step {
+function requestStep(account: Account): AccountStep {
   const { request, acts, down, executions } = account;
   const asks =
     request === null

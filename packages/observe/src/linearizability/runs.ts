@@ -2,7 +2,7 @@ import type { OperationResult } from "@bft/core";
 import type { Answered, HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 
-export interface Run {
+export interface RunOfMoves {
   readonly moves: readonly number[];
   readonly state: State;
 }
@@ -24,7 +24,7 @@ export function* runsTo(
   kinds: readonly PendingKind[],
   model: Model,
   budget: { left: number },
-): Generator<Run> {
+): Generator<RunOfMoves> {
   const run = (state: State, request: HistoryOperation, readOnly = false) => {
     budget.left -= request.operations.length;
     return model.run(state, request, readOnly);

@@ -3,7 +3,7 @@ import type { ServiceFacts } from "./facts.js";
 import type { Answered, History, HistoryOperation } from "./history.js";
 import type { Model, State } from "./model.js";
 import { groupsBy } from "./partition.js";
-import { type Run, runsTo } from "./runs.js";
+import { type RunOfMoves, runsTo } from "./runs.js";
 import { prunerOf, timelineOf } from "./timeline.js";
 
 /** How many operations a search can still try. The problem is NP-complete, so some searches would take forever. */
@@ -53,7 +53,7 @@ interface Step extends Position {
   moves: readonly number[];
   tried: number;
   /** Sequences of pending requests, which only a guess tries (runs.ts). */
-  runs: Iterator<Run, undefined> | null;
+  runs: Iterator<RunOfMoves, undefined> | null;
 }
 
 /**
@@ -219,7 +219,7 @@ export function search(model: Model, history: History, facts: ServiceFacts, budg
     return [...chosen, ...kinds];
   }
 
-  function* runsFrom(state: State): Generator<Run, undefined> {
+  function* runsFrom(state: State): Generator<RunOfMoves, undefined> {
     const ready = open();
     const firstAnswer = Math.min(...ready.map((request) => returned[request] as number));
     const kinds = pending.map((all, kind) => {

@@ -12,7 +12,7 @@ import { placeIn } from "./reports.js";
 import { type Topic, topicIn } from "./topic.js";
 
 /** One run of one program. `declared` is null if the program doesn't declare what it tolerates. */
-export interface Run {
+export interface JournaledRun {
   readonly plan: Plan;
   readonly declared: Declaration | null;
   readonly quorums: Protocol["quorums"];
@@ -30,7 +30,7 @@ interface Origin {
 
 /** What the grader and the liars know about the programs of one run. */
 export class Journal {
-  readonly run: Run;
+  readonly run: JournaledRun;
   readonly blocks: Blocks;
   readonly effects: LieEffects;
   /** What each message of the programs was about, in the order in which they were written. */
@@ -63,7 +63,7 @@ export class Journal {
   #unmentioned: RequestLine[] = [];
 
   /** @param blocks those of the real run, if this journal is only for a liar's second program */
-  constructor(run: Run, blocks = new Blocks(run.plan)) {
+  constructor(run: JournaledRun, blocks = new Blocks(run.plan)) {
     this.run = run;
     this.blocks = blocks;
     this.effects = new LieEffects(run.plan);

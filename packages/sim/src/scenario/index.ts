@@ -2,5 +2,5 @@ export { parseScenario, type Scenario } from "./parse/scenario.js";
 export type { Problem } from "./parse/yaml-file.js";
 export { executedText, operationsText, resultText } from "./play/words.js";
 export { type Outcome, runScenario } from "./runner.js";
-export type { Answer, Divergence, Entry, Judgement, Stage, Step } from "./scenario.js";
+export type { Answer, Divergence, Entry, Judgement, ScenarioStep, Stage } from "./scenario.js";
 export { SimStage } from "./sim-stage.js";

@@ -15,7 +15,7 @@ import {
 } from "./play/observations.js";
 import { type Request, Situation } from "./play/situation.js";
 import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.js";
-import type { Divergence, Entry, Judgement, Stage, Step } from "./scenario.js";
+import type { Divergence, Entry, Judgement, ScenarioStep, Stage } from "./scenario.js";
 
 /**
  * Calls `onEntry` after each step, and at the end with the checkers' findings. The caller must close the stage.
@@ -95,9 +95,9 @@ export interface Outcome {
 const START = { number: null, kind: "start", say: null } as const;
 const END = { ...START, kind: "end" } as const;
 
-type Report = (step: Step | typeof START | typeof END, found: Result) => void;
+type Report = (step: ScenarioStep | typeof START | typeof END, found: Result) => void;
 
-async function carryOut(steps: readonly Step[], now: Situation, report: Report): Promise<boolean> {
+async function carryOut(steps: readonly ScenarioStep[], now: Situation, report: Report): Promise<boolean> {
   for (const step of [START, ...steps]) {
     try {
       if (now.stage.now >= now.deadline)
@@ -137,7 +137,7 @@ function result(verdict: Entry["verdict"], did: string, why: string | null = nul
   return { did, verdict, why };
 }
 
-const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
+const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Result>> = {
   async start(_, now) {
     now.primaryBefore = await now.primary();
     return result("done", `${now.stage.system.replicas} replicas are up; ${now.primaryText(now.primaryBefore)}`);
@@ -277,12 +277,12 @@ const STEPS: ByKind<Step | typeof START, [now: Situation], Promise<Result>> = {
   },
 };
 
-async function resize({ kind, faults }: Extract<Step, { faults: number }>, now: Situation) {
+async function resize({ kind, faults }: Extract<ScenarioStep, { faults: number }>, now: Situation) {
   await now.change({ kind, faults });
   return result("done", `the cluster ${kind}s to ${now.stage.system.replicas} replicas (f = ${faults})`);
 }
 
-type ProcessFault = Extract<Step, { kind: "kill" | "restart" | "pause" | "resume" }>;
+type ProcessFault = Extract<ScenarioStep, { kind: "kill" | "restart" | "pause" | "resume" }>;
 
 async function changeProcesses(fault: ProcessFault, now: Situation, needsUp: boolean, wrongly: string, isDone: string) {
   const statuses = await now.stage.look();

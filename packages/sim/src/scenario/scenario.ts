@@ -5,7 +5,7 @@ import type { Change } from "../plan/plan.js";
 import type { Conditions, Expectations } from "./parse/conditions.js";
 import type { Selector } from "./selector.js";
 
-export type Step = {
+export type ScenarioStep = {
   /** The step's position in the file, counted from 1. */
   readonly number: number;
   /** The reason for this step, in a sentence for students. */
@@ -42,7 +42,7 @@ export interface Entry {
   readonly at: number;
   /** Null for the entries about the start and the end. */
   readonly step: number | null;
-  readonly kind: Step["kind"] | "start" | "end";
+  readonly kind: ScenarioStep["kind"] | "start" | "end";
   readonly say: string | null;
   /** What was done or observed, such as `replica 0 is killed`. */
   readonly did: string;

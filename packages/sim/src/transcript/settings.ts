@@ -5,7 +5,7 @@ import { clipped, readIds, readNumber, readWhole, refuse, Unreadable } from "./t
 export type Head = Plan & { readonly purpose: string };
 
 /** A `name: value` line at the top of a transcript. */
-export interface Setting {
+export interface TranscriptSetting {
   readonly name: string;
   /** The value if the line is missing, as in transcripts of earlier releases. */
   readonly usual?: string | undefined;
@@ -88,7 +88,7 @@ function liars<K extends "replica" | "client">(role: K): Format<readonly Liar<K>
 }
 
 function settingsIn<Part>(partOf: (head: Head) => Part) {
-  return <K extends keyof Part>(name: string, key: K, format: Format<Part[K]>, usual?: string): Setting => ({
+  return <K extends keyof Part>(name: string, key: K, format: Format<Part[K]>, usual?: string): TranscriptSetting => ({
     name,
     usual,
     write: (head) => format.write(partOf(head)[key]),
@@ -106,7 +106,7 @@ const ofNetwork = settingsIn((head) => head.network);
 const leaderOrders = choice({ "by head": "by-head", "by stake": undefined });
 
 /** Transcripts of release 0.6.0 lack this line. It matters only with uneven stakes. */
-const leaders: Setting = {
+const leaders: TranscriptSetting = {
   name: "replica.leaderAt",
   usual: "by head",
   write: (head) => leaderOrders.write(areUneven(head.stakes) ? head.settings.leaders : "by-head"),
@@ -116,7 +116,7 @@ const leaders: Setting = {
   },
 };
 
-export const SETTINGS: readonly Setting[] = [
+export const SETTINGS: readonly TranscriptSetting[] = [
   ofPlan("purpose", "purpose", matching(/^.+$/, "one line that says what the scenario shows")),
   ofPlan("seed", "seed", whole),
   // A protocol can be a command, such as `python3 replica.py`.

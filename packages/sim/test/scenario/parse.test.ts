@@ -1,4 +1,4 @@
-import { type Problem, parseScenario, type Scenario, type Step } from "@bft/sim/scenario";
+import { type Problem, parseScenario, type Scenario, type ScenarioStep } from "@bft/sim/scenario";
 import { expect } from "chai";
 
 const HEAD = "name: mine\nabout: What it shows.\n";
@@ -16,12 +16,12 @@ function problems(source: string): readonly Problem[] {
 }
 
 /** Returns the steps for one protocol. `lines` are the lines under `steps:` in the file. */
-function steps(lines: string, protocol = "pbft"): readonly Step[] {
+function steps(lines: string, protocol = "pbft"): readonly ScenarioStep[] {
   const play = parsed(`${HEAD}steps:\n${lines}`).plays.find((each) => each.protocol === protocol);
   return play?.steps ?? [];
 }
 
-function without({ number: _, say: __, ...action }: Step) {
+function without({ number: _, say: __, ...action }: ScenarioStep) {
   return action;
 }
 

@@ -3,11 +3,11 @@ import {
   type Account,
   type Act,
   answerOf,
+  type Delivery,
   deceivedIn,
   hasFetched,
   isSkipped,
   type Lie,
-  type Message,
   outcomeOf,
   type Phase,
   resultsAt,
@@ -105,7 +105,7 @@ export function phaseCell(scene: Scene, act: Act, phase: Phase, id: number): rea
   return message === undefined || message.fate === "sent" ? [span("–", "dim")] : [markOf(scene, message, false)];
 }
 
-function markOf({ account }: Scene, { says, fate }: Message, hasQuorum: boolean): Mark {
+function markOf({ account }: Scene, { says, fate }: Delivery, hasQuorum: boolean): Mark {
   if (fate === "counted") return span(letterOf(account, says), batchTone(account, says));
   if (fate === "lost") return mark(glyphs.cut, "bad", "lost");
   if (fate === "refused") return mark(glyphs.convicted, "bad", "refused");

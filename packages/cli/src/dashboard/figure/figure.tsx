@@ -1,5 +1,5 @@
 import { truthy, viewName } from "@bft/core";
-import { type Account, outcomeOf, type Step, stepsOf, subjectName, tookMs } from "@bft/observe/account";
+import { type Account, type AccountStep, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
 import { Box } from "ink";
 import { isDag } from "../../cluster/model/dag.js";
 import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";
@@ -10,7 +10,7 @@ import { dagLines } from "./dag.js";
 import { type DataColumn, type GridOptions, gridLines } from "./grid.js";
 import { newestIn, STEP_MS } from "./replay.js";
 
-const TONES: Readonly<Record<Step["mood"], Tone>> = { plain: "plain", waits: "warn", lie: "lying", broken: "bad" };
+const TONES: Readonly<Record<AccountStep["mood"], Tone>> = { plain: "plain", waits: "warn", lie: "lying", broken: "bad" };
 /** Besides the replicas: the heading, the names of the phases, the ruler, the client, and two rows of the legend. */
 const AROUND = 6;
 
@@ -57,10 +57,16 @@ function dagFigure(state: DashboardState, rows: number, columns: number): readon
 type Playing = Pick<DashboardState, "replay" | "accounts">;
 
 /** The figure of an account, at the replay's step. */
-export function replayLines(state: Playing, account: Account, steps: readonly Step[], { rows, columns, data }: GridOptions) {
+export function replayLines(
+  state: Playing,
+  account: Account,
+  steps: readonly AccountStep[],
+  { rows, columns, data }: GridOptions,
+) {
   const index = Math.min(state.replay.step, steps.length - 1);
-  const step = steps[index] as Step;
-  const told = ({ text }: Step, tone: Tone) => wrapped(printable(text), columns - 3).map((row): Line => [span(`  ${row}`, tone)]);
+  const step = steps[index] as AccountStep;
+  const told = ({ text }: AccountStep, tone: Tone) =>
+    wrapped(printable(text), columns - 3).map((row): Line => [span(`  ${row}`, tone)]);
   const sentence = told(step, TONES[step.mood]);
   const room = rows - 1 - Math.max(sentence.length, Math.min(sentenceRows(columns), rows - 8));
   const grid = gridLines(account, step, { columns, rows: room, data });
@@ -77,8 +83,8 @@ function rule(left: Line, right: Line, columns: number): Line {
   return fitLine([fill(2), ...shown, fill(columns - lineWidth(shown) - lineWidth(right) - 3), ...right, fill(1)], columns);
 }
 
-function heading(state: Playing, account: Account, steps: readonly Step[], index: number, columns: number): Line {
-  const step = steps[index] as Step;
+function heading(state: Playing, account: Account, steps: readonly AccountStep[], index: number, columns: number): Line {
+  const step = steps[index] as AccountStep;
   const took = tookMs(account);
   const { words } = account.rules;
   const { view = null, kind } = account.acts[step.act] ?? {};
@@ -103,7 +109,13 @@ function heading(state: Playing, account: Account, steps: readonly Step[], index
   return rule(left(), right, columns);
 }
 
-function progress({ replay, accounts }: Playing, { seq }: Account, steps: readonly Step[], index: number, columns: number) {
+function progress(
+  { replay, accounts }: Playing,
+  { seq }: Account,
+  steps: readonly AccountStep[],
+  index: number,
+  columns: number,
+) {
   const paused = (newestIn(accounts)?.seq ?? 0) > seq ? "paused; End: newest" : "paused";
   const pace = replay.isPaused ? paused : columns >= 110 && `${timeSpan(STEP_MS[replay.speed] ?? 0)} a step`;
   const what = `${replay.isSample ? "sample, " : ""}replay ${index + 1}/${steps.length}: ${steps[index]?.name}`;

@@ -1,5 +1,5 @@
 import { distinct, range, replicaList, sum, truthy } from "@bft/core";
-import { type Account, batchName, liesIn, type Step } from "@bft/observe/account";
+import { type Account, type AccountStep, batchName, liesIn } from "@bft/observe/account";
 import { fitLine, type Line, lineWidth, span } from "../../terminal/line.js";
 import { counted, glyphs, printable, shorten } from "../../terminal/text.js";
 import {
@@ -39,7 +39,7 @@ const DENSITIES: readonly Density[] = ["spaced", "tight", "counts"];
 const NAME_WIDTH = 44;
 
 /** The lecture's figure at one step: a row for each replica and the client, and a column for each phase. */
-export function gridLines(account: Account, step: Step, { columns, rows, data }: GridOptions): readonly Line[] {
+export function gridLines(account: Account, step: AccountStep, { columns, rows, data }: GridOptions): readonly Line[] {
   const lies = liesIn(account);
   const act = account.acts[step.act] ?? null;
   const scenes = DENSITIES.flatMap((density) =>
@@ -91,7 +91,7 @@ function widthOf(columns: readonly Column[], gap: number): number {
   return sum(columns, (column) => cellWidth(column) + gap) - gap;
 }
 
-function columnsOf(scene: Scene, { reached }: Step): readonly Column[] {
+function columnsOf(scene: Scene, { reached }: AccountStep): readonly Column[] {
   const { account, act, density } = scene;
   const ids = range(account.rules.replicas);
   const stateAt = (index: number) => (index + 1 === reached ? "now" : index < reached ? "past" : "future");

@@ -1,5 +1,5 @@
 import { clamp } from "@bft/core";
-import { type Account, correctExecutions, isEmpty, liesIn, type Step, sendersIn, stepsOf } from "@bft/observe/account";
+import { type Account, type AccountStep, correctExecutions, isEmpty, liesIn, sendersIn, stepsOf } from "@bft/observe/account";
 import type { AccountNews } from "../../account/live-accounts.js";
 
 /** The slow-motion replay of one number. */
@@ -112,12 +112,12 @@ function isTraffic(all: readonly Account[], shown: Account, silenceMs: number): 
 }
 
 /** How much there is to read. */
-function weightOf(step: Step | undefined): number {
+function weightOf(step: AccountStep | undefined): number {
   return step?.mood === "lie" ? 1.5 : step?.reached === 0 ? 0.5 : 1;
 }
 
 /** Views can fail faster than they are played. So after one attempt, the replay continues with the last two. */
-function nextStep({ acts }: Account, steps: readonly Step[], index: number): number {
+function nextStep({ acts }: Account, steps: readonly AccountStep[], index: number): number {
   const next = steps[index + 1];
   if (next === undefined || next.act === steps[index]?.act) return index + 1;
   return Math.max(

@@ -5,7 +5,7 @@ import type { Access } from "./registers.js";
 import { KINDS, otherModel, type Workload } from "./workload.js";
 
 /** What a call does to one register, as the file has it. */
-export interface Step {
+export interface RegisterStep {
   readonly call: Call;
   readonly kind: Access["kind"];
   readonly key: string;
@@ -19,7 +19,7 @@ export interface Step {
 const ONLY_KEY = "";
 
 /** @throws HistoryError if the call is of another model */
-export function stepsOf(call: Call, workload: Workload): readonly Step[] {
+export function stepsOf(call: Call, workload: Workload): readonly RegisterStep[] {
   const { invocation, ok } = call;
   if (workload.kind === "transactions") return transactionOf(call);
   const kind = KINDS.get(invocation.f) as Access["kind"];
@@ -40,7 +40,7 @@ export function stepsOf(call: Call, workload: Workload): readonly Step[] {
 }
 
 /** Such as `[[:read :x nil] [:write :y 1]]`. */
-function transactionOf(call: Call): readonly Step[] {
+function transactionOf(call: Call): readonly RegisterStep[] {
   const { invocation, ok } = call;
   const asked = partsOf(invocation);
   const answers = ok === null ? null : partsOf(ok);
@@ -50,7 +50,7 @@ function transactionOf(call: Call): readonly Step[] {
   return asked.map(({ kind, key, value }, index) => stepOf(call, kind, key, value, answers?.[index]?.value));
 }
 
-function partsOf(entry: Entry): readonly Pick<Step, "kind" | "key" | "value">[] {
+function partsOf(entry: Entry): readonly Pick<RegisterStep, "kind" | "key" | "value">[] {
   const parts = itemsIn(valueField(entry))?.map(itemsIn);
   if (parts === undefined || parts.some((part) => part?.length !== 3)) {
     const what = entry.fields.has("f") || entry.fields.size === 1 ? "a transaction" : "an :f, or a transaction";
@@ -64,7 +64,7 @@ function partsOf(entry: Entry): readonly Pick<Step, "kind" | "key" | "value">[] 
   });
 }
 
-function stepOf(call: Call, kind: Access["kind"], key: string, asked: Edn, answer?: Edn): Step {
+function stepOf(call: Call, kind: Access["kind"], key: string, asked: Edn, answer?: Edn): RegisterStep {
   const { invocation, ok } = call;
   if (kind === "read") {
     const isAnswer = answer !== undefined && ednText(answer) === ednText(asked) && !itemsIn(asked)?.includes(NIL);
@@ -100,7 +100,7 @@ export function comparable(value: Edn, { where }: Entry): string {
   });
 }
 
-export function accessOfStep({ call, kind, key, value }: Step): Access {
+export function accessOfStep({ call, kind, key, value }: RegisterStep): Access {
   const text = (each: Edn) => comparable(each, call.ok ?? call.invocation);
   if (kind === "read") return { kind, key };
   if (kind !== "cas") return { kind, key, value: text(value) };

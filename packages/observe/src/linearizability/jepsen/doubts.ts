@@ -1,6 +1,6 @@
 import { distinct } from "@bft/core";
 import { type Edn, ednText, isAtom, mapIn, NIL, pairIn, shown, typeOf } from "../notation/values.js";
-import type { Step } from "./accesses.js";
+import type { RegisterStep } from "./accesses.js";
 import { type Call, orderedBy, valueField } from "./calls.js";
 import type { Format } from "./entries.js";
 import { hasPair, isRead, KNOWN_MODELS, valuesOfField, type Workload } from "./workload.js";
@@ -20,7 +20,7 @@ export interface Alternative extends Reading {
  * A correct history of another model looks like a wrong one of registers.
  * Returns the first sign that a violation is only that, or null.
  */
-export function signOfOtherModel(steps: readonly Step[], format: Format, initial: string): string | null {
+export function signOfOtherModel(steps: readonly RegisterStep[], format: Format, initial: string): string | null {
   const reads = steps.filter(({ kind, call }) => kind === "read" && call.ok !== null);
   const writes = steps.filter(({ kind }) => kind !== "read");
   return (
@@ -35,16 +35,16 @@ export function signOfOtherModel(steps: readonly Step[], format: Format, initial
   );
 }
 
-function whereOf({ call }: Step): string {
+function whereOf({ call }: RegisterStep): string {
   return (call.ok ?? call.invocation).where;
 }
 
-function writtenBy({ kind, value }: Step): Edn {
+function writtenBy({ kind, value }: RegisterStep): Edn {
   return kind === "cas" ? (pairIn(value)?.[1] as Edn) : value;
 }
 
 /** Sets, lists and banks also name their calls :read and :write, but their reads return another type. */
-function readOfOtherType(reads: readonly Step[], writes: readonly Step[], initial: string): string | null {
+function readOfOtherType(reads: readonly RegisterStep[], writes: readonly RegisterStep[], initial: string): string | null {
   const written = writes.map(writtenBy).filter((value) => value !== NIL);
   const types = new Set(written.map(typeOf));
   // A register that returns "1" for 1 is still a register, and a wrong one.
@@ -58,7 +58,7 @@ function readOfOtherType(reads: readonly Step[], writes: readonly Step[], initia
 }
 
 /** In some models, a write of {:a 1} changes only a part, and a read returns the whole. */
-function readOfMergedValue(reads: readonly Step[], writes: readonly Step[], initial: string): string | null {
+function readOfMergedValue(reads: readonly RegisterStep[], writes: readonly RegisterStep[], initial: string): string | null {
   const written = new Set([initial, ...writes.map((write) => ednText(writtenBy(write)))]);
   const isCollection = (value: Edn) => ["list", "set", "map"].includes(typeOf(value));
   const odd = reads.find(({ value }) => isCollection(value) && !written.has(ednText(value)));
@@ -66,36 +66,37 @@ function readOfMergedValue(reads: readonly Step[], writes: readonly Step[], init
   return `${whereOf(odd)} reads ${shown(odd.value)}, which no call writes as a whole, so writes might be merged; ${KNOWN_MODELS}`;
 }
 
-function keyInValue(writes: readonly Step[]): string | null {
+function keyInValue(writes: readonly RegisterStep[]): string | null {
   const odd = writes.find(({ key, value }) => key === "" && [":key", '"key"'].some((name) => mapIn(value)?.fields.has(name)));
   if (odd === undefined) return null;
   return `${whereOf(odd)} has a :key inside its :value; if it names a register, put it beside the :value`;
 }
 
 /** Some clients end a cas with :ok even if it has found another value. */
-function errorInOk(writes: readonly Step[]): string | null {
+function errorInOk(writes: readonly RegisterStep[]): string | null {
   const odd = writes.find(({ kind, call }) => kind === "cas" && (call.ok?.fields.get("error") ?? NIL) !== NIL);
   return odd === undefined ? null : `${whereOf(odd)} is an :ok with an :error; if the call had no effect, make it a :fail`;
 }
 
-function readWithoutValue(reads: readonly Step[]): string | null {
+function readWithoutValue(reads: readonly RegisterStep[]): string | null {
   const odd = reads.find(({ call }) => call.ok?.fields.has("value") === false);
   return odd === undefined ? null : `${whereOf(odd)}: this read has no :value; if it has found nothing, write :value nil`;
 }
 
 /** The argument might be a key, or the time of a snapshot. */
-function readWithArgument(reads: readonly Step[]): string | null {
+function readWithArgument(reads: readonly RegisterStep[]): string | null {
   const odd = reads.find(({ asked, value }) => asked !== NIL && ednText(asked) !== ednText(value));
   if (odd === undefined) return null;
   return `${odd.call.invocation.where} has a read that asks for ${shown(odd.asked)}, but the read of a register asks for nil`;
 }
 
-function writeOfUnknownValue(writes: readonly Step[]): string | null {
+function writeOfUnknownValue(writes: readonly RegisterStep[]): string | null {
   const changed = writes.filter(isChanged);
   const composite = changed.find((write) => write.asked !== NIL && !isAtom(writtenBy(write)));
   if (composite !== undefined)
     return `${whereOf(composite)} changes a part of ${shown(composite.asked)}, as a register with versions would; ${KNOWN_MODELS}`;
-  const isChosenLater = ({ call, asked }: Step) => asked === NIL && call.info !== undefined && valueField(call.info) !== NIL;
+  const isChosenLater = ({ call, asked }: RegisterStep) =>
+    asked === NIL && call.info !== undefined && valueField(call.info) !== NIL;
   const chosen = changed[0] ?? writes.find(isChosenLater);
   const open = writes.find(({ call }) => call.ok === null && !call.hasFailed);
   if (chosen === undefined || open === undefined) return null;
@@ -104,11 +105,11 @@ function writeOfUnknownValue(writes: readonly Step[]): string | null {
 }
 
 /** Whether the :ok of a write has another value than its invocation. */
-export function isChanged({ kind, asked, value }: Step): boolean {
+export function isChanged({ kind, asked, value }: RegisterStep): boolean {
   return kind !== "read" && ednText(asked) !== ednText(value);
 }
 
-function keyNotInLog(steps: readonly Step[]): string | null {
+function keyNotInLog(steps: readonly RegisterStep[]): string | null {
   const odd = steps.find(({ call, key }) => key === "" && ["get", "put", "append"].includes(call.invocation.f));
   if (odd === undefined) return null;
   return `${odd.call.invocation.where} has a :${odd.call.invocation.f}, and a log leaves out its :key; check history.edn instead`;

@@ -4,7 +4,7 @@ import { checkAgainst, type LinearizabilityVerdict, listText, type Words } from 
 import { TEXT_LENGTH_MAX } from "../file.js";
 import { answered, clipped, type History, type HistoryOperation } from "../history.js";
 import { HistoryError, itemsIn, NIL, nameIn } from "../notation/values.js";
-import { accessOfStep, accessText, comparable, type Step, stepsOf } from "./accesses.js";
+import { accessOfStep, accessText, comparable, type RegisterStep, stepsOf } from "./accesses.js";
 import { type Call, callsOf, valueField } from "./calls.js";
 import { isChanged, otherKeys, otherOrders, type Reading, signOfOtherModel } from "./doubts.js";
 import { entriesIn, type Format } from "./entries.js";
@@ -29,7 +29,7 @@ export interface JepsenVerdict {
 /** A reading in the terms of the search. Each `id` in `history` is an index in `calls`. */
 interface Registers {
   readonly calls: readonly Call[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly RegisterStep[];
   readonly history: History;
   readonly accessOf: AccessOf;
 }
@@ -131,7 +131,7 @@ function valuesSeenIn(history: History, accessOf: AccessOf): ReadonlySet<string>
 
 const FORMAT_NAMES: Readonly<Record<Format, string>> = { edn: "Jepsen's EDN", json: "Jepsen's JSON", log: "Jepsen's log" };
 
-function readingText(format: Format, { workload }: Reading, steps: readonly Step[], initial: string): string {
+function readingText(format: Format, { workload }: Reading, steps: readonly RegisterStep[], initial: string): string {
   const changed = steps.find(isChanged)?.call.ok?.where;
   const values = changed === undefined ? "" : `; writes as in their :ok (${changed})`;
   return `${FORMAT_NAMES[format]}: ${workloadText(workload)}, first value ${clipped(initial, 40)}${values}`;

@@ -17,7 +17,7 @@ import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
 import * as v from "valibot";
 import { FAULT_WORDS, parseFaultWith } from "../../base/faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
-import type { Action, Step, Submission } from "../scenario.js";
+import type { Action, ScenarioStep, Submission } from "../scenario.js";
 import { selectorsFor } from "../selector.js";
 import { conditionSchemas } from "./conditions.js";
 import { expected, notOneOf, quoted } from "./mistakes.js";
@@ -32,7 +32,7 @@ export interface Scenario extends Staked {
   readonly faults: number;
   readonly service: string;
   /** Each protocol has its own steps. */
-  readonly plays: readonly { readonly protocol: ProtocolName; readonly steps: readonly Step[] }[];
+  readonly plays: readonly { readonly protocol: ProtocolName; readonly steps: readonly ScenarioStep[] }[];
 }
 
 type ParsedScenario =
@@ -77,7 +77,7 @@ export function parseScenario(source: string, guest: ProtocolName | null = null)
     if (refusal) file.report(["stakes"], refusal);
     const like = !protocols.includes(protocol) && protocolNamed(protocol).toleratesLies ? DEFAULT_PROTOCOL : protocol;
     const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, faults, stakes);
-    return { protocol, steps: truthy<Step>(range(steps).map(readStep)) };
+    return { protocol, steps: truthy<ScenarioStep>(range(steps).map(readStep)) };
   });
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
   return { ok: true, scenario: { name, about, question, faults, ...stakesField({ stakes }), service, plays } };
@@ -196,7 +196,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     });
 
   /** Returns null if the step is invalid, or if it is only for other protocols. */
-  return (index: number): Step | null => {
+  return (index: number): ScenarioStep | null => {
     const path = ["steps", index];
     const only = file.read([...path, "only"], v.optional(listOf(PROTOCOL, "protocols", 8)));
     if (only === null || (only !== undefined && !only.includes(protocol) && !only.includes(like))) return null;
@@ -212,7 +212,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
       schema: v.GenericSchema<unknown, T>,
       make: (value: T, options: OptionsOf<E>) => Action,
       options: E = {} as E,
-    ): Step | null => {
+    ): ScenarioStep | null => {
       const entries = { [verb]: schema, ...options, say: v.optional(text("a sentence")), only: v.optional(v.unknown()) };
       const found = file.read(path, fields(`a ${verb} step`, `a part of a ${verb} step`, entries), step);
       if (found === null) return null;
