@@ -86,7 +86,7 @@ async function grade(text: string, habit?: Habit): Promise<Omit<Result, "name">>
 async function firstLoss(variant: Runner): Promise<Omit<Result, "name">> {
   const { start } = variant;
   try {
-    const unusable = whyUnusable(start());
+    const unusable = whyUnusable(start())?.message ?? null;
     if (unusable !== null) return { caught: NO_PROGRAM, because: unusable };
   } catch (error) {
     return { caught: NO_PROGRAM, because: String(error) };

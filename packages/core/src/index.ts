@@ -10,7 +10,7 @@ export * from "./base/stake-lists.js";
 export * from "./base/stakes.js";
 export * from "./base/wire/cbor.js";
 export * from "./base/wire/link-limits.js";
-export { isWireText, jsonIn, listed, quoted, replicaList, utf8Length } from "./base/wire/text.js";
+export { capital, idRanges, isWireText, jsonIn, listed, quoted, replicaList, replicasDo, utf8Length } from "./base/wire/text.js";
 export * from "./runtime/machine.js";
 export type { Link } from "./runtime/one-file/declared.js";
 export { adviceAbout, unknownFields, warningAbout } from "./runtime/one-file/fields.js";

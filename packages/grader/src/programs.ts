@@ -18,14 +18,15 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { jsonIn } from "@bft/core";
-import { AT_LIMIT } from "@bft/observe";
 import { ignoring, orNull } from "@bft/replica";
 import {
   FIRST_LINE,
   HangError,
+  LimitError,
   LOG_ELSEWHERE,
   type Program,
   ProgramError,
+  SlowStartError,
   shown,
   UnrunnableError,
   whyUnusable,
@@ -36,7 +37,7 @@ import { lastNotesIn, notesReader, obstacleIn } from "./notes.js";
 /** Copies that start in advance. A world needs at least four, and starting them takes most of its time. */
 const SPARE = 5;
 
-const STARTS_TOO_SLOWLY = `${AT_LIMIT} did not answer its first line within ${LIMITS.startMs / 1000} s`;
+const STARTS_TOO_SLOWLY = `did not answer its first line within ${LIMITS.startMs / 1000} s`;
 
 /**
  * When its input closes, this script kills all programs and deletes the folder. The input closes even if bft is killed.
@@ -101,8 +102,8 @@ export class Programs {
   whyUnusable(command: string): string | null {
     // No budget is needed here, because `LIMITS.startMs` limits the first answer.
     this.isTimeUp = () => false;
-    const why = whyUnusable(this.start(command));
-    return why?.startsWith(STARTS_TOO_SLOWLY) === true ? (whySilent(command) ?? why) : why;
+    const error = whyUnusable(this.start(command));
+    return (error instanceof SlowStartError ? whySilent(command) : null) ?? error?.message ?? null;
   }
 
   #launch(command: string): Program {
@@ -142,7 +143,7 @@ function whySilent(command: string): string | null {
 }
 
 const NOT_UTF8 = 'printed text that is not UTF-8, but perhaps Latin-1; in Python: sys.stdout.reconfigure(encoding="utf-8")';
-const TOO_LONG = `${AT_LIMIT} printed more than ${LIMITS.answerBytes >> 20} MB in one line`;
+const TOO_LONG = `printed more than ${LIMITS.answerBytes >> 20} MB in one line`;
 const BYTE_ORDER_MARK = "\uFEFF";
 
 const buffer = Buffer.alloc(1 << 16);
@@ -152,6 +153,8 @@ const NEWLINE = 10;
 const ANSWER = /^\s*(\[\s*($|[\]{["])|null\s*$)|"do"\s*:/;
 /** To look for an extra line takes as long as to ask one. An engine's extra line stays until the next look. */
 const LINES_PER_LOOK = 16;
+
+type ErrorKind = new (why: string) => ProgramError;
 
 function running(programs: Programs, pid: number, pipe: Pipe, folder: string, places: BigInt64Array): Program {
   const files = filesOf(folder, pid);
@@ -203,13 +206,13 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
   function readAnswer(): string {
     do {
       while (!unread.includes(NEWLINE)) {
-        if (unread.length > LIMITS.answerBytes) fail(TOO_LONG);
+        if (unread.length > LIMITS.answerBytes) fail(TOO_LONG, LimitError);
         if (!keep(readSync(pipe.read, buffer, 0, buffer.length, null))) fail();
       }
     } while (skipLog() && !unread.includes(NEWLINE));
     const bytes = unread.subarray(0, unread.indexOf(NEWLINE));
     unread = unread.subarray(bytes.length + 1);
-    if (bytes.length >= LIMITS.answerBytes) fail(TOO_LONG);
+    if (bytes.length >= LIMITS.answerBytes) fail(TOO_LONG, LimitError);
     if (!isUtf8(bytes)) fail(NOT_UTF8);
     const answer = bytes.toString();
     if (answer.startsWith(BYTE_ORDER_MARK)) fail("printed a byte-order mark before its answer; print UTF-8 without one");
@@ -249,32 +252,33 @@ function running(programs: Programs, pid: number, pipe: Pipe, folder: string, pl
       fail(`printed a line that nobody asked for: ${shown(unread.toString())}; ${LOG_ELSEWHERE}`);
   }
 
-  function fail(why?: string): never {
-    const error = why === undefined ? errorForSilence() : withLastNotes(why);
+  function fail(why?: string, Kind: ErrorKind = ProgramError): never {
+    const error = why === undefined ? errorForSilence() : withLastNotes(Kind, why);
     programs.hasHung ||= performance.now() - askedAt >= LIMITS.answerMs;
     passOnNotes();
     end();
     throw error;
   }
 
-  function withLastNotes(why: string): ProgramError {
+  function withLastNotes(Kind: ErrorKind, why: string): ProgramError {
     const last = lastNotesIn(files);
-    return new ProgramError(last === "" ? why : `${why}\n${last}`);
+    return new Kind(last === "" ? why : `${why}\n${last}`);
   }
 
   function errorForSilence(): ProgramError {
     const reason = orNull(() => readFileSync(files.reason, "utf8") as Reason);
     const obstacle = programs.hearsObstacles ? obstacleIn(files, reason === "time") : null;
-    if (obstacle === null) return withLastNotes(whyEnded(reason));
+    if (obstacle === null) return errorForEnd(reason);
     if (obstacle.isLimit) return new UnrunnableError(`has reached a limit of bft: ${obstacle.text}`);
     const causes = "either the engine hangs, or it has reached a limit of bft";
-    return new HangError(`${AT_LIMIT} did not answer ${shown(asked)}; ${causes}: ${obstacle.text}`);
+    return new HangError(`did not answer ${shown(asked)}; ${causes}: ${obstacle.text}`);
   }
 
-  function whyEnded(reason: Reason | null): string {
-    if (reason === null) return "ended instead of answering";
-    if (reason === "memory") return `${AT_LIMIT} needed more than ${LIMITS.memoryBytes >> 20} MB of memory`;
-    return hasAnswered ? `${AT_LIMIT} did not answer ${shown(asked)} within ${LIMITS.answerMs / 1000} s` : STARTS_TOO_SLOWLY;
+  function errorForEnd(reason: Reason | null): ProgramError {
+    if (reason === null) return withLastNotes(ProgramError, "ended instead of answering");
+    if (reason === "memory") return withLastNotes(LimitError, `needed more than ${LIMITS.memoryBytes >> 20} MB of memory`);
+    if (!hasAnswered) return withLastNotes(SlowStartError, STARTS_TOO_SLOWLY);
+    return withLastNotes(LimitError, `did not answer ${shown(asked)} within ${LIMITS.answerMs / 1000} s`);
   }
 
   function end(): void {

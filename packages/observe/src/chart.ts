@@ -59,6 +59,8 @@ export interface ChartMessage {
   /** Indexes of lanes. If a message was relayed, `from` isn't the process that signed it. */
   readonly from: number;
   readonly to: number;
+  /** Only if the sender passes the message on: the name of the process that signed it. */
+  readonly relayedFor?: string;
   /** The kind of message, in the protocol's own words. */
   readonly label: string;
   /** Extra information, such as an operation, a result or the beginning of a digest. */
@@ -106,6 +108,10 @@ export interface Mark {
   readonly lane: number | null;
   readonly kind: MarkKind;
   readonly text: string;
+  /** The main thing in `text`: the answer of `answered`, the view of `entered-view`, the batch of `executed`. */
+  readonly subject?: string;
+  /** Only for `evidence`: the replica that has lied. */
+  readonly accused?: number;
 }
 
 /** Rows `from` to `to` (inclusive) show one phase of a slot, or of a view change if `seq` is null. */

@@ -1,7 +1,6 @@
 export { parseDuration } from "./base/duration.js";
 export { accept, type Parsed, refuse } from "./base/parsed.js";
 export {
-  AT_LIMIT,
   type Checker,
   type ClusterFacts,
   checkerOf,

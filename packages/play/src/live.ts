@@ -27,6 +27,8 @@ export class Live extends PageState {
   readonly #token = new URLSearchParams(location.search).get("token") ?? "";
   draft = "set x 1";
   override notice = "Connecting …";
+  /** True while the notice only says that there is no connection. */
+  #isOffline = true;
 
   get lies(): readonly BehaviourInfo[] {
     return this.state?.lies ?? [];
@@ -49,7 +51,7 @@ export class Live extends PageState {
     const text = order.kind === "submit" ? `submit ${order.operations.join("; ")}` : orderText(order);
     this.set({ chosen: null, isCutting: false, notice: "" });
     const answer = await this.#ask("orders", text);
-    if (answer !== null) this.set({ notice: answer });
+    if (answer !== null) this.#notify(answer);
   }
 
   async #ask(path: string, body: string | null): Promise<string | null> {
@@ -58,9 +60,9 @@ export class Live extends PageState {
       const response = await fetch(path, body === null ? { headers } : { method: "POST", headers, body });
       const text = await response.text();
       if (response.ok) return text;
-      this.set({ notice: text });
+      this.#notify(text);
     } catch {
-      this.set({ notice: "The cluster cannot be reached. Is bft play --live still running?" });
+      this.#notify("The cluster cannot be reached. Is bft play --live still running?", true);
     }
     return null;
   }
@@ -84,6 +86,11 @@ export class Live extends PageState {
     playback.t = first === undefined ? playback.end : first.sent;
     playback.speed = earlier?.speed ?? 1;
     this.playback = playback;
-    this.set({ notice: /^(Connecting|The cluster cannot)/.test(this.notice) ? "" : this.notice });
+    this.#notify(this.#isOffline ? "" : this.notice);
+  }
+
+  #notify(notice: string, isOffline = false): void {
+    this.#isOffline = isOffline;
+    this.set({ notice });
   }
 }

@@ -1,3 +1,4 @@
+import { capital } from "@bft/core";
 import type { Story } from "@bft/sim";
 import { render } from "preact";
 import { Lab } from "./lab.js";
@@ -5,7 +6,6 @@ import { Live } from "./live.js";
 import { Playback } from "./playback.js";
 import { type Recording, runOf, type Times, timesOf } from "./run/recording.js";
 import { show } from "./screen.js";
-import { capital } from "./text/names.js";
 import { LabPage } from "./view/LabPage.js";
 import { Page } from "./view/Page.js";
 import { StoryPage } from "./view/StoryPage.js";

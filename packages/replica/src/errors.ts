@@ -97,7 +97,7 @@ export function refusalOf(error: unknown): string | null {
   // People know a file by its final name, and not by that of `unfinishedFor`.
   const name = path.replace(/\.new-[0-9a-f]{16}\b.*/, "");
   if (folder === resolve(tmpdir()) && /\/bft-[^/]*$/.test(path)) return `${folder}: ${what}; set TMPDIR to another folder`;
-  if (what === "permission denied" && isMissing(path))
+  if (["EACCES", "EPERM"].includes(systemCode(error) ?? "") && isMissing(path))
     return `${name}: ${what}; use another folder, or change the permissions of ${folder}`;
   return `${name}: ${what}; ${remedy}`;
 }

@@ -42,8 +42,8 @@ export function markLies(messages: readonly Transmission[], lanes: readonly Lane
     if (account === undefined) continue;
     const lies = liesIn(account);
     for (const message of about) {
-      const { digest, phase, label, view, from, detail } = message;
-      if (digest === null || phase === "reply" || phase === "new-view" || detail?.startsWith("relayed for ")) continue;
+      const { digest, phase, label, view, from, relayedFor } = message;
+      if (digest === null || phase === "reply" || phase === "new-view" || relayedFor !== undefined) continue;
       message.lying = lies.some(
         (lie) =>
           lie.kind !== "false-reply" && lie.replica === lanes[from]?.id && lie.act.view === view && lie.phase.name === label,

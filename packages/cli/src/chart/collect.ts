@@ -1,4 +1,4 @@
-import { ascending, type BatchName, batchNameOf, groupBy, range, type TraceEvent } from "@bft/core";
+import { ascending, type BatchName, batchNameOf, groupBy, range, replicaIn, type TraceEvent } from "@bft/core";
 import type { ReplicaState } from "@bft/observe/chart";
 import { isOfView } from "./chart.js";
 import { isNew, RepeatFilter } from "./repeats.js";
@@ -115,7 +115,7 @@ export function collect({ requests, seqs, view }: Scope, replicas: number, repla
     if (event.kind === "relayed") return chartedIds.has(event.id) || (view === null && isOfView(event.message) && "between");
     if (event.kind === "dropped" || event.kind === "lost") return event.id !== null && chartedIds.has(event.id);
     // Only clients need `delivered` events, because an arrival at a replica also has a `took` event.
-    if (event.kind === "delivered") return event.to.startsWith("client ") && chartedIds.has(event.id);
+    if (event.kind === "delivered") return replicaIn(event.to) === null && chartedIds.has(event.id);
     if (event.kind === "executed" && view !== null && events.length === 0) forget(event.seq);
     if (event.kind === "executed" || event.kind === "checkpoint-stable") return seqs.has(event.seq);
     if (event.kind === "view-change-started" || event.kind === "view-entered")

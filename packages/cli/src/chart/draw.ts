@@ -15,7 +15,7 @@ import {
 import { wordsOf } from "@bft/core/protocols";
 import { SOUND_LINK } from "@bft/net";
 import { batchName, resultsText } from "@bft/observe/account";
-import type { Chart, ChartMessage, Lane, MarkKind } from "@bft/observe/chart";
+import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/observe/chart";
 import { faultWords } from "../cluster/model/links.js";
 import { counted, plural } from "../terminal/text.js";
 import { type Accounts, accountsOf, findingsIn, ledgerFor, markLies, markOtherLies } from "./accounts.js";
@@ -71,8 +71,8 @@ export function chartOfRows(facts: ChartFacts, title: string, arranged: Arranged
       const isElsewhere = event.kind === "sent" && "seq" in event.statement && !seqs.has(event.statement.seq);
       const mark = isElsewhere ? null : markOf(event, table, wordsOf(protocol));
       if (mark === null) return [];
-      const [kind, text] = mark;
-      return { row, lane: laneIndexes.get(processOf(event)) ?? null, kind, text };
+      const [kind, text, fields] = mark;
+      return { row, lane: laneIndexes.get(processOf(event)) ?? null, kind, text, ...fields };
     }),
     bands,
     executions: placed.flatMap(({ event, row }) => {
@@ -125,7 +125,7 @@ function explainLoss(message: Transmission, lanes: readonly Lane[], snapshots: r
   else if (fault !== undefined) message.because = `its link has faults (${fault})`;
 }
 
-type Description = readonly [kind: MarkKind, text: string];
+type Description = readonly [kind: MarkKind, text: string, fields?: Pick<Mark, "subject" | "accused">];
 type Describe<Event> = (event: Event, words: ProtocolWords) => Description | null;
 
 type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> };
@@ -135,18 +135,18 @@ function executionMark(accounts: Accounts): Describe<EventOf<"executed">> {
   return ({ seq, digest, requests: [first, ...others] }, { noOp }) => {
     const account = accounts.get(seq);
     const name = account === undefined ? noOp : batchName(account, digest);
-    if (first === undefined)
-      return ["executed", `executes ${seq}: ${digest === EMPTY_DIGEST ? noOp : `${name}, which changes nothing`}`];
+    const mark = (subject: string, rest = ""): Description => ["executed", `executes ${seq}: ${subject}${rest}`, { subject }];
+    if (first === undefined) return mark(digest === EMPTY_DIGEST ? noOp : `${name}, which changes nothing`);
     const results = resultsText(first.results);
-    if ((account?.batches.length ?? 0) > 1) return ["executed", `executes ${seq}: ${name} → ${results}`];
+    if ((account?.batches.length ?? 0) > 1) return mark(name, ` → ${results}`);
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
-    return ["executed", `executes ${seq}: ${operationsText(first.operations)} → ${results}${more}`];
+    return mark(operationsText(first.operations), ` → ${results}${more}`);
   };
 }
 
 const MARKS: Marks = {
   sent: ({ statement }) => (statement.kind === "commit" ? ["prepared", `has prepared ${statement.seq}`] : null),
-  answered: ({ results }) => ["answered", `receives its answer: ${resultsText(results)}`],
+  answered: ({ results }) => ["answered", `receives its answer: ${resultsText(results)}`, { subject: resultsText(results) }],
   "fell-back": "note",
   "checkpoint-stable": ({ seq }, words) => ["checkpoint", `${words.checkpoint} ${seq} ${words.checkpointDone}`],
   "state-installed": ({ seq }) => ["checkpoint", `installs the state at ${seq}`],
@@ -155,7 +155,10 @@ const MARKS: Marks = {
     "wants-view",
     `wants ${words.view} ${viewName(view)}: ${withoutIds(because)}`,
   ],
-  "view-entered": ({ view }, words) => ["entered-view", `enters ${words.view} ${viewName(view)}`],
+  "view-entered": ({ view }, words) => {
+    const subject = `${words.view} ${viewName(view)}`;
+    return ["entered-view", `enters ${subject}`, { subject }];
+  },
   started: ({ lastExecuted }) => ["started", `starts at ${lastExecuted}`],
   crashed: () => ["crashed", "stops"],
   broke: "crashed",
@@ -166,14 +169,14 @@ const MARKS: Marks = {
   behaves: (event) => [event.behaviour === null ? "honest" : "lies", untimedEventText(event)],
   "client-restarted": "note",
   "client-behaves": "lies",
-  evidence: ({ accused }) => ["evidence", `has evidence against replica ${accused}`],
-  "link-fault": (event) => ["link", untimedEventText({ ...event, fault: event.fault && inWords(event.fault) })],
+  evidence: ({ accused }) => ["evidence", `has evidence against replica ${accused}`, { accused }],
+  "link-fault": (event) => ["link", untimedEventText({ ...event, fault: event.fault && storedFaultInWords(event.fault) })],
   fault: "note",
   healed: () => ["note", "the network heals"],
 };
 
 /** A trace says `delayMs 50, drop 0.1`. A chart says `50 ms late, 10% dropped`. */
-function inWords(fault: string): string {
+function storedFaultInWords(fault: string): string {
   const fields = [...fault.matchAll(/(\w+) (\d[^,]*)/g)].map(([, name, value]) => [name, Number(value)]);
   return fields.length === 0 ? fault : faultWords({ ...SOUND_LINK, ...Object.fromEntries(fields) });
 }

@@ -9,7 +9,9 @@ import { type EventOf, requestIn, requestKey, type Topic, topicOf } from "./sele
 /** A message whose fate can still change. `request` names the request that it submits or answers. */
 export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessage[Field] } & { readonly request?: string };
 
-type About = Pick<Transmission, "id" | "phase" | "view" | "seq" | "detail" | "digest" | "request"> & { readonly label?: string };
+type About = Pick<Transmission, "id" | "phase" | "view" | "seq" | "detail" | "digest" | "request" | "relayedFor"> & {
+  readonly label?: string;
+};
 
 /** Finds out when each message arrived, and what happened to it. */
 export function pairMessages(
@@ -46,7 +48,8 @@ export function pairMessages(
       const phase = message === "request" ? message : phaseOf(message);
       if (phase === null) return;
       const { view = null, digest = null, seqs = [] } = topics.get(id) ?? {};
-      send(replica, "replica", to, row, { id, phase, view, seq: seqs[0] ?? null, detail: `relayed for ${signer}`, digest });
+      const detail = `relayed for ${signer}`;
+      send(replica, "replica", to, row, { id, phase, view, seq: seqs[0] ?? null, detail, digest, relayedFor: signer });
     },
 
     replied(event, row) {

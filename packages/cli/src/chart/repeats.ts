@@ -1,4 +1,4 @@
-import type { TraceEvent } from "@bft/core";
+import { replicaIn, type TraceEvent } from "@bft/core";
 import { NOT_NEEDED } from "./chart.js";
 import type { EventOf } from "./selection.js";
 
@@ -47,7 +47,7 @@ export class RepeatFilter {
   #isNewArrival({ id, at, replica, via }: EventOf<"took">): boolean {
     const isShown = isNew(this.#seen, `took ${id} ${replica} ${via}`);
     this.#taken.set(replica, { id, at, isShown });
-    if (isShown && via.startsWith("replica ")) this.#arrives(`${id} ${replica}`);
+    if (isShown && replicaIn(via) !== null) this.#arrives(`${id} ${replica}`);
     this.#seen.add(`arrived ${id} ${replica}`);
     return isShown;
   }

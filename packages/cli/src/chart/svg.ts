@@ -138,12 +138,8 @@ function markPart(chart: Chart, { row, lane, kind, text, ...at }: Mark & Point, 
 }
 
 /** Only a few marks get a label, because more labels would overlap. */
-function markLabel({ row, kind, text, lane, x, y }: Mark & Point): readonly Label[] {
-  const words = {
-    crashed: "crashes",
-    answered: text.replace(/^receives its answer: /, ""),
-    "entered-view": text.replace(/^enters /, ""),
-  }[kind as string];
+function markLabel({ row, kind, subject, lane, x, y }: Mark & Point): readonly Label[] {
+  const words = { crashed: "crashes", answered: subject, "entered-view": subject }[kind as string];
   if (words === undefined || lane === null) return [];
   const half = (words.length * SMALL_LETTER) / 2 + 9;
   const aside = [half, -half].flatMap((dx) => [-10, 10].map((dy) => ({ x: x + dx, y: y + dy })));

@@ -143,10 +143,10 @@ function toneOf({ lying }: ChartMessage): Tone {
   return lying ? "lying" : "plain";
 }
 
-function markNote({ kind, text }: Mark, room: number): Span {
+function markNote({ kind, text, subject = "" }: Mark, room: number): Span {
   const whole = printable(text);
   // What was executed matters more than its number and its result.
-  const short = kind === "executed" ? whole.replace(/^executes \d+: (.*?)( → .*)?$/s, "executes $1") : whole.replace(/: .*/s, "");
+  const short = kind === "executed" ? `executes ${printable(subject)}` : whole.replace(/: .*/s, "");
   return span(whole.length > room ? short : whole, MARK_LOOKS[kind].tone);
 }
 
@@ -260,6 +260,6 @@ function isCrowded({ replicas }: Chart): boolean {
   return replicas >= CROWDED;
 }
 
-function isRelayed({ detail }: ChartMessage): boolean {
-  return detail?.startsWith("relayed for ") === true;
+function isRelayed({ relayedFor }: ChartMessage): boolean {
+  return relayedFor !== undefined;
 }

@@ -81,7 +81,7 @@ export const BehaviourMenu = section<Height>((state, { rows }) => {
       span(`  ${entry.summary}`, "dim"),
     ],
   ]);
-  const at = list.findIndex(([mark]) => mark?.text.startsWith(glyphs.chosen));
+  const at = list.findIndex((line) => line.some(({ tone }) => tone === "chosen"));
   const first = firstShown(list.length, room, at);
   const none = [[], [span(`  no lie contains "${mode.filter}"; Backspace deletes a letter`, "warn")]];
   return (

@@ -73,7 +73,7 @@ export function adviceFor(s: Situation, kind: ExplainKind): string | null {
   if (kind === "diverged" && witness !== undefined)
     return `bft backup rescued --from ${witness.id}${at}, which saves the version of replica ${witness.id} for a new cluster`;
   const remedy = remedyFor(s, Math.max(1, quorum - heldBy(s, voters)));
-  const reason = remedy?.command.startsWith("bft backup") ? ", which saves the data, because too many disks are lost" : "";
+  const reason = remedy?.isRescue ? ", which saves the data, because too many disks are lost" : "";
   const advice = remedy === null ? null : remedy.command + reason;
   if (heldBy(s, voters) < quorum) {
     if (advice !== null) return advice;

@@ -1,4 +1,4 @@
-import { groupBy, listed, requestText, sum, truthy, viewName } from "@bft/core";
+import { groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { isDag } from "../cluster/model/dag.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
@@ -136,7 +136,7 @@ function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress):
 }
 
 function idsText(ids: readonly number[]): string {
-  return ids.length > IDS_LISTED_MAX ? replicasNamed(ids).replace(/^replicas /, "") : ids.join(" ");
+  return ids.length > IDS_LISTED_MAX ? idRanges(ids) : ids.join(" ");
 }
 
 function refusalTexts(refusals: readonly Refusal[]) {

@@ -1,4 +1,4 @@
-import { groupBy, type MachineStatus, requestText, viewName } from "@bft/core";
+import { groupBy, idRanges, type MachineStatus, requestText, viewName } from "@bft/core";
 import { leaderOf, protocolNamed } from "@bft/core/protocols";
 import type { ClusterModel, Reporter } from "../cluster/model/model.js";
 import { idsOf, prefixed, replicasNamed, timeSpan } from "../terminal/text.js";
@@ -16,8 +16,8 @@ type Awaited = Readonly<{ executed: number | null; lacksMessages: boolean }>;
 
 type Explanations = Situation["protocol"]["explanations"];
 
-/** Says what a timer makes some replicas do. `names` is text such as `replicas 1 and 2`. */
-type Describe = (names: string, many: boolean) => string;
+/** Says what a timer makes some replicas do. `names` is text such as `replicas 1 and 2`, and `ids` is `1 and 2`. */
+type Describe = (names: string, many: boolean, ids: string) => string;
 
 export function upcoming(s: Situation, kind: ExplainKind): readonly Upcoming[] {
   const lacksMessages = kind.startsWith("waits-for-") && blockerOf(s) === null;
@@ -29,13 +29,13 @@ export function upcoming(s: Situation, kind: ExplainKind): readonly Upcoming[] {
     }),
   );
   timers.sort((a, b) => a.dueInMs - b.dueInMs);
-  const timed = [...groupBy(timers, ({ describe }) => describe("", true)).values()].map((group): Upcoming => {
+  const timed = [...groupBy(timers, ({ describe }) => describe("", true, "")).values()].map((group): Upcoming => {
     const [{ dueInMs: inMs, describe, section }] = group;
     const replicas = idsOf(group);
     const last = group.at(-1)?.dueInMs ?? inMs;
     const until = last - inMs >= 100 ? ` (the last in ${timeSpan(last)})` : "";
     const names = replicasNamed(replicas) + until;
-    return { replicas, inMs, text: describe(names, group.length > 1), section };
+    return { replicas, inMs, text: describe(names, group.length > 1, idRanges(replicas) + until), section };
   });
   if (kind === "behind") return timed;
   const all = [...timed, ...afterwards(s)];
@@ -64,7 +64,7 @@ export function timerEffect(model: ClusterModel, id: number, machine: MachineSta
   const describe = timer === explanations.timers.leader && machine.isPrimary ? leading(explanations) : usual;
   if (describe === null) return null;
   const section = sectionOf(explanations, timer);
-  return describe(`replica ${id}`, false) + (section === "" ? "" : ` (${section})`);
+  return describe(`replica ${id}`, false, String(id)) + (section === "" ? "" : ` (${section})`);
 }
 
 function sectionOf({ timers, sections }: Explanations, timer: string): string {
@@ -75,8 +75,7 @@ const catchingUp: Describe = (names, many) =>
   `${names} ${many ? "report their" : "reports its"} progress, and the others send what is missing`;
 
 function leading({ slot }: Explanations): Describe {
-  return (names) =>
-    `leader ${names.replace(/^replica /, "")} tells the others what is ${slot.decided}, and resends what they are missing`;
+  return (_names, _many, ids) => `leader ${ids} tells the others what is ${slot.decided}, and resends what they are missing`;
 }
 
 /** In a protocol of one file, a view does not tell who leads it. */

@@ -20,9 +20,7 @@ const CELL_MIN = 4;
 export function gridLines({ columns, rows }: Grid, width: number): readonly (readonly Line[])[] {
   // The label of several views stands before a sentence, which can begin later.
   const indent = Math.max(0, ...rows.map(({ label, cells }) => (cells === null ? 0 : widthOf(label)))) + GAP;
-  const titles = columns.map(({ title }): readonly Words[] => [
-    { text: title, tone: title.startsWith("liar") ? "lie" : "decision" },
-  ]);
+  const titles = columns.map(({ title, lies }): readonly Words[] => [{ text: title, tone: lies ? "lie" : "decision" }]);
   const wanted = titles.map((title, i) =>
     Math.max(...[...title, ...rows.flatMap(({ cells }) => cells?.[i] ?? [])].map(({ text }) => widthOf(text))),
   );

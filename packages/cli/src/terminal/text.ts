@@ -1,4 +1,4 @@
-import { replicaList } from "@bft/core";
+import { replicaList, replicasDo } from "@bft/core";
 import stringWidth from "fast-string-width";
 import { piecesOf } from "./commands.js";
 
@@ -83,7 +83,7 @@ export function replicasNamed(replicas: Replicas): string {
 }
 
 export function replicasThat(replicas: Replicas, one: string, many: string): string {
-  return `${replicasNamed(replicas)} ${replicas.length === 1 ? one : many}`;
+  return replicasDo(idsOf(replicas), many, one);
 }
 
 export function prefixed(prefix: string, text: string | number | null): string {

@@ -34,6 +34,12 @@ export function principalName({ role, id }: Principal): string {
   return `${role} ${id}`;
 }
 
+/** Reads a `principalName`, which is how traces store senders and receivers. Null unless it is a replica. */
+export function replicaIn(name: string): number | null {
+  const [, id] = /^replica (\d+)$/.exec(name) ?? [];
+  return id === undefined ? null : Number(id);
+}
+
 /** The name of a request on the command line, such as `3:523411`. */
 export function requestText({ client, timestamp }: { readonly client: number; readonly timestamp: number }): string {
   return `${client}:${timestamp}`;

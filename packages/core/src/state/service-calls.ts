@@ -92,6 +92,11 @@ const KEYS_MAX = 10_000;
 const RESULTS_LENGTH_MAX = 4096;
 const TOO_LONG = `the results are too long to be remembered; with an idempotency key they have at most ${RESULTS_LENGTH_MAX} characters`;
 
+/** Reads a refusal. Replicas of all releases must agree on each result, so it can't get a field, or other words. */
+export function isTooLongToRemember(refusal: string): boolean {
+  return refusal === TOO_LONG;
+}
+
 export const IDEMPOTENCY_KEY = /^[!-~]{1,128}$/;
 
 /** `fingerprint` identifies the request's other operations. Replicas refuse a known key with another fingerprint. */

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation } from "@bft/core";
+import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation, isTooLongToRemember } from "@bft/core";
 import { bearerOf, reasonOf, requireUtf8, TextError, tokenCheck } from "@bft/replica";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
 import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
@@ -128,7 +128,7 @@ export function httpServer({ token, requests, timeoutMs, health, openapi }: Http
     const [first, ...others] = results;
     if (first?.ok === true) return resultsOf({ results: others, seq });
     const why = first?.value ?? "the idempotency key was refused";
-    if (why.startsWith("the results are too long")) throw new Refusal(422, "results-too-long", why);
+    if (isTooLongToRemember(why)) throw new Refusal(422, "results-too-long", why);
     throw new Refusal(409, "idempotency-key-refused", why);
   }
 

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { AT_LIMIT, harmOf } from "@bft/observe";
+import { harmOf } from "@bft/observe";
 import { type ProgramOptions, ProgramSearch } from "@bft/search";
 import { judge, type Plan, type ProgramProtocol, worldOf } from "@bft/sim/program";
 
@@ -32,7 +32,7 @@ function search(protocol: ProgramProtocol, { runs, f = 1, ...freedoms }: Freedom
     const found = adversary.next();
     if (found === null || harmOf(found.violation.checker) === null) continue;
     // Whether a program reaches a limit of time or memory can depend on the computer.
-    if (!found.violation.what.includes(AT_LIMIT)) return found.plan;
+    if (!found.violation.isAtLimit) return found.plan;
   }
   const last = adversary.latestPlan;
   return last !== null && judge(protocol, last, {}).failure === null ? last : null;

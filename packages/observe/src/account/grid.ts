@@ -4,7 +4,7 @@
  */
 export interface Grid {
   /** Replicas that act alike share a column. */
-  readonly columns: readonly Readonly<{ replicas: readonly number[]; title: string }>[];
+  readonly columns: readonly Readonly<{ replicas: readonly number[]; title: string; lies?: boolean }>[];
   readonly rows: readonly Row[];
   /** Explains the letters and words in the cells. */
   readonly legend: readonly string[];

@@ -9,7 +9,6 @@ export {
   answerText,
   batchName,
   batchText,
-  capital,
   divergenceText,
   type Finding,
   findingsOf,

@@ -1,11 +1,13 @@
 import {
   amountText,
   ascending,
+  capital,
   distinct,
   groupBy,
   moreThanFaulty,
   range,
   replicaList,
+  replicasDo,
   stakeIn,
   stakeOf,
   truthy,
@@ -26,18 +28,7 @@ import {
   versionsOf,
 } from "./account.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
-import {
-  answerText,
-  batchText,
-  capital,
-  divergenceText,
-  findingsOf,
-  lieText,
-  operationsName,
-  plural,
-  replicasDo,
-  winnersIn,
-} from "./words.js";
+import { answerText, batchText, divergenceText, findingsOf, lieText, operationsName, votesName, winnersIn } from "./words.js";
 
 /** One moment in the replay of a number. */
 export interface AccountStep {
@@ -186,14 +177,14 @@ function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): 
   const { rules } = account;
   const { quorum } = rules;
   const counters = countersIn(phase);
-  const votes = plural(phase.name);
+  const votes = votesName(phase.name);
   const winners = hasLiarsQuorum(account, act, phase)
     ? winnersIn({ ...account, liars: new Map() }, act, phase)
     : winnersIn(account, act, phase);
   const [only] = counters.length === 1 && sendersIn(phase).length > 1 ? counters : [];
   const rule =
     phase === act.phases[2]
-      ? `A replica with ${amountText(rules, quorum, `matching ${plural(act.phases[1]?.name ?? "vote")}`)} sends its ${phase.name}.`
+      ? `A replica with ${amountText(rules, quorum, `matching ${votesName(act.phases[1]?.name ?? "vote")}`)} sends its ${phase.name}.`
       : only === undefined
         ? "The replicas tell each other what they were told."
         : `The replicas send their votes only to replica ${only}.`;
@@ -227,7 +218,7 @@ function lackText(account: Account, act: Act, phase: Phase): string {
   const candidates = act.collector !== null ? [act.collector] : correct.length > 0 ? correct : counters;
   const tallies = candidates.map((id) => ({ id, ...tallyOf(rules, act, phase, id) }));
   const [best] = tallies.sort((a, b) => stakeOf(rules, b.voters) - stakeOf(rules, a.voters));
-  const needed = amountText(rules, rules.quorum, `${act.kind === "round" ? "matching " : ""}${plural(phase.name)}`);
+  const needed = amountText(rules, rules.quorum, `${act.kind === "round" ? "matching " : ""}${votesName(phase.name)}`);
   if (best === undefined) {
     const addressed = countersIn(phase);
     const why = addressed.length > 0 ? `they go to ${replicaList(addressed)}` : "no replica has sent one";

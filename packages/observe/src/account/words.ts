@@ -1,12 +1,14 @@
 import {
   amountText,
   ascending,
+  capital,
   distinct,
   groupBy,
   listed,
   type OperationResult,
   operationText,
   replicaList,
+  replicasDo,
   stakeOf,
   truthy,
   viewName,
@@ -36,15 +38,6 @@ function brief(text: string): string {
 }
 
 const inQuotes = (text: string) => `"${brief(text)}"`;
-
-export function capital(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}
-
-/** Returns text such as `replica 2 gets` or `replicas 1 and 2 get`. */
-export function replicasDo(ids: readonly number[], verb: string, one = `${verb}s`): string {
-  return `${replicaList(ids)} ${ids.length === 1 ? one : verb}`;
-}
 
 export function operationsName(operations: readonly string[], count: number, mark: (text: string) => string = inQuotes): string {
   const [first = "", second] = operations.map(operationText);
@@ -119,7 +112,7 @@ export function lieText(account: Account, lie: Lie): string {
 }
 
 /** Some protocols name their votes with a verb, which has no plural. */
-export function plural(word: string): string {
+export function votesName(word: string): string {
   return /(s|ed|^acknowledge)$/.test(word) ? "votes" : `${word}s`;
 }
 
@@ -152,6 +145,8 @@ export interface Finding {
   /** `held`, `broken` and `open` say how the lies ended. */
   readonly kind: "lied" | "deceived" | "held" | "broken" | "open" | "hint";
   readonly text: string;
+  /** Only if a lie has worked: the sentence of `text` that says why. */
+  readonly why?: string;
 }
 
 /** Says who lied, who was deceived, and why the lie failed or worked. Empty if all replicas were honest and agree. */
@@ -196,10 +191,9 @@ function endingOf(account: Account, lies: readonly Lie[]): Finding | null {
   const liars = ascending(account.liars.keys());
   if (outcome.kind === "diverged" || outcome.kind === "misled") {
     const harm = outcome.kind === "diverged" ? divergenceText(account, outcome.groups) : misledText(account);
-    return {
-      kind: "broken",
-      text: liars.length === 0 ? `${capital(harm)}.` : `The lie worked: ${harm}. ${whyItWorked(account)}`,
-    };
+    if (liars.length === 0) return { kind: "broken", text: `${capital(harm)}.` };
+    const why = whyItWorked(account);
+    return { kind: "broken", text: `The lie worked: ${harm}. ${why}`, why };
   }
   if (liars.length === 0) return null;
   if (lies.length === 0) {
@@ -241,7 +235,7 @@ function whyItFailed(account: Account, lies: readonly Lie[]): string {
   const [, votes] = act.phases;
   const winners = act.kind === "round" && votes !== undefined ? [...winnersIn(account, act, votes).keys()] : null;
   if (winners?.length === 1 && winners[0] === digest)
-    return `a batch needs ${amountText(account.rules, quorum, `matching ${plural(votes?.name ?? "vote")}`)}, and only ${executed} got them`;
+    return `a batch needs ${amountText(account.rules, quorum, `matching ${votesName(votes?.name ?? "vote")}`)}, and only ${executed} got them`;
   const isReplaced = account.acts.some((later) => later.kind === "round" && (later.view ?? 0) > (act.view ?? 0));
   if (winners?.length === 0 && isReplaced)
     return `no correct replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;

@@ -14,6 +14,8 @@ export interface Violation {
   readonly height?: number;
   /** The digests of two batches that must not both have got this far at `seq`. */
   readonly rivals?: readonly [string, string];
+  /** Set if bft has ended a user's program at a limit of time, memory or output. */
+  readonly isAtLimit?: true;
   /** The request for which a client has accepted a wrong answer. */
   readonly request?: Readonly<{ client: number; timestamp: number }>;
 }
@@ -145,6 +147,3 @@ export function list(operations: readonly string[]): string {
 export function outcomes(results: readonly OperationResult[]): string {
   return list(results.map(({ ok, value }) => `${ok ? "" : "refused: "}${value ?? "no value"}`));
 }
-
-/** Begins the message of a `ProgramError` if the program has not failed by itself, but reached a limit of bft. */
-export const AT_LIMIT = "was ended by bft, because it";

@@ -1,5 +1,5 @@
-import { distinct, FAILED, getOrCreate, type Retained } from "@bft/core";
-import { AT_LIMIT, type Checker, type ClusterFacts, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
+import { distinct, getOrCreate, isFailureOfCode, type Retained, replicaIn } from "@bft/core";
+import { type Checker, type ClusterFacts, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
 /** A replica executes each sequence number once and in order (§4.2). It can skip numbers only by installing a state. */
@@ -118,17 +118,14 @@ export function boundedMemory(knowledge: Knowledge, boundsOf: (facts: ClusterFac
 /** No replica stops because of an error. That includes liars, which run our code too. */
 export function broke(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
-    broke({ replica, error }) {
+    broke({ replica, error, program }) {
       // The simulator makes a user's program lie by giving it false inputs (lies/program/false-world.ts).
       // It may crash on those.
-      if (knowledge.lies(replica) && error.startsWith("ProgramError")) return null;
+      if (knowledge.lies(replica) && program !== undefined) return null;
       const who = knowledge.lies(replica) ? `the liar ${replica}` : `replica ${replica}`;
-      const why = error.replace(/^ProgramError: /, "");
-      return {
-        what: why.startsWith(AT_LIMIT) ? `${who} ${why}` : `${who} stopped because of a bug: ${why}`,
-        replicas: [replica],
-        seq: null,
-      };
+      const about = { replicas: [replica], seq: null };
+      if (program?.isAtLimit) return { what: `${who} ${program.did}`, ...about, isAtLimit: true };
+      return { what: `${who} stopped because of a bug: ${program?.did ?? error}`, ...about };
     },
   });
 }
@@ -137,8 +134,8 @@ export function broke(knowledge: Knowledge): Checker {
 export function failed(knowledge: Knowledge): Checker {
   return checkerOf("broke", {
     dropped({ replica, from, reason }) {
-      const [, sender] = /^replica (\d+)$/.exec(from) ?? [];
-      if (!reason.startsWith(FAILED) || sender === undefined || knowledge.lies(Number(sender))) return null;
+      const sender = isFailureOfCode(reason) ? replicaIn(from) : null;
+      if (sender === null || knowledge.lies(sender)) return null;
       const what = `replica ${replica} cannot handle a message of replica ${sender}: ${reason}`;
       return { what, replicas: [replica], seq: null };
     },
@@ -155,10 +152,12 @@ export function refusals(knowledge: Knowledge): Checker {
   return checkerOf("refusals", {
     dropped({ replica, from, message, reason }) {
       const why = knowledge.protocol.explanations.reasons[reason];
-      if (why?.kind !== "fault" || !from.startsWith("replica")) return null;
+      if (why?.kind !== "fault") return null;
+      const sender = replicaIn(from);
+      if (sender === null) return null;
       // Whatever a liar has slipped into a correct replica's certificate, the other replicas must be able to read it.
       const isUnreadable = reason === "malformed" && knowledge.protocol.usesRuntime === true && !knowledge.tooManyLiars;
-      if (knowledge.hadLiars && !(isUnreadable && !knowledge.everLied(Number(from.split(" ")[1])))) return null;
+      if (knowledge.hadLiars && !(isUnreadable && !knowledge.everLied(sender))) return null;
       // In a protocol that the runtime runs, the kind `own` stands for all of the protocol's messages, so it tells the
       // user nothing.
       const kind = message === "own" ? "" : ` (${message})`;

@@ -1,4 +1,4 @@
-import type { OperationResult, Service } from "@bft/core";
+import { capital, type OperationResult, type Service } from "@bft/core";
 import { factsOf, type ServiceFacts } from "./facts.js";
 import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 import { type Model, modelOf, type State } from "./model.js";
@@ -131,7 +131,7 @@ const OPERATIONS_SHOWN = 4;
 /** `right` is the correct answer to `stuck`, if known. */
 function describe({ ordered, stuck }: Furthest, right: readonly OperationResult[] | null, words: Words): string {
   const got = `got ${words.results(stuck.results)}${right === null ? "" : ` instead of ${words.results(right)}`}.`;
-  if (ordered.length === 0) return `${words.request(stuck).replace(/^./, (first) => first.toUpperCase())} ${got}`;
+  if (ordered.length === 0) return `${capital(words.request(stuck))} ${got}`;
   const shown = ordered.slice(-REQUESTS_SHOWN).map(words.request).join(", then ");
   const hidden = ordered.length > REQUESTS_SHOWN ? `${ordered.length - REQUESTS_SHOWN} others, then ` : "";
   return `The longest valid order is ${hidden}${shown}. Next, ${words.request(stuck)} must take effect, but it ${got}`;

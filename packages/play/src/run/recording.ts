@@ -38,9 +38,8 @@ export function runOf({ facts, chart }: Pick<Recording, "facts" | "chart">): Run
   addRequests(run, chart, timeOf);
   addStates(run, chart, timeOf);
   for (const execution of chart.executions) run.execute({ ...execution, at: timeOf(execution.row) });
-  for (const { row, lane, kind, text } of chart.marks) {
-    if (kind !== "evidence" || chart.lanes[lane ?? -1]?.behaviour !== null) continue;
-    const accused = Number(/\d+$/.exec(text)?.[0]);
+  for (const { row, lane, accused } of chart.marks) {
+    if (accused === undefined || chart.lanes[lane ?? -1]?.behaviour !== null) continue;
     if (!run.caught.has(accused)) run.caught.set(accused, timeOf(row));
   }
   return run;
@@ -49,7 +48,7 @@ export function runOf({ facts, chart }: Pick<Recording, "facts" | "chart">): Run
 function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, timeOf: Times): Message[] {
   const ends = chart.lanes.map(({ role, id }) => (role === "client" ? clientAt(id) : id));
   return chart.messages.flatMap((message): Message | readonly Message[] => {
-    const { id, from, to, label, detail, digest, view, seq, sentRow, arrivedRow, fate, lying } = message;
+    const { id, from, to, label, detail, digest, view, seq, sentRow, arrivedRow, fate, lying, relayedFor } = message;
     const phase = hasPhases || message.phase === "request" ? PHASES[message.phase] : "word";
     if (phase === undefined) return [];
     const says = phase === "word" ? `word ${label}` : keyOf(message);
@@ -58,7 +57,7 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
     return {
       from: ends[from] ?? 0,
       to: ends[to] ?? 0,
-      phase: phase === "propose" && detail?.startsWith("relayed") === true ? "proof" : phase,
+      phase: phase === "propose" && relayedFor !== undefined ? "proof" : phase,
       seq,
       says,
       value: detail,
@@ -66,7 +65,7 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
       arrives: Math.max(timeOf(arrivedRow ?? sentRow), timeOf(sentRow) + HOP_MS),
       lost: fate === "lost",
       lying,
-      signer: chart.lanes[from]?.name ?? "",
+      signer: relayedFor ?? chart.lanes[from]?.name ?? "",
       kind: label,
       fields: { view, seq, digest, about: detail, signature: `${id}…` },
     };
@@ -79,7 +78,7 @@ function addRequests(run: Run, chart: Chart, timeOf: Times): void {
     const says = `request ${id}`;
     if (phase !== "request" || client?.role !== "client" || run.requests.some((known) => known.says === says)) continue;
     const answered = chart.marks.find((mark) => mark.kind === "answered" && mark.lane === from && mark.row > sentRow);
-    const value = answered?.text.replace(/^receives its answer: /, "") ?? null;
+    const value = answered?.subject ?? null;
     const answer = answered === undefined ? null : { at: timeOf(answered.row), ok: true, value };
     run.requests.push({ client: client.id, at: timeOf(sentRow), operation: detail ?? "", says, answer });
   }

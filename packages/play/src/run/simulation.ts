@@ -323,7 +323,8 @@ export class Simulation {
     if (this.#lies.size === 0 || (event.kind !== "executed" && event.kind !== "answered")) return;
     const account = this.#ledger.accountOf(event.seq);
     const ending = account && findingsOf(account).find(({ kind }) => kind === "held" || kind === "broken");
-    this.run.endings.push({ at: event.at, seq: event.seq, text: ending?.text ?? null });
+    // If the lie has worked, the caption already says how.
+    this.run.endings.push({ at: event.at, seq: event.seq, text: ending?.why ?? ending?.text ?? null });
   }
 
   #follow(event: TraceEvent): void {

@@ -1,8 +1,8 @@
-import { distinct, groupBy, listed, runsOf } from "@bft/core";
+import { capital, distinct, groupBy, listed, replicaIn, runsOf } from "@bft/core";
 import { shortNameOf } from "../run/contents.js";
 import { type Moment, momentOf } from "../run/moment.js";
 import { type Burst, BY_IMPORTANCE, firstsBy, latest, type Message, type Phase, type Run } from "../run/run.js";
-import { capital, nameOr, passengersOf, replicas } from "./names.js";
+import { nameOr, passengersOf, replicas } from "./names.js";
 import { harmAt, outcomeAt } from "./outcome.js";
 
 interface Caption {
@@ -42,9 +42,7 @@ function whyAt({ run, t, askedAt, focus, disagreement, isSafe }: Moment): string
   if (!isSafe && disagreement === null) return null;
   const seq = disagreement?.seq ?? focus;
   const ending = run.endings.findLast((each) => each.seq === seq && askedAt <= each.at && each.at <= t);
-  // If the lie has worked, the caption already says how.
-  const text = ending?.text?.replace(/^The lie worked: .*\. (?=[A-Z])/, "");
-  return text?.replace(/"([^"]*)"/g, (_, operation: string) => `“${shortNameOf(operation)}”`) ?? null;
+  return ending?.text?.replace(/"([^"]*)"/g, (_, operation: string) => `“${shortNameOf(operation)}”`) ?? null;
 }
 
 /** The times at which the caption can change. */
@@ -122,8 +120,8 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "word":
       return wordText(burst);
     case "proof": {
-      const signer = /^replica (\d+)$/.exec(first.signer)?.[1];
-      return storiesAbout(run, burst, Number(signer)).length > 1
+      const signer = replicaIn(first.signer);
+      return signer !== null && storiesAbout(run, burst, signer).length > 1
         ? `The replicas show each other what replica ${signer} signed: two different stories.`
         : `The replicas show each other what their ${primary} signed.`;
     }

@@ -1,9 +1,5 @@
-import { ascending, listed } from "@bft/core";
+import { ascending, capital, listed } from "@bft/core";
 import type { Phase, Request, Run } from "../run/run.js";
-
-export function capital(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
-}
 
 export function replicas(ids: readonly number[]): string {
   return `replica${ids.length === 1 ? "" : "s"} ${listed(ascending(ids))}`;

@@ -1,7 +1,7 @@
-import { ascending, distinct, groupBy, listed, truthy, without } from "@bft/core";
+import { ascending, capital, distinct, groupBy, listed, truthy, without } from "@bft/core";
 import type { Moment } from "../run/moment.js";
 import { type Disagreement, latest, type Mark, type Run } from "../run/run.js";
-import { answerText, capital, nameOr, passengerOf, passengersOf, replicas } from "./names.js";
+import { answerText, nameOr, passengerOf, passengersOf, replicas } from "./names.js";
 
 type Answered = Moment["answered"];
 

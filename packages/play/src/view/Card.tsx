@@ -63,13 +63,14 @@ export function Card(props: CardProps) {
         {log.map((entry, index) => {
           const { seq, digest } = entry;
           const name = nameOr(run, digest);
+          const isEmpty = run.contents.shortNameOf(digest) === "";
           const text = isDense ? clipped(name, 6) : `${run.numberOf(seq)} ${clipped(name, 7)}`;
           return (
             <At x={index * (entryW + 4)}>
               {isBroken && disagreement.seq === seq && (
                 <rect class="rift" x="-3" y="-3" width={entryW + 6} height="27" rx="8.5" fill="none" stroke-width="3" />
               )}
-              {chipAt(0, 0, entryW, text, run.contents.colourOf(digest), !tookEffect(entry))}
+              {chipAt(0, 0, entryW, text, run.contents.colourOf(digest), !tookEffect(entry), isEmpty)}
             </At>
           );
         })}
@@ -92,9 +93,9 @@ function noteOf({ run, id, up, election, leader, lie, isCaught }: CardProps): { 
 }
 
 /** A hollow chip stands for a request that came too late to change anything. */
-function chipAt(x: number, y: number, width: number, text: string, { fill, ink }: Colour, isHollow = false) {
+function chipAt(x: number, y: number, width: number, text: string, { fill, ink }: Colour, isHollow = false, isEmpty = false) {
   const [inside, colour] = isHollow ? ["none", "var(--muted)"] : [fill, ink];
-  const decoration = isHollow && !text.endsWith("nothing") ? "line-through" : undefined;
+  const decoration = isHollow && !isEmpty ? "line-through" : undefined;
   return (
     <At x={x} y={y}>
       <rect x="0.75" y="0.75" width={width - 1.5} height="20.5" rx="5.5" fill={inside} stroke={fill} stroke-width="1.5" />

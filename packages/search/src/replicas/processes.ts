@@ -20,6 +20,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import { isFrom, simPorts } from "@bft/lies";
 import { Checks, type Violation } from "@bft/observe";
 import { factsOf, type Plan, serviceOf, settingsOf, World } from "@bft/sim";
+import { breakdownOf } from "@bft/sim/program";
 
 export type Cause = Input;
 export type Arrival = Extract<Cause, { readonly kind: "message" }>;
@@ -134,7 +135,7 @@ export function run({ machine, records, timers }: Live, cause: Cause): Effects {
     noteTimers(timers, cause, effects);
     return effects;
   } catch (error) {
-    return [{ kind: "broke", error: String(error) }];
+    return [breakdownOf(error)];
   }
 }
 

@@ -23,7 +23,17 @@ export { partsOf } from "../program/json.js";
 export { ON_CUE, TWIN } from "../program/lie-effects.js";
 export type { Line } from "../program/lines.js";
 export { idIn, type Said } from "../program/lines.js";
-export { HangError, LOG_ELSEWHERE, type Program, ProgramError, shown, UnrunnableError } from "../program/program.js";
+export {
+  breakdownOf,
+  HangError,
+  LimitError,
+  LOG_ELSEWHERE,
+  type Program,
+  ProgramError,
+  SlowStartError,
+  shown,
+  UnrunnableError,
+} from "../program/program.js";
 export type { Topic } from "../program/topic.js";
 export { UNFIT } from "../program-lies/index.js";
 export { FILIBUSTER, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";

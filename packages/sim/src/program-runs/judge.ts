@@ -57,14 +57,12 @@ export function judge(
   return { failure, wasLiedTo: protocol.journal().wasLiedTo, answered: stats.answered, all };
 }
 
-const PROGRAM_ERROR = /^ProgramError: /;
-
 /** By the name of the checker. Without an explanation, students see the checker's own text. */
 const EXPLANATIONS: Readonly<Record<string, (violation: Violation, all: EventsByKind) => string | null>> = {
   broke({ what }, all) {
-    const [{ replica, error } = { replica: 0, error: what }] = all("broke");
-    if (!PROGRAM_ERROR.test(error)) throw new InvariantError(`the simulator failed: ${error}`);
-    return `replica ${replica} ${error.replace(PROGRAM_ERROR, "")}`;
+    const [first] = all("broke");
+    if (first?.program === undefined) throw new InvariantError(`the simulator failed: ${first?.error ?? what}`);
+    return `replica ${first.replica} ${first.program.did}`;
   },
 
   agreement({ replicas: [first, second], seq }, all) {

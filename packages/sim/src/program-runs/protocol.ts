@@ -11,7 +11,7 @@ import {
   untimedEventText,
 } from "@bft/core";
 import { Random } from "@bft/lies";
-import { AT_LIMIT, FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
+import { FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";
 import type { Declaration } from "../program/declaration.js";
@@ -35,13 +35,13 @@ function firstAnswer(program: Program) {
     return { declared: actions.find((action) => action.do === "declare") ?? null, error: null };
   } catch (error) {
     if (!(error instanceof ProgramError)) throw error;
-    return { declared: null, error: error.message };
+    return { declared: null, error };
   } finally {
     program.end();
   }
 }
 
-export function whyUnusable(program: Program): string | null {
+export function whyUnusable(program: Program): ProgramError | null {
   return firstAnswer(program).error;
 }
 
@@ -239,8 +239,8 @@ function programText(event: UntimedEvent): string | null {
       return untimedEventText({ ...event, message: event.message.replace(" view 0 ", " ") });
     case "broke": {
       // The rest of the error is the program's last output, which is already in the trace.
-      const error = event.error.replace(/^ProgramError: |\n.*$/gs, "");
-      return error.startsWith(AT_LIMIT) ? error : untimedEventText({ ...event, error });
+      const [error = ""] = (event.program?.did ?? event.error).split("\n");
+      return event.program?.isAtLimit ? error : untimedEventText({ ...event, error });
     }
     default:
       return untimedEventText(event);

@@ -21,8 +21,24 @@ export class UnrunnableError extends ProgramError {
   readonly code = "limit-of-bft";
 }
 
+/** The program has not failed by itself. bft has ended it at a limit of time, memory or output. */
+export class LimitError extends ProgramError {
+  constructor(did: string) {
+    super(`was ended by bft, because it ${did}`);
+  }
+}
+
+/** The program has not answered its first line in time. */
+export class SlowStartError extends LimitError {}
+
 /** The program doesn't answer, and its adapter can't tell whether the engine or the false clock is to blame. */
-export class HangError extends ProgramError {}
+export class HangError extends LimitError {}
+
+/** The event for a replica whose machine has thrown `error`. */
+export function breakdownOf(error: unknown) {
+  const program = error instanceof ProgramError && { program: { did: error.message, isAtLimit: error instanceof LimitError } };
+  return { kind: "broke", error: String(error), ...program } as const;
+}
 
 export const LOG_ELSEWHERE = "print debug output to stderr, also that of libraries, because standard output is for answers";
 

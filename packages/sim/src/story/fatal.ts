@@ -1,5 +1,5 @@
-import { distinct, groupBy, listed, sameResults, stakeIn, stakeOf, truthy, viewInEpoch, without } from "@bft/core";
-import { answerText, capital, operationsName } from "@bft/observe/account";
+import { capital, distinct, groupBy, listed, sameResults, stakeIn, stakeOf, truthy, viewInEpoch, without } from "@bft/core";
+import { answerText, operationsName } from "@bft/observe/account";
 import { arrowsOf, type Cause, type Draft, draft, type Ending, type Question, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { ids, type Names, sendersOf, type Votes, votesWithin } from "./names.js";

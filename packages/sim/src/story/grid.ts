@@ -2,7 +2,7 @@ import { distinct, groupBy, range, runsOf, sum, truthy, viewName } from "@bft/co
 import { type Draft, type Ending, type Loop, type Mark, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { likenessText } from "./loop.js";
-import { claimSigns, idsText, isReport, VERBS } from "./marks.js";
+import { claimSigns, idsText, isReport, TERMS, VERBS } from "./marks.js";
 import type { Names } from "./names.js";
 import type { Plot } from "./plot.js";
 import type { Grid, Row, Words } from "./story.js";
@@ -150,19 +150,22 @@ function columnsOf(plot: Plot, steps: readonly Step[], { causes = [] }: Ending) 
   const titleOf = (all: readonly number[]) =>
     `${plot.lies(all[0] ?? 0) ? "liar" : "replica"}${all.length > 1 ? "s" : ""} ${idsText(all)}`;
   return {
-    columns: groups.filter((each) => kept.includes(each)).map((replicas) => ({ replicas, title: titleOf(replicas) })),
+    columns: groups
+      .filter((each) => kept.includes(each))
+      .map((replicas) => ({ replicas, title: titleOf(replicas), lies: plot.lies(replicas[0]) })),
     hidden: groups.filter((each) => !kept.includes(each)).flat(),
   };
 }
 
 function legendOf(plot: Plot, names: Names, steps: readonly Step[], hidden: readonly number[]): readonly string[] {
-  const words = distinct(steps.flatMap(({ marks }) => marks ?? []).flatMap(({ text }) => text.split(" ")));
+  const cells = steps.flatMap(({ marks }) => marks ?? []);
+  const words = distinct(cells.flatMap(({ text }) => text.split(" ")));
   const signs = words.flatMap((word) => word.split(/[+@]/));
   const batches = [...names.letters].filter(([, letter]) => signs.includes(letter));
   const kinds = VERBS.map((verb, phase) => ({ verb, kind: plot.messages.find((each) => each.phase === phase)?.kind }));
   const [[, letter = "a"] = []] = batches;
   const reports = distinct(steps.flatMap(({ marks, kind }) => (marks?.length && kind) || []));
-  const uses = (sign: string) => words.some((word) => word.includes(sign));
+  const uses = (sign: string) => cells.some(({ text }) => text.includes(sign));
   return truthy([
     ...batches.map(([digest, sign]) => `${sign} = ${names.content(digest)}`).sort(),
     uses("@") && `${letter}@2 = ${letter} of ${names.view(2)}`,
@@ -170,10 +173,10 @@ function legendOf(plot: Plot, names: Names, steps: readonly Step[], hidden: read
     uses("#") && `#5 = a block at ${names.seq(5)}`,
     ...kinds.map(({ verb, kind }) => words.includes(verb) && kind !== undefined && `${verb} = sends ${kind}`),
     reports.length > 0 && `shows = sends ${reports.join(" or ")}`,
-    words.includes("hears") && "hears 1,2 = gets those of 1 and 2 in time",
-    words.includes("signed") && "signed by 1,2 = a certificate of their votes, sent or not",
-    words.includes("left") && "left out = the liar sends it no proposal",
-    words.includes("hears") && plot.isProposalVote && "a proposal counts as a vote",
+    uses(TERMS.hears) && `${TERMS.hears} 1,2 = gets those of 1 and 2 in time`,
+    uses(TERMS.signed) && `${TERMS.signed} 1,2 = a certificate of their votes, sent or not`,
+    uses(TERMS.leftOut) && `${TERMS.leftOut} = the liar sends it no proposal`,
+    uses(TERMS.hears) && plot.isProposalVote && "a proposal counts as a vote",
     hidden.length > 0 && `not shown: replica${hidden.length > 1 ? "s" : ""} ${idsText(hidden)}`,
   ]);
 }

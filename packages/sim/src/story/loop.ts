@@ -1,5 +1,4 @@
-import { distinct, range } from "@bft/core";
-import { capital } from "@bft/observe/account";
+import { capital, distinct, range } from "@bft/core";
 import type { Loop } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { countText, type Names } from "./names.js";

@@ -10,6 +10,9 @@ import { NIL } from "./reading.js";
 /** The verbs for the proposal and the two rounds of votes. The legend gives the protocol's own names. */
 export const VERBS = ["proposes", "votes", "commits"] as const;
 
+/** The other terms that the legend explains if a cell has them. */
+export const TERMS = { hears: "hears", signed: "signed by", leftOut: "left out" } as const;
+
 /** A cell has room for so many different things that a liar says. */
 const VERSIONS_MAX = 3;
 
@@ -111,7 +114,7 @@ function reportedBy(talk: Talk, own: readonly Message[]): readonly string[] {
 export function signersIn(names: Names, { details }: Message, isNamed: boolean): readonly string[] {
   const texts = names.claimsIn(details).flatMap((claim) => {
     const votes = votesWithin(details[claim.name]);
-    return votes === null ? [] : `${isNamed ? `${names.datedSign(claim)} ` : ""}signed by ${idsText(votes.signers)}`;
+    return votes === null ? [] : `${isNamed ? `${names.datedSign(claim)} ` : ""}${TERMS.signed} ${idsText(votes.signers)}`;
   });
   return distinct(texts);
 }
@@ -120,14 +123,14 @@ export function signersIn(names: Names, { details }: Message, isNamed: boolean):
 function reportsHeard(talk: Talk, replica: number): string | null {
   const until = proposalOf(talk, replica)?.tick ?? 0;
   const had = talk.messages.filter((each) => (talk.plot.arrival(each, replica) ?? Number.POSITIVE_INFINITY) <= until);
-  return had.length > 1 ? `hears ${idsText(sendersOf(had))}` : null;
+  return had.length > 1 ? `${TERMS.hears} ${idsText(sendersOf(had))}` : null;
 }
 
 function proposalHeard({ plot, first, messages, inView }: Talk, replica: number): string | null {
   const isMissed = messages.every((each) => each.from !== replica && !plot.isInTime(each, replica));
   if (!isMissed || plot.leaving(replica, first.view - 1) === undefined || first.tick >= plot.end) return null;
   const isLeftOut = inView.every(({ phase, from, to }) => phase !== 0 || (plot.lies(from) && !to.has(replica)));
-  return isLeftOut ? "left out" : "misses it";
+  return isLeftOut ? TERMS.leftOut : "misses it";
 }
 
 function votesHeard({ plot, names, first, messages, inView, collector }: Talk, replica: number): string | null {
@@ -142,7 +145,7 @@ function votesHeard({ plot, names, first, messages, inView, collector }: Talk, r
   const enough = plot.quorum - (first.phase === 1 && plot.isProposalVote ? 1 : 0);
   const isOther = own?.digest !== digest && digest !== null && messages.some((each) => each.digest !== digest);
   const what = isOther && `${names.sign({ ...best[0], digest })} from`;
-  if (plot.stakeBehind(best) >= enough) return truthy(["hears", what, idsText(senders)]).join(" ");
+  if (plot.stakeBehind(best) >= enough) return truthy([TERMS.hears, what, idsText(senders)]).join(" ");
   // A run can end while the votes are on their way.
   return (hasLeft && own !== undefined) || plot.stakeBehind(plot.alike(best[0])) >= enough ? "no quorum" : null;
 }

@@ -1,5 +1,5 @@
-import { ascending, distinct, groupBy, isObject, listed, replicaList, truthy, viewInEpoch, viewName } from "@bft/core";
-import { capital, operationsName } from "@bft/observe/account";
+import { ascending, capital, distinct, groupBy, idRanges, isObject, listed, truthy, viewInEpoch, viewName } from "@bft/core";
+import { operationsName } from "@bft/observe/account";
 import type { Fields } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { NIL, operationsOf, type Saying, UNKNOWN } from "./reading.js";
@@ -27,7 +27,7 @@ export const BARE = ["batch", "digest"];
 /** Returns text such as `2`, `0, 1 and 3` or `nobody`. */
 export function ids(replicas: Iterable<number>): string {
   const all = ascending(new Set(replicas));
-  return all.length > IDS_MAX ? replicaList(all).replace("replicas ", "") : listed(all) || "nobody";
+  return all.length > IDS_MAX ? idRanges(all) : listed(all) || "nobody";
 }
 
 export function sendersOf(messages: readonly { readonly from: number }[]): readonly number[] {
@@ -139,9 +139,8 @@ export class Names {
   root({ digest, view, seq }: Pick<Saying, "digest" | "view" | "seq">): string | null {
     if (digest === NIL || (seq ?? Number.POSITIVE_INFINITY) < this.#plot.seq) return null;
     if (seq === null || seq === this.#plot.seq) return digest !== null && this.batches.has(digest) ? digest : null;
-    // Certificates count their views within the epoch, as `viewName` does.
-    const isInView = (each: Message) =>
-      view !== null && viewName(each.view).split(":").at(-1) === viewName(view).split(":").at(-1);
+    // Certificates count their views within the epoch.
+    const isInView = (each: Message) => view !== null && viewInEpoch(each.view) === viewInEpoch(view);
     const parents = (this.#proposals.get(`${seq} ${digest}`) ?? []).filter(isInView).map(({ details }) => {
       const parent = Object.values(details).find((each) => this.#mentionIn(each)?.seq === seq - 1);
       const mention = this.#mentionIn(parent);

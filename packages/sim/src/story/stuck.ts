@@ -1,11 +1,10 @@
-import { distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
-import { capital } from "@bft/observe/account";
+import { capital, distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
 import { isSteered } from "../plan/plan.js";
 import { arrowsOf, type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { likenessText, loopOf } from "./loop.js";
 import { idsText } from "./marks.js";
-import { type Claim, ids, type Names, sendersOf } from "./names.js";
+import { BARE, type Claim, ids, type Names, sendersOf } from "./names.js";
 import type { Fields } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { absenceOf, failuresIn, turnOf } from "./turn.js";
@@ -74,7 +73,8 @@ function waitingText(plot: Plot, names: Names, replica: number): string {
   const last = plot.sentBy(replica).at(-1);
   const memory = names.memory(replica, plot.end);
   const flags = Object.keys(memory).filter((name) => memory[name] === true);
-  const remembered = [...names.claims(memory).filter((each) => !/^(batch|digest) /.test(each)), ...flags];
+  const claims = names.claimsIn(memory).filter(({ name }) => !BARE.includes(name));
+  const remembered = [...names.claimTexts(claims), ...flags];
   const remembers = remembered.length > 0 && `it remembers ${listed(remembered)}`;
   if (last === undefined) return truthy([`has sent nothing about ${names.seq()}`, remembers]).join("; ");
   const senders = sendersOf(plot.had(last, replica, plot.end));

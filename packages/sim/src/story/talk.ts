@@ -1,5 +1,4 @@
-import { distinct, FAILED, groupBy, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
-import { capital } from "@bft/observe/account";
+import { capital, distinct, groupBy, isFailureOfCode, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
 import { arrowsOf, type Draft, draft, WEIGHTS } from "./drafts.js";
 import { marksOfTalk } from "./marks.js";
 import { countText, ids, idsDo, type Names, sendersOf, votesWithin } from "./names.js";
@@ -246,7 +245,7 @@ function tallyText(plot: Plot, names: Names, messages: readonly Message[]): stri
 function refusalOf(plot: Plot, { dropped, taken }: Message, replica: number): string | null {
   const reason = taken.has(replica) ? undefined : dropped.get(replica);
   if (reason === undefined) return null;
-  return plot.protocol.explanations.reasons[reason]?.kind === "fault" || reason.startsWith(FAILED) ? reason : null;
+  return plot.protocol.explanations.reasons[reason]?.kind === "fault" || isFailureOfCode(reason) ? reason : null;
 }
 
 function refusalText(plot: Plot, messages: readonly Message[]): string {

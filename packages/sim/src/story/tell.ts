@@ -1,6 +1,5 @@
-import { distinct, getOrCreate, listed, range, runsOf, sum, truthy, viewName } from "@bft/core";
+import { capital, distinct, getOrCreate, listed, range, runsOf, sum, truthy, viewName } from "@bft/core";
 import { harmOf, short, type Violation } from "@bft/observe";
-import { capital } from "@bft/observe/account";
 import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
 import { dagScenesOf } from "./dag.js";

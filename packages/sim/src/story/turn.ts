@@ -1,5 +1,4 @@
-import { groupBy, truthy, without } from "@bft/core";
-import { capital } from "@bft/observe/account";
+import { capital, groupBy, truthy, without } from "@bft/core";
 import { arrowsOf, type Draft, draft, type Loop, type Question, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";

@@ -1,9 +1,8 @@
-import { ascending, distinct, getOrCreate, groupBy, listed, stakeIn, truthy } from "@bft/core";
-import { capital } from "@bft/observe/account";
+import { ascending, capital, distinct, getOrCreate, groupBy, listed, stakeIn, truthy } from "@bft/core";
 import { arrowsOf, type Draft, draft, type Mark, type Placed, WEIGHTS } from "./drafts.js";
 import { incidentsOf, merged } from "./incidents.js";
 import { idsText, signersIn } from "./marks.js";
-import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";
+import { BARE, type Claim, countText, ids, idsDo, type Names, sendersOf } from "./names.js";
 import type { Execution } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { NIL, UNKNOWN } from "./reading.js";
@@ -121,12 +120,12 @@ function memoriesAfter(plot: Plot, names: Names, view: number, told: Map<number,
     // What lasts only until the replica's next vote belongs to the old view.
     const vote = plot.sentBy(replica).find(({ tick, phase }) => tick >= next.tick && phase !== null);
     const lasting = names.lasting(replica, next.tick - 1, vote?.tick ?? plot.end);
-    const claims = vote === undefined && names.viewsIn(lasting).length === 0 ? [] : names.claims(lasting);
-    const contentOf = (claim: string) => claim.split(" = ").at(-1);
-    const known = [...getOrCreate(told, replica, () => []), ...names.claims(next.details)].map(contentOf);
-    told.set(replica, claims);
-    const news = claims.filter((claim) => !known.includes(contentOf(claim)) && !/^(batch|digest) /.test(claim));
-    return news.length === 0 ? [] : [{ from: replica, tick: next.tick - 1, text: listed(news) }];
+    const claims = vote === undefined && names.viewsIn(lasting).length === 0 ? [] : names.claimsIn(lasting);
+    const contentOf = (claim: Claim) => names.claimText(claim);
+    const known = [...getOrCreate(told, replica, () => []), ...names.claimsIn(next.details).map(contentOf)];
+    told.set(replica, claims.map(contentOf));
+    const news = claims.filter((claim) => !known.includes(contentOf(claim)) && !BARE.includes(claim.name));
+    return news.length === 0 ? [] : [{ from: replica, tick: next.tick - 1, text: listed(names.claimTexts(news)) }];
   });
   const parts = [...groupBy(carried, ({ text }) => text)].map(([text, all]) => `${idsDo(sendersOf(all), "remember")} ${text}`);
   const tick = Math.max(...carried.map((each) => each.tick));

@@ -24,6 +24,7 @@ import {
 import { type Behaviour, Random, simulatedLiar } from "@bft/lies";
 import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
+import { breakdownOf } from "../program/program.js";
 import { Backups } from "./backups.js";
 import { type Cluster, EarlierClusters, type Succeeded } from "./clusters.js";
 import type { Environment, Sender } from "./environment.js";
@@ -380,8 +381,7 @@ export abstract class SimReplica {
       if (error instanceof Crashed) throw error;
       this.machine = null;
       this.timers.clear();
-      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-      this.tell({ kind: "broke", replica: this.id, error: what });
+      this.tell({ ...breakdownOf(error), replica: this.id });
       return null;
     }
   }

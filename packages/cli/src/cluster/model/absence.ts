@@ -53,7 +53,11 @@ export function replayText(id: number, { replayed, records }: ReplayProgress): s
 
 /** Returns the command that helps most if voters with the stake `needed` are missing. */
 export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
-  const remedy = (purpose: string, command: string) => ({ purpose, command: `bft ${command}${dirFlag(facts.dir)}` });
+  const remedy = (purpose: string, command: string) => ({
+    purpose,
+    command: `bft ${command}${dirFlag(facts.dir)}`,
+    isRescue: false,
+  });
   // On several hosts, a replica shows as down only on its own host, where `bft up` and `bft restart` don't work.
   const start = (command: string) => (facts.isSpread ? "run" : command);
   const down = replicas.filter(({ process }) => process === "down");
@@ -67,7 +71,7 @@ export function remedyFor({ replicas, facts }: ClusterModel, needed: number) {
   const withDisks = replicas.filter(({ status }) => !status?.machine.abstaining);
   const [furthest] = replicas.filter(isHonest).toSorted((a, b) => lastExecutedBy(b) - lastExecutedBy(a));
   if (heldBy(facts, withDisks) < facts.quorum && furthest !== undefined)
-    return remedy("disks are lost; save the data", `backup rescued --from ${furthest.id}`);
+    return { ...remedy("disks are lost; save the data", `backup rescued --from ${furthest.id}`), isRescue: true };
   const [broken] = down;
   return broken ? remedy(`to see why replica ${broken.id} is down`, start(`restart ${broken.id}`)) : null;
 }

@@ -31,33 +31,26 @@ export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "p
 const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
-  const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !isReconnection(entry.key);
+  const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !entry.isReconnection;
   return withNote({ ...feed, entries: feed.entries.filter(isNews) }, atMs, text, "plain", MEMBERS);
 }
 
 const MEMBERS = "members";
 
-function isReconnection(key: string): boolean {
-  return /^link \d+ (up|down)$|it has another cluster/.test(key);
-}
-
 export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaEvent, protocol: string): Feed {
   if (event.kind === "executed") return withExecuted(feed, atMs, event, protocol);
   // All links come up when a cluster starts. Report a link as up only after an outage.
   if (event.kind === "link" && event.up && !feed.entries.some(({ key }) => key === `link ${event.replica} down`)) return feed;
-  const { key, text, tone } = describeEvent(replica, event, protocol);
+  const described = describeEvent(replica, event, protocol);
+  const { key, topic = key, text, isReconnection } = described;
   const isChanging = feed.entries.some((entry) => entry.key === MEMBERS && Math.abs(atMs - entry.atMs) <= CHANGES_WITHIN_MS);
-  if (isChanging && isReconnection(key)) return feed;
+  if (isChanging && isReconnection) return feed;
   // If a link goes down, up and down again, the feed must show two outages.
   // So merge only with the latest entry about that link.
-  const same = feed.entries.findLast((entry) => topicOf(entry.key) === topicOf(key));
+  const same = feed.entries.findLast((entry) => (entry.topic ?? entry.key) === topic);
   if (same?.key !== key || !isSameSecond(same, atMs))
-    return append(feed, { atMs, tone, key, replicas: [replica], text, executed: null });
+    return append(feed, { atMs, ...described, replicas: [replica], executed: null });
   return replace(feed, same, { ...same, replicas: ascending(new Set([...same.replicas, replica])), text });
-}
-
-function topicOf(key: string): string {
-  return key.replace(/ (up|down|= .*)$/, "");
 }
 
 type Executed = Extract<ReplicaEvent["event"], { kind: "executed" }>;
@@ -85,7 +78,9 @@ function executedText({ from, to, operations }: ExecutedRange, first: string, pr
   return `${from} executed: ${first}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
 }
 
-function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Executed>, protocol: string) {
+type Described = Omit<FeedEntry, "atMs" | "replicas" | "executed">;
+
+function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Executed>, protocol: string): Described {
   const words = wordsOf(protocol);
   const entry = (tone: Tone, text: string, key = text) => ({ tone, text, key });
   const own = (tone: Tone, text: string, key = text) => entry(tone, text, `${replica} ${key}`);
@@ -102,14 +97,20 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
     }
     case "link": {
       const state = event.up ? "up" : "down";
-      return entry("dim", `link to replica ${event.replica} is ${state}`, `link ${event.replica} ${state}`);
+      const topic = `link ${event.replica}`;
+      return {
+        ...entry("dim", `link to replica ${event.replica} is ${state}`, `${topic} ${state}`),
+        topic,
+        isReconnection: true,
+      };
     }
     case "behaviour":
       return event.behaviour === null ? own("plain", "is honest again") : own("lying", `starts to lie: ${event.behaviour}`);
     case "link-fault": {
       const what = event.fault === null ? "no faults" : faultWords(event.fault);
       const text = `${event.replicas.length === 1 ? "link" : "links"} to ${replicasNamed(event.replicas)}: ${what}`;
-      return entry(event.fault === null ? "plain" : "warn", text, `fault ${event.replicas} = ${what}`);
+      const topic = `fault ${event.replicas}`;
+      return { ...entry(event.fault === null ? "plain" : "warn", text, `${topic} = ${what}`), topic };
     }
     case "abstaining":
       return own("warn", LOST_DISK);
@@ -120,7 +121,10 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
     case "refused": {
       if (event.reason === "connection-replaced") return own("dim", `${event.from} has connected again`);
       if (event.reason.endsWith("handshake-cluster"))
-        return own("dim", `refused ${event.from}: it has another cluster, or learns of a change of the members later`);
+        return {
+          ...own("dim", `refused ${event.from}: it has another cluster, or learns of a change of the members later`),
+          isReconnection: true,
+        };
       const text = `refused ${event.from}: ${event.reason}`;
       return own("warn", `${text}${event.count > 1 ? ` (${event.count} times)` : ""}`, text);
     }

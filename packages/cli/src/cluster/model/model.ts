@@ -65,6 +65,10 @@ export interface FeedEntry {
   readonly tone: Tone;
   /** Entries with equal keys report the same event. */
   readonly key: string;
+  /** Set if the entry is one of several states of the same thing, such as a link. */
+  readonly topic?: string;
+  /** True if every change of the members causes such an entry. */
+  readonly isReconnection?: boolean;
   readonly replicas: readonly number[];
   readonly text: string;
   readonly executed: ExecutedRange | null;

@@ -49,7 +49,7 @@ export const SIGNS = {
 } as const;
 
 /** `means` lets the legend list only the signs that the figure contains. */
-export type Mark = Span & { readonly means?: keyof typeof SIGNS };
+export type Mark = Span & { readonly means?: keyof typeof SIGNS | "enough" };
 
 const mark = (text: string, tone: Tone, means: keyof typeof SIGNS): Mark => ({ text, tone, means });
 
@@ -128,8 +128,12 @@ function tallyCell(scene: Scene, act: Act, phase: Phase, id: number): readonly M
   return [...spread(marks, scene.density), ...(isCounting ? [countOf(scene, tally)] : [])];
 }
 
-function countOf({ account, isWordy }: Scene, { says, voters, contrary, hasQuorum }: Tally): Span {
-  if (hasQuorum) return span(`${stakeOf(account.rules, voters)} ${glyphs.enough}`, quorumTone(account));
+function enoughMark(account: Account, amount: number): Mark {
+  return { text: `${amount} ${glyphs.enough}`, tone: quorumTone(account), means: "enough" };
+}
+
+function countOf({ account, isWordy }: Scene, { says, voters, contrary, hasQuorum }: Tally): Mark {
+  if (hasQuorum) return enoughMark(account, stakeOf(account.rules, voters));
   const which = contrary.length === 0 ? "" : ` ${isWordy ? "for " : ""}${letterOf(account, says)}`;
   return span(`${stakeOf(account.rules, voters)}/${account.rules.quorum}${which}`, "warn");
 }
@@ -174,10 +178,7 @@ export function answerCell({ account, lies, density }: Scene): readonly Mark[] {
     return said.includes(resultsText(answer.results)) ? mark(glyphs.busy, "dim", "late") : mark(glyphs.unequal, "bad", "other");
   });
   if (answer !== null)
-    return [
-      ...spread(marks, density),
-      span(`${rules.stakes ? stakeOf(rules, answer.by) : rules.answers} ${glyphs.enough}`, quorumTone(account)),
-    ];
+    return [...spread(marks, density), enoughMark(account, rules.stakes ? stakeOf(rules, answer.by) : rules.answers)];
   const texts = replies.map(({ results }) => resultsText(results));
   const most = Math.max(0, ...distinct(texts).map((text) => texts.filter((each) => each === text).length));
   const unaccepted = request.answer === null ? "no answer" : "not used";

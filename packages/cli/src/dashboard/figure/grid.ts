@@ -147,7 +147,7 @@ function legendLines(account: Account, columns: readonly Column[], width: number
     const texts = distinct(marks.flatMap((each) => (each.means === means ? each.text : [])));
     return texts.length === 0 ? [] : [[span(`${texts.join(" ")} ${words}`, "dim")]];
   });
-  const hasEnough = marks.some(({ text }) => text.endsWith(glyphs.enough));
+  const hasEnough = marks.some(({ means }) => means === "enough");
   const { quorum, answers } = account.rules;
   const hasReplies = columns.some(({ title, state }) => title === "reply" && state !== "future");
   const enough = account.rules.stakes

@@ -50,11 +50,25 @@ export function listed(items: readonly (string | number)[]): string {
   return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
 }
 
-/** Returns text such as `replica 2`, `replicas 0, 1 and 3` or `replicas 0 to 6 and 9`. */
-export function replicaList(ids: readonly number[]): string {
+/** Returns text such as `2`, `0, 1 and 3` or `0 to 6 and 9`. */
+export function idRanges(ids: readonly number[]): string {
   const runs = runsOf(ascending(ids), (run, id) => run.at(-1) === id - 1);
   const names = runs.flatMap((run) => (run.length < 4 ? run.map(String) : `${run[0]} to ${run.at(-1)}`));
-  return `${ids.length === 1 ? "replica" : "replicas"} ${listed(names)}`;
+  return listed(names);
+}
+
+/** Returns text such as `replica 2` or `replicas 0 to 6 and 9`. */
+export function replicaList(ids: readonly number[]): string {
+  return `${ids.length === 1 ? "replica" : "replicas"} ${idRanges(ids)}`;
+}
+
+/** Returns text such as `replica 2 gets` or `replicas 1 and 2 get`. */
+export function replicasDo(ids: readonly number[], verb: string, one = `${verb}s`): string {
+  return `${replicaList(ids)} ${ids.length === 1 ? one : verb}`;
+}
+
+export function capital(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 /** The size of `JSON.stringify(text)` in UTF-8, without creating that string. */

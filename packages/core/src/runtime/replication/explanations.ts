@@ -106,3 +106,8 @@ export const fault = row("fault");
 
 /** If a user's own protocol throws an error on a message, the drop reason begins with these words. */
 export const FAILED = "the protocol's code failed: ";
+
+/** Reads a drop reason. Traces and statuses of all releases hold it as one text, so `FAILED` must never change. */
+export function isFailureOfCode(reason: string): boolean {
+  return reason.startsWith(FAILED);
+}

@@ -147,7 +147,11 @@ const REPLICA_EVENTS = {
   "never-heard-of": kind({}, () => "is new for the others, so it votes at once"),
   /** Checkers ignore replicas that have ever lied. */
   behaves: kind({ behaviour: orNull(text) }, behaviourText),
-  broke: kind({ error: text }, ({ error }) => `stops because of a bug: ${error}`),
+  /** `program` is set if a user's program has failed. Its `did` continues a sentence such as `replica 2 …`. */
+  broke: kind(
+    { error: text, program: optional(struct({ did: text, isAtLimit: boolean })) },
+    ({ error }) => `stops because of a bug: ${error}`,
+  ),
   /**
    * The replica itself signed the message. `id` comes from `messageIdOf`. `batches` names what a proposal carries.
    * `to` is empty if the replica has told only itself.
