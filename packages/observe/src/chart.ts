@@ -75,10 +75,7 @@ export interface ChartMessage {
   readonly fate: Fate;
   /** The known or likely reason why the message had no effect, or null. */
   readonly because: string | null;
-  /**
-   * True if the sender is a replica known to lie, and this message contradicts what the
-   * correct replicas agreed on, or another message from the same sender.
-   */
+  /** True if the message is a lie, as account/falsehood.ts defines it. */
   readonly lying: boolean;
 }
 

@@ -1,5 +1,5 @@
-import { groupBy, type TraceEvent, viewName } from "@bft/core";
-import { type Account, batchName, Ledger, liesIn, resultsText, rulesOf } from "@bft/observe/account";
+import { groupBy, type TraceEvent } from "@bft/core";
+import { type Account, batchName, falsehoodOf, Ledger, liesIn, resultsText, rulesOf } from "@bft/observe/account";
 import type { Lane } from "@bft/observe/chart";
 import { liesShownBy } from "../cluster/model/dag.js";
 import type { Arranged } from "./arrange.js";
@@ -53,20 +53,30 @@ export function markLies(messages: readonly Transmission[], lanes: readonly Lane
   }
 }
 
-/**
- * An account follows only the first request of a number, and not what a new-view contains.
- * So this marks a liar's replies and new-views that contradict each other, or the client's answer.
- */
-export function markOtherLies(messages: readonly Transmission[], lanes: readonly Lane[], { events }: Arranged): void {
-  const answers = new Map(
-    events.flatMap((event) => (event.kind === "answered" ? [[requestKey(event), resultsText(event.results)]] : [])),
-  );
-  const suspects = messages.filter(
-    ({ from, phase }) => (phase === "reply" || phase === "new-view") && lanes[from]?.behaviour !== null,
-  );
-  for (const group of groupBy(suspects, ({ from, view, request }) => `${from} ${request ?? viewName(view ?? 0)}`).values()) {
-    const contradictsItself = new Set(group.flatMap(({ digest }) => digest ?? [])).size > 1;
-    for (const message of group)
-      message.lying ||= contradictsItself || (answers.get(message.request ?? "") ?? message.digest) !== message.digest;
+/** An account doesn't compare whole new-views. */
+export function markFalseNewViews(messages: readonly Transmission[], lanes: readonly Lane[]): void {
+  const newViews = messages.filter(({ phase, relayedFor }) => phase === "new-view" && relayedFor === undefined);
+  for (const group of groupBy(newViews, ({ from, view }) => `${from} ${view}`).values()) {
+    const lying = isLie(group, lanes, null);
+    for (const message of group) message.lying = lying;
   }
+}
+
+/** An account follows only the first request of a number. */
+export function markFalseReplies(messages: readonly Transmission[], lanes: readonly Lane[], { events }: Arranged): void {
+  const correct = lanes.flatMap(({ role, id, behaviour }) => (role === "replica" && behaviour === null ? id : []));
+  const executed = events.flatMap((event) =>
+    event.kind === "executed" && correct.includes(event.replica) ? event.requests : [],
+  );
+  const byRequest = groupBy(executed, requestKey);
+  for (const reply of messages.filter(({ phase }) => phase === "reply")) {
+    const truths = byRequest.get(reply.request ?? "")?.map(({ results }) => resultsText(results)) ?? null;
+    reply.lying = isLie([reply], lanes, truths);
+  }
+}
+
+function isLie(ofSender: readonly Transmission[], lanes: readonly Lane[], truths: readonly string[] | null): boolean {
+  const isLiar = ofSender.every(({ from }) => lanes[from]?.behaviour !== null);
+  const said = ofSender.flatMap(({ digest }) => digest ?? []);
+  return falsehoodOf({ isLiar, said, truths }) !== null;
 }

@@ -1,4 +1,5 @@
 import { wordsOf } from "@bft/core/protocols";
+import { isTooLate } from "@bft/observe/account";
 import { type Chart, type ChartMessage, type Lane, type MarkKind, type Phase, VIEW_PHASES } from "@bft/observe/chart";
 
 export function isOfView(phase: string): boolean {
@@ -19,13 +20,8 @@ export const OUTCOMES = {
 } as const;
 export type Outcome = keyof typeof OUTCOMES;
 
-/** Reasons to drop a message that only came too late, such as a vote after a quorum. */
-export const NOT_NEEDED = /already|^(request-known|duplicate|view-old|below-window)$/;
-
-export function outcomeOf({ fate, because, phase, arrivedRow }: ChartMessage): Outcome {
-  // A promise is late if its receiver already leads.
-  const isLate = NOT_NEEDED.test(because ?? "") || (phase === "promise" && because === "not-asked-for");
-  if (fate === "dropped") return isLate ? "late" : "refused";
+export function outcomeOf({ fate, because, arrivedRow }: ChartMessage): Outcome {
+  if (fate === "dropped") return isTooLate(because ?? "") ? "late" : "refused";
   return fate === "lost" || (fate === "unknown" && arrivedRow === null) ? fate : "received";
 }
 

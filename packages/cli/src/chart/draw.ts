@@ -18,7 +18,7 @@ import { batchName, resultsText } from "@bft/observe/account";
 import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/observe/chart";
 import { faultWords } from "../cluster/model/links.js";
 import { counted, plural } from "../terminal/text.js";
-import { type Accounts, accountsOf, findingsIn, ledgerFor, markLies, markOtherLies } from "./accounts.js";
+import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.js";
 import { type Arranged, arrange, processOf } from "./arrange.js";
 import { type Collected, collect, EVENTS_MAX, type ReplicaSnapshot } from "./collect.js";
 import { pairMessages, type Transmission } from "./pairing.js";
@@ -55,7 +55,8 @@ export function chartOfRows(facts: ChartFacts, title: string, arranged: Arranged
   const { states, snapshotsAfterRow } = trackStates(arranged, ledgerFor(facts, arranged));
   for (const message of messages.filter(isMissing)) explainLoss(message, lanes, snapshotsAfterRow[message.sentRow] ?? []);
   markLies(messages, lanes, accounts);
-  markOtherLies(messages, lanes, arranged);
+  markFalseNewViews(messages, lanes);
+  markFalseReplies(messages, lanes, arranged);
   const table = { ...MARKS, executed: executionMark(accounts), ...own };
   return {
     version: 1,

@@ -1,5 +1,5 @@
 import { replicaIn, type TraceEvent } from "@bft/core";
-import { NOT_NEEDED } from "./chart.js";
+import { isTooLate } from "@bft/observe/account";
 import type { EventOf } from "./selection.js";
 
 /** A replica that takes a message and then finds it needless does both within this time. */
@@ -55,7 +55,7 @@ export class RepeatFilter {
   /** A drop doesn't name its copy. That of a repetition must not become the fate of the first copy. */
   #isOfShownCopy({ id, at, replica, reason }: EventOf<"dropped">): boolean {
     const taken = this.#taken.get(replica);
-    if (taken?.id === id && (at - taken.at < ONE_STEP_MS || !NOT_NEEDED.test(reason))) {
+    if (taken?.id === id && (at - taken.at < ONE_STEP_MS || !isTooLate(reason))) {
       this.#taken.delete(replica);
       return taken.isShown;
     }

@@ -1,4 +1,5 @@
 import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
+import { gistOf, hasGist, placeInRound } from "@bft/observe/account";
 import type { Chart, Phase } from "@bft/observe/chart";
 
 export type Selection =
@@ -76,10 +77,10 @@ export function findScope(selection: Selection, replay: Replay): { readonly know
   }
 
   function onSent(statement: Statement): void {
-    if (statement.kind === "view-change") onView(statement.newView);
-    if (statement.kind === "candidate") onView(statement.view);
-    if (statement.kind === "accept") for (const { seq, digest } of statement.values) onSeq(seq, digest);
-    if ("digest" in statement) onSeq(statement.seq, statement.digest);
+    if (!hasGist(statement)) return;
+    const gist = gistOf(statement);
+    if (statement.kind === "view-change" || statement.kind === "candidate") onView(gist.view);
+    if (placeInRound(statement.kind) !== null) for (const { seq, digest } of gist.slots) onSeq(seq, digest);
   }
 
   replay((event) => {
@@ -116,22 +117,19 @@ export interface Topic {
 
 /** Returns null if charts omit this kind of message. */
 export function topicOf(statement: Statement): Topic | null {
-  if (statement.kind === "checkpoint" || statement.kind === "other") return null;
-  const view = statement.kind === "view-change" ? statement.newView : statement.view;
+  if (!hasGist(statement)) return null;
+  const { view, slots } = gistOf(statement);
   const topic: Topic = { phase: statement.kind, view, seqs: [], digest: null, detail: null };
   if (statement.kind === "view-change") {
     const { stableSeq, prepared } = statement;
     return { ...topic, detail: `stable ${stableSeq}${prepared.length === 0 ? "" : `, prepared ${seqList(prepared)}`}` };
   }
   if (statement.kind === "new-view") {
-    const { prePrepares } = statement;
-    const detail = prePrepares.length === 0 ? "proposes nothing" : `proposes ${seqList(prePrepares)} again`;
-    return { ...topic, digest: JSON.stringify(prePrepares), detail };
+    const detail = slots.length === 0 ? "proposes nothing" : `proposes ${seqList(slots)} again`;
+    return { ...topic, digest: JSON.stringify(slots), detail };
   }
-  if (statement.kind === "accept")
-    return { ...topic, seqs: statement.values.map(({ seq }) => seq), digest: statement.values[0]?.digest ?? null };
   if (statement.kind === "chosen") return { ...topic, detail: `up to ${statement.upTo}` };
-  return "seq" in statement ? { ...topic, seqs: [statement.seq], digest: statement.digest } : topic;
+  return { ...topic, seqs: slots.map(({ seq }) => seq), digest: slots[0]?.digest ?? null };
 }
 
 function seqList(slots: readonly { readonly seq: number }[]): string {

@@ -4,6 +4,7 @@ import { ANY } from "@bft/sim";
 import { expect } from "chai";
 import { outcomeOf } from "../../src/chart/chart.js";
 import { drawChart } from "../../src/chart/draw.js";
+import { message } from "./drawn-chart.js";
 import { chartIn, simRun, without } from "./support.js";
 
 function phasesOf(chart: Chart): readonly string[] {
@@ -175,6 +176,22 @@ describe("a message chart", () => {
     expect(lies.length).to.be.above(0);
     for (const { chart, message } of lies) expect(chart.lanes[message.from]?.behaviour).to.equal("equivocate");
     for (const chart of charts) expectSound(chart);
+  });
+
+  it("marks a false reply as a lie, even if the client has believed it", () => {
+    const { facts, events } = simRun();
+    const results = [{ ok: true, value: "false" }];
+    const isFalse = (event: TraceEvent) => event.kind === "answered" || (event.kind === "replied" && event.replica < 2);
+    const liars = [0, 1, 2].map((replica): TraceEvent => ({ at: 0, kind: "behaves", replica, behaviour: "collude" }));
+    const misled = [...liars, ...events.map((event) => (isFalse(event) ? { ...event, results } : event))];
+    const { messages, lanes } = chartIn({ facts, events: misled }, { kind: "seq", seq: 1 });
+    expect(messages.filter(({ lying }) => lying).map(({ from }) => lanes[from]?.id)).to.have.members([0, 1]);
+  });
+
+  it("calls a message of an earlier view too late in every protocol, and an invalid one refused", () => {
+    const outcomeFor = (because: string) => outcomeOf(message({ fate: "dropped", because }));
+    expect(["view-old", "ballot-old", "old-term", "earlier-epoch"].map(outcomeFor)).to.deep.equal(Array(4).fill("late"));
+    expect(outcomeFor("malformed")).to.equal("refused");
   });
 
   it("shows that a crashed replica is down", () => {

@@ -1,8 +1,10 @@
 export * from "./account.js";
 export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
+export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
 export type * from "./grid.js";
 export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
+export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { type Rules, rulesOf } from "./rules.js";
 export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";
 export {

@@ -13,8 +13,9 @@ import {
   type Version,
   versionsOf,
 } from "./account.js";
+import { falsehoodOf, seenTruths } from "./falsehood.js";
 
-/** Something false that a liar said about one number. Silence is no lie here, because a message could still come. */
+/** Something false that a liar said about one number. */
 export type Lie = { readonly replica: number } & (
   | ({ readonly act: Act; readonly phase: Phase } & (
       | { readonly kind: "two-faced"; readonly versions: readonly Version[] }
@@ -40,14 +41,14 @@ function lieIn({ liars }: Account, act: Act, phase: Phase, replica: number): Lie
   // This vote is only the proposal again.
   const isProposal = (version: Version) => proposal?.messages.some(({ from, says }) => from === replica && says === version.says);
   if (phase === act.phases[1] && act.kind === "round" && versions.every(isProposal)) return null;
-  if (versions.length > 1)
-    return { ...where, kind: "two-faced", versions: versions.map((each) => heard(act, phase, replica, each)) };
-  const says = versions[0]?.says ?? null;
-  const proposed = proposal?.messages.map((message) => message.says) ?? [];
-  if (says !== null && proposed.length > 0 && !proposed.includes(says)) return { ...where, kind: "unfounded", says };
+  const said = versions.flatMap(({ says }) => says ?? []);
+  const truths = seenTruths(proposal?.messages.map(({ says }) => says) ?? []);
   const refused = phase.messages.filter(({ from, to, fate }) => from === replica && fate === "refused" && !liars.has(to));
-  const [{ because = null } = {}] = refused;
-  return because === null ? null : { ...where, kind: "refused", by: ascending(refused.map(({ to }) => to)), because };
+  const kind = falsehoodOf({ isLiar: liars.has(replica), said, truths, isRefused: refused.length > 0 });
+  if (kind === null) return null;
+  if (kind === "two-faced") return { ...where, kind, versions: versions.map((each) => heard(act, phase, replica, each)) };
+  if (kind === "unfounded") return { ...where, kind, says: said[0] ?? "" };
+  return { ...where, kind, by: ascending(refused.map(({ to }) => to)), because: refused[0]?.because ?? "" };
 }
 
 /** Leaves out the receivers that were down, unless no other receiver remains. */
@@ -59,9 +60,11 @@ function heard({ down }: Act, { messages }: Phase, liar: number, version: Versio
 
 /** A reply is false if no correct replica got that result. */
 function falseReplies(account: Account): readonly Lie[] {
-  const truths = trueResults(account);
+  if (account.liars.size === 0) return [];
+  const keyOf = (results: readonly OperationResult[]) => JSON.stringify(results.map(({ ok, value }) => [ok, value]));
+  const truths = seenTruths(trueResults(account).map(keyOf));
   return account.replies.flatMap(({ replica, results }): Lie[] => {
-    const isFalse = account.liars.has(replica) && truths.length > 0 && !truths.some((truth) => sameResults(truth, results));
+    const isFalse = falsehoodOf({ isLiar: account.liars.has(replica), said: [keyOf(results)], truths }) !== null;
     return isFalse ? [{ kind: "false-reply", replica, results }] : [];
   });
 }

@@ -1,6 +1,7 @@
-import { LatestMap, type Protocol, type Statement, shortDigest, type TraceEvent } from "@bft/core";
+import { LatestMap, type Protocol, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
 import type { Delivery } from "./account.js";
 import type { Attempt, Entry, Exchange } from "./entry.js";
+import { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 import type { Rules } from "./rules.js";
 
 type EventOf<Kind> = Extract<TraceEvent, { kind: Kind }>;
@@ -27,10 +28,6 @@ interface Claim {
 
 const MESSAGES_MAX = 1 << 15;
 const VIEWS_MAX = 64;
-/** A message that is dropped for such a reason would have counted earlier. */
-const TOO_LATE = /already|old|below|earlier/;
-/** Traces give the messages of all protocols the same few names. These are their places in a round. */
-const PLACES: Readonly<Record<string, number>> = { "pre-prepare": 0, accept: 0, prepare: 1, accepted: 1, commit: 2 };
 
 /** Follows each message from its sender to its receivers, and files it under the numbers that it is about. */
 export class Post {
@@ -68,7 +65,7 @@ export class Post {
       case "dropped":
         return this.#onDropped(event);
       case "lost":
-        for (const { message } of this.#copies(event.id, idIn(event.to))) if (message.fate === "sent") message.fate = "lost";
+        for (const { message } of this.#copies(event.id, replicaIn(event.to))) if (message.fate === "sent") message.fate = "lost";
         return;
       case "timer-fired":
         return void (event.timer === "status" ? this.#timedOut.delete(event.replica) : this.#timedOut.add(event.replica));
@@ -105,30 +102,27 @@ export class Post {
   }
 
   #claimsOf(statement: Statement, from: number, at: number): readonly Claim[] {
-    const inRound = (view: number, seq: number, place: number, says: string) => this.#inRound(from, at, view, seq, place, says);
+    if (statement.kind === "other") return claimIn(this.#timeout(statement.message, from, at), 0, from);
+    if (!hasGist(statement)) return [];
+    const { view, slots } = gistOf(statement);
+    // The slots of a new-view are proposals.
+    const place = placeInRound(statement.kind) ?? 0;
+    const inRounds = () => slots.flatMap(({ seq, digest }) => this.#inRound(from, at, view, seq, place, digest));
     switch (statement.kind) {
-      case "pre-prepare":
-      case "prepare":
-      case "commit":
-        return inRound(statement.view, statement.seq, PLACES[statement.kind] ?? 0, statement.digest);
-      case "accept":
-        return statement.values.flatMap(({ seq, digest }) => inRound(statement.view, seq, 0, digest));
       case "accepted":
-        return [...this.#prefix(statement, from), ...inRound(statement.view, statement.seq, 1, statement.digest)];
+        return [...this.#prefix(statement, from), ...inRounds()];
       case "view-change":
-        return claimIn(this.#change(statement.newView, at, "view-change", "new-view"), 0, from);
+        return claimIn(this.#change(view, at, "view-change", "new-view"), 0, from);
       case "new-view": {
-        const announced = claimIn(this.#change(statement.view, at, "view-change", "new-view"), 1, from);
+        const announced = claimIn(this.#change(view, at, "view-change", "new-view"), 1, from);
         for (const { attempt } of announced) attempt.leader ??= from;
-        return [...announced, ...statement.prePrepares.flatMap(({ seq, digest }) => inRound(statement.view, seq, 0, digest))];
+        return [...announced, ...inRounds()];
       }
       case "candidate":
       case "promise":
-        return claimIn(this.#change(statement.view, at, "candidate", "promise"), statement.kind === "promise" ? 1 : 0, from);
-      case "other":
-        return claimIn(this.#timeout(statement.message, from, at), 0, from);
+        return claimIn(this.#change(view, at, "candidate", "promise"), statement.kind === "promise" ? 1 : 0, from);
       default:
-        return [];
+        return inRounds();
     }
   }
 
@@ -201,8 +195,9 @@ export class Post {
 
   /** A killed replica loses the end of its trace, so the receiver's event must do. */
   #recover({ id, at, replica, signer, message, view, seq, says }: EventOf<"took">): void {
-    const [from, place] = [idIn(signer), PLACES[message]];
-    if (!(from < this.#rules.replicas) || place === undefined || view === null || seq === null || says === undefined) return;
+    const [from, place] = [replicaIn(signer), placeInRound(message)];
+    if (from === null || from >= this.#rules.replicas) return;
+    if (place === null || view === null || seq === null || says === undefined) return;
     const digests = [...(this.#entries.entry(seq, from)?.digests.keys() ?? [])];
     const claims = this.#inRound(from, at, view, seq, place, digests.find((digest) => shortDigest(digest) === says) ?? says);
     for (const claim of claims) this.#send(claim, [replica]);
@@ -220,7 +215,7 @@ export class Post {
       if (!isUndone && message.fate !== "sent" && message.fate !== "lost") continue;
       if (kind === "fault") Object.assign(message, { fate: "refused", because: words });
       // Otherwise, the message came too early, and its sender will repeat it.
-      else message.fate = kind === "repeat" || TOO_LATE.test(reason) ? "late" : "sent";
+      else message.fate = isTooLate(reason) ? "late" : "sent";
     }
   }
 
@@ -235,7 +230,8 @@ export class Post {
     for (const entry of this.#entries.open()) if (entry.isDecided && !entry.hasExecuted(replica)) entry.absent.add(replica);
   }
 
-  #copies(id: string, to: number) {
+  #copies(id: string, to: number | null) {
+    if (to === null) return [];
     return (this.#claims.get(id) ?? []).flatMap(({ attempt: { entry }, exchange, from, says }) => {
       const message = entry.absent.has(to) || from === to ? undefined : exchange.find(from, to, says);
       if (message === undefined) return [];
@@ -248,9 +244,4 @@ export class Post {
 function claimIn(attempt: Attempt | null, place: number, from: number, says: string | null = null): readonly Claim[] {
   const exchange = attempt?.phases[place];
   return attempt === null || exchange === undefined ? [] : [{ attempt, exchange, from, says }];
-}
-
-/** Not a number unless `name` is a replica. */
-function idIn(name: string): number {
-  return Number(/^replica (\d+)$/.exec(name)?.[1]);
 }

@@ -57,9 +57,9 @@ export function momentOf(run: Run, t: number): Moment {
     let found = proposals.findLast(({ seq }) => seq !== null && !run.unnumbered.has(seq))?.seq ?? null;
     if (found === null || flying.length > 0) return found;
     for (let seq = found; seq > 0; seq--) {
-      const lies = proposals.filter((each) => each.seq === seq && each.lying && each.sent > askedAt - TOGETHER_MS);
-      if (lies.length === 0) break;
-      if (lies.some(({ says }) => says !== lies[0]?.says)) found = seq;
+      const ofLiars = proposals.filter((each) => each.seq === seq && run.isFromLiar(each) && each.sent > askedAt - TOGETHER_MS);
+      if (ofLiars.length === 0) break;
+      if (ofLiars.some((each) => run.falsehoodOf(each, ofLiars) === "two-faced")) found = seq;
     }
     return found;
   }
@@ -84,8 +84,8 @@ export function momentOf(run: Run, t: number): Moment {
 
     storiesOf(liar: number) {
       const told = inFocus.filter(({ from, to, phase }) => from === liar && to >= 0 && phase !== "proof");
-      const lies = told.filter(({ lying, says }) => lying && says !== null);
-      return run.storiesIn(lies, t);
+      const asLiar = told.filter((each) => run.isSaidByLiar(each) && each.says !== null);
+      return run.storiesIn(asLiar, t);
     },
 
     heardBy(replica: number) {

@@ -34,7 +34,10 @@ export function runOf({ facts, chart }: Pick<Recording, "facts" | "chart">): Run
   const run = new Run(facts, true, chart.bands.length > 0, contentsOf(chart));
   const timeOf = timesOf(chart);
   run.messages.push(...messagesIn(chart, run, timeOf).sort((a, b) => a.sent - b.sent));
-  for (const { from, lying, sent } of run.messages) if (lying && !run.lied.has(from)) run.lied.set(from, sent);
+  for (const { from, sentRow } of chart.messages.filter(({ lying }) => lying)) {
+    const liar = chart.lanes[from]?.id ?? 0;
+    run.lied.set(liar, Math.min(timeOf(sentRow), run.lied.get(liar) ?? Number.POSITIVE_INFINITY));
+  }
   addRequests(run, chart, timeOf);
   addStates(run, chart, timeOf);
   for (const execution of chart.executions) run.execute({ ...execution, at: timeOf(execution.row) });
@@ -48,7 +51,7 @@ export function runOf({ facts, chart }: Pick<Recording, "facts" | "chart">): Run
 function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, timeOf: Times): Message[] {
   const ends = chart.lanes.map(({ role, id }) => (role === "client" ? clientAt(id) : id));
   return chart.messages.flatMap((message): Message | readonly Message[] => {
-    const { id, from, to, label, detail, digest, view, seq, sentRow, arrivedRow, fate, lying, relayedFor } = message;
+    const { id, from, to, label, detail, digest, view, seq, sentRow, arrivedRow, fate, relayedFor } = message;
     const phase = hasPhases || message.phase === "request" ? PHASES[message.phase] : "word";
     if (phase === undefined) return [];
     const says = phase === "word" ? `word ${label}` : keyOf(message);
@@ -59,12 +62,12 @@ function messagesIn(chart: Chart, { contents, unnumbered, hasPhases }: Run, time
       to: ends[to] ?? 0,
       phase: phase === "propose" && relayedFor !== undefined ? "proof" : phase,
       seq,
+      view,
       says,
       value: detail,
       sent: timeOf(sentRow),
       arrives: Math.max(timeOf(arrivedRow ?? sentRow), timeOf(sentRow) + HOP_MS),
       lost: fate === "lost",
-      lying,
       signer: relayedFor ?? chart.lanes[from]?.name ?? "",
       kind: label,
       fields: { view, seq, digest, about: detail, signature: `${id}…` },

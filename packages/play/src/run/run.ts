@@ -1,5 +1,6 @@
-import { ascending, groupBy, type ProtocolWords, range, runsOf, type SlotStatus } from "@bft/core";
+import { ascending, groupBy, type ProtocolWords, range, replicaIn, runsOf, type SlotStatus } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { type Falsehood, falsehoodOf, seenTruths } from "@bft/observe/account";
 import type { Chart } from "@bft/observe/chart";
 import { Contents } from "./contents.js";
 
@@ -62,6 +63,7 @@ export interface Message {
   readonly to: number;
   readonly phase: Phase;
   readonly seq: number | null;
+  readonly view?: number | null;
   /** What the message says, as a key of `Contents`. */
   readonly says: string | null;
   /** The result in a reply, or the `detail` of a recorded message. */
@@ -69,7 +71,6 @@ export interface Message {
   readonly sent: number;
   readonly arrives: number;
   readonly lost: boolean;
-  readonly lying: boolean;
   readonly signer: string;
   readonly kind: string;
   readonly fields: Readonly<Record<string, unknown>>;
@@ -216,6 +217,24 @@ export class Run {
 
   isHonest(replica: number, t: number): boolean {
     return this.stateAt(replica, t).lie === null;
+  }
+
+  isFromLiar({ from, sent }: Message): boolean {
+    return from >= 0 && !this.isHonest(from, sent);
+  }
+
+  /** False for a message that a liar only passes on. */
+  isSaidByLiar(message: Message): boolean {
+    return this.isFromLiar(message) && replicaIn(message.signer) === message.from;
+  }
+
+  /** @param alike the messages on the same subject. Those of correct replicas count as the truth */
+  falsehoodOf(message: Message, alike: readonly Message[]): Falsehood | null {
+    return falsehoodOf({
+      isLiar: this.isSaidByLiar(message),
+      said: alike.filter(({ signer, view }) => signer === message.signer && view === message.view).map(({ says }) => says),
+      truths: seenTruths(alike.filter((each) => !this.isFromLiar(each)).map(({ says }) => says)),
+    });
   }
 
   slotAt(replica: number, seq: number | null, t: number): ReplicaState["slot"] {

@@ -11,7 +11,7 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { simPorts } from "@bft/lies";
 import type { Violation } from "@bft/observe";
-import { findingsOf, Ledger, rulesOf } from "@bft/observe/account";
+import { findingsOf, gistOf, hasGist, Ledger, placeInRound, rulesOf } from "@bft/observe/account";
 import { allGroups } from "@bft/sim/faults";
 import { type Flight, type Order, quietPlan, SimulatedCluster, simulate, tracedRun, writeTranscript } from "@bft/sim/interactive";
 import { CLIENTS, type Setup } from "./orders.js";
@@ -51,7 +51,7 @@ export function isMisleading({ checker }: Violation): boolean {
   return checker === "linearizability" || checker === "answered";
 }
 
-interface Said extends Pick<Message, "phase" | "seq" | "says" | "value"> {
+interface Said extends Pick<Message, "phase" | "seq" | "view" | "says" | "value"> {
   /** A message counts as repeated if an earlier one had the same sender, receiver and topic. */
   readonly topic: string;
 }
@@ -251,7 +251,6 @@ export class Simulation {
       sent,
       arrives,
       lost,
-      lying: from.role === "replica" && !this.run.isHonest(from.id, sent),
       signer: principalName(signed.signer),
       kind,
       fields: { ...fields, signature: `${toHex(signed.signature.subarray(0, 12))}…` },
@@ -290,15 +289,17 @@ export class Simulation {
   #statement({ message }: Flight["signed"], to: number): Said | null {
     const statement = this.#protocol.telling.statementOf(message, { to, replicas: this.run.facts.replicas });
     const phase = PHASES[statement.kind];
-    const about = statement.kind === "accept" ? statement.values.at(-1) : statement;
-    if (phase === undefined || about === undefined) return null;
-    const { view, newView, upTo } = statement as Partial<Record<"view" | "newView" | "upTo", number>>;
-    const seq = "seq" in about ? about.seq : (upTo ?? null);
-    const says = "digest" in about ? about.digest : null;
-    const topic = `${statement.kind} ${view ?? newView} ${seq} ${says}`;
-    if (seq === null || says !== EMPTY_DIGEST || this.#protocol.usesRuntime !== true) return { phase, seq, says, topic };
+    if (phase === undefined || !hasGist(statement)) return null;
+    const { view, slots } = gistOf(statement);
+    const slot = placeInRound(statement.kind) === null ? null : slots.at(-1);
+    // A heartbeat proposes nothing.
+    if (slot === undefined) return null;
+    const seq = statement.kind === "chosen" ? statement.upTo : (slot?.seq ?? null);
+    const says = slot?.digest ?? null;
+    const topic = `${statement.kind} ${view} ${seq} ${says}`;
+    if (seq === null || says !== EMPTY_DIGEST || this.#protocol.usesRuntime !== true) return { phase, seq, view, says, topic };
     if (this.run.isEmpty(seq)) this.run.unnumbered.add(seq);
-    return { phase, seq: null, says, topic };
+    return { phase, seq: null, view, says, topic };
   }
 
   #reply({ message }: Flight["signed"]): Said | null {

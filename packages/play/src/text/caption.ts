@@ -105,7 +105,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "elect": {
       const votes = messages.filter(({ sent }) => sent <= t + SOON_MS);
       // A liar can call for a vote without any timeout, so don't say that it gives up on its leader.
-      if (messages.some(({ lying }) => lying)) return `${sendersDo(votes, "call")} for a new ${primary}.`;
+      if (messages.some((each) => run.isFromLiar(each))) return `${sendersDo(votes, "call")} for a new ${primary}.`;
       const isOne = firstsBy(votes, "from").length === 1;
       return `${sendersDo(votes, "give")} up on ${isOne ? `its ${primary}, and votes` : `their ${primary}, and vote`} for a new one.`;
     }
@@ -114,7 +114,7 @@ function burstText(run: Run, t: number, burst: Burst): string {
     case "lead":
       return `Replica ${first.from} is the new ${primary}. It shows the votes that it got.`;
     case "catch-up":
-      if (messages.every(({ lying }) => lying))
+      if (messages.every((each) => run.isFromLiar(each)))
         return `Replica ${first.from} tells replica ${first.to} that something was decided.`;
       return `Replica ${first.to} missed something. The others show it what was decided${facts.toleratesLies ? ", with proof" : ""}.`;
     case "word":
@@ -134,7 +134,8 @@ function sendersDo(messages: readonly Message[], verb: string): string {
 }
 
 function votesTwice(run: Run, { phase, messages }: Burst): string | null {
-  const votes = messages.filter(({ lying, says, to, sent }) => lying && says !== null && run.isHonest(to, sent));
+  const ofLiars = messages.filter((each) => run.isFromLiar(each) && each.says !== null && run.isHonest(each.to, each.sent));
+  const votes = ofLiars.filter((each) => run.falsehoodOf(each, ofLiars) === "two-faced");
   const stories = [...groupBy(votes, ({ says }) => says)];
   if ((phase !== "prepare" && phase !== "commit") || stories.length < 2) return null;
   const told = stories.map(([says, some]) => `for “${nameOr(run, says)}” at ${replicas(distinct(some.map(({ to }) => to)))}`);
@@ -152,7 +153,7 @@ function wordText({ messages }: Burst): string {
  * True if a lower sequence number was proposed since the latest request. The reader has then just seen the same phases.
  */
 function isRepetition(run: Run, { phase, seq, at, messages }: Burst): boolean {
-  const isStep = STEPS.includes(phase) && messages.some(({ lying }) => !lying);
+  const isStep = STEPS.includes(phase) && messages.some((each) => !run.isFromLiar(each));
   if (run.isRecorded || !isStep || seq === null || run.unnumbered.has(seq)) return false;
   const asked = latest(run.requests, at)?.at ?? 0;
   const isEarlier = (other: number | null) => other !== null && other < seq && !run.unnumbered.has(other);
@@ -211,9 +212,10 @@ function replyText(run: Run, { messages }: Burst): string {
   });
   if (isLate) return `${sendersDo(messages, "answer")}, too. Nobody waits for that any more.`;
   if (answers < 2) return `The ${words.primary} answers, and the client believes it.`;
-  const liar = messages.find(
-    ({ lying, to, says }) => lying && messages.some((each) => each.to === to && !each.lying && each.says !== says),
-  );
+  const liar = messages.find((reply) => {
+    const correct = messages.filter((each) => each.to === reply.to && !run.isFromLiar(each));
+    return run.falsehoodOf(reply, [reply, ...correct]) !== null;
+  });
   return liar === undefined
     ? `Each replica answers. The client believes what ${answers} replicas say.`
     : `Replica ${liar.from} gives false answers. But a client believes only what ${answers} replicas say.`;

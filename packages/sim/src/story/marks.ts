@@ -20,15 +20,21 @@ export function idsText(replicas: Iterable<number>): string {
   return ascending(new Set(replicas)).join();
 }
 
-/** @param messages those of one kind. @param isLie whether the liars' messages among them are lies */
-export function marksOfTalk(plot: Plot, names: Names, messages: readonly Message[], inView: readonly Message[], isLie: boolean) {
+/** @param messages those of one kind. @param lying the senders whose messages are lies */
+export function marksOfTalk(
+  plot: Plot,
+  names: Names,
+  messages: readonly Message[],
+  inView: readonly Message[],
+  lying: readonly number[],
+) {
   const [first] = messages;
   if (first === undefined || isRoutine(names, messages)) return [];
   const talk = { plot, names, first, messages, inView, collector: collectorOf(plot, messages) };
   const areReports = isReport(plot, names, first);
   const said = [...groupBy(messages, ({ from }) => from)].flatMap(([replica, own]) => {
     const texts = areReports ? reportedBy(talk, own) : saidBy(talk, own);
-    return texts.map((text): Mark => ({ replica, text, tone: isLie && plot.lies(replica) ? "lie" : "plain" }));
+    return texts.map((text): Mark => ({ replica, text, tone: lying.includes(replica) ? "lie" : "plain" }));
   });
   const hearing = areReports ? reportsHeard : first.phase === 0 ? proposalHeard : first.phase === null ? () => null : votesHeard;
   const heard = plot.correct.flatMap((replica): Mark[] => {

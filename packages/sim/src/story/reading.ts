@@ -15,6 +15,7 @@ import {
   VIEWS_PER_EPOCH,
 } from "@bft/core";
 import { simPorts } from "@bft/lies";
+import { gistOf, hasGist, placeInRound } from "@bft/observe/account";
 import type { Fields } from "./notes.js";
 
 /** What a message says, in the same form for all protocols. */
@@ -41,8 +42,6 @@ const { hash } = simPorts(clientPrincipal(0 as ClientId));
 
 /** Votes inside votes inside votes are too much for any story. */
 const DEPTH_MAX = 2;
-
-const PHASES: Partial<Record<Statement["kind"], number>> = { "pre-prepare": 0, accept: 0, prepare: 1, accepted: 1, commit: 2 };
 
 /** Reads the messages of one protocol. It never throws, whatever a liar has written. */
 export class Reader {
@@ -72,38 +71,31 @@ export class Reader {
     for (const { digest, operations } of this.#protocol.batchesIn?.(signed, { hash }) ?? []) this.batches.set(digest, operations);
     const said = this.#readStatement(statement, seq);
     const kind = words.messages[statement.kind] ?? statement.kind;
-    return said && { kind, phase: PHASES[statement.kind] ?? null, view: null, seq: null, digest: null, details: {}, ...said };
+    return said && { kind, phase: placeInRound(statement.kind), view: null, seq: null, digest: null, details: {}, ...said };
   }
 
   #readStatement(statement: Statement, seq: number): Partial<Saying> | null {
     const about = <T extends { readonly seq: number }>(all: readonly T[]) => all.find((each) => each.seq === seq);
+    if (!hasGist(statement)) return null;
+    const { view, slots } = gistOf(statement);
+    if (statement.kind === "accepted" && this.#protocol.acknowledgesPrefix && statement.seq > seq)
+      return { view, seq, details: { [`last ${this.#protocol.words.seq}`]: statement.seq } };
     switch (statement.kind) {
-      case "pre-prepare":
-      case "prepare":
-      case "commit":
-        return { view: statement.view, seq: statement.seq, digest: statement.digest };
-      case "accepted": {
-        const { view, seq: last, digest } = statement;
-        const isLater = this.#protocol.acknowledgesPrefix && last > seq;
-        return isLater ? { view, seq, details: { [`last ${this.#protocol.words.seq}`]: last } } : { view, seq: last, digest };
-      }
-      case "accept": {
-        const value = about(statement.values) ?? statement.values[0];
-        return value === undefined ? null : { view: statement.view, ...value };
-      }
       case "view-change":
-        return { view: statement.newView, details: { prepared: about(statement.prepared) } };
+        return { view, details: { prepared: about(statement.prepared) } };
       case "new-view": {
         const votes = statement.viewChanges.map(({ replica }) => ({ from: replica, message: { kind: "view-change" } }));
-        const digest = about(statement.prePrepares)?.digest ?? null;
-        return { view: statement.view, digest, details: { "view-changes": { votes } }, ...(digest && { seq, phase: 0 }) };
+        const digest = about(slots)?.digest ?? null;
+        return { view, digest, details: { "view-changes": { votes } }, ...(digest && { seq, phase: 0 }) };
       }
       case "candidate":
-        return { view: statement.view };
+        return { view };
       case "promise":
-        return { view: statement.view, details: { accepted: about(statement.accepted) } };
-      default:
-        return null;
+        return { view, details: { accepted: about(statement.accepted) } };
+      default: {
+        const slot = about(slots) ?? slots[0];
+        return slot === undefined ? null : { view, ...slot };
+      }
     }
   }
 
@@ -112,7 +104,7 @@ export class Reader {
     const fields = this.#fieldsOf(own, 0);
     const [view, seq] = [this.viewIn(fields), this.seqIn(fields)];
     const named = usesRuntime ? words.phases.findIndex(({ name }) => name === own.name) : -1;
-    const phase = named >= 0 ? named : (PHASES[statement.kind] ?? null);
+    const phase = named >= 0 ? named : placeInRound(statement.kind);
     const none = phase === null ? null : statement.kind === "other" ? NIL : EMPTY_DIGEST;
     const digest = typeof fields["digest"] === "string" ? fields["digest"] : fields["digest"] === null ? none : null;
     const told = [words.view, words.seq, "view", "seq", "digest", ...(digest === null ? [] : ["batch"])];

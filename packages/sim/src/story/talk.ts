@@ -1,4 +1,5 @@
 import { capital, distinct, groupBy, isFailureOfCode, listed, stakeIn, stakeOf, totalStake, truthy, without } from "@bft/core";
+import { falsehoodOf } from "@bft/observe/account";
 import { arrowsOf, type Draft, draft, WEIGHTS } from "./drafts.js";
 import { marksOfTalk } from "./marks.js";
 import { countText, ids, idsDo, type Names, sendersOf, votesWithin } from "./names.js";
@@ -23,9 +24,8 @@ export function talkOf(plot: Plot, names: Names, inView: readonly Message[]): re
     const told = versions.length === 1 && isProposal ? said + basisText(plot, first, inView) : said;
     const heard = isProposal ? reachText(plot, messages) : tallyText(plot, names, messages);
     const text = `${truthy([told, programLiesText(messages), heard, refusalText(plot, messages)]).join("; ")}.`;
-    // A script's message that equals those of correct replicas is no lie.
-    const isOdd = ({ all }: Version) => all.every(({ from }) => plot.lies(from)) && all.some(({ isHonest }) => !isHonest);
-    const isLie = versions.some(isOdd) || messages.some((each) => plot.lies(each.from) && isTwoFaced(each, versions));
+    const lying = sendersOf(messages).filter((sender) => hasLied(plot, sender, versions));
+    const isLie = lying.length > 0;
     const hasClaims = messages.some(({ details }) => names.claims(details).length > 0);
     const stake = stakeIn(plot.plan, messages, ({ from }) => from) + stakeOf(plot.plan, plot.liars);
     const isMany = first.phase !== null && stake >= plot.quorum;
@@ -34,7 +34,7 @@ export function talkOf(plot: Plot, names: Names, inView: readonly Message[]): re
     // Liars can vote before there is anything to vote for. A scripted proposal has the tick of the first vote for it.
     const { tick } = messages.find(({ from, phase }) => phase === null || !plot.lies(from)) ?? first;
     const arrows = arrowsOf(plot, names, messages);
-    const marks = marksOfTalk(plot, names, messages, inView, isLie);
+    const marks = marksOfTalk(plot, names, messages, inView, lying);
     return { ...draft(text, isLie ? "lie" : "plain", weight, isProposal ? tick - 0.25 : tick, arrows), sent: messages, marks };
   });
 }
@@ -74,8 +74,15 @@ function versionsOf(plot: Plot, names: Names, messages: readonly Message[]): rea
   }));
 }
 
-function isTwoFaced({ from }: Message, versions: readonly Version[]): boolean {
-  return versions.filter(({ all }) => all.some((each) => each.from === from)).length > 1;
+function hasLied(plot: Plot, sender: number, versions: readonly Version[]): boolean {
+  const sentIn = ({ all }: Version) => all.filter(({ from }) => from === sender);
+  const said = versions.filter((version) => sentIn(version).length > 0);
+  // A version is true if a correct replica says it too, or if the sender's own machine wanted to say it.
+  const truths = said.filter(
+    (each) => each.all.some(({ from }) => !plot.lies(from)) || sentIn(each).every(({ isHonest }) => isHonest),
+  );
+  const isRefused = said.flatMap(sentIn).some((message) => plot.correct.some((id) => refusalOf(plot, message, id) !== null));
+  return falsehoodOf({ isLiar: plot.lies(sender), said, truths, isRefused }) !== null;
 }
 
 function extrasOf(plot: Plot, names: Names, { details, phase, view }: Message): string {
