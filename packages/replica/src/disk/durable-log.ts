@@ -2,7 +2,6 @@ import { randomInt } from "node:crypto";
 import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync, renameSync, rmSync, writeSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { promisify } from "node:util";
 import { DamageError } from "@bft/core";
 import type { Work } from "@bft/net";
 import { orNull } from "../errors.js";
@@ -99,7 +98,7 @@ export class FileLog {
     }
     const end = this.#end;
     const began = performance.now();
-    if (mustSync) await promisify(fdatasync)(this.#file);
+    if (mustSync) await syncInBackground(this.#file);
     this.#noteWritten(end, mustSync, began);
   }
 
@@ -147,6 +146,10 @@ export class FileLog {
   close(): void {
     closeSync(this.#file);
   }
+}
+
+function syncInBackground(file: number): Promise<void> {
+  return new Promise((resolve, reject) => fdatasync(file, (error) => (error ? reject(error) : resolve())));
 }
 
 function partsOf(records: readonly Uint8Array[]): readonly (readonly Uint8Array[])[] {
