@@ -1,7 +1,8 @@
-import type { TraceEvent } from "@bft/core";
+import { range, type TraceEvent } from "@bft/core";
 import { Checks } from "@bft/observe";
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { expect } from "chai";
+import { ask } from "../src/plan/actions.js";
 import { factsOf } from "../src/run/facts.js";
 
 const SMALL: Pins = { ...CALM, mode: "random", scene: "none", f: 1, replicas: 4, clients: 4, requests: 8, bursts: 0, bulk: 0 };
@@ -26,12 +27,33 @@ for (const protocol of ["bullshark", "mysticeti"])
       return { stats, events };
     }
 
-    it("gives each client a replica of its own, which alone proposes its request", () => {
+    it("gives each client a replica of its own, and only that round's leader can repeat its request", () => {
       const { events, stats } = run({ requests: 0 });
       const loaded = events.flatMap((each) =>
-        each.kind === "block-added" && each.replica === 0 && each.requests > 0 ? each.author : [],
+        each.kind === "block-added" && each.replica === each.author && each.requests > 0 ? each : [],
       );
-      expect(loaded).to.include.members([0, 1, 2, 3]).and.have.length(stats.answered);
+      const originals = loaded.filter((block) => {
+        const first = loaded.find(({ round, digest }) => round === block.round && digest === block.digest);
+        return block === first || !block.isLeader;
+      });
+      expect(originals.map(({ author }) => author))
+        .to.include.members([0, 1, 2, 3])
+        .and.have.length(stats.answered);
+    });
+
+    const roundsOfCommit = protocol === "bullshark" ? 2 : 3;
+    it(`orders each request of a lone client in ${roundsOfCommit} rounds`, () => {
+      const plan = drawPlan(1, { ...SMALL, ...SHORT, protocol, clients: 1 });
+      const actions = range(6).map((nth) => ({ ...ask(0, `set x ${nth}`), at: 150 * nth }));
+      const rounds: number[] = [];
+      const { violation } = simulate(
+        { ...plan, actions, network: { ...plan.network, delayMsMin: 5, delayMsMax: 5 } },
+        (event) => {
+          if (event.kind === "executed" && event.replica === 0 && event.requests.length > 0) rounds.push(event.view);
+        },
+      );
+      const first = rounds[0] as number;
+      expect([violation, rounds.slice(0, 6)]).to.deep.equal([null, range(6).map((nth) => first + nth * roundsOfCommit)]);
     });
 
     for (const behaviour of ["dangling-links", "rival-blocks", "split-votes", "reordered-fields", "collude", "silent"])

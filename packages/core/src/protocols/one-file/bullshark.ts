@@ -36,6 +36,7 @@ export default {
 
   start(replica) {
     const { dag } = replica;
+    dag.repeatsLoneRequests = true;
     /** The round of this replica's last header, and for each author the round of the last header that it has signed. */
     const my = replica.remember({ round: 0, acked: Array.from({ length: replica.replicas }, () => 0) });
     /** The last round that this replica has begun with requests to order. */
@@ -150,11 +151,13 @@ export default {
       const except = dag.pending.filter(isMine).map(({ message }) => (message.kind === "header" ? message.batch : null));
       const batch = replica.take({ except, orEmpty: true });
       if (batch === null) return;
+      // Unlike in the paper, an idle leader repeats a lone request, because its anchor commits two rounds sooner.
+      const lone = leaderOf(round) === replica.id && !replica.isBusy ? dag.loneRequest(round) : null;
       my.round = round;
       if (!isIdle) work.busyRound = round;
       // Those of earlier rounds are weak links: they get the requests of slow replicas executed.
       const parents = dag.latest("vertex", round - 1).map(({ link }) => link);
-      replica.tell({ kind: "header", round, parents, batch });
+      replica.tell({ kind: "header", round, parents, batch: lone ?? batch });
     }
 
     return {

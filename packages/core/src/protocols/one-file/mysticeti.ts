@@ -30,6 +30,7 @@ export default {
 
   start(replica) {
     const { dag } = replica;
+    dag.repeatsLoneRequests = true;
     /** The round of this replica's last block. */
     const my = replica.remember({ round: 0 });
     /** The last round that this replica has begun with requests to order. */
@@ -144,9 +145,11 @@ export default {
       const except = dag.pending.filter(({ from }) => from === replica.id).map(({ message }) => message.batch);
       const batch = replica.take({ except, orEmpty: true });
       if (batch === null) return;
+      // Unlike in the paper, an idle leader repeats a lone request, because its own block commits one round sooner.
+      const lone = leaderOf(round) === replica.id && !replica.isBusy ? dag.loneRequest(round) : null;
       my.round = round;
       if (!isIdle) work.busyRound = round;
-      replica.tell({ kind: "block", round, parents: parentsFor(round), batch });
+      replica.tell({ kind: "block", round, parents: parentsFor(round), batch: lone ?? batch });
     }
 
     return {

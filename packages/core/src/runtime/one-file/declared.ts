@@ -84,6 +84,10 @@ export interface DagOf<T extends Table> {
   readonly committed: number;
   /** The blocks that have brought new requests, and are not past. */
   readonly pending: readonly BlockOf<T>[];
+  /** Set this if leaders propose the `loneRequest`. Once such a leader is committed, the original is not pending. */
+  repeatsLoneRequests: boolean;
+  /** The batch of the only pending block, if that block is of this round and has one request. */
+  loneRequest(round: number): Batch | null;
   get(link: Link): BlockOf<T> | null;
   /** The blocks of a round, in the order of their arrival. A liar can have several. */
   at<K extends Kind<T>>(kind: K, round: number): readonly BlockOf<T, K>[];

@@ -16,6 +16,7 @@ const NONE: readonly never[] = Object.freeze([]);
  */
 export class Dag {
   top = 0;
+  repeatsLoneRequests = false;
   readonly #replicas: number;
   readonly #hasNews: (batch: Batch) => boolean;
   #position = FIRST_POSITION;
@@ -34,6 +35,7 @@ export class Dag {
   copy(): Dag {
     const copy = new Dag(this.#replicas, this.#hasNews);
     copy.top = this.top;
+    copy.repeatsLoneRequests = this.repeatsLoneRequests;
     copy.#position = this.#position;
     copy.#pending = this.#pending;
     copy.#byId = new Map(this.#byId);
@@ -107,7 +109,14 @@ export class Dag {
     }
     const last = ordered.pop();
     this.moveTo({ leader: { ...leader.link, id: shortIdOf(leader) }, executed });
+    if (this.repeatsLoneRequests) this.#settleOriginal(leader.round, last?.batch);
     return [...ordered, { batch: last?.batch ?? null, position: this.#position }];
+  }
+
+  /** If the leader has repeated a `loneRequest`, the block that has brought it needs no further rounds. */
+  #settleOriginal(round: number, committed: Batch | null | undefined): void {
+    const lone = loneAmong(this.pending.filter((block) => block.round === round));
+    if (lone !== null && lone.digest === committed?.digest) this.#pending = this.pending.filter((block) => block.round !== round);
   }
 
   #history(block: AnyBlock, follows: (link: Link, child: Link) => boolean): ReadonlySet<AnyBlock> {
@@ -134,6 +143,10 @@ export class Dag {
   get pending(): readonly AnyBlock[] {
     this.#pending ??= [...this.#byId.values()].filter((block) => this.#isPending(block));
     return this.#pending;
+  }
+
+  loneRequest(round: number): Batch | null {
+    return this.pending[0]?.round === round ? loneAmong(this.pending) : null;
   }
 
   get({ id, round, from }: Link): AnyBlock | null {
@@ -163,4 +176,10 @@ export class Dag {
   isPast(link: Omit<Link, "id">): boolean {
     return isPast(this.#position, link);
   }
+}
+
+/** Null unless there is exactly one block, with exactly one request. */
+function loneAmong(blocks: readonly AnyBlock[]): Batch | null {
+  const batch = blocks.length === 1 ? batchIn(blocks[0] as AnyBlock) : null;
+  return batch?.summary.requests === 1 ? batch : null;
 }
