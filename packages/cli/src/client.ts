@@ -1,19 +1,17 @@
 // In programs without the types of Node.js, the declaration of `Cluster` needs this reference.
 /// <reference lib="esnext.disposable" preserve="true" />
 
-import { setMaxListeners } from "node:events";
-import { setTimeout } from "node:timers/promises";
 import { inspect } from "node:util";
 import { isReconfiguration, NO_OPERATION } from "@bft/core";
 import {
+  CallError,
+  Calls,
   FolderClient,
   followExecuted,
   mightTakeEffect,
   ClusterClient as ReplicaClient,
   ClusterError as ReplicaError,
 } from "@bft/replica";
-
-const RETRY_MS = 50;
 
 /** Options for `connect`. */
 export interface ConnectOptions {
@@ -39,11 +37,11 @@ export interface Result {
   readonly value: string | null;
 }
 
-/** A request that the cluster executed. */
+/** A call that the cluster executed. */
 export interface ExecutedRequest {
   /**
-   * The request's position in the sequence of executed batches.
-   * Requests from the same batch share a position, but are still returned in the order of their execution.
+   * The call's position in the sequence of executed batches.
+   * Calls from the same batch share a position, but are still returned in the order of their execution.
    */
   readonly seq: number;
   readonly operations: readonly string[];
@@ -83,45 +81,19 @@ export async function connect(options: ConnectOptions = {}): Promise<Cluster> {
   if (file !== undefined && options.dir !== undefined) throw new TypeError("connect needs either dir or file, not both");
   const { dir = process.env["BFT_DIR"] ?? ".bft" } = options;
   const client = await (file === undefined ? FolderClient.open(dir) : ReplicaClient.openFile(file)).catch(rethrow);
-  const semaphore = semaphoreOf(client.window);
+  const calls = new Calls(client);
   const closing = new AbortController();
-  // Each waiting call adds a listener. By default, Node.js warns about more than 10.
-  setMaxListeners(0, closing.signal);
   const endOf = (signal: AbortSignal | undefined) =>
     signal === undefined ? closing.signal : AbortSignal.any([closing.signal, signal]);
-  const ended = (mayHaveExecuted: boolean) =>
-    closing.signal.aborted
-      ? new ClusterError("closed", "the connection to the cluster was closed", mayHaveExecuted)
-      : new ClusterError("aborted", "the call was aborted", mayHaveExecuted);
 
-  async function call(operations: readonly string[], options: CallOptions = {}, readOnly = false): Promise<readonly Result[]> {
+  function call(operations: readonly string[], options: CallOptions = {}, readOnly = false): Promise<readonly Result[]> {
     const callMs = checkedTimeout(options.timeoutMs ?? timeoutMs);
-    const deadline = performance.now() + callMs;
-    const end = endOf(options.signal);
-    await semaphore.acquire(callMs, end);
-    try {
-      for (;;) {
-        if (end.aborted) throw ended(false);
-        const leftMs = deadline - performance.now();
-        if (leftMs <= 0) throw new ClusterError("window-full", `earlier calls had no answer within ${callMs / 1000} s`, false);
-        const answer = client.submit(operations, { timeoutMs: leftMs, linger: false, readOnly });
-        const outcome = await orAborted(end, answer, () => ended(!readOnly)).catch((error: unknown) => {
-          // Requests of aborted calls can still be open, so the client can be at its limit despite the semaphore.
-          // Try again soon.
-          if (error instanceof ReplicaError && error.code === "window-full") return null;
-          return rethrow(error, readOnly);
-        });
-        if (outcome !== null) return outcome.results;
-        await setTimeout(Math.min(leftMs, RETRY_MS));
-      }
-    } finally {
-      semaphore.release();
-    }
+    return calls.make(operations, { timeoutMs: callMs, signal: checkedSignal(options.signal), readOnly }).catch(rethrow);
   }
 
   async function close(): Promise<void> {
     closing.abort();
-    await client.close();
+    await calls.close();
   }
 
   return {
@@ -176,8 +148,8 @@ export interface Cluster {
   read(operation: string, options?: CallOptions): Promise<string | null>;
 
   /**
-   * Returns every request that the cluster executes from now on, in order. `signal` ends the iteration.
-   * If a request was missed, the iteration throws a ClusterError with the code `missed`.
+   * Returns every call that the cluster executes from now on, in order. `signal` ends the iteration.
+   * If a call was missed, the iteration throws a ClusterError with the code `missed`.
    */
   executed(options?: CallOptions): Promise<AsyncIterable<ExecutedRequest>>;
 
@@ -185,42 +157,6 @@ export interface Cluster {
   close(): Promise<void>;
 
   [Symbol.asyncDispose](): Promise<void>;
-}
-
-function semaphoreOf(size: number) {
-  let free = size;
-  const waiting = new Set<() => void>();
-  return {
-    /** Returns early after `timeoutMs`, or when `ended` aborts. Always call `release` afterwards. */
-    async acquire(timeoutMs: number, ended: AbortSignal): Promise<void> {
-      free -= 1;
-      if (free >= 0) return;
-      await new Promise<void>((resolve) => {
-        const go = () => {
-          clearTimeout(timer);
-          ended.removeEventListener("abort", go);
-          waiting.delete(go);
-          resolve();
-        };
-        const timer = globalThis.setTimeout(go, timeoutMs);
-        ended.addEventListener("abort", go);
-        waiting.add(go);
-      });
-    },
-    release() {
-      free += 1;
-      const [next] = waiting;
-      next?.();
-    },
-  };
-}
-
-function orAborted<T>(ended: AbortSignal, work: Promise<T>, why: () => Error): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const abort = () => reject(why());
-    ended.addEventListener("abort", abort);
-    void work.then(resolve, reject).finally(() => ended.removeEventListener("abort", abort));
-  });
 }
 
 /** Callers in plain JavaScript can pass anything. */
@@ -243,6 +179,11 @@ function checkedTimeout(timeoutMs: unknown): number {
   throw new TypeError(`timeoutMs must be a number of milliseconds, not ${inspect(timeoutMs)}`);
 }
 
+function checkedSignal(signal: AbortSignal | undefined): AbortSignal | undefined {
+  if (signal === undefined || typeof signal?.aborted === "boolean") return signal;
+  throw new TypeError(`signal must be an AbortSignal, not ${kindOf(signal)}`);
+}
+
 function kindOf(value: unknown): string {
   if (Array.isArray(value)) return "an array";
   if (value === null || value === undefined) return `${value}`;
@@ -255,7 +196,9 @@ function singleValue(result: Result | undefined): string | null {
   throw new ClusterError("refused-by-service", result.value ?? "the service refused the operation", false);
 }
 
-function rethrow(error: unknown, readOnly = false): never {
+function rethrow(error: unknown): never {
+  if (error instanceof CallError)
+    throw new ClusterError(error.code, error.message, error.mayHaveExecuted, error.cause ? { cause: error.cause } : {});
   if (!(error instanceof ReplicaError)) throw error;
-  throw new ClusterError(error.code, error.message, mightTakeEffect(error) && !readOnly, { cause: error });
+  throw new ClusterError(error.code, error.message, mightTakeEffect(error), { cause: error });
 }

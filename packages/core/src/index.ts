@@ -33,6 +33,7 @@ export {
 } from "./runtime/one-file/table/table.js";
 export { agreedTime } from "./runtime/replication/agreed-time.js";
 export { EMPTY_DIGEST, makeValue, noOp, readBatch, readValue, type Value } from "./runtime/replication/batch.js";
+export { CallQueue, type CallRequest } from "./runtime/replication/call-queue.js";
 export { Client } from "./runtime/replication/client.js";
 export type * from "./runtime/replication/client-types.js";
 export { largestBatch, type ReplicaConfig, windowOf } from "./runtime/replication/config.js";
@@ -75,6 +76,7 @@ export {
   isUsable,
   successorState,
 } from "./runtime/replication/replicated-state.js";
+export { executedCalls, isCrowdedOut, SESSIONS, sharingSession } from "./runtime/replication/shared-request.js";
 export { estimatedTime } from "./runtime/replication/time-estimate.js";
 export * from "./runtime/start-up/first-start.js";
 export * from "./runtime/start-up/identity.js";

@@ -28,11 +28,8 @@ export interface Expiry {
   isAsking(): boolean;
   /** True if a sweep that was sent at or after `since` left no expired keys. `since` is from `performance.now()`. */
   wasClean(since: number): boolean;
-  /**
-   * Call `learn` with the operation's result, or with undefined if there is no answer.
-   * `learn` returns whether any keys might have been removed.
-   */
-  sweep(): { readonly operation: string; learn(result: OperationResult | undefined): boolean };
+  /** Call `learn` with the operation's result, or with undefined if there is no answer. */
+  sweep(): { readonly operation: string; learn(result: OperationResult | undefined): void };
   expect(deadline: number): void;
   close(): void;
 }
@@ -76,7 +73,7 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
       next = Math.max(next, sweep.now + 1);
       return {
         operation: `${word} ${sweep.now}`,
-        learn(result: OperationResult | undefined): boolean {
+        learn(result: OperationResult | undefined): void {
           const text = (result?.ok === true && result.value) || "";
           // If there is no answer, or the replicas don't know `sweep`, expired keys might still exist.
           const isUnknown = result === undefined || (!result.ok && word === "sweep");
@@ -88,7 +85,6 @@ export function expiryOf(isKv: boolean, send: () => void, now: () => number | nu
           const last = unanswered.at(-1)?.now ?? Number.NEGATIVE_INFINITY;
           next = Math.max(Math.min(sweep.earliest, first), last + 1);
           startTimer();
-          return !text.startsWith("0 ");
         },
       };
     },

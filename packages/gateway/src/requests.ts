@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isIdempotencyOperation, lacksRoom, type OperationResult, readMulti, sum, utf8Length } from "@bft/core";
+import { CallQueue, type OperationResult, readMulti, sum, utf8Length } from "@bft/core";
 import {
   type ClusterClient,
   type ClusterConfig,
@@ -16,7 +16,7 @@ import { type Expiry, expiryOf } from "./expiry.js";
 /** While this many requests are unanswered, new operations wait, so that they can share the next request. */
 const SHARED_MAX = 2;
 /**
- * A call that needs its own request waits while this many requests are unanswered.
+ * A request that no further call can join waits while this many requests are unanswered.
  * The cluster would accept 64 from one client.
  */
 const REQUESTS_MAX = 32;
@@ -70,9 +70,6 @@ interface Waiting {
   readonly call: Call;
   /** When the program began to wait (`performance.now()`). */
   readonly since: number;
-  /** True if other calls can be in the same request. */
-  shares: boolean;
-  isSent: boolean;
   /** When the operations joined the queue (`performance.now()`). */
   queuedAt: number;
   readonly resolve: (answer: Answer) => void;
@@ -101,8 +98,7 @@ export class Requests {
   readonly #options: RequestsOptions;
   readonly #open = new Set<Waiting>();
   #bytes = 0;
-  #queue: Waiting[] = [];
-  #onTheWay = 0;
+  readonly #queue: CallQueue<Waiting>;
   seq = 0;
   #answeredAt = Number.NEGATIVE_INFINITY;
   /** When the number of unanswered requests last rose from 0 to 1. */
@@ -118,6 +114,9 @@ export class Requests {
   constructor(client: Submitting, options: RequestsOptions) {
     this.#client = client;
     this.#options = options;
+    const { batchOperationsMax, batchBytesMax } = options.limits;
+    const besideSweep = { batchOperationsMax: batchOperationsMax - 1, batchBytesMax: batchBytesMax - SWEEP_BYTES };
+    this.#queue = new CallQueue({ ...besideSweep, eagerRequests: SHARED_MAX, requestsMax: REQUESTS_MAX });
     this.now = options.now;
     this.#expiry = expiryOf(options.isKv, () => this.#send(), this.now);
     this.#looking = setInterval(() => this.#giveUpOld(), LOOK_EVERY_MS).unref();
@@ -127,6 +126,10 @@ export class Requests {
   get oldestMs(): number {
     const [oldest] = this.#open;
     return oldest === undefined ? 0 : performance.now() - oldest.since;
+  }
+
+  get #onTheWay(): number {
+    return this.#queue.unansweredRequests;
   }
 
   get silentMs(): number {
@@ -141,18 +144,14 @@ export class Requests {
     clearInterval(this.#looking);
     this.#expiry.close();
     for (const each of this.#open) this.#fail(each, "closed", "the gateway ends");
-    this.#queue = [];
   }
 
   abandon(from: object): void {
-    for (const each of this.#queue)
+    for (const each of this.#queue.waiting)
       if (each.call.from === from) this.#fail(each, "closed", "the program has closed its connection");
-    this.#queue = this.#queue.filter(({ call }) => call.from !== from);
   }
 
   async execute(operations: readonly string[], call: Call): Promise<Answer> {
-    // An idempotency key applies to all later operations in its request. So other calls must not join that request.
-    const shares = operations.length === 1 && !operations.some(isIdempotencyOperation);
     const bytes = sum(operations, (operation) => utf8Length(operation));
     try {
       this.#client.check(operations);
@@ -171,10 +170,10 @@ export class Requests {
       throw new NotAnsweredError("busy", "too many operations wait for the cluster, so try again later", false);
     return new Promise((resolve, reject) => {
       const since = performance.now();
-      const waiting: Waiting = { operations, bytes, call, since, shares, isSent: false, queuedAt: since, resolve, reject };
+      const waiting: Waiting = { operations, bytes, call, since, queuedAt: since, resolve, reject };
       this.#open.add(waiting);
       this.#bytes += bytes;
-      this.#queue.push(waiting);
+      this.#queue.add(waiting);
       // All operations from the current turn of the event loop are sent together.
       setImmediate(() => this.#send());
     });
@@ -182,65 +181,52 @@ export class Requests {
 
   #send(): void {
     for (;;) {
-      const [next] = this.#queue;
+      const { call: next, isAlone = false } = this.#queue.next ?? {};
       const isDue = this.#expiry.isDue(next !== undefined);
-      if (next === undefined && !isDue) return;
-      if (this.#onTheWay >= (next?.shares === false ? REQUESTS_MAX : SHARED_MAX)) return;
+      const hasRequest = next === undefined ? isDue && this.#onTheWay < SHARED_MAX : this.#queue.isDue();
+      if (!hasRequest) return;
       const isAnswering = !this.#options.isKv || performance.now() < this.#answeredAt + RECENT_MS;
       // The cluster might be down. Send nothing more until it answers one of the outstanding requests.
       if (!isAnswering && this.#onTheWay > 0) return;
       const mustAsk = !isAnswering && next?.operations.some(canWrite);
       const sweeps = isDue || (next !== undefined && this.#expiry.isOld());
       // If the next call needs its own request, the sweep must go ahead separately.
-      const isFull = next?.shares === false;
-      if (mustAsk || (sweeps && isFull && !this.#expiry.wasClean(next.queuedAt))) {
-        if (!this.#expiry.isAsking()) void this.#request([], true);
+      if (mustAsk || (sweeps && next !== undefined && isAlone && !this.#expiry.wasClean(next.queuedAt))) {
+        if (!this.#expiry.isAsking()) void this.#request(() => false, true);
         return;
       }
-      void this.#request(this.#take(isAnswering), sweeps && !isFull);
+      void this.#request(({ operations }) => isAnswering || !operations.some(canWrite), sweeps && !isAlone);
     }
   }
 
-  #take(withWrites: boolean): readonly Waiting[] {
-    const [first] = this.#queue;
-    if (first === undefined || !first.shares) return this.#queue.splice(0, 1);
-    const { batchBytesMax, batchOperationsMax } = this.#options.limits;
-    let [bytes, count] = [SWEEP_BYTES, 0];
-    for (const each of this.#queue) {
-      bytes += each.bytes;
-      // The 2 leaves room for the operation of `each`, and for a sweep.
-      const fits = count + 2 <= batchOperationsMax && (count === 0 || bytes <= batchBytesMax);
-      if (!each.shares || !fits) break;
-      if (!withWrites && each.operations.some(canWrite)) break;
-      count += 1;
-    }
-    return this.#queue.splice(0, count);
-  }
-
-  async #request(units: readonly Waiting[], sweeps: boolean): Promise<void> {
+  async #request(accepts: (unit: Waiting) => boolean, sweeps: boolean): Promise<void> {
     if (this.#onTheWay === 0) this.#askedAt = performance.now();
-    this.#onTheWay += 1;
-    for (const unit of units) unit.isSent = true;
     const sweep = sweeps ? this.#expiry.sweep() : null;
-    for (const { call } of units) if (call.deadline !== undefined) this.#expiry.expect(call.deadline);
-    const first = sweep === null ? [] : [sweep.operation];
+    const request = this.#queue.take({ accepts, first: sweep?.operation });
+    for (const { call } of request.calls) if (call.deadline !== undefined) this.#expiry.expect(call.deadline);
     try {
-      const options = { timeoutMs: GIVE_UP_MS, linger: false, inOrder: true };
-      const { results, seq } = await this.#client.submit([...first, ...units.flatMap((unit) => unit.operations)], options);
+      const options = { timeoutMs: GIVE_UP_MS, linger: false, inOrder: true, shared: request.shared };
+      const { results, seq } = await this.#client.submit(request.operations, options);
       this.#answeredAt = performance.now();
       this.seq = seq;
-      const hasSwept = sweep?.learn(results[0]) ?? false;
-      this.#settle(units, { results: results.slice(first.length), seq }, units.length === 1 && !hasSwept);
+      sweep?.learn(results[0]);
+      // The calls that were crowded out join the queue again.
+      for (const unit of request.calls) unit.queuedAt = this.#answeredAt;
+      for (const [unit, own] of this.#queue.answered(request, results)) {
+        unit.resolve({ results: own, seq });
+        this.#end(unit);
+      }
     } catch (error) {
       sweep?.learn(undefined);
-      for (const unit of units) unit.isSent &&= mightTakeEffect(error);
       const what = error instanceof NoQuorumError ? error.what : reasonOf(error);
+      // If the client has not sent the request, its calls must not count as sent.
+      if (!mightTakeEffect(error)) for (const unit of request.calls) this.#queue.giveUp(unit);
       if (error instanceof ReplacedError) this.#report(error);
-      else for (const unit of units) this.#fail(unit, "no-quorum", what);
+      else for (const unit of request.calls) this.#fail(unit, "no-quorum", what);
       // If the client can't send anything at the moment, retrying at once would be a busy loop.
       await sleep(LOOK_EVERY_MS, null, { ref: false });
+      this.#queue.failed(request);
     }
-    this.#onTheWay -= 1;
     this.#send();
   }
 
@@ -251,28 +237,7 @@ export class Requests {
   #report(replaced: ReplacedError): void {
     if (this.#open.size > 0) this.#cluster = replaced.clusterId;
     for (const each of this.#open) this.#fail(each, "replaced", replaced.what);
-    this.#queue = [];
     this.#untold = replaced.clusterId === this.#cluster ? null : replaced;
-  }
-
-  #settle(units: readonly Waiting[], { results, seq }: Answer, isAlone: boolean): void {
-    const again: Waiting[] = [];
-    let at = 0;
-    for (const unit of units) {
-      const own = results.slice(at, at + unit.operations.length);
-      at += unit.operations.length;
-      // The shared request exceeded a limit, so this operation had no effect. Send it again in a request of its own.
-      if (!isAlone && own.some(lacksRoom) && this.#open.has(unit)) {
-        unit.isSent = false;
-        unit.shares = false;
-        unit.queuedAt = performance.now();
-        again.push(unit);
-      } else {
-        unit.resolve({ results: own, seq });
-        this.#end(unit);
-      }
-    }
-    this.#queue.unshift(...again);
   }
 
   #giveUpOld(): void {
@@ -283,14 +248,14 @@ export class Requests {
       if (waitedMs < Math.min(timeoutMs, readTimeoutMs)) continue;
       const limit = each.operations.some(canWrite) ? timeoutMs : readTimeoutMs;
       if (waitedMs < limit) continue;
-      const what = each.isSent ? "no answer from the cluster" : "the cluster does not answer";
-      this.#fail(each, "no-quorum", `${what} within ${limit / 1000} s`);
+      const isSent = this.#queue.giveUp(each);
+      const what = isSent ? "no answer from the cluster" : "the cluster does not answer";
+      this.#fail(each, "no-quorum", `${what} within ${limit / 1000} s`, isSent);
     }
-    this.#queue = this.#queue.filter((each) => this.#open.has(each));
   }
 
-  #fail(unit: Waiting, code: NotAnsweredError["code"], what: string): void {
-    unit.reject(new NotAnsweredError(code, what, unit.isSent));
+  #fail(unit: Waiting, code: NotAnsweredError["code"], what: string, isSent = this.#queue.giveUp(unit)): void {
+    unit.reject(new NotAnsweredError(code, what, isSent));
     this.#end(unit);
   }
 

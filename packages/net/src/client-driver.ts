@@ -13,6 +13,7 @@ import {
 import { Endpoint, type EndpointOptions } from "./endpoint.js";
 import { encodeEnvelopeFrame } from "./envelope.js";
 import type { CloseReason } from "./framed-socket.js";
+import { VERSION_WITH_SHARING } from "./handshake.js";
 import { Link, type PeerAddress } from "./link.js";
 
 type ClientDriverMessage = ClientMessage | Successor;
@@ -33,7 +34,10 @@ export class ClientDriver extends Endpoint<ClientDriverMessage, ClientDriverOpti
     super({ ...options, codec: withDecodeCache(options.codec) });
     for (const peer of options.replicas) {
       const link = new Link(this.context, peer, {
-        onChange: (up, hint) => this.input({ kind: "link", replica: peer.id, up, hint }),
+        onChange: (up, hint) => {
+          const predatesSharing = up && link.version < VERSION_WITH_SHARING;
+          this.input({ kind: "link", replica: peer.id, up, hint, ...(predatesSharing && { predatesSharing }) });
+        },
         onFrame: (body, connection) => this.onFrame(replicaPrincipal(peer.id), body, connection),
         onClosed: (reason) => options.onClosed?.(peer.id, reason),
       });

@@ -64,6 +64,8 @@ export class FramedSocket {
 
   macs: Macs | null = null;
   tellsTime = false;
+  /** The wire version on which the handshake has agreed. */
+  version = 0;
   /** How far the peer's wall clock was ahead of the time that it told last. */
   clockLeadMs = 0;
   #nextLeadMs = 0;
@@ -139,6 +141,7 @@ export class FramedSocket {
       this.#onFrame = () => this.close("handshake-malformed");
       if (typeof value === "string") return this.refuse(value);
       this.macs = value.macs;
+      this.version = value.version;
       this.tellsTime = value.version >= VERSION_WITH_TIME;
       onProven(value);
     };

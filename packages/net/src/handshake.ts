@@ -17,8 +17,10 @@ const HELLO_FORMAT = 3;
  * Both sides use the highest common version for their messages.
  * If you change a message, increase `highest`, and send the old form over connections with a lower version.
  */
-const WIRE_VERSIONS = { lowest: 3, highest: 4 } as const;
+const WIRE_VERSIONS = { lowest: 3, highest: 5 } as const;
 export const VERSION_WITH_TIME = 4;
+/** From this version on, a replica reports a shared request call by call (docs/adr/0114). */
+export const VERSION_WITH_SHARING = 5;
 
 const CLUSTER_AT = 4;
 const ROLE_AT = CLUSTER_AT + CLUSTER_ID_BYTES;

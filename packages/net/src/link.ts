@@ -56,6 +56,11 @@ export class Link {
     return { replica: this.#peer.id, connected: this.#upSince !== null, queuedBytes, problem: this.#problem };
   }
 
+  /** The wire version of the connection, while the link is up. */
+  get version(): number {
+    return this.#connection?.version ?? 0;
+  }
+
   dial(): void {
     if (this.#closed || this.#connection !== null) return;
     this.#cancelRedial();

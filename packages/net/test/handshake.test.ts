@@ -66,7 +66,7 @@ describe("handshake: the acceptor", () => {
       helloThen((sent, challenge) => proof(client0, sent, challenge).subarray(0, -1)),
     ],
     ["handshake-version", "a release that has another handshake", sendHello({ format: 2 })],
-    ["handshake-version", "a release that no longer speaks our version", sendHello({ versions: [5, 9] })],
+    ["handshake-version", "a release that no longer speaks our version", sendHello({ versions: [6, 9] })],
     ["handshake-version", "a release that is too old", sendHello({ versions: [1, 2] })],
     ["handshake-cluster", "a dialler from another cluster", sendHello({ clusterId: new Uint8Array(16).fill(2) })],
     ["handshake-unknown-sender", "an unlisted client", sendHello({ id: 2 })],

@@ -19,7 +19,7 @@ export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.js";
 export { type VoteStatement, votesIn } from "./checkers/votes.js";
 export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
 export { type HistoryFile, parseHistory } from "./linearizability/file.js";
-export { answered, type History, type HistoryOperation, historyOf } from "./linearizability/history.js";
+export { answered, callsIn, type History, type HistoryOperation, historyOf } from "./linearizability/history.js";
 export { type Beginning, ExecutedOrder } from "./linearizability/known-order.js";
 export { type Model, modelOf, type State } from "./linearizability/model.js";
 export { valueText } from "./linearizability/notation/reader.js";

@@ -1,6 +1,7 @@
 import type { TraceEvent } from "@bft/core";
 import {
   type Beginning,
+  callsIn,
   checkHistory,
   type ExecutedOrder,
   type History,
@@ -73,7 +74,10 @@ export function judged(checked: CheckLine, result: LinearizabilityVerdict): Chec
 
 export function lookedAt(history: History): string {
   const clients = new Set(history.map(({ client }) => client)).size;
-  const open = history.filter(({ returned }) => returned === null).length;
+  const calls = callsIn(history);
+  const open = calls.filter(({ returned }) => returned === null).length;
   const unanswered = open === 0 ? "" : `, ${open} of them unanswered`;
-  return `${counted(history.length, "request")} from ${counted(clients, "client")}${unanswered}`;
+  const from = `${counted(history.length, "request")} from ${counted(clients, "client")}`;
+  if (!history.some(({ shared }) => shared)) return `${from}${unanswered}`;
+  return `${counted(calls.length, "call")}${unanswered && `${unanswered},`} in ${from}`;
 }

@@ -1,6 +1,6 @@
 import { capital, type OperationResult, type Service } from "@bft/core";
 import { factsOf, type ServiceFacts } from "./facts.js";
-import { clipped, flawOf, type History, type HistoryOperation } from "./history.js";
+import { callsIn, clipped, flawOf, type History, type HistoryOperation } from "./history.js";
 import { type Model, modelOf, type State } from "./model.js";
 import { smallestOffending, until } from "./offending.js";
 import { type Part, partsOf } from "./partition.js";
@@ -58,7 +58,11 @@ export function checkHistory(history: History, { service, initial = null, budget
   // The initial state might already contain any value. So turn off the shortcuts that depend on who wrote a value.
   const facts = initial === null ? known : { ...known, exchange: () => null, alike: (each: History) => each };
   const words = { request: operationNameOf, results: resultsText };
-  return checkAgainst(history, { model: modelOf(service, initial), facts, words }, budget);
+  const specification = { model: modelOf(service, initial), facts, words };
+  const ofCalls = checkAgainst(callsIn(history), specification, budget);
+  // Replicas execute a shared request as a whole, and whole requests have far fewer orders.
+  const triesRequests = ofCalls.verdict === "unknown" && history.some(({ shared }) => shared);
+  return triesRequests ? checkAgainst(history, specification, budget) : ofCalls;
 }
 
 /** @param history must have no flaw */
@@ -137,8 +141,9 @@ function describe({ ordered, stuck }: Furthest, right: readonly OperationResult[
   return `The longest valid order is ${hidden}${shown}. Next, ${words.request(stuck)} must take effect, but it ${got}`;
 }
 
-function operationNameOf({ client, id, operations }: HistoryOperation): string {
-  return `client ${client}'s request ${id} (${listText(operations, quoted)})`;
+function operationNameOf({ client, id, operations, shared }: HistoryOperation): string {
+  const what = shared && operations.length === 1 ? "call in request" : "request";
+  return `client ${client}'s ${what} ${id} (${listText(operations, quoted)})`;
 }
 
 function resultsText(results: readonly OperationResult[]): string {

@@ -1,4 +1,4 @@
-import { isReconfiguration, type OperationResult, type TraceEvent } from "@bft/core";
+import { isCrowdedOut, isReconfiguration, type OperationResult, type TraceEvent } from "@bft/core";
 
 /** A client's request, from its invocation to its answer. No other request runs between its operations. */
 export interface HistoryOperation {
@@ -14,6 +14,8 @@ export interface HistoryOperation {
   readonly returned: number | null;
   /** One result for each operation, or null if `returned` is null. */
   readonly results: readonly OperationResult[] | null;
+  /** True if each operation is a separate call of the client's program. */
+  readonly shared?: boolean;
 }
 
 /** What the clients of one run saw, in any order. */
@@ -45,10 +47,19 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
     place += 1;
     switch (event.kind) {
       case "invoked": {
-        const { client, timestamp: id, operations, readOnly } = event;
+        const { client, timestamp: id, operations, readOnly, shared } = event;
         // The operator's last request ends the cluster, but does not change the service.
         if (isReconfiguration(operations)) break;
-        const request = { client, id, operations, readOnly, invoked: place, returned: null, results: null };
+        const request = {
+          client,
+          id,
+          operations,
+          readOnly,
+          invoked: place,
+          returned: null,
+          results: null,
+          ...(shared && { shared }),
+        };
         requests.push(request);
         open.set(`${client} ${id}`, request);
         break;
@@ -77,6 +88,21 @@ export function historyOf(events: Iterable<TraceEvent>, after = -1): History {
     }
   }
   return requests.filter((request) => !liars.has(request.client) && !(reflected.has(request) && request.invoked < firstLater));
+}
+
+/**
+ * Replaces each shared request by its calls, which keep its `id`.
+ * A call that was crowded out appears with the later request that has executed it.
+ */
+export function callsIn(history: History): History {
+  return history.flatMap((request) => {
+    if (request.shared !== true) return request;
+    return request.operations.flatMap((operation, index) => {
+      const result = request.results?.[index];
+      if (result !== undefined && isCrowdedOut(result, index)) return [];
+      return { ...request, operations: [operation], results: result === undefined ? null : [result] };
+    });
+  });
 }
 
 export function flawOf(history: History): { readonly index: number; readonly what: string } | null {

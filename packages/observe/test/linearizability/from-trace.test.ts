@@ -12,6 +12,23 @@ const answer = (client: number, timestamp: number, value: string | null, at = 0)
 };
 
 describe("the history built from a trace", () => {
+  it("is judged call by call if calls have shared a request", () => {
+    const operations = ["set x 1", "get y", "set x 2"];
+    const crowdedOut = { ok: false, value: "the operations of this request used more than 1,000,000 steps" };
+    const verdictWith = (y: string | null, x: string) =>
+      check(
+        historyOf([
+          { at: 0, kind: "invoked", client: 0, timestamp: 1, operations, readOnly: false, shared: true },
+          { at: 0, kind: "answered", client: 0, timestamp: 1, seq: 1, results: [...yes("ok"), ...yes(y), crowdedOut] },
+          invoked(1, 1, "get x"),
+          answer(1, 1, x),
+        ]),
+      );
+    expect(verdictWith(null, "1").verdict).to.equal("linearizable");
+    expect(verdictWith(null, "2").verdict, "a call that was crowded out has no effect").to.equal("violated");
+    expect(verdictWith("7", "1")).to.have.property("explanation").that.includes(`call in request 1 ("get y") got "7"`);
+  });
+
   it("orders events by their position in the trace", () => {
     const stale = [invoked(0, 1, "set x 1"), answer(0, 1, "ok"), invoked(1, 1, "get x"), answer(1, 1, null)];
     expect(check(historyOf(stale)).verdict).to.equal("violated");

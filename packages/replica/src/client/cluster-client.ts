@@ -12,7 +12,8 @@ import {
   type Outcome,
   type Ports,
   range,
-  type SessionId,
+  SESSIONS,
+  sharingSession,
   stakeOf,
   type Timestamp,
   totalStake,
@@ -37,6 +38,8 @@ const CLOSED = "the client was closed before enough replicas had answered";
 interface Pending {
   readonly operations: readonly string[];
   readonly readOnly: boolean;
+  readonly shared: boolean;
+  readonly onSent: SubmitOptions["onSent"];
   readonly sentAt: number;
   timestamp: Timestamp | null;
   accepted: { readonly outcome: Outcome; readonly latencyMs: number } | null;
@@ -97,7 +100,7 @@ export class ClusterClient {
     this.#config = config;
     this.#rules = rulesForClients(config);
     this.#liar = liar;
-    const session = randomInt(2 ** 48 - 1) as SessionId;
+    const session = sharingSession(randomInt(SESSIONS - 1));
     const identity = { self: clientId(home.id), session, after: null, reads };
     const sizes = { replicas: config.replicas.length, window: limits.clientWindow, retryMs: timeouts.clientRetryMs };
     this.#machine = new Client({ ...this.#rules, ...identity, ...sizes }, portsOf(keyring));
@@ -187,15 +190,30 @@ export class ClusterClient {
     void driver.close();
   }
 
+  /** True if `submit` would send its request before it returns. */
+  get canSubmit(): boolean {
+    return this.#machine.canSubmit && !this.#isRefused && !this.#hasStopped;
+  }
+
+  get canShare(): boolean {
+    return this.#machine.canShare;
+  }
+
+  /** Waits at most `timeoutMs` for `canSubmit`. Throws if the client has stopped or is refused. */
+  async untilReady(timeoutMs: number): Promise<void> {
+    await this.#conditions.until(() => this.#machine.canSubmit || this.#isRefused || this.#hasStopped, timeoutMs);
+    if (this.#hasStopped) throw this.#stopped();
+    if (this.#isRefused) throw this.#inUse();
+  }
+
   async submit(operations: readonly string[], options: SubmitOptions = {}): Promise<SubmitOutcome> {
     this.check(operations);
     const { timeoutMs = SUBMIT_TIMEOUT_MS, linger = true } = options;
     // The replicas must first say which timestamps are free.
-    const hasAnswer = () => this.#machine.hasSession || this.#isRefused || this.#hasStopped;
-    if (!this.#machine.hasSession) await this.#conditions.until(hasAnswer, timeoutMs);
+    if (!this.#machine.hasSession) await this.untilReady(timeoutMs);
     if (this.#hasStopped) throw this.#stopped();
     if (this.#isRefused) throw this.#inUse();
-    if (!this.#machine.hasSession) throw this.#noQuorum(timeoutMs, null);
+    if (!this.#machine.hasSession) throw this.noQuorum(timeoutMs, null);
     if (!this.#machine.canSubmit)
       throw new ClusterError(
         "window-full",
@@ -208,7 +226,7 @@ export class ClusterClient {
         if (this.#fatal !== null) throw this.#stopped(pending.timestamp);
         const request = { client: this.id, timestamp: pending.timestamp };
         if (this.#isClosed) throw new NoQuorumError(CLOSED, "the request might still take effect", request);
-        throw this.#noQuorum(timeoutMs, request);
+        throw this.noQuorum(timeoutMs, request);
       }
       if (linger) await this.#conditions.until(() => this.#isComplete(pending.timestamp), LINGER_MS);
       const outcome = (linger ? this.#machine.outcome(pending.timestamp) : null) ?? pending.accepted.outcome;
@@ -227,7 +245,7 @@ export class ClusterClient {
     await this.#conditions.until(() => this.#config.clusterId !== clusterId || this.#fatal !== null, timeoutMs);
     if (this.#config.clusterId !== clusterId) return this.#config;
     if (this.#fatal !== null) throw this.#stopped(ordered);
-    if (ordered === null) throw this.#noQuorum(timeoutMs, null);
+    if (ordered === null) throw this.noQuorum(timeoutMs, null);
     const what = `the replicas accepted the change, but too few have confirmed it within ${timeoutMs / 1000} s; it might still take effect`;
     throw new NoQuorumError(what, "look at them with: bft status", { client: this.id, timestamp: ordered });
   }
@@ -274,16 +292,20 @@ export class ClusterClient {
     return new ClusterError("client-in-use", this.#home.inUse);
   }
 
-  #submit(operations: readonly string[], { readOnly = false, linger = true, inOrder = false }: SubmitOptions) {
+  #submit(operations: readonly string[], options: SubmitOptions) {
+    const { readOnly = false, linger = true, inOrder = false, onSent } = options;
+    const shared = options.shared === true && this.canShare;
     const pending: Pending = {
       operations,
       readOnly: readOnly && this.config.reads === "fast",
+      shared,
+      onSent,
       sentAt: performance.now(),
       timestamp: null,
       accepted: null,
     };
     this.#submitting = pending;
-    this.#driver.input({ kind: "submit", operations, readOnly, replies: linger ? "all" : "enough", inOrder });
+    this.#driver.input({ kind: "submit", operations, readOnly, replies: linger ? "all" : "enough", inOrder, shared });
     this.#submitting = null;
     if (pending.timestamp === null) throw this.#stopped();
     return pending as Pending & { readonly timestamp: Timestamp };
@@ -297,6 +319,7 @@ export class ClusterClient {
         if (this.#submitting === null) return;
         this.#submitting.timestamp = effect.timestamp;
         this.#pending.set(effect.timestamp, this.#submitting);
+        this.#submitting.onSent?.(effect.timestamp);
         // Record the request before it is sent.
         this.#history?.invoked(effect.timestamp, this.#submitting);
         break;
@@ -312,6 +335,7 @@ export class ClusterClient {
         if (pending === undefined) return;
         this.#pending.delete(effect.from);
         pending.timestamp = effect.to;
+        pending.onSent?.(effect.to);
         this.#pending.set(effect.to, pending);
       }
     }
@@ -345,7 +369,8 @@ export class ClusterClient {
     return new StoppedError(this.#fatal, this.#machine.mayHaveExecuted(timestamp));
   }
 
-  #noQuorum(timeoutMs: number, request: NoQuorumError["request"]): NoQuorumError {
+  /** Says why no answer came within `timeoutMs`. `request` is null if nothing was sent. */
+  noQuorum(timeoutMs: number, request: NoQuorumError["request"]): NoQuorumError {
     const unreachable = without(range(this.config.replicas.length), ...this.#linksUp);
     return noQuorum({ dir: this.#home.dir, config: this.config, unreachable, timeoutMs, request });
   }
@@ -404,4 +429,8 @@ export interface SubmitOptions {
   readonly linger?: boolean;
   /** The replicas execute the requests that have this flag in the order in which they were submitted. */
   readonly inOrder?: boolean;
+  /** Each operation is a separate call. Without `canShare`, histories and replicas report them as one call. */
+  readonly shared?: boolean;
+  /** Gets the request's timestamp, and the new one if the client has to submit the request again. */
+  readonly onSent?: (timestamp: number) => void;
 }

@@ -69,8 +69,9 @@ export class FolderClient {
     return this.#client.config;
   }
 
-  get window(): number {
-    return this.#client.window;
+  /** The client of the cluster that the folder had when we last looked. */
+  get current(): ClusterClient {
+    return this.#client;
   }
 
   get reachable(): number {
@@ -88,10 +89,21 @@ export class FolderClient {
   async submit(operations: readonly string[], options?: SubmitOptions): Promise<SubmitOutcome> {
     const following = this.#follow();
     if (following !== null) await following;
+    return this.unlessReplaced(this.#client.submit(operations, options));
+  }
+
+  /** Looks which cluster the folder has, and then waits at most `timeoutMs` until `current` can submit. */
+  async untilReady(timeoutMs: number): Promise<void> {
+    await this.#follow();
+    await this.unlessReplaced(this.#client.untilReady(timeoutMs));
+  }
+
+  /** Makes `work` count as an open call. */
+  async unlessReplaced<T>(work: Promise<T>): Promise<T> {
     const replaced = withResolvers<never>();
     this.#open.add(replaced.reject);
     try {
-      return await Promise.race([this.#client.submit(operations, options), replaced.promise]);
+      return await Promise.race([work, replaced.promise]);
     } finally {
       this.#open.delete(replaced.reject);
     }

@@ -1,4 +1,4 @@
-import { type Effect, type Principal, principalName, sum } from "@bft/core";
+import { type Effect, executedCalls, type Principal, principalName, sum } from "@bft/core";
 import type { ExecutedBatch, ReplicaEvent } from "../admin/status.js";
 
 /** A program that watches the replica misses events if it falls behind by more than this. */
@@ -71,9 +71,11 @@ export class ExecutedFeed {
   #characters = 0;
   #isWanted = false;
 
-  add(batch: ExecutedBatch): void {
-    for (const onExecuted of this.#followers) onExecuted(batch);
+  /** Subscribers get an entry for each call, even if several calls have shared a request. */
+  add({ seq, requests }: ExecutedBatch): void {
     if (!this.#isWanted) return;
+    const batch = { seq, requests: requests.flatMap(executedCalls) };
+    for (const onExecuted of this.#followers) onExecuted(batch);
     const texts = batch.requests.flatMap(({ operations, results }) => [
       ...operations,
       ...results.map(({ value }) => value ?? ""),

@@ -29,6 +29,8 @@ interface ClientHistoryOptions {
   readonly bytesMax?: number;
 }
 
+type Invoked = Readonly<{ operations: readonly string[]; readOnly: boolean; shared?: boolean }>;
+
 /** By folder: how many bytes this process can write before it measures the folder again. */
 const allowances = new Map<string, number>();
 
@@ -66,8 +68,8 @@ export class ClientHistory {
   }
 
   /** Call this before the request is sent. Pass the values that the client has signed. */
-  invoked(timestamp: number, { operations, readOnly }: Readonly<{ operations: readonly string[]; readOnly: boolean }>): void {
-    this.#put({ kind: "invoked", client: this.#header.client, timestamp, operations, readOnly });
+  invoked(timestamp: number, { operations, readOnly, shared }: Invoked): void {
+    this.#put({ kind: "invoked", client: this.#header.client, timestamp, operations, readOnly, ...(shared && { shared }) });
     this.#flush();
   }
 

@@ -42,14 +42,25 @@ export type ClientInput = Readonly<
   /**
    * With `enough`, only as many replicas must reply as the client needs.
    * Requests with `inOrder` execute in the order of submission.
+   * With `shared`, each operation is a separate call (shared-request.ts).
    */
-  | { kind: "submit"; operations: readonly string[]; readOnly?: boolean; replies?: "all" | "enough"; inOrder?: boolean }
+  | {
+      kind: "submit";
+      operations: readonly string[];
+      readOnly?: boolean;
+      replies?: "all" | "enough";
+      inOrder?: boolean;
+      shared?: boolean;
+    }
   | { kind: "message"; signed: SignedOf<ClientMessage | Successor> }
   | { kind: "timer-fired"; timer: string }
   /** Switches the client to the next cluster. The client has no links to the new replicas yet. */
   | { kind: "succeed"; rules: ClientRules; replicas: number; ports: Ports }
-  /** `hint` is the replica's view, from which the client guesses the primary. */
-  | { kind: "link"; replica: ReplicaId; up: boolean; hint: number | null }
+  /**
+   * `hint` is the replica's view, from which the client guesses the primary.
+   * `predatesSharing` is true if the replica's release would report a shared request as one call.
+   */
+  | { kind: "link"; replica: ReplicaId; up: boolean; hint: number | null; predatesSharing?: boolean }
 >;
 
 export type ClientEffect = Readonly<

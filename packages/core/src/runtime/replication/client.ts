@@ -7,6 +7,7 @@ import { equalReplies, firstIn, isPreferring, type Pending, PreferredRepliers } 
 import type { ClientConfig, ClientDropReason, ClientEffect, ClientInput, Outcome } from "./client-types.js";
 import { type ClientMessage, clientCodec, type LastSession, type Reply, type Request, signAs } from "./messages.js";
 import { provenBeginning, type Successor } from "./reconfiguration-messages.js";
+import { isShared, isSharingSession, markedOldest, sessionAfter } from "./shared-request.js";
 
 const SESSION_TIMER = "session";
 
@@ -28,6 +29,8 @@ export class Client {
   #all: readonly ReplicaId[];
   readonly #linksUp = new Set<ReplicaId>();
   readonly #views = new Map<ReplicaId, number>();
+  /** What each replica said when its link last came up. */
+  readonly #predatesSharing = new Map<ReplicaId, boolean>();
   #view = 0 as View;
   #preferred: PreferredRepliers;
   #session: SessionId;
@@ -69,6 +72,12 @@ export class Client {
     return this.#oldest === null || this.#nextTimestamp < this.#oldest + this.#config.window;
   }
 
+  /** True if the replicas report a shared request call by call. One that was never reached doesn't prevent that. */
+  get canShare(): boolean {
+    const hasMetQuorum = stakeOf(this.#config, this.#predatesSharing.keys()) >= this.#config.quorum;
+    return isSharingSession(this.#session) && hasMetQuorum && ![...this.#predatesSharing.values()].includes(true);
+  }
+
   get #oldest(): Timestamp | null {
     return this.#outstanding.values().next().value ?? null;
   }
@@ -82,7 +91,7 @@ export class Client {
     else if (input.kind === "message") this.#onMessage(input.signed);
     else if (input.kind === "timer-fired") this.#onTimer(input.timer);
     else if (input.kind === "succeed") this.#succeed(input);
-    else if (input.up) this.#onLinkUp(input.replica, input.hint);
+    else if (input.up) this.#onLinkUp(input);
     else this.#onLinkDown(input.replica);
     const effects = this.#effects;
     this.#effects = [];
@@ -111,7 +120,7 @@ export class Client {
     return pending?.accepted ? this.#outcomeOf(pending, pending.accepted) : null;
   }
 
-  #submit({ operations, readOnly = false, replies = "all", inOrder = false }: Submission): Timestamp {
+  #submit({ operations, readOnly = false, replies = "all", inOrder = false, shared = false }: Submission): Timestamp {
     const { self: client, window, reads, retryMs } = this.#config;
     if (this.#after === null || !this.canSubmit)
       throw new RangeError(`the client must know its session, and can have at most ${window} outstanding requests`);
@@ -133,7 +142,7 @@ export class Client {
       previous,
       operations,
       readOnly: isFastRead,
-      oldest: this.#oldest ?? timestamp,
+      oldest: markedOldest({ session: this.#session, operations, oldest: this.#oldest ?? timestamp }, shared),
       repliers: asksSome ? this.#preferred.next(primary) : null,
     });
     const timer = `retry ${timestamp}`;
@@ -163,7 +172,7 @@ export class Client {
     this.#preferred = new PreferredRepliers(this.#config);
     this.#answered = null;
     this.#view = 0 as View;
-    for (const known of [this.#linksUp, this.#views, this.#lastSessions]) known.clear();
+    for (const known of [this.#linksUp, this.#views, this.#predatesSharing, this.#lastSessions]) known.clear();
     for (const [timestamp, pending] of this.#pending) {
       if (pending.accepted !== null) {
         this.#pending.delete(timestamp);
@@ -233,7 +242,8 @@ export class Client {
 
   #submitAgain({ request, inOrder }: Pending): void {
     const { timestamp, operations } = request.message;
-    this.#effects.push({ kind: "fell-back", from: timestamp, to: this.#submit({ operations, inOrder }) });
+    const to = this.#submit({ operations, inOrder, shared: isShared(request.message) });
+    this.#effects.push({ kind: "fell-back", from: timestamp, to });
   }
 
   #forget(pending: Pending): void {
@@ -279,7 +289,7 @@ export class Client {
 
   /** Begins the first session, or replaces one that cannot continue. */
   #beginSession(neverBegan = true): void {
-    if (this.hasSession) this.#session = ((this.#session + 1) % 2 ** 48) as SessionId;
+    if (this.hasSession) this.#session = sessionAfter(this.#session);
     this.#after = this.#lastBefore(this.#session);
     this.#earlier = new Set([...this.#lastSessions.values()].map(({ session }) => session));
     this.#nextTimestamp = Math.max(this.#nextTimestamp, firstIn(this.#session, this.#after));
@@ -355,7 +365,8 @@ export class Client {
     return sum(older, ({ request }) => request.payload.length) <= RESENT_BYTES_MAX;
   }
 
-  #onLinkUp(replica: ReplicaId, hint: number | null): void {
+  #onLinkUp({ replica, hint, predatesSharing = false }: Extract<ClientInput, { kind: "link" }>): void {
+    this.#predatesSharing.set(replica, predatesSharing);
     this.#sessionTries = 0;
     this.#linksUp.add(replica);
     if (hint !== null) this.#noteView(replica, hint);

@@ -12,6 +12,7 @@ import type { ClientMessage, FetchSession, Request } from "./messages.js";
 import { orderIn } from "./reconfiguration.js";
 import type { ReplicaBase } from "./replica-base.js";
 import { requestKey } from "./request-pool.js";
+import { isShared } from "./shared-request.js";
 
 type AnyReplica = Pick<ReplicaBase<ClientMessage>, "config" | "self" | "state" | "pool" | "standing" | "send" | "reply">;
 
@@ -131,7 +132,7 @@ export function executeRequests<R extends Place & Pick<Request, "operations" | "
     const { client, timestamp, operations } = request;
     const reply: CachedReply = { timestamp, seq, results };
     clients.record(request, reply);
-    executed.push({ client, timestamp, operations, results });
+    executed.push({ client, timestamp, operations, results, ...(isShared(request) && { shared: true }) });
     onExecuted(request, reply);
   };
   const seqForService = r.state.seqForService(seq);

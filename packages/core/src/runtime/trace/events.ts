@@ -29,7 +29,15 @@ const digest = text as Field<Digest>;
 const result = { ok: boolean, value: orNull(text) };
 const results = list<OperationResult>(struct(result));
 
-const request = { client: natural as Field<ClientId>, timestamp: natural as Field<Timestamp>, operations: list(text), results };
+/** True if each operation of the request is a separate call (replication/shared-request.ts). */
+const shared = optional(boolean);
+const request = {
+  client: natural as Field<ClientId>,
+  timestamp: natural as Field<Timestamp>,
+  operations: list(text),
+  results,
+  shared,
+};
 export interface ExecutedRequest extends Struct<typeof request> {}
 
 const batchName = { digest: text, operations: list(text), count: natural };
@@ -241,7 +249,7 @@ const REPLICA_EVENTS = {
 const CLIENT_EVENTS = {
   /** The request can take effect at any time after this event. */
   invoked: kind(
-    { timestamp: natural, operations: list(text), readOnly: boolean },
+    { timestamp: natural, operations: list(text), readOnly: boolean, shared },
     ({ timestamp, readOnly, operations }) =>
       `submits ${readOnly ? "the read " : ""}#${timestamp} ${operations.map(quoted).join(", ")}`,
   ),

@@ -126,6 +126,11 @@ export function readMulti(operation: string): Multi | null {
   return operation.startsWith("multi ") ? parse(operation.slice("multi ".length)) : null;
 }
 
+/** True if the operation does less when its request has few steps left, instead of failing. */
+export function dependsOnStepsLeft(operation: string): boolean {
+  return readMulti(operation)?.do.some(dependsOnStepsLeft) ?? /^(?:keys|clear|sweep)(?: |$)/.test(operation);
+}
+
 /** If one operation fails, the other operations still take effect. If the request runs out of steps, none does. */
 function multi(store: Store, rest: string, context: OperationContext): OperationResult {
   const read = parse(rest);

@@ -1,0 +1,189 @@
+import { CallQueue, type CallRequest, getOrCreate, type OperationResult } from "@bft/core";
+import { ClusterError } from "../errors.js";
+import type { ClusterClient } from "./cluster-client.js";
+import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.js";
+
+/** A program with this few open calls sends each of them at once. */
+const EAGER_REQUESTS = 4;
+/** With fast reads, other calls use only this share of the client's window, so that they can't starve the reads. */
+const ORDERED_SHARE = 0.75;
+/** While the client can't send, we check at this interval whether any call still waits. */
+const LOOK_EVERY_MS = 100;
+
+/** Why one call has failed. `cause` is the client's error, if there is one. */
+export class CallError extends Error {
+  override readonly name = "CallError";
+  readonly code: string;
+  readonly mayHaveExecuted: boolean;
+
+  constructor(reason: Reason, mayHaveExecuted: boolean) {
+    super(reason.message, reason instanceof Error ? { cause: reason } : {});
+    this.code = reason.code;
+    this.mayHaveExecuted = mayHaveExecuted;
+  }
+}
+
+type Reason = Readonly<{ code: string; message: string }>;
+
+const CLOSED: Reason = { code: "closed", message: "the connection to the cluster was closed" };
+const ABORTED: Reason = { code: "aborted", message: "the call was aborted" };
+
+function windowFull(timeoutMs: number): Reason {
+  return { code: "window-full", message: `earlier calls had no answer within ${timeoutMs / 1000} s` };
+}
+
+type CallOptions = Readonly<{ timeoutMs: number; signal: AbortSignal | undefined; readOnly: boolean }>;
+
+interface OpenCall {
+  readonly operations: readonly string[];
+  readonly options: CallOptions;
+  readonly queue: CallQueue<OpenCall>;
+  readonly timer: NodeJS.Timeout;
+  /** True if a whole window of other calls was open when this one was made. */
+  readonly isBacklog: boolean;
+  /** That of the call's latest request. */
+  timestamp: number;
+  readonly resolve: (results: readonly OperationResult[]) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** A program's open calls, with their timeouts and signals. `CallQueue` decides which of them share a request. */
+export class Calls {
+  readonly #source: FolderClient | ClusterClient;
+  readonly #ordered: CallQueue<OpenCall>;
+  /** Fast reads need requests of their own, and don't wait for writes. */
+  readonly #fastReads: CallQueue<OpenCall>;
+  readonly #open = new Set<OpenCall>();
+  /** A signal gets one listener for all its calls, because Node.js warns about more than 10. */
+  readonly #bySignal = new Map<AbortSignal, Set<OpenCall>>();
+  #isSending = false;
+  #isClosed = false;
+
+  constructor(source: FolderClient | ClusterClient) {
+    this.#source = source;
+    const { limits, reads } = source.config;
+    const queueWith = (share: number) =>
+      new CallQueue<OpenCall>({ ...limits, eagerRequests: EAGER_REQUESTS, requestsMax: Math.ceil(share * limits.clientWindow) });
+    this.#ordered = queueWith(reads === "fast" ? ORDERED_SHARE : 1);
+    this.#fastReads = queueWith(1);
+  }
+
+  /** Fails with a CallError, or with a ClusterError if no replica would accept the operations. */
+  make(operations: readonly string[], options: CallOptions): Promise<readonly OperationResult[]> {
+    return new Promise((resolve, reject) => {
+      const { timeoutMs, signal, readOnly } = options;
+      const client = this.#client;
+      if (this.#isClosed) throw new CallError(CLOSED, false);
+      if (signal?.aborted) throw new CallError(ABORTED, false);
+      if (timeoutMs === 0) throw new CallError(windowFull(timeoutMs), false);
+      client.check(operations);
+      signal?.addEventListener("abort", this.#onAbort);
+      const queue = readOnly && client.config.reads === "fast" ? this.#fastReads : this.#ordered;
+      const timer = setTimeout(() => this.#onTimeout(call), timeoutMs);
+      const isBacklog = this.#open.size >= client.window;
+      const call: OpenCall = { operations, options, queue, timer, isBacklog, timestamp: 0, resolve, reject };
+      this.#open.add(call);
+      if (signal) getOrCreate(this.#bySignal, signal, () => new Set<OpenCall>()).add(call);
+      queue.add(call);
+      this.#sendSoon();
+    });
+  }
+
+  /** Open calls fail. Also closes the client. */
+  close(): Promise<void> {
+    this.#isClosed = true;
+    for (const call of this.#open) this.#fail(call, CLOSED, call.queue.giveUp(call));
+    return this.#source.close();
+  }
+
+  get #client(): ClusterClient {
+    return this.#source instanceof FolderClient ? this.#source.current : this.#source;
+  }
+
+  /** Lets the program's running code make its other calls first, but waits for no timer and no I/O. */
+  #sendSoon(): void {
+    if (this.#isSending) return;
+    this.#isSending = true;
+    process.nextTick(() => void this.#sendDue());
+  }
+
+  async #sendDue(): Promise<void> {
+    const queues = [this.#ordered, this.#fastReads];
+    const isDue = (queue: CallQueue<OpenCall>) => queue.isDue(this.#client.canShare);
+    try {
+      while (queues.some(isDue)) {
+        // The calls stay in their queue meanwhile, so one that is given up is never sent.
+        await this.#source.untilReady(LOOK_EVERY_MS);
+        for (const queue of queues) while (this.#client.canSubmit && isDue(queue)) void this.#sendNext(queue);
+      }
+    } catch (error) {
+      this.#failWaiting(error);
+    }
+    this.#isSending = false;
+  }
+
+  async #sendNext(queue: CallQueue<OpenCall>): Promise<void> {
+    const request = queue.take({ canShare: this.#client.canShare });
+    try {
+      const outcome = await this.#submit(request, queue === this.#fastReads);
+      for (const [call, results] of queue.answered(request, outcome.results)) {
+        this.#end(call);
+        call.resolve(results);
+      }
+    } catch (error) {
+      for (const call of queue.failed(request)) this.#onError(call, error, mightTakeEffect(error));
+      if (error instanceof ReplacedError) this.#failWaiting(error);
+    }
+    this.#sendSoon();
+  }
+
+  #submit({ operations, shared, calls }: CallRequest<OpenCall>, readOnly: boolean) {
+    const timeoutMs = Math.max(...calls.map(({ options }) => options.timeoutMs));
+    const onSent = (timestamp: number) => {
+      for (const call of calls) call.timestamp = timestamp;
+    };
+    const outcome = this.#client.submit(operations, { timeoutMs, linger: false, readOnly, shared, onSent });
+    return this.#source instanceof FolderClient ? this.#source.unlessReplaced(outcome) : outcome;
+  }
+
+  #onTimeout(call: OpenCall): void {
+    const { timeoutMs } = call.options;
+    const client = this.#client;
+    if (call.queue.giveUp(call)) {
+      const request = { client: client.id, timestamp: call.timestamp };
+      this.#fail(call, client.noQuorum(timeoutMs, request), true);
+    } else this.#fail(call, call.isBacklog ? windowFull(timeoutMs) : client.noQuorum(timeoutMs, null), false);
+  }
+
+  readonly #onAbort = ({ target }: Event): void => {
+    for (const call of this.#bySignal.get(target as AbortSignal) ?? []) this.#fail(call, ABORTED, call.queue.giveUp(call));
+  };
+
+  #failWaiting(error: unknown): void {
+    for (const call of [...this.#ordered.waiting, ...this.#fastReads.waiting])
+      this.#onError(call, error, call.queue.giveUp(call));
+  }
+
+  #onError(call: OpenCall, error: unknown, mayHaveExecuted: boolean): void {
+    if (error instanceof ClusterError) return this.#fail(call, error, mayHaveExecuted);
+    this.#end(call);
+    call.reject(error);
+  }
+
+  #fail(call: OpenCall, reason: Reason, mayHaveExecuted: boolean): void {
+    this.#end(call);
+    call.reject(new CallError(reason, mayHaveExecuted && !call.options.readOnly));
+  }
+
+  #end(call: OpenCall): void {
+    clearTimeout(call.timer);
+    this.#open.delete(call);
+    const { signal } = call.options;
+    if (!signal) return;
+    const calls = this.#bySignal.get(signal);
+    calls?.delete(call);
+    if (calls?.size !== 0) return;
+    this.#bySignal.delete(signal);
+    signal.removeEventListener("abort", this.#onAbort);
+  }
+}
