@@ -42,7 +42,7 @@ function minified(script) {
 
 /**
  * The page runs no DAG, program or transcript, and its clusters have neither stakes nor an earlier release.
- * Its clients never lie, and its runs end without a period of recovery.
+ * Its clients neither lie nor share requests, and its runs end without a period of recovery.
  * These texts replace the modules that only those need.
  * @type {Record<string, string>}
  */
@@ -66,6 +66,7 @@ const LEFT_OUT = {
   "sim/dist/world/passages.js": "export class Passages { heal() {} }",
   "sim/dist/world/recovery.js": "export const recover = (world) => world.end();",
   "sim/dist/world/script/messages.js": "export class ScriptedMessages {}",
+  "sim/dist/world/shared-calls.js": "export class SharedCalls {}",
 };
 
 /** @type {import("esbuild").Plugin} */

@@ -25,6 +25,7 @@ const MACS: Pins = { auth: "macs", f: 1, crashes: 4, cuts: 4, trouble: 4000 };
 
 /** Pinned options for bugs that only a rare combination of events reveals. */
 export const PINNED: ReadonlyMap<string, Pins> = new Map<string, Pins>([
+  ["a-shared-call-was-not-executed", { calls: "shared" }],
   ["one-confirmation-is-enough", { ...MACS, liars: 1, behaviour: "false-history" }],
   ["unconfirmed-batch-executed", { ...MACS, liars: 1, behaviour: "false-history" }],
   // This bug needs a replica that loses its disk, restarts, and crashes again before it gets a snapshot.

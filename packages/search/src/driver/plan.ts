@@ -33,7 +33,7 @@ export const TIMERS_MAX = 32;
 
 /** A cluster in which messages arrive only if the script delivers them. Each client submits one request. */
 export function planFor(pins: Pins, liars: readonly number[], clients = 2): Plan {
-  const oneAtATime = { requests: 0, batch: 1, pipeline: pins.pipeline ?? 1, reads: "ordered" } as const;
+  const oneAtATime = { requests: 0, batch: 1, pipeline: pins.pipeline ?? 1, reads: "ordered", calls: "alone" } as const;
   const plan = drawPlan(SEED, { ...CALM, ...pins, mode: "random", scene: "none", clients, ...oneAtATime });
   const correct = without(range(plan.replicas), ...liars);
   const times = { statusIntervalMs: 1_000, viewChangeTimeoutMs: 5_000, clientRetryMs: 5_000 };

@@ -120,6 +120,8 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly leaders?: "by-head";
   /** By default, half of the clients want their requests to be executed in order. */
   readonly inOrder?: "never";
+  /** The calls that wait in a client share a request, and its program gives up some calls. */
+  readonly calls?: "shared";
   /** The speed of each replica's clock, where 1 is true time. */
   readonly clockRates: readonly number[];
 }

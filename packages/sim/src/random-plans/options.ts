@@ -130,6 +130,7 @@ const noneIsPinned = (pins: Pins, ...names: OptionName[]) => names.every((name) 
 const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
 const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
 const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
+const hasSharing = (seed: number) => seed > 200 && seed % 14 === 9;
 
 const FAULTS = [1, 1, 1, 1, 2];
 /** Some clusters have up to this many replicas more than they need. */
@@ -242,6 +243,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     trials: [0, 0, 0, 2, 4],
     digests: (random) => (random.chance(0.3) ? 1 : 200),
     size: ["full"],
+    calls: [hasSharing(seed) && scene === "none" && !isOfUser(protocol) ? "shared" : "alone"],
   };
   function option<K extends OptionName>(name: K): PlanOptions[K] {
     const draw: Draw<PlanOptions[K]> = draws[name];

@@ -86,6 +86,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
       reads: draft.reads,
       ...(draft.auth === "macs" && { auth: draft.auth }),
       ...(draft.began === "earlier" && { began: draft.began }),
+      ...(draft.calls === "shared" && { calls: draft.calls }),
       compact: draft.compact,
       digestsPerStep: draft.digests,
       // Replicas refuse requests that don't fit into a batch.

@@ -99,6 +99,7 @@ export function simulate(
     counted(unservedHeir(world)) ??
     counted(clientOrder(history.order.after(0), clients, simulatedMs)) ??
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??
+    counted(brokenCall(clients, simulatedMs)) ??
     counted(history.finish(simulatedMs));
   const tested = world.protocol.tested?.();
   const stats = {
@@ -223,6 +224,12 @@ function executedAfterAll(
   if (found === undefined) return null;
   const what = `request ${found.client}/${found.timestamp} was executed, but its program was told that it never would be.`;
   return { checker: "not-executed", at, what, replicas: [], seq: null };
+}
+
+/** A call that shares a request is told the same as one that travels alone (world/shared-calls.ts). */
+function brokenCall(clients: readonly SimClient[], at: number): Violation | null {
+  const [breach] = clients.flatMap(({ isLying, isHeir, calls }) => (isLying || isHeir ? [] : (calls?.breach ?? [])));
+  return breach === undefined ? null : { ...breach, at, replicas: [], seq: null };
 }
 
 /** If a client submits requests in order, replicas execute them in this order (replication/client-table.ts). */

@@ -147,6 +147,7 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("authentication", "auth", choice({ signatures: undefined, macs: "macs" }), "signatures"),
   ofSettings("created by", "began", choice({ "this release": undefined, "an earlier release": "earlier" }), "this release"),
   ofSettings("requests in order", "inOrder", choice({ some: undefined, never: "never" }), "some"),
+  ofSettings("calls", "calls", choice({ alone: undefined, shared: "shared" }), "alone"),
   ofSettings("clock rates", "clockRates", rates),
   ofNetwork("delay from", "delayMsMin", milliseconds),
   ofNetwork("delay to", "delayMsMax", milliseconds),

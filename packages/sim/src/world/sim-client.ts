@@ -9,6 +9,7 @@ import {
   replicaPrincipal,
   type SessionId,
   sameItems,
+  sharingSession,
   type Timestamp,
 } from "@bft/core";
 import { type ClientBehaviour, createClientBehaviour, Random } from "@bft/lies";
@@ -16,6 +17,7 @@ import type { Work } from "../plan/workload.js";
 import type { Cluster, Succeeded } from "./clusters.js";
 import type { Environment, Sender } from "./environment.js";
 import { type Timers, timersOf } from "./scheduler.js";
+import { SharedCalls, type Submission } from "./shared-calls.js";
 
 export class SimClient {
   readonly process: number;
@@ -30,6 +32,8 @@ export class SimClient {
   readonly inOrder = new Set<number>();
   /** The requests of calls that have failed with the promise that they never execute. */
   readonly notExecuted = new Set<number>();
+  /** Null if each call is a request of its own. */
+  readonly calls: SharedCalls | null;
   readonly #world: Environment;
   cluster: Cluster;
   #lie: string | null;
@@ -38,8 +42,8 @@ export class SimClient {
   readonly #timers: Timers;
   #session = 0;
   #machine: Client;
-  readonly #waiting: Work[] = [];
-  readonly #open = new Map<number, Work>();
+  readonly #waiting: Submission[] = [];
+  readonly #open = new Map<number, Submission>();
 
   constructor(self: ClientId, process: number, world: Environment) {
     this.process = process;
@@ -51,6 +55,7 @@ export class SimClient {
     this.#lie = world.plan.lyingClients.find(({ client }) => client === self)?.behaviour ?? null;
     this.#behaviour = this.#behaviourNow();
     this.#random = new Random(world.plan.seed, `sessions of client ${self}`);
+    this.calls = world.plan.settings.calls === "shared" ? new SharedCalls(self, world.plan) : null;
     this.#machine = this.#newMachine(0 as Timestamp);
     if (this.#lie !== null) world.tell({ kind: "client-behaves", client: self, behaviour: this.#lie });
   }
@@ -83,11 +88,12 @@ export class SimClient {
   }
 
   get unanswered(): readonly Work[] {
-    return [...this.#open.values(), ...this.#waiting];
+    return [...this.#open.values(), ...this.#waiting, ...(this.calls?.unanswered ?? [])];
   }
 
   submit(work: Work): void {
-    this.#waiting.push(work);
+    if (this.calls === null) this.#waiting.push(work);
+    else this.calls.add(work);
     this.#submitWaiting();
   }
 
@@ -97,6 +103,7 @@ export class SimClient {
     for (const timestamp of this.#open.keys())
       if (!this.#machine.mayHaveExecuted(timestamp as Timestamp)) this.notExecuted.add(timestamp);
     this.#open.clear();
+    this.calls?.restart();
     this.program += 1;
     this.#session = this.#random.below(2 ** 32);
     // Half of the new programs have an old configuration, which names only the first cluster.
@@ -131,7 +138,8 @@ export class SimClient {
   }
 
   #newMachine(after: Timestamp | null): Client {
-    return new Client({ ...this.#config, session: this.#session as SessionId, after }, this.#ports);
+    const session = this.calls === null ? (this.#session as SessionId) : sharingSession(this.#session);
+    return new Client({ ...this.#config, session, after }, this.#ports);
   }
 
   get #keepsOrder(): boolean {
@@ -142,13 +150,13 @@ export class SimClient {
   #submitWaiting(): void {
     const options = { replies: this.id % 2 === 0 ? "all" : "enough", inOrder: this.#keepsOrder } as const;
     while (this.#machine.canSubmit) {
-      const work = this.#waiting.shift();
+      const work = this.#waiting.shift() ?? this.calls?.take(this.#machine.canShare);
       if (work === undefined) return;
       this.#step({ kind: "submit", ...work, ...options }, work);
     }
   }
 
-  #step(input: ClientInput, work: Work | null): void {
+  #step(input: ClientInput, work: Submission | null): void {
     const honest = this.#machine.step(input);
     const effects = this.#behaviour === null ? honest : this.#behaviour(input, honest);
     if (!sameItems<ClientEffect>(effects, honest)) this.lies += 1;
@@ -184,6 +192,8 @@ export class SimClient {
         }
         case "accepted": {
           const { timestamp, seq, results } = effect.outcome;
+          const submission = this.#open.get(timestamp);
+          if (submission !== undefined) this.calls?.answered(submission, results);
           this.#open.delete(timestamp);
           this.answered += 1;
           this.#world.tell({ kind: "answered", client, timestamp, seq, results });

@@ -103,6 +103,7 @@ describe("the plan generator", () => {
       reads: ["fast", "slow"],
       auth: ["macs", "none"],
       began: ["earlier", "later"],
+      calls: ["shared", "together"],
       size: ["small", "tiny"],
       reorder: ["true", "yes"],
       steady: ["false", "1"],

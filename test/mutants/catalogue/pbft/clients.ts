@@ -137,6 +137,19 @@ export const PBFT_CLIENTS = mutantsOf("pbft", [
     breaks: { Client: { mayHaveExecuted: () => () => false } },
   },
   {
+    name: "a-shared-call-was-not-executed",
+    section: "docs/adr/0114",
+    what: "tells a program that a call never executes if it gives up the call after its request was sent",
+    breaks: {
+      CallQueue: {
+        giveUp: (giveUp) => (queue, call) => {
+          giveUp(queue, call);
+          return false;
+        },
+      },
+    },
+  },
+  {
     name: "one-state-is-held-for-all-backups",
     section: "docs/adr/0072",
     what: "holds only the state after the latest no-op of any client",
