@@ -17,7 +17,8 @@ export async function replay(mutant: Mutant): Promise<Catch | null> {
 
 /** Whether the simulator's own tests have this run. They give the cluster more time to recover. */
 function isCovered({ protocol }: Mutant, { seed, checker }: Catch, ground: Ground): boolean {
-  const isPlain = ground.kind === "random-plans" && Object.keys(ground.pins).every((option) => option === "protocol");
+  const isPlain =
+    ground.kind === "random-plans" && Object.keys(ground.pins).every((option) => ["protocol", "rests"].includes(option));
   return isPlain && seed <= (HUNTED[protocol] ?? 0) && checker !== "liveness";
 }
 

@@ -82,7 +82,7 @@ describe("the measure of a slowdown @long", () => {
 
 describe("one liar or one client @long", () => {
   for (const [protocol, seed] of [
-    ["pbft", 6],
+    ["pbft", 4],
     [PAGE, 6],
     ["hotstuff", 3],
     ["tendermint", 6],

@@ -354,6 +354,7 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     clients: clients.length,
     viewChangeTimeoutMs: timeouts.viewChangeMs,
     statusIntervalMs: timeouts.statusMs,
+    rests: true,
     ...limits,
     ...(auth === "macs" && { macs: true }),
     ...(cluster.rules === undefined && { beganEarlier: true }),

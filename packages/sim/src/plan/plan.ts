@@ -118,6 +118,8 @@ export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits
   readonly began?: "earlier";
   /** In transcripts of release 0.6.0, leaders take turns by head for the whole run, whatever their stakes. */
   readonly leaders?: "by-head";
+  /** Idle replicas rest, as real ones do. Transcripts of earlier releases lack this setting. */
+  readonly rests?: true;
   /** By default, half of the clients want their requests to be executed in order. */
   readonly inOrder?: "never";
   /** The calls that wait in a client share a request, and its program gives up some calls. */
@@ -280,6 +282,7 @@ export function quietPlan(cluster: Pick<Plan, "protocol" | "faults" | "stakes" |
       ...PLAIN_SETTINGS,
       clockRates: new Array(replicas).fill(1),
       inOrder: "never",
+      rests: true,
     },
     network: { delayMsMin: 1, delayMsMax: 2, ...NO_FAULTS },
     liars: [],

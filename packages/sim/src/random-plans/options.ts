@@ -129,6 +129,7 @@ const noneIsPinned = (pins: Pins, ...names: OptionName[]) => names.every((name) 
  */
 const hasChanges = (seed: number) => seed > 200 && [4, 7].includes(seed % 11);
 const hasMishaps = (seed: number) => seed > 200 && [1, 7].includes(seed % 11);
+const hasRest = (seed: number) => seed > 200;
 const hasMacs = (seed: number) => seed > 200 && seed % 13 === 5;
 const hasSharing = (seed: number) => seed > 200 && seed % 14 === 9;
 
@@ -232,6 +233,7 @@ export function drawOptions(seed: number, pins: Pins): PlanOptions {
     // With 20 ms, clients soon ask all replicas. That tests how backups detect a primary that delays requests.
     "retry-ms": [300, 300, 20],
     reads: hasFastReads ? ["ordered", "ordered", "fast"] : ["ordered"],
+    rests: [hasRest(seed) && !protocolNamed(protocol).hasSecretViews],
     began: [scene === "none" && seed > 200 && seed % 17 === 3 && hasPast(protocol) ? "earlier" : "now"],
     auth: [hasMacs(seed) ? "macs" : "signatures"],
     compact: (random) => random.chance(0.6),

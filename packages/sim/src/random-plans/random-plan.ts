@@ -87,6 +87,7 @@ export function randomPlan(seed: number, pins: Pins): Plan {
       ...(draft.auth === "macs" && { auth: draft.auth }),
       ...(draft.began === "earlier" && { began: draft.began }),
       ...(draft.calls === "shared" && { calls: draft.calls }),
+      ...(draft.rests && { rests: true }),
       compact: draft.compact,
       digestsPerStep: draft.digests,
       // Replicas refuse requests that don't fit into a batch.

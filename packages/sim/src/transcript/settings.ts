@@ -148,6 +148,7 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("created by", "began", choice({ "this release": undefined, "an earlier release": "earlier" }), "this release"),
   ofSettings("requests in order", "inOrder", choice({ some: undefined, never: "never" }), "some"),
   ofSettings("calls", "calls", choice({ alone: undefined, shared: "shared" }), "alone"),
+  ofSettings("idle replicas rest", "rests", choice({ no: undefined, yes: true }), "no"),
   ofSettings("clock rates", "clockRates", rates),
   ofNetwork("delay from", "delayMsMin", milliseconds),
   ofNetwork("delay to", "delayMsMax", milliseconds),

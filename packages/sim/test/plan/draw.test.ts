@@ -108,6 +108,7 @@ describe("the plan generator", () => {
       reorder: ["true", "yes"],
       steady: ["false", "1"],
       "keep-up": ["true", "always"],
+      rests: ["true", "1"],
       compact: ["false", "0"],
       healed: ["idle", "quiet"],
       "batch-bytes": ["2000", "1000"],

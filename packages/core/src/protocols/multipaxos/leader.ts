@@ -69,7 +69,11 @@ export function acceptAgain(r: PaxosState): void {
 export function heartbeat(r: PaxosState): void {
   if (r.leading === null) return;
   r.backoff.heartbeat();
-  r.broadcast(r.sign({ kind: "heartbeat", ballot: r.leading.ballot, chosen: r.lastExecuted }));
+  const { ballot, next, heardAt } = r.leading;
+  const signed = r.sign({ kind: "heartbeat", ballot, chosen: r.lastExecuted });
+  if (!r.restsAsLeader(ballot, next - 1)) return r.broadcast(signed);
+  const isContent = (id: ReplicaId) => heardAt.get(id) === r.tick - 1 && (r.executedBy.get(id) ?? 0) === r.lastExecuted;
+  for (const id of r.others) if (!isContent(id)) r.send(id, signed);
 }
 
 /** Phase 2b: acceptors answer the leader, which is the distinguished learner (§2.3). */

@@ -34,6 +34,7 @@ const HANDLERS: { readonly [M in ReplicaMessage as M["kind"]]: Handler<M> } = {
 };
 
 const TICK_TIMER = "tick";
+const DOZE_TICKS = 8;
 
 /** These messages can have large answers. Each replica gets at most `ANSWERS_MAX` such answers per tick. */
 const COSTLY: ReadonlySet<PaxosMessage["kind"]> = new Set(["prepare", "fetch", "fetch-snapshot"]);
@@ -74,8 +75,20 @@ function reasonToDrop(r: PaxosState, from: ReplicaId, message: PaxosMessage): Pa
   return isForOwner && ownerOf(message.ballot, r.system.replicas) !== from ? "ballot-not-of-sender" : null;
 }
 
+/** A follower needs frequent ticks only to catch up, or to help another replica to do so. */
+function mayDoze(r: PaxosState): boolean {
+  const isFollower = r.leading === null && r.candidacy === null;
+  return r.config.rests === true && isFollower && r.answered.size === 0 && !catchUp.isBehind(r);
+}
+
+function startTick(r: PaxosState): void {
+  r.isDozing = mayDoze(r) && r.lastExecuted === r.executedAtTick;
+  r.executedAtTick = r.lastExecuted;
+  r.emit({ kind: "start-timer", timer: TICK_TIMER, delayMs: (r.isDozing ? DOZE_TICKS : 1) * r.heartbeatMs });
+}
+
 function tick(r: PaxosState): void {
-  r.emit({ kind: "start-timer", timer: TICK_TIMER, delayMs: r.heartbeatMs });
+  startTick(r);
   r.tick += 1;
   r.answered.clear();
   if (r.speaksAsLeader(!isUnanswered(r))) {
@@ -92,6 +105,8 @@ function advance(r: PaxosState): void {
   if (catchUp.finishSnapshot(r)) order(r);
   catchUp.continueCatchUp(r);
   proposer.adjustSilence(r);
+  // Tick at once, so that a replica that is behind loses no time by having dozed.
+  if (r.isDozing && !mayDoze(r)) tick(r);
   checkInvariants(r);
 }
 

@@ -106,6 +106,9 @@ export class PaxosState extends CrashState<PaxosMessage, PaxosRecord> {
   readonly executedBy = new Map<ReplicaId, SeqNum>();
 
   tick = 0;
+  executedAtTick = 0;
+  /** True while the next tick is several heartbeat intervals away. */
+  isDozing = false;
   /** True if the silence timer must restart at the end of this step. */
   heard = false;
   silenceTimed = false;

@@ -5,7 +5,7 @@ import { HAND_OVER_TIMER, type Machine } from "../../runtime/machine.js";
 import { measureDelays } from "../../runtime/recovery/asking.js";
 import { askToJoin } from "../../runtime/recovery/asking-to-join.js";
 import { charging, isAffordable, isInBudget, spend } from "../../runtime/recovery/budget.js";
-import { driveCatchUp } from "../../runtime/recovery/catch-up.js";
+import { driveCatchUp, paceStatusTimer } from "../../runtime/recovery/catch-up.js";
 import { digestCheckpoints, takeCheckpoint } from "../../runtime/recovery/checkpoint.js";
 import type { StableCheckpoint } from "../../runtime/recovery/messages.js";
 import { type Rule, type RuleTable, STATE_RULES } from "../../runtime/recovery/rules.js";
@@ -87,6 +87,7 @@ export function pbftReplica(
       else if (input.kind === "message") charging(r, input, () => onMessage(r, input.signed, input.via));
       else onTimer(r, input.timer);
       advance(r);
+      paceStatusTimer(r, input, retransmission.STATUS_TIMER, r.viewTimer.failedViews > 0);
       r.saveStable(() => restate(r));
       checkInvariants(r);
       return r.takeEffects();

@@ -72,11 +72,14 @@ export function onHeartbeatTimer(r: RaftState): void {
     progress.unanswered += 1;
     if (progress.counts && progress.unanswered * r.heartbeatMs <= patienceMs) answering += 1;
   }
-  if (r.speaksAsLeader(answering >= r.system.quorum)) tellFollowers(r);
+  const isResting = r.restsAsLeader(r.term, r.log.lastIndex);
+  if (r.speaksAsLeader(answering >= r.system.quorum)) tellFollowers(r, isResting);
 }
 
-export function tellFollowers(r: RaftState): void {
+export function tellFollowers(r: RaftState, isResting = false): void {
   for (const [follower, progress] of r.followers) {
+    const isContent = progress.unanswered === 1 && !progress.probing && progress.matchIndex === r.log.lastIndex;
+    if (isResting && isContent) continue;
     if (progress.snapshot !== null) {
       sendSnapshot(r, follower, progress);
       continue;

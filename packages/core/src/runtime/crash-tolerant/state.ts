@@ -33,6 +33,8 @@ const CALM_HEARTBEATS = 32;
 const CALM_DOUBLINGS_MAX = 4;
 /** A leader without a majority first pauses for this many heartbeat intervals. Later pauses double. */
 const ALONE_HEARTBEATS = 16;
+/** A leader rests after this many heartbeat intervals without work. */
+const IDLE_HEARTBEATS = 8;
 
 /**
  * The random timeout after which a replica tries to replace its leader (Raft §5.2; "Paxos Made Simple" §2.4).
@@ -49,6 +51,10 @@ export class ElectionBackoff {
   #mistakes = 0;
   #isMistaken = false;
   #draws = 0;
+
+  get isShortest(): boolean {
+    return this.#attempts === 0;
+  }
 
   countAttempt(): void {
     this.#attempts = Math.min(this.#attempts + 1, DOUBLINGS_MAX);
@@ -100,6 +106,8 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   readonly others = without(range(this.config.replicas) as ReplicaId[], this.self);
   /** For how many heartbeat intervals this leader has had no majority. */
   #alone = 0;
+  /** For how many heartbeat intervals this leader has had the same view, and the same last entry. */
+  #idle = { view: 0, last: 0, intervals: 0 };
   /** Entries up to this sequence number are kept only for replicas that fetch a snapshot. */
   keptForFetching = 0;
 
@@ -145,6 +153,19 @@ export abstract class CrashState<M extends MessageBase, R extends MessageBase> e
   /** At most a third of the timeout, so that one lost heartbeat does not start an election. */
   get heartbeatMs(): number {
     return clamp(this.config.statusIntervalMs, 1, Math.floor(this.config.viewChangeTimeoutMs / 3));
+  }
+
+  /**
+   * A leader calls this in each heartbeat interval. `last` is the highest sequence number in use.
+   * Unlike in the papers, a leader that rests skips a heartbeat if the follower has answered the previous one and is up
+   * to date, because heartbeats are all the work of an idle cluster. Three of them still fit into a timeout.
+   */
+  restsAsLeader(view: number, last: number): boolean {
+    const isIdle = view === this.#idle.view && last === this.#idle.last && last === this.lastExecuted;
+    this.#idle = { view, last, intervals: isIdle ? this.#idle.intervals + 1 : 0 };
+    const hasTime = 2 * this.heartbeatMs <= this.config.viewChangeTimeoutMs / 3;
+    // Timeouts that an election has doubled shrink with the number of heartbeats.
+    return this.config.rests === true && hasTime && this.backoff.isShortest && this.#idle.intervals >= IDLE_HEARTBEATS;
   }
 
   /**

@@ -1,6 +1,9 @@
 import { bytesEqual } from "../../base/bytes.js";
 import type { ReplicaId, SeqNum } from "../../base/ids.js";
+import type { Signed } from "../../base/messages.js";
+import type { Input } from "../machine.js";
 import { answerBytes } from "../replication/config.js";
+import { wantsToJoin } from "../replication/joining.js";
 import { MEMORY_BOUNDS } from "../replication/memory-bounds.js";
 import { backOff, NOT_WAITED, quickestFirst, settled, timeoutFor } from "./asking.js";
 import { prove } from "./checkpoint.js";
@@ -13,14 +16,41 @@ const QUIET_INTERVALS = 4;
 
 /**
  * TOCS '02 §5.2: each replica regularly reports its progress in a status, and the other replicas send what it lacks.
- * Unlike in the paper, an idle cluster reports less often, because many replicas' reports would keep the CPU busy.
+ * A replica that waits for nothing reports only to some (resting.ts).
  */
 export function report(r: Checkpointing, isBusy: boolean, status = r.rules.status()): void {
-  const { reports } = r;
+  r.reports.answered.clear();
   const isWaiting = isBusy || r.standing !== "voting" || r.pool.size > 0;
+  if (!r.config.rests) return reportWithoutRest(r, isWaiting, status);
+  if (isWaiting || waitsForCheckpoint(r)) r.resting.tellAll();
+  const receivers = r.resting.receivers(status.payload, r.heard);
+  if (receivers.length === r.system.replicas - 1) r.broadcast(status as never);
+  else for (const id of receivers) r.send(id, status as never);
+}
+
+/**
+ * Call this after each input. It slows the status timer of an idle replica, until any other input arrives.
+ * @param isCounting true if the protocol waits for a number of status intervals to pass
+ */
+export function paceStatusTimer(r: Checkpointing, input: Input, timer: string, isCounting = false): void {
+  if (!r.config.rests) return;
+  const hasFired = input.kind === "timer-fired" && input.timer === timer;
+  const intervals = hasFired
+    ? r.resting.doze(isCounting || r.joins.isCounting || wantsToJoin(r))
+    : r.resting.wake(input.kind === "message" && input.signed.kind === "status");
+  if (intervals !== null) r.emit({ kind: "start-timer", timer, delayMs: intervals * r.config.statusIntervalMs });
+}
+
+/** All replicas can have the same status, and still lack each other's checkpoint messages. */
+function waitsForCheckpoint({ catchUp, checkpointVotes, self }: Checkpointing): boolean {
+  return catchUp.ahead !== null || [...checkpointVotes.values()].some((votes) => votes.has(self));
+}
+
+/** The rule of releases up to 0.6.0, on which their transcripts depend. */
+function reportWithoutRest(r: Checkpointing, isWaiting: boolean, status: Signed): void {
+  const { reports } = r;
   const others = [...r.heard.values()];
   const agree = others.length === r.system.replicas - 1 && others.every(({ payload }) => bytesEqual(payload, status.payload));
-  reports.answered.clear();
   reports.silentFor += 1;
   if (!isWaiting && agree && reports.silentFor < QUIET_INTERVALS) return;
   reports.silentFor = 0;
@@ -34,6 +64,7 @@ export function report(r: Checkpointing, isBusy: boolean, status = r.rules.statu
  */
 export function compareProgress(r: Checkpointing, from: ReplicaId, heard: Reported, hasNext: boolean): boolean {
   r.reports.answered.add(from);
+  r.resting.onStatus(from);
   r.heard.set(from, heard);
   const isOnItsWay = hasNext && r.lastExecuted >= settled(r).used;
   const isAsking = r.catchUp.pull !== null || r.catchUp.transfer !== null;

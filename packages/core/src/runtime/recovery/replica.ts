@@ -13,6 +13,7 @@ import { plainStatus } from "../replication/status.js";
 import { Allowances } from "./allowances.js";
 import { Lag } from "./lag.js";
 import type { Checkpoint, CheckpointVotes, StableCheckpoint, StateMessage } from "./messages.js";
+import { Resting } from "./resting.js";
 
 /** What a protocol adds to the rules of this folder. */
 export interface StateRules {
@@ -95,6 +96,7 @@ export class CheckpointingReplica<
   readonly catchUp = new Lag();
   readonly offered = new Offered();
   readonly reports = new Reports();
+  readonly resting = new Resting(this.self, this.config.replicas);
   readonly joins = new JoinLimits();
   /** What each replica's messages have cost in this status interval (budget.ts). */
   readonly spent = new Map<ReplicaId, number>();

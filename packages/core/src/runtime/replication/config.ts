@@ -17,6 +17,11 @@ export interface ReplicaConfig extends Staked {
   readonly viewChangeTimeoutMs: number;
   /** How often replicas report their progress, and leaders send heartbeats. */
   readonly statusIntervalMs: number;
+  /**
+   * True if an idle replica sends only the statuses and heartbeats that others need (docs/adr/0120). Real replicas do.
+   * A transcript of an earlier release lacks this setting, because it must lead to the same run as it did then.
+   */
+  readonly rests?: boolean;
   /** How many sequence numbers can be in flight at once. Further requests wait and form a larger batch. */
   readonly pipelineDepth: number;
   readonly batchOperationsMax: number;

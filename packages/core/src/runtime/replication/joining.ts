@@ -117,6 +117,10 @@ export class JoinLimits {
     return after === last && timestamp === last + 1 && joined?.last === last && joined.intervals === 0;
   }
 
+  get isCounting(): boolean {
+    return [...this.#joined.values()].some(({ intervals }) => intervals > 0);
+  }
+
   onInterval({ clients }: ReplicatedState, replicas: number): void {
     for (let id = 0 as ReplicaId; id < replicas; id++) {
       const last = clients.last(joinerId(id)).timestamp;

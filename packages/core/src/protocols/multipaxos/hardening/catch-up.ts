@@ -17,6 +17,10 @@ function isAhead(r: PaxosState, id: ReplicaId): boolean {
   return (r.executedBy.get(id) ?? 0) > r.lastExecuted;
 }
 
+export function isBehind(r: PaxosState): boolean {
+  return r.others.some((id) => isAhead(r, id));
+}
+
 /** Asks the other replicas in turn for chosen values. Unlike in the paper (§2.3), this requires no new proposal. */
 export function driveCatchUp(r: PaxosState): void {
   const sources = r.others.filter((id) => isAhead(r, id));
@@ -42,7 +46,7 @@ export function driveCatchUp(r: PaxosState): void {
 
 export function continueCatchUp(r: PaxosState): void {
   if (r.catchUp === null) return;
-  if (!r.others.some((id) => isAhead(r, id))) {
+  if (!isBehind(r)) {
     r.catchUp = null;
     r.transfer = null;
   } else if (r.transfer === null && r.lastExecuted >= r.catchUp.upTo && r.catchUp.asked.size > 0) {

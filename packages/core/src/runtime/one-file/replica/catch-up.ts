@@ -34,6 +34,7 @@ type Running = RuntimeState & { readonly instance: Instance; readonly links: Lin
 /** Announces a planned stop, so that the other replicas don't wait for this one as a leader. */
 export function leave(r: RuntimeState): void {
   r.leaving.add(r.self);
+  r.resting.tellAll();
   r.broadcast(r.sign({ kind: "leaving" }));
 }
 

@@ -5,6 +5,7 @@ import { isMarked } from "../../earlier-releases/upgrade.js";
 import { HAND_OVER_TIMER, type Input, type Machine, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../../machine.js";
 import { askToJoin } from "../../recovery/asking-to-join.js";
 import { charging, isAffordable, isInBudget, mayAnswerAgain, renewBudgets, spend } from "../../recovery/budget.js";
+import { paceStatusTimer } from "../../recovery/catch-up.js";
 import { digestCheckpoints } from "../../recovery/checkpoint.js";
 import { type Rule, type RuleTable, STATE_RULES } from "../../recovery/rules.js";
 import { replaceTarget } from "../../recovery/state-transfer.js";
@@ -90,6 +91,7 @@ export function runtimeReplica(title: string, protocol: Protocol, context: Conte
       // Once the digest of a state is complete, its checkpoint can become stable, which makes room for more batches.
       if (digestCheckpoints(r)) react(r);
       askForBatches(r);
+      paceStatusTimer(r, input, STATUS_TIMER, r.instance.fetching.isWaiting);
       r.saveStable(() => [...restate(r, r.instance.remembered.saved(), r.instance.told.values()), ...(r.links?.records() ?? [])]);
       return r.takeEffects();
     },
