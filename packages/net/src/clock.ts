@@ -9,21 +9,8 @@ export interface Clock {
   setTimer(fn: () => void, ms: number): () => void;
 }
 
-const timeOfDay = new TimeOfDay({ wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 });
-
-/** Milliseconds since 1970, corrected towards the time of the other replicas. */
-export function timeMs(): number {
-  return timeOfDay.now();
-}
-
-export function correctTime(byMs: number): void {
-  timeOfDay.correct(byMs);
-}
-
-/** How far this computer's wall clock is ahead of `timeMs`. */
-export function clockLeadMs(): number {
-  return timeOfDay.clockLeadMs();
-}
+/** The time of this process, corrected towards that of the other replicas. */
+export const timeOfDay = new TimeOfDay({ wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 });
 
 /** With a longer delay, setTimeout would fire immediately. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1;

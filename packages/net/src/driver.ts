@@ -1,5 +1,4 @@
 import {
-  agreedTime,
   clientPrincipal,
   type Effect,
   HAND_OVER_TIMER,
@@ -9,11 +8,8 @@ import {
   type Principal,
   type ReplicaId,
   replicaPrincipal,
-  stakeOf,
-  stakeOfOne,
-  totalStake,
 } from "@bft/core";
-import { clockLeadMs, correctTime, type RunningTimer, timeMs } from "./clock.js";
+import { type RunningTimer, timeOfDay } from "./clock.js";
 import { DEFAULT_LIMITS } from "./context.js";
 import { type Member, memberName } from "./crypto/keyring.js";
 import { Endpoint, type EndpointObserver, type EndpointOptions, type EndpointStats } from "./endpoint.js";
@@ -23,7 +19,7 @@ import type { FramedSocket } from "./framed-socket.js";
 import { Link, type PeerAddress } from "./link.js";
 import { type DurableLog, Outbox } from "./outbox.js";
 import { Server, type ServerOptions } from "./server.js";
-import { timeByClocks } from "./time-of-day.js";
+import { Timekeeper } from "./timekeeper.js";
 
 /** Makes a replica lie. Returns the effects to carry out instead of the `honest` ones. */
 export type Behaviour<M extends MessageBase> = (input: Input<M>, honest: readonly Effect<M>[]) => readonly Effect<M>[];
@@ -76,8 +72,6 @@ export interface DriverStats extends EndpointStats {
   readonly timers: readonly RunningTimer[];
 }
 
-const AGREE_EVERY_MS = 500;
-
 type Out<M extends MessageBase> = Extract<Effect<M>, { kind: "send" | "broadcast" | "reply" }>;
 
 /** Drives one replica's machine over TCP. Call `listen`, then `start`, then `close`. */
@@ -90,7 +84,7 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   #behaviour: Behaviour<M> | null = null;
   #liesTold = 0;
   #turnEnd: NodeJS.Immediate | null = null;
-  #agreeing: NodeJS.Timeout | undefined;
+  #timekeeper: Timekeeper | null = null;
 
   constructor(options: DriverOptions<M>) {
     const { machine, keyring, log, knownPeers } = options;
@@ -133,21 +127,11 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
     if (this.isClosed) return;
     for (const link of this.links.values()) link.dial();
     this.#server.release();
-    const { faults } = this.options;
-    if (faults !== undefined) this.#agreeing = setInterval(() => void this.#agreeOnTime(faults), AGREE_EVERY_MS).unref();
-  }
-
-  async #agreeOnTime(faults: number): Promise<void> {
-    const told = await this.timesAhead(AGREE_EVERY_MS);
-    const own = timeMs() - this.context.clock.now();
-    const peers = [...this.links.keys()];
-    const total = totalStake({ replicas: peers.length + 1, stakes: this.options.stakes });
-    const answering = peers.filter((_, index) => typeof told[index] === "number");
-    const stakes = [total - stakeOf(this.options, peers), ...answering.map((id) => stakeOfOne(this.options, id))];
-    const agreed = agreedTime([own, ...told.filter((each) => typeof each === "number")], faults, stakes);
-    const links = [...this.links.values()];
-    const clocks = told.flatMap((each, index) => (typeof each === "number" ? each + (links[index]?.clockLeadMs ?? 0) : []));
-    correctTime(timeByClocks(agreed ?? own, [own + clockLeadMs(), ...clocks], total - faults, stakes) - own);
+    const { faults, stakes } = this.options;
+    if (faults === undefined) return;
+    const self = this.#self.id as ReplicaId;
+    this.#timekeeper = new Timekeeper({ self, links: this.links, faults, stakes, clock: this.context.clock, time: timeOfDay });
+    this.#timekeeper.start();
   }
 
   /**
@@ -182,7 +166,7 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   }
 
   protected override async stop(): Promise<void> {
-    clearInterval(this.#agreeing);
+    this.#timekeeper?.stop();
     if (this.#turnEnd !== null) clearImmediate(this.#turnEnd);
     await Promise.all([super.stop(), this.#server.close(), this.#outbox.close()]);
   }
@@ -206,7 +190,7 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
       observer?.onEffect?.(effect);
       this.#carryOut(effect, input);
     }
-    this.#turnEnd ??= setImmediate(() => this.guarded(() => this.#endTurn()));
+    if (this.#outbox.waiting > 0) this.#turnEnd ??= setImmediate(() => this.guarded(() => this.#endTurn()));
   }
 
   #carryOut(effect: Effect<M>, input: Input<M>): void {

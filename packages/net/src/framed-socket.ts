@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import { clockLeadMs, timeMs } from "./clock.js";
+import { timeOfDay } from "./clock.js";
 import type { NetContext } from "./context.js";
 import type { Macs } from "./crypto/macs.js";
 import { bindingOf } from "./encryption.js";
@@ -314,12 +314,12 @@ export class FramedSocket {
   #onPing(body: Uint8Array): void {
     if (body[0] === PING) {
       const pong = Buffer.alloc(this.tellsTime ? PONG_WITH_TIME_BYTES : 1, PONG);
-      if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeMs()))), 1);
+      if (this.tellsTime) pong.writeBigUInt64BE(BigInt(Math.max(0, Math.round(timeOfDay.now()))), 1);
       // Skip the pong if the socket is full, or a peer that never reads could fill our memory with pongs.
       // The peer doesn't need this pong:
       // it accepts any bytes from us as a sign of life.
       if (this.#socket.writableNeedDrain) return;
-      if (this.tellsTime) this.#tellLead(Math.round(clockLeadMs()));
+      if (this.tellsTime) this.#tellLead(Math.round(timeOfDay.clockLeadMs()));
       this.writeNow(pong);
     } else if (body.length === PONG_WITH_LEAD_BYTES) {
       this.#nextLeadMs = Buffer.from(body).readIntBE(1, 6);

@@ -1,6 +1,6 @@
 export { ClientDriver } from "./client-driver.js";
 export { type Clock, systemClock } from "./clock.js";
-export { type NetLimits, tokenBucket } from "./context.js";
+export { DEFAULT_LIMITS as DEFAULT_NET_LIMITS, type NetLimits, tokenBucket } from "./context.js";
 export { Keyring, type Member, OPERATOR, PublicKeys, portsOf, sha256 } from "./crypto/keyring.js";
 export { generateKeyPair, KeyFileError, type PrincipalKey, parseKeyFile, readKeyFile, writeKeyFile } from "./crypto/keys.js";
 export { SIGNATURE_BYTES } from "./crypto/scheme.js";

@@ -51,9 +51,13 @@ export class Link {
     this.#events = events;
   }
 
+  get isUp(): boolean {
+    return this.#upSince !== null;
+  }
+
   get status(): LinkStatus {
     const queuedBytes = this.#connection?.queuedBytes ?? this.#queue.bytes;
-    return { replica: this.#peer.id, connected: this.#upSince !== null, queuedBytes, problem: this.#problem };
+    return { replica: this.#peer.id, connected: this.isUp, queuedBytes, problem: this.#problem };
   }
 
   /** The wire version of the connection, while the link is up. */
@@ -127,8 +131,11 @@ export class Link {
   };
 
   #redialLater(): void {
-    const { limits, clock, random } = this.#context;
-    const backOffMs = Math.min(limits.reconnectMaxMs, limits.reconnectMinMs * 2 ** Math.min(this.#failures, 30));
+    const { limits, clock, random, keyring } = this.#context;
+    // A replica that is not running dials the other replicas when it starts, and they then dial it at once (driver.ts).
+    const willDialUs = keyring.self.role === "replica" && this.#problem === "ECONNREFUSED";
+    const doubledMs = Math.min(limits.reconnectMaxMs, limits.reconnectMinMs * 2 ** Math.min(this.#failures, 30));
+    const backOffMs = willDialUs ? limits.reconnectMaxMs : doubledMs;
     this.#failures++;
     // The delay is partly random, so that two replicas don't keep dialling each other at the same moment.
     this.#cancelRedial = clock.setTimer(() => this.dial(), backOffMs * (0.5 + random() / 2));

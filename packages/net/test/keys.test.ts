@@ -148,3 +148,28 @@ describe("Keyring", () => {
     expect(sha256(new TextEncoder().encode("abc"))).to.equal("ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
   });
 });
+
+describe("a short message that a replica repeats", () => {
+  const replica1 = { principal: replicaPrincipal(replicaId(1)), ...generateKeyPair(scheme) };
+  const self = replicaPrincipal(replicaId(0));
+  const { seed } = replica0;
+  const newKeyring = () => new Keyring({ scheme, clusterId: new Uint8Array(16), keys: [replica0, replica1], self, seed });
+
+  it("is signed once and checked once", () => {
+    const keyring = newKeyring();
+    for (const payload of [1, 1, 1, 2].map((byte) => Uint8Array.of(byte)))
+      expect(keyring.verifyMessage(self, payload, keyring.signMessage(payload))).to.equal(true);
+    expect(keyring.signatures).to.deep.equal({ made: 2, checked: 2 });
+  });
+
+  it("does not vouch for another signer, signature or payload", () => {
+    const keyring = newKeyring();
+    const payload = Uint8Array.of(1);
+    const signature = keyring.signMessage(payload);
+    expect(keyring.verifyMessage(self, payload, signature)).to.equal(true);
+    for (const signer of [replica1.principal, replica1.principal, clientPrincipal(clientId(0))])
+      expect(keyring.verifyMessage(signer, payload, signature)).to.equal(false);
+    expect(keyring.verifyMessage(self, payload, signature.toReversed())).to.equal(false);
+    expect(keyring.verifyMessage(self, payload.fill(2), signature)).to.equal(false);
+  });
+});

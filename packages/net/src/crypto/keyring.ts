@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { bytesEqual, type Digest, type Ports, type Principal, principalName, toHex } from "@bft/core";
+import { bytesEqual, copyBytes, type Digest, type Ports, type Principal, principalName, toHex } from "@bft/core";
 import { vetPublicKey } from "./ed25519.js";
 import { cachedByKey, nameFor, type SignatureScheme } from "./scheme.js";
 
@@ -29,6 +29,11 @@ const vet = cachedByKey(vetPublicKey);
 /** All keyrings share this buffer, because a program can have a thousand clients. */
 const scratch = Buffer.alloc(1 << 16);
 
+/** Idle replicas repeat a status or heartbeat. So each replica's latest signature of such a short message is kept. */
+const REPEATED_BYTES_MAX = 64;
+
+type SignedBytes = Readonly<{ payload: Uint8Array; signature: Uint8Array }>;
+
 interface PublicKeysOptions {
   readonly scheme: SignatureScheme;
   readonly clusterId: Uint8Array;
@@ -48,10 +53,17 @@ export class PublicKeys {
     operator: new Map(),
   };
   readonly #prefixes: Partial<Record<SigningDomain, Uint8Array>> = {};
+  readonly #lastChecked = new Map<number, SignedBytes>();
 
   /** Never accepts a MAC, because a MAC proves nothing to a third party. */
-  readonly verifyMessage: Ports["verify"] = (signer, payload, signature) =>
-    this.verify("bft message", signer, payload, signature);
+  readonly verifyMessage: Ports["verify"] = (signer, payload, signature) => {
+    const isKept = signer.role === "replica" && payload.length <= REPEATED_BYTES_MAX;
+    const last = isKept ? this.#lastChecked.get(signer.id) : undefined;
+    if (last !== undefined && bytesEqual(last.signature, signature) && bytesEqual(last.payload, payload)) return true;
+    const isValid = this.verify("bft message", signer, payload, signature);
+    if (isValid && isKept) this.#lastChecked.set(signer.id, { payload: copyBytes(payload), signature: copyBytes(signature) });
+    return isValid;
+  };
 
   /** @throws TypeError if the cluster id or a key is invalid, or if a key or principal is listed twice */
   constructor({ scheme, clusterId, keys, carriesMac }: PublicKeysOptions) {
@@ -110,6 +122,7 @@ type KeyringOptions = PublicKeysOptions & Readonly<{ self: Member; seed: Uint8Ar
 export class Keyring extends PublicKeys {
   readonly self: Member;
   readonly #seed: Uint8Array;
+  #lastMade: SignedBytes | null = null;
 
   constructor({ self, seed, ...options }: KeyringOptions) {
     super(options);
@@ -125,8 +138,11 @@ export class Keyring extends PublicKeys {
    * If the message carries a MAC, returns a placeholder. Each connection later writes its own MAC into it (macs.ts).
    */
   signMessage(payload: Uint8Array): Uint8Array {
-    if (this.carriesMac?.(payload) !== true) return this.sign("bft message", payload);
-    return nameFor(this.publicKey(this.self) as Uint8Array, payload);
+    if (this.carriesMac?.(payload) === true) return nameFor(this.publicKey(this.self) as Uint8Array, payload);
+    if (payload.length > REPEATED_BYTES_MAX) return this.sign("bft message", payload);
+    if (this.#lastMade === null || !bytesEqual(this.#lastMade.payload, payload))
+      this.#lastMade = { payload: copyBytes(payload), signature: this.sign("bft message", payload) };
+    return copyBytes(this.#lastMade.signature);
   }
 
   sign(domain: SigningDomain, payload: Uint8Array): Uint8Array {
