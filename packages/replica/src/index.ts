@@ -45,6 +45,7 @@ export {
   serviceOf,
   sourcesInUse,
 } from "./cluster/service.js";
+export { crowdingOf } from "./cluster/timeouts.js";
 export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
 export { traceNow } from "./disk/host-clock.js";
 export { readSuperblock } from "./disk/superblock.js";

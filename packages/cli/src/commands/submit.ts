@@ -1,4 +1,4 @@
-import { NoQuorumError, type SubmitOutcome } from "@bft/replica";
+import { crowdingOf, isSpread, NoQuorumError, type SubmitOutcome } from "@bft/replica";
 import type { Cluster } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
@@ -21,6 +21,8 @@ import {
 
 const WAITING_AFTER_MS = 700;
 
+const TIMEOUT_MS = 10_000;
+
 export default folderCommand({
   summary: "submit operations to the cluster and print the results",
   description: [
@@ -39,7 +41,7 @@ export default folderCommand({
   ],
   args: { operation: listArg('an operation, such as "set x 1"') },
   flags: {
-    timeout: durationFlag("how long to wait for an answer", "10s"),
+    timeout: durationFlag("how long to wait for an answer (default: 10s; longer if many replicas share a core)"),
     read: switchFlag(
       "for operations that only read: if the cluster was started with --reads fast, it answers without ordering them",
       { char: "r" },
@@ -63,7 +65,8 @@ export default folderCommand({
     const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     let first = true;
     let standing = ALL_WELL;
-    const options = { timeoutMs: flags.timeout, readOnly: flags.read };
+    const crowding = isSpread(cluster.config) ? 1 : crowdingOf(cluster.config.replicas.length);
+    const options = { timeoutMs: flags.timeout ?? crowding * TIMEOUT_MS, readOnly: flags.read };
     const interrupt = () => {
       output.warn("stopped waiting; what was already sent might still be executed; see: bft explain");
       // Die by the signal instead of exiting. Otherwise, Ctrl-C would not end a shell loop that runs this command.

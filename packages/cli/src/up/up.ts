@@ -327,11 +327,14 @@ function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   }
 }
 
-export function regionsOf(text: string | undefined): Required<Pick<ClusterChanges, "regions" | "timeouts">> {
-  if (text === undefined) return { regions: undefined, timeouts: undefined };
-  if (text === "off") return { regions: null, timeouts: DEFAULT_TIMEOUTS };
+export function regionsOf(text: string | undefined): Required<Pick<ClusterChanges, "regions" | "leastTimeouts">> {
+  if (text === undefined) return { regions: undefined, leastTimeouts: undefined };
+  if (text === "off") return { regions: null, leastTimeouts: DEFAULT_TIMEOUTS };
   const names = text.split(",").map((name) => name.trim());
   const found = latenciesFor({ regions: names }, () => ({ ok: false, error: "" }));
   if (!found.ok) throw misuse(`--regions: ${found.error}`);
-  return { regions: { names, roundTripMs: found.value.roundTripMs.map((row) => [...row]) }, timeouts: timeoutsFor(found.value) };
+  return {
+    regions: { names, roundTripMs: found.value.roundTripMs.map((row) => [...row]) },
+    leastTimeouts: timeoutsFor(found.value),
+  };
 }

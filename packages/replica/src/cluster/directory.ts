@@ -12,6 +12,7 @@ import { CHANGED_RULES, CLUSTER_VERSION, type ClusterConfig, parseClusterConfig,
 import { readCode } from "./custom-module.js";
 import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
 import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
+import { fittedTimeouts } from "./timeouts.js";
 
 /** Also true if only the copy of `cluster.json` is left, or if format-2/convert.ts was interrupted. */
 export function clusterExists(dir: string): boolean {
@@ -133,6 +134,8 @@ export interface ClusterChanges extends Settings<(typeof CHANGEABLE)[number]> {
   readonly basePort?: number | undefined;
   /** The first port, or `auto` for free ports. */
   readonly metrics?: number | "auto" | "off" | undefined;
+  /** Unlike `timeouts`, these become longer if many replicas share a core. */
+  readonly leastTimeouts?: ClusterConfig["timeouts"] | undefined;
 }
 
 export async function changeCluster(dir: string, changes: ClusterChanges): Promise<ClusterConfig> {
@@ -152,7 +155,8 @@ export async function changeCluster(dir: string, changes: ClusterChanges): Promi
   const members = { replicas, clients: [...old.clients, ...added.map(publicPart)], operator };
   const { beganByHead, keepsEarlierRules } = replicaConfigOf(old, 0);
   const rules = beganByHead && !keepsEarlierRules ? ({ rules: CHANGED_RULES } as const) : {};
-  const changed = { ...old, ...given(changes, CHANGEABLE), ...members, ...rules, metrics };
+  const timeouts = changes.leastTimeouts ? fittedTimeouts(count, changes.leastTimeouts) : old.timeouts;
+  const changed = { ...old, timeouts, ...given(changes, CHANGEABLE), ...members, ...rules, metrics };
   writeConfig(paths, changed);
   return changed;
 }

@@ -54,6 +54,7 @@ import {
 import { newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
+import { fittedTimeouts } from "./timeouts.js";
 
 const CLIENTS = 32;
 
@@ -86,6 +87,7 @@ export interface CreateClusterOptions extends NewClusterOptions {
   /** Replica i listens on basePort + i. Null picks free ports. */
   readonly basePort: number | null;
   readonly metrics?: ClusterChanges["metrics"];
+  readonly leastTimeouts?: ClusterChanges["leastTimeouts"];
   /**
    * Replaces an existing cluster, whose replicas must be down. If an option is invalid, the existing cluster is kept.
    */
@@ -110,7 +112,8 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   const { config, keys } = withMembers(plan, faults, addresses);
   // An interrupted deletion or creation of a cluster leaves keys without a configuration.
   if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
-  await writeFolder(dir, { ...config, metrics }, keys, plan);
+  const timeouts = options.timeouts ?? fittedTimeouts(count, options.leastTimeouts);
+  await writeFolder(dir, { ...config, metrics, timeouts }, keys, plan);
   return loadCluster(dir);
 }
 

@@ -58,6 +58,8 @@ export function makesRoom(dataFolder: string, error: unknown): boolean {
 }
 
 const FLUSH_MS = 100;
+/** Nobody waits for the items of an idle replica (replica/routine.ts). Any other item takes them along. */
+const ROUTINE_FLUSH_MS = 5_000;
 const CHUNK_BYTES = 128 << 10;
 /** The state at the start of a recording alone can have 32 MiB. */
 const WAITING_BYTES_MAX = 48 << 20;
@@ -114,6 +116,7 @@ export class RingWriter {
   /** After a slow write, this many further writes go through another thread. */
   #asyncWrites = 0;
   #timer: NodeJS.Timeout | null = null;
+  #timerMs = 0;
   #writing: Promise<void> | null = null;
   #stopped = false;
 
@@ -131,12 +134,12 @@ export class RingWriter {
    * Calls `run` later, together with other tasks, because code runs much faster while it is in the processor's caches.
    * `bytes` is the memory that `run` holds until then.
    */
-  protected later(bytes: number, run: () => void): void {
+  protected later(bytes: number, run: () => void, isRoutine = false): void {
     if (this.#stopped) return;
     this.#tasks.push({ needs: this.recordsSeen, run });
     this.#taskBytes += bytes;
     if (this.#tasks.length >= ENCODED_TOGETHER_MAX || this.#taskBytes > CHUNK_BYTES) this.#catchUp();
-    else this.#flushSoon();
+    else this.#flushSoon(isRoutine ? ROUTINE_FLUSH_MS : FLUSH_MS);
   }
 
   #catchUp(): void {
@@ -211,12 +214,15 @@ export class RingWriter {
     this.#waitingBytes += bytes;
   }
 
-  #flushSoon(): void {
-    if (this.#timer !== null || this.#writing !== null || this.#stopped) return;
+  #flushSoon(withinMs = FLUSH_MS): void {
+    const isPlanned = this.#timer !== null && this.#timerMs <= withinMs;
+    if (isPlanned || this.#writing !== null || this.#stopped) return;
+    if (this.#timer !== null) clearTimeout(this.#timer);
+    this.#timerMs = withinMs;
     this.#timer = setTimeout(() => {
       this.#timer = null;
       void this.flush();
-    }, FLUSH_MS);
+    }, withinMs);
     this.#timer.unref();
   }
 

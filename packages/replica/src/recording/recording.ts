@@ -144,13 +144,14 @@ export class RecordingWriter extends RingWriter {
   }
 
   /** Call this for every input, in order. `honest` has the machine's effects, before any lie changes them. */
-  add(input: Input, honest: readonly Effect[]): void {
+  add(input: Input, honest: readonly Effect[], isRoutine = false): void {
     const now = traceNow();
     const bytesMax = inputBytesMax(input, honest);
-    this.later(bytesMax, () => {
+    const write = () => {
       this.write(bytesMax, (buffer, at) => encodeInput(buffer, at, now, input, honest));
       this.#run.inputs += 1;
-    });
+    };
+    this.later(bytesMax, write, isRoutine);
   }
 }
 

@@ -10,6 +10,7 @@ import { RecordingWriter } from "../recording/recording.js";
 import { ReplicaTrace } from "../trace/replica-trace.js";
 import { keepBeginning } from "../trace/segment-packer.js";
 import type { ReplicaParts } from "./options.js";
+import { Routine } from "./routine.js";
 
 /** A replica's trace, recording and evidence. If these files can't be written, the replica continues without them. */
 export interface AuditTrail {
@@ -59,9 +60,18 @@ export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedSt
           onStopped: (error) => text.warn({ err: error }, "could not record the inputs, so recording has stopped"),
         })
       : null;
+  const routine = new Routine();
+  /** True if the present step has brought nothing new so far. */
+  let isRoutine = false;
   const observer: DriverObserver<MessageBase> = {
-    onInput: (input) => trace.take(input),
-    onStep: (input, honest) => recording?.add(input, honest),
+    onInput: (input) => {
+      isRoutine = routine.hasInput(input);
+      trace.take(input, isRoutine);
+    },
+    onStep: (input, honest) => {
+      for (const effect of honest) if (!routine.hasEffect(effect)) isRoutine = false;
+      recording?.add(input, honest, isRoutine);
+    },
     onDropped: (from, message, reason, signature) => trace.droppedUnverified(from, message, reason, signature),
   };
   return {
@@ -70,7 +80,7 @@ export function auditTrail(parts: ReplicaParts, machine: Machine, saved: SavedSt
     convicted: () => ascending(convicted),
 
     note(effect: Effect): void {
-      trace.note(effect);
+      trace.note(effect, isRoutine);
       if (effect.kind !== "evidence") return;
       text.warn({ accused: effect.accused, message: effect.first.kind }, "found two messages that contradict each other");
       // A lying replica can make a false accusation.

@@ -17,12 +17,13 @@ import {
   withLossInLog,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
+import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/custom-module.js";
 import { serviceOf } from "../cluster/service.js";
+import { crowdingOf } from "../cluster/timeouts.js";
 import { offering } from "../collection/offered-files.js";
 import { Storage, type StorageOptions } from "../disk/storage.js";
 import { isDiskFull, reasonOf, systemCode } from "../errors.js";
@@ -121,12 +122,15 @@ export class ReplicaProcess {
       this.#report(event);
     });
     const { filter } = this.#linkControl;
+    // Replicas that start together share the processor. Handshakes that begin again would only add to their work.
+    const crowding = isSpread(cluster) ? 1 : crowdingOf(config.replicas);
     this.#driver = new Driver({
       machine,
       codec: protocol.codec,
       keyring,
       log: this.#auditTrail.trace.watchLog(this.#storage ?? NO_LOG),
       filter: cluster.regions === null ? filter : withDistance(cluster.regions, id, filter),
+      limits: { handshakeTimeoutMs: crowding * DEFAULT_NET_LIMITS.handshakeTimeoutMs },
       encryption: cluster.encryption,
       ...resultsDependOn(cluster),
       faults: cluster.faults,
@@ -141,6 +145,7 @@ export class ReplicaProcess {
         ...this.#auditTrail.observer,
         onInput: (input) => {
           if (input.kind === "timer-fired") this.#waiting.onTimer();
+          if (input.kind === "message" && input.signed.kind === "request") this.#waiting.onRequest();
           this.#metrics?.take(input);
           this.#auditTrail.observer.onInput?.(input);
         },

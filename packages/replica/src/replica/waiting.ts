@@ -9,6 +9,8 @@ export class Waiting {
   readonly #now: () => number;
   #oldest: Readonly<{ name: string; sinceMs: number }> | null = null;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
+  /** False if the last look found no request, and none has arrived since. */
+  #mightWait = true;
 
   constructor(machine: Pick<Machine, "inspect">, now = () => performance.now()) {
     this.#machine = machine;
@@ -17,7 +19,11 @@ export class Waiting {
 
   /** A replica at which requests wait has timers that fire. */
   onTimer(): void {
-    if (this.#now() >= this.#lookedAtMs + LOOK_EVERY_MS) this.#look();
+    if (this.#mightWait && this.#now() >= this.#lookedAtMs + LOOK_EVERY_MS) this.#look();
+  }
+
+  onRequest(): void {
+    this.#mightWait = true;
   }
 
   onExecuted(): void {
@@ -33,6 +39,7 @@ export class Waiting {
     this.#lookedAtMs = this.#now();
     const [request] = this.#machine.inspect().waiting;
     const name = request === undefined ? null : `${request.client}/${request.timestamp}`;
+    this.#mightWait = name !== null;
     if (name !== this.#oldest?.name) this.#oldest = name === null ? null : { name, sinceMs: this.#lookedAtMs };
   }
 }

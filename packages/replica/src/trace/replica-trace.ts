@@ -49,7 +49,7 @@ export class ReplicaTrace {
   readonly #latest = new Map<string, string>();
   /** Without these limits, useless messages could push important events out of the trace. */
   readonly #rateLimits = new Map<string, () => number>();
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
   readonly #namingWaitMs = tokenBucket(systemClock, NAMED_BYTES_PER_SECOND, NAMED_BYTES_AT_ONCE);
   #input: Input | null = null;
   #isLying = false;
@@ -62,7 +62,7 @@ export class ReplicaTrace {
     if (options.isLogLost) this.#writer.add({ kind: "disk-lost", replica });
     const { view, lastExecuted, lowWaterMark, abstaining } = options.machine.inspect();
     this.#writer.add({ kind: "started", replica, view, lastExecuted, lowWaterMark, abstaining: abstaining !== null });
-    this.#timer = setInterval(() => this.#recordCounters(), RETAINED_MS).unref();
+    this.#recordCountersSoon();
   }
 
   watchLog(log: DurableLog): DurableLog {
@@ -75,9 +75,10 @@ export class ReplicaTrace {
   }
 
   /** Call this with each input, before `note` gets the input's effects. */
-  take(input: Input): void {
+  take(input: Input, isRoutine = false): void {
+    if (!isRoutine) this.#recordCountersSoon();
     this.#input = input;
-    this.#writer.addLater(contentBytes(input), () => this.#eventOfInput(input));
+    this.#writer.addLater(contentBytes(input), () => this.#eventOfInput(input), isRoutine);
   }
 
   #eventOfInput(input: Input): UntimedReplicaEvent | null {
@@ -111,18 +112,20 @@ export class ReplicaTrace {
   }
 
   /** Call this with each effect that is carried out, in order. */
-  note(effect: Effect): void {
+  note(effect: Effect, isRoutine = false): void {
     if (!this.#options.traced || effect.kind === "start-timer" || effect.kind === "cancel-timer") return;
+    if (!isRoutine) this.#recordCountersSoon();
     if (effect.kind === "persist" || effect.kind === "checkpoint-stable") this.#writer.recordsSeen += 1;
     if (effect.kind === "persist") return;
     if (effect.kind === "dropped" && !this.#recordsDrop(principalName(effect.from), effect.message, effect.reason)) return;
     const { config, protocol } = this.#options;
     const input = this.#input;
-    this.#writer.addLater(0, () => {
+    const tell = () => {
       const event = protocol.telling.ofEffect(effect, this.#self, config.replicas, input);
       if (event?.kind !== "sent" || !("signed" in effect)) return event;
       return this.#isNewMessage(event) ? withBatchNames(event, () => this.#batchesIn(effect.signed)) : null;
-    });
+    };
+    this.#writer.addLater(0, tell, isRoutine && !this.#isLying);
   }
 
   /** A liar names all its batches, because nobody might execute them. */
@@ -135,6 +138,7 @@ export class ReplicaTrace {
   #recordsDrop(from: string, message: string, reason: string): boolean {
     if (message === STATUS) return false;
     this.#dropped.set(reason, (this.#dropped.get(reason) ?? 0) + 1);
+    this.#recordCountersSoon();
     return this.#isWithinLimit(from);
   }
 
@@ -171,12 +175,17 @@ export class ReplicaTrace {
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     this.#recordCounters();
     await this.#writer.close();
   }
 
+  #recordCountersSoon(): void {
+    this.#timer ??= setTimeout(() => this.#recordCounters(), RETAINED_MS).unref();
+  }
+
   #recordCounters(): void {
+    this.#timer = undefined;
     if (!this.#options.traced) return;
     const dropped = Object.fromEntries(this.#dropped);
     if (this.#dropped.size > 0 && this.#isNew("dropped", JSON.stringify(dropped))) this.#writer.writeLine({ dropped });

@@ -68,12 +68,13 @@ export class TraceWriter extends RingWriter {
   }
 
   /** `bytes` is the memory that `tell` holds until it is called. */
-  addLater(bytes: number, tell: () => UntimedReplicaEvent | null): void {
+  addLater(bytes: number, tell: () => UntimedReplicaEvent | null, isRoutine = false): void {
     const at = traceNow();
-    this.later(bytes, () => {
+    const write = () => {
       const event = tell();
       if (event !== null) this.#write(at, event);
-    });
+    };
+    this.later(bytes, write, isRoutine);
   }
 
   #write(at: number, event: UntimedReplicaEvent): void {

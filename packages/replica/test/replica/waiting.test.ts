@@ -21,5 +21,10 @@ describe("how long requests have waited at a replica", () => {
     expect([after(500), after(500)]).to.deep.equal([0, 500]);
     timestamps = [];
     expect(after(500)).to.equal(0);
+    nowMs += 500;
+    timestamps = [3];
+    waiting.onRequest();
+    waiting.onTimer();
+    expect(after(700)).to.equal(700);
   });
 });

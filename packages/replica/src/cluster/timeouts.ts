@@ -1,0 +1,25 @@
+import { availableParallelism } from "node:os";
+import { type ClusterConfig, DEFAULT_TIMEOUTS } from "./config.js";
+
+type Timeouts = ClusterConfig["timeouts"];
+
+/** The default timeouts suffice while a round from all to all gives each core about this many messages. */
+const MESSAGES_PER_CORE = 160;
+
+/** How many times as long as usual replicas must wait for each other, if they all run on this host. */
+export function crowdingOf(replicas: number, cores = availableParallelism()): number {
+  return Math.max(1, Math.round(replicas ** 2 / cores / MESSAGES_PER_CORE));
+}
+
+/** The timeouts for replicas that all run on this host. None is shorter than in `least`. */
+export function fittedTimeouts(replicas: number, least = DEFAULT_TIMEOUTS, cores?: number): Timeouts {
+  const crowding = crowdingOf(replicas, cores);
+  // Statuses add to the load. The other two timeouts grow half as fast, because each failover waits for them.
+  const halfway = (1 + crowding) / 2;
+  const fitted = (name: keyof Timeouts, factor: number) => Math.max(least[name], factor * DEFAULT_TIMEOUTS[name]);
+  return {
+    viewChangeMs: fitted("viewChangeMs", halfway),
+    statusMs: fitted("statusMs", crowding),
+    clientRetryMs: fitted("clientRetryMs", halfway),
+  };
+}
