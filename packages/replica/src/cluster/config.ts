@@ -343,6 +343,12 @@ export function rulesForClients(config: ClusterConfig): ClientRules {
   return protocolNamed(config.protocol).clientRules(quorumsOf(config), config.reads);
 }
 
+/**
+ * With this many replicas, PBFT treats every new-view as large (core/src/protocols/pbft/hardening/short-new-view.ts).
+ * If all resent it to all that are still reading it, the n² copies could delay the view beyond its timeout.
+ */
+const MANY_REPLICAS = 16;
+
 export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaConfig {
   const { replicas, faults, clients, timeouts, limits, start, auth } = cluster;
   const beganByHead = areUneven(cluster.stakes) && cluster.rules !== RULES_WITH_STAKES;
@@ -355,6 +361,7 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     viewChangeTimeoutMs: timeouts.viewChangeMs,
     statusIntervalMs: timeouts.statusMs,
     rests: true,
+    ...(replicas.length >= MANY_REPLICAS && { wholeNewViewBytes: 0 }),
     ...limits,
     ...(auth === "macs" && { macs: true }),
     ...(cluster.rules === undefined && { beganEarlier: true }),
