@@ -29,7 +29,7 @@ interface Benchmark {
 
 /** These run by default, and docs/performance.md shows them. */
 const USUAL: Readonly<Record<string, Benchmark>> = {
-  peers: { measure: peers, minutes: 1.2, question: "how do our Raft and our PBFT compare with etcd?" },
+  peers: { measure: peers, minutes: 3, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1, question: "what does each protocol cost?" },
   waits: { measure: waits, minutes: 0.6, question: "how long does a user wait for commands?" },
 };
@@ -53,8 +53,10 @@ Without a name, these run: ${Object.keys(USUAL).join(", ")}. The times are rough
 For the speed of the search: npm run yardstick
 
   --all               run all benchmarks
-  --before <folder>   measure another built clone in turns, to judge a change (protocols)
+  --before <folder>   measure another built clone in turns, to judge a change (peers, protocols);
+                      with --markdown, only peers does that, and the page leaves it out
   --etcd <program>    etcd's server, if it is not on the PATH (peers)
+  --cometbft <file>   the program of CometBFT 0.38, if it is not on the PATH (peers)
   --protocol <name>   measure this protocol instead of pbft (waits, recovery, floods)
   --quick             measure briefly, to see whether a benchmark works (peers, protocols)
   --markdown <file>   write the results as a page, such as docs/performance.md
@@ -89,7 +91,7 @@ async function isBusy(): Promise<boolean> {
 
 const [flag, text] = [{ type: "boolean", default: false }, { type: "string" }] as const;
 const switches = { all: flag, quick: flag, json: flag, help: flag };
-const options = { ...switches, before: text, etcd: text, protocol: text, markdown: text };
+const options = { ...switches, before: text, etcd: text, cometbft: text, protocol: text, markdown: text };
 const { values, positionals } = orRefuse(() => parseArgs({ allowPositionals: true, options }));
 if (values.help) {
   process.stdout.write(HELP);
@@ -102,12 +104,11 @@ const wanted = names.map((name) => {
     refuse(`there is no benchmark "${name}"; choose from: ${Object.keys(BENCHMARKS).join(", ")}`);
   return { name, ...(BENCHMARKS[name] as Benchmark) };
 });
-const { protocol: named = "pbft", etcd = "etcd", quick: isQuick } = values;
+const { protocol: named = "pbft", etcd = "etcd", cometbft = "cometbft", quick: isQuick } = values;
 const protocol = isCustomModule(named) ? resolve(named) : named;
 allowCustomModules();
 orRefuse(() => protocolNamed(protocol));
 const before = values.before === undefined ? null : resolve(values.before);
-if (before !== null && values.markdown !== undefined) refuse("a page describes one clone; leave out --before or --markdown");
 if (before !== null && !existsSync(join(before, "packages", "cli", "oclif.manifest.json")))
   refuse(`${values.before} is not a built clone of bft; run npm run build there`);
 
@@ -128,7 +129,8 @@ const sections: Section[] = [];
 for (const { name, measure, minutes } of wanted) {
   process.stderr.write(`\nmeasuring ${name}${isQuick ? "" : `, for about ${minutes} min`}\n`);
   const progress = (step: number, steps: number, what: string) => void process.stderr.write(`  ${step}/${steps} ${what}\n`);
-  const section = await measure({ protocol, before, etcd, isQuick, progress });
+  const compares = values.markdown === undefined || name === "peers";
+  const section = await measure({ protocol, before: compares ? before : null, etcd, cometbft, isQuick, progress });
   sections.push(section);
   if (!values.json) process.stdout.write(`\n${sectionText(section)}`);
   // An interrupted run leaves what it has measured.

@@ -1,45 +1,41 @@
 import { join } from "node:path";
-import { range, sum } from "@bft/core";
-import { ClusterClient, replicasIn } from "@bft/replica";
-import { Lab } from "../test/support/lab.js";
-import type { Contender, Write } from "./turns.js";
+import { pathToFileURL } from "node:url";
+import { range } from "@bft/core";
+import type { Cluster, connect } from "../packages/cli/src/client.js";
+import { Lab, pidsIn } from "../test/support/lab.js";
+import type { Clients, Servers, Write } from "./servers.js";
 
 /** `bft up` refuses a lower number. */
 const CLIENTS_MIN = 32;
 
-interface Wanted {
-  readonly title: string;
-  /** The folder of the built clone whose replicas run. The clients are always those of this clone. */
-  readonly clone: string;
-  readonly protocol: string;
-  readonly clients: number;
-}
-
-/** Starts a cluster with the defaults of `bft up`: f = 1, signatures, traces, and waiting for the disk. */
-export async function ownCluster({ title, clone, protocol, clients: count }: Wanted): Promise<Contender> {
+/**
+ * Starts a cluster with the defaults of `bft up`: f = 1, signatures, traces, and waiting for the disk.
+ * @param clone the folder of the built clone whose replicas and clients run
+ */
+export async function ownCluster(clone: string, protocol: string, clients: number): Promise<Servers> {
   const lab = await Lab.open(join(clone, "packages", "cli"));
   lab.reusesProcesses = false;
-  const clients: ClusterClient[] = [];
-  const close = async () => {
-    await Promise.all(clients.map((client) => client.close()));
-    await lab.close();
-  };
   try {
-    await lab.ok("up", "--detach", "--protocol", protocol, "--clients", `${Math.max(count, CLIENTS_MIN)}`);
-    for (const _ of range(count)) clients.push(await ClusterClient.open(lab.cluster));
+    await lab.ok("up", "--detach", "--protocol", protocol, "--clients", `${Math.max(clients, CLIENTS_MIN)}`);
   } catch (error) {
-    await close();
+    await lab.close();
     throw error;
   }
-  const replicas = replicasIn(lab.cluster);
-  const usedMs = async () => sum(await Promise.all(replicas.map((id) => lab.status(id))), ({ cpuMs }) => cpuMs);
-  return { title, servers: replicas.length, clients: clients.map(writerOf), usedMs, close };
+  return { address: { system: "bft", clone, dir: lab.cluster }, pids: pidsIn(lab.cluster), close: () => lab.close() };
 }
 
-function writerOf(client: ClusterClient): Write {
+/** Each client is one `connect()` of `bft-cli/client`, as in a user's program. */
+export async function ownClients(clone: string, dir: string, count: number): Promise<Clients> {
+  const file = pathToFileURL(join(clone, "packages", "cli", "bundle", "client.js"));
+  const library: { readonly connect: typeof connect } = await import(file.href);
+  const clients: Cluster[] = [];
+  for (const _ of range(count)) clients.push(await library.connect({ dir, timeoutMs: 60_000 }));
+  return { writes: clients.map(writerOf), close: () => Promise.all(clients.map((client) => client.close())) };
+}
+
+function writerOf(client: Cluster): Write {
   return async (pairs) => {
-    const operations = pairs.map(([key, value]) => `set ${key} ${value}`);
-    const { results } = await client.submit(operations, { timeoutMs: 120_000, linger: false });
+    const results = await client.submitAll(pairs.map(([key, value]) => `set ${key} ${value}`));
     const refused = results.find(({ ok }) => !ok);
     if (refused !== undefined) throw new Error(`a write was refused: ${refused.value}`);
   };

@@ -20,13 +20,15 @@ export interface Section {
   readonly noteHeading?: string;
   /** Sentences that follow the table. */
   readonly remarks?: readonly string[];
+  /** The ratios to another clone. A page leaves them out. */
+  readonly changes?: readonly string[];
 }
 
 export function row(what: string, value: number, unit: string, baseline: number | null = null, note = ""): Row {
   return { what, value, unit, ratio: baseline === null ? null : value / baseline, note };
 }
 
-export function sectionText({ title, rows, noteHeading, remarks = [] }: Section): string {
+export function sectionText({ title, rows, noteHeading, remarks = [], changes = [] }: Section): string {
   const cells = rows.map((each) => [
     each.what,
     figure(each.value),
@@ -44,7 +46,8 @@ export function sectionText({ title, rows, noteHeading, remarks = [] }: Section)
       .join("  ")
       .trimEnd(),
   );
-  return `${title}\n${[...lines, ...remarks].map((line) => `  ${line}`).join("\n")}\n`;
+  const compared = changes.length === 0 ? [] : ["Ratios to the other clone, round by round:", ...changes];
+  return `${title}\n${[...lines, ...remarks, ...compared].map((line) => `  ${line}`).join("\n")}\n`;
 }
 
 export function sectionMarkdown({ title, about, rows, noteHeading = "note", remarks = [] }: Section): string {

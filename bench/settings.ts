@@ -6,8 +6,9 @@ export interface Settings {
   readonly protocol: ProtocolName;
   /** The folder of another built clone, which is measured in turns with this one. */
   readonly before: string | null;
-  /** The program of etcd's server. */
+  /** The programs of the peers. */
   readonly etcd: string;
+  readonly cometbft: string;
   /** Measures so briefly that it only shows whether the benchmark works. */
   readonly isQuick: boolean;
   /** Says which of `steps` steps begins now, or has just ended. */

@@ -1,90 +1,141 @@
+import { truthy } from "@bft/core";
 import { inProject } from "../../test/support/project.js";
-import { etcdCluster, etcdTitle } from "../etcd.js";
+import { cometCluster } from "../cometbft.js";
+import { Contender, type Load, type Turn } from "../contender.js";
+import { etcdCluster } from "../etcd.js";
 import { ownCluster } from "../own-cluster.js";
 import { figure, type Row, row, type Section } from "../report.js";
+import { type Servers, versionOf } from "../servers.js";
 import type { Settings } from "../settings.js";
-import { type Contender, inTurns, type Load, medianOf, type Turn } from "../turns.js";
+import { changeText, inTurns, medianOf, type Schedule } from "../turns.js";
 
-const CLIENTS = 200;
-const SCHEDULE = { warmUpMs: 5_000, rounds: 5, turnMs: 1_000 };
-const QUICK = { warmUpMs: 2_000, rounds: 3, turnMs: 500 };
+const CALLS = 200;
+const QUICK: Schedule = { warmUpMs: 300, rounds: 1, turnMs: 300 };
 
-interface Comparison extends Load {
+/** A load, how long it runs, and the figure by which it is judged. */
+export interface Comparison extends Load {
+  readonly schedule: Schedule;
   readonly shows: keyof Turn;
   readonly unit: string;
 }
 
-const LATENCY: Comparison = { title: "1 client", clients: 1, writesPerRequest: 1, shows: "medianMs", unit: "ms" };
-const THROUGHPUT: Comparison = {
-  title: `${CLIENTS} clients`,
-  clients: CLIENTS,
-  writesPerRequest: 1,
-  shows: "perSecond",
-  unit: "writes/s",
-};
+const ONE = { clients: 1, outstanding: 1, writesPerCall: 1 };
+const LATENCY = { shows: "medianMs", unit: "ms", schedule: { warmUpMs: 8_000, rounds: 5, turnMs: 600 } } as const;
+const THROUGHPUT = { shows: "perSecond", unit: "writes/s", schedule: { warmUpMs: 3_500, rounds: 3, turnMs: 1_200 } } as const;
 
-/** The turns of each cluster under one load: etcd if it is installed, then Raft, then PBFT. */
-export type Measured = readonly { readonly title: string; readonly turns: readonly Turn[] }[];
+export const LONE: Comparison = { ...ONE, ...LATENCY, title: "a lone write" };
+const SEPARATE: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} clients`, clients: CALLS };
+export const OPEN_CALLS: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} open calls`, outstanding: CALLS };
+const LOADS = [LONE, SEPARATE, OPEN_CALLS];
 
-/** From the profiles in docs/maintainers/performance-profile.md. */
-const REASONS = [
-  "- Our messages are signed, and etcd's are not. A lone write waits for four signatures and four checks; under load, each write still has two of each.",
-  "- Our leader syncs an entry before it sends it, so a write waits for two disks in a row. etcd's leader does both at once.",
-  "- Our replicas run JavaScript in one thread, and write traces. Our clients sign and check too, on the same cores.",
-];
+/** Each peer, with those of our protocols that tolerate the same faults. */
+const PEERS = [
+  {
+    name: "etcd",
+    flag: "etcd",
+    versionArgument: "--version",
+    start: etcdCluster,
+    source: "Debian (etcd-server) and conda-forge (etcd) have it",
+    ours: ["Raft"],
+  },
+  {
+    name: "CometBFT",
+    flag: "cometbft",
+    versionArgument: "version",
+    start: cometCluster,
+    source: "Install a release 0.38",
+    ours: ["PBFT", "Tendermint", "Mysticeti", "Bullshark"],
+  },
+] as const;
+const ONLY_LONE: readonly string[] = ["Mysticeti", "Bullshark"];
 
-const NO_ETCD = "etcd was not found. Debian (etcd-server) and conda-forge (etcd) have it; name its program with --etcd.";
+const DIFFERENCES = `
+| | bft | etcd | CometBFT |
+| --- | --- | --- | --- |
+| signed | requests, replies and messages between replicas | nothing | proposals and votes, but no requests or replies |
+| encrypted | nothing, on one host | nothing | the links between validators |
+| a client believes | the leader in Raft, otherwise two replicas | the leader | one validator; one connection follows its blocks for all clients |
+| open calls on one connection | share a request and its signatures | each get an entry in the log | each are a transaction |
+| a request that is sent again | executes once | executes again | is refused while a cache has it |
+| also keeps | traces, recordings, the clients' histories, and a Merkle tree of the state | every revision of each key, in a B+ tree on disk | every block with its votes; the state of its \`kvstore\` is only in memory |
+| spreads messages | directly | directly | by gossip, which also works without links between all validators |
+| settings | the defaults | [tuned](maintainers/performance-profile.md#the-settings-of-the-peers) | [tuned](maintainers/performance-profile.md#the-settings-of-the-peers) |`;
 
-export async function peers({ etcd: program, isQuick, progress }: Settings): Promise<Section> {
-  const schedule = isQuick ? QUICK : SCHEDULE;
-  const title = etcdTitle(program);
-  const contenders: Contender[] = [];
-  const steps = 1 + 2 * (1 + schedule.rounds);
-  let step = 0;
-  const say = (what: string) => progress(++step, steps, what);
+/** A peer with its version, or one of our protocols. `isEarlier` marks those of the other clone. */
+type Entrant = Readonly<{ name: string; version?: string; isEarlier?: boolean }>;
+
+/** The turns of one cluster under one load. */
+export type Measured = Entrant & Readonly<{ load: Comparison; turns: readonly Turn[] }>;
+
+export async function peers(settings: Settings): Promise<Section> {
+  const { before, isQuick, progress } = settings;
+  const entrants = new Map<Contender, Entrant>();
+  const enter = (entrant: Entrant, servers: Servers) => entrants.set(new Contender(entrant.name, servers), entrant);
   try {
-    say(`starting the clusters${title === null ? `. ${NO_ETCD}` : ""}`);
-    if (title !== null) contenders.push(await etcdCluster(program, title, CLIENTS));
-    const own = { clone: inProject(), clients: CLIENTS };
-    contenders.push(await ownCluster({ ...own, title: "Raft", protocol: "raft" }));
-    contenders.push(await ownCluster({ ...own, title: "PBFT", protocol: "pbft" }));
-    const measure = async (load: Load): Promise<Measured> =>
-      Array.from(await inTurns(contenders, load, schedule, say), ([{ title }, turns]) => ({ title, turns }));
-    return peersSection(await measure(LATENCY), await measure(THROUGHPUT), schedule.rounds);
+    progress(1, 1 + LOADS.length, "starting the clusters");
+    for (const { name, flag, versionArgument, start, ours } of PEERS) {
+      const version = versionOf(settings[flag], versionArgument);
+      if (version === null) progress(1, 1 + LOADS.length, `${name} was not found`);
+      else enter({ name, version }, await start(settings[flag]));
+      for (const title of ours) {
+        enter({ name: title }, await ownCluster(inProject(), title.toLowerCase(), CALLS));
+        if (before !== null) enter({ name: title, isEarlier: true }, await ownCluster(before, title.toLowerCase(), CALLS));
+      }
+    }
+    const measured: Measured[] = [];
+    for (const [index, load] of LOADS.entries()) {
+      const contenders = [...entrants.keys()].filter(({ title }) => load === LONE || !ONLY_LONE.includes(title));
+      const say = (what: string) => progress(2 + index, 1 + LOADS.length, what);
+      for (const [contender, turns] of await inTurns(contenders, load, isQuick ? QUICK : load.schedule, say))
+        measured.push({ ...(entrants.get(contender) as Entrant), load, turns });
+    }
+    return peersSection(measured);
   } finally {
-    for (const contender of contenders) await contender.close();
+    for (const contender of entrants.keys()) await contender.close();
   }
 }
 
-export function peersSection(alone: Measured, loaded: Measured, rounds: number): Section {
-  const [latencies, throughputs] = [rowsOf(LATENCY, alone), rowsOf(THROUGHPUT, loaded)];
-  const ofPbft = (rows: readonly Row[]) => figure(rows.at(-1)?.value ?? Number.NaN);
+export function peersSection(measured: readonly Measured[]): Section {
+  const current = measured.filter(({ isEarlier }) => !isEarlier);
+  const ofPbft = current
+    .filter(({ name }) => name === "PBFT")
+    .map((each) => `${figure(figureOf(each))} ${each.load.unit} for ${each.load.title}`);
   const about = [
-    `**With PBFT, a lone write takes ${ofPbft(latencies)} ms, and ${CLIENTS} clients get ${ofPbft(throughputs)} writes per second.**\n`,
-    "Raft beside etcd shows what our runtime costs. PBFT beside Raft shows what it costs to tolerate lies.",
-    `Each cluster tolerates one fault, and waits for the disk. One Node.js process has all clients, which write 100 bytes at a time. Medians of ${rounds} rounds in turns.`,
+    `**PBFT: ${ofPbft.join(", ")}.**\n`,
+    `The ${CALLS} clients each have their own connections, and in bft their own key. The ${CALLS} open calls come from one client: in bft, from one \`connect()\`.`,
+    "Each cluster tolerates one fault, runs on loopback, and waits for the disk. A write has 100 bytes, and counts once it is committed.",
+    "After a warm-up, the clusters take turns, and all others are paused meanwhile. The figures are the medians of these turns. The systems don't do the same work:",
+    DIFFERENCES,
   ];
+  const missing = PEERS.filter((peer) => !current.some(({ name }) => name === peer.name));
   return {
-    title: "etcd, our Raft and our PBFT (ratio to the row above)",
+    title: "Beside etcd and CometBFT (ratio of Raft to etcd, and of the others to CometBFT)",
     about: about.join("\n"),
-    rows: [...latencies, ...throughputs],
-    noteHeading: "processor time per write",
-    remarks: besideEtcd(latencies.at(-2)?.ratio ?? null, throughputs.at(-2)?.ratio ?? null),
+    rows: current.map((each) => rowOf(each, current)),
+    noteHeading: "processor time per write; a server's memory",
+    remarks: missing.map(
+      ({ name, source, flag }) => `${name} was not found. ${source}; put it on the PATH, or name it with --${flag}.`,
+    ),
+    changes: measured.filter(({ isEarlier }) => isEarlier).map((earlier) => changeSince(earlier, current)),
   };
 }
 
-/** Takes the ratios of our Raft to etcd, which are null without etcd. */
-function besideEtcd(latency: number | null, throughput: number | null): readonly string[] {
-  if (latency === null || throughput === null) return [NO_ETCD];
-  const ratios = `Our Raft takes ${figure(latency)} times as long as etcd for a lone write, and reaches ${Math.round(100 * throughput)}% of its throughput.`;
-  return latency > 1 || throughput < 1 ? [`${ratios} It is slower for these reasons:`, "", ...REASONS] : [ratios];
+function figureOf({ turns, load }: Measured): number {
+  return medianOf(turns, load.shows);
 }
 
-function rowsOf(load: Comparison, measured: Measured): readonly Row[] {
-  return measured.map(({ title, turns }, index) => {
-    const above = measured[index - 1];
-    const baseline = above === undefined ? null : medianOf(above.turns, load.shows);
-    const note = `each server ${figure(medianOf(turns, "serverUs"))} µs, client ${figure(medianOf(turns, "clientsUs"))} µs`;
-    return row(`${load.title}: ${title}`, medianOf(turns, load.shows), load.unit, baseline, note);
-  });
+function rowOf(measured: Measured, all: readonly Measured[]): Row {
+  const { name, version, load, turns } = measured;
+  const peer = PEERS.find(({ ours }) => ours.some((each) => each === name));
+  const baseline = all.find((each) => each.name === peer?.name && each.load === load);
+  const shown = (which: keyof Turn) => figure(medianOf(turns, which));
+  const note = `each server ${shown("serverUs")} µs, clients ${shown("clientsUs")} µs; ${shown("serverMb")} MB`;
+  const what = truthy([`${load.title}:`, name, version]).join(" ");
+  return row(what, figureOf(measured), load.unit, baseline === undefined ? null : figureOf(baseline), note);
+}
+
+function changeSince({ name, load, turns }: Measured, current: readonly Measured[]): string {
+  const now = current.find((each) => each.name === name && each.load === load)?.turns ?? [];
+  const change = (which: keyof Turn) => changeText(now, turns, which);
+  return `${load.title}: ${name}: ${load.unit} ${change(load.shows)}, a server's processor time ${change("serverUs")}, its memory ${change("serverMb")}`;
 }

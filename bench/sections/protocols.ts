@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { inProject } from "../../test/support/project.js";
+import { Contender, type Load, type Turn } from "../contender.js";
 import { ownCluster } from "../own-cluster.js";
-import { figure, median, type Row, rangeText, row, type Section } from "../report.js";
+import { type Row, row, type Section } from "../report.js";
 import type { Settings } from "../settings.js";
-import { type Contender, inTurns, type Load, medianOf, ratiosOf, type Turn } from "../turns.js";
+import { changeText, inTurns, medianOf } from "../turns.js";
 
 const SCHEDULE = { warmUpMs: 1_500, rounds: 5, turnMs: 350 };
 const QUICK = { warmUpMs: 300, rounds: 3, turnMs: 200 };
@@ -24,8 +25,8 @@ const PROTOCOLS: Readonly<Record<string, string>> = {
 
 /** The first load shows what messages cost, and the second what operations cost. */
 const LOADS: readonly Load[] = [
-  { title: "1 client", clients: 1, writesPerRequest: 1 },
-  { title: "16 clients × 100 writes", clients: 16, writesPerRequest: 100 },
+  { title: "1 client", clients: 1, outstanding: 1, writesPerCall: 1 },
+  { title: "16 clients × 100 writes", clients: 16, outstanding: 1, writesPerCall: 100 },
 ];
 
 /** The clusters of one protocol. `earlier` is null without `--before`, or if that clone lacks the protocol. */
@@ -43,7 +44,7 @@ export async function protocols({ before, isQuick, progress }: Settings): Promis
   const start = async (title: string, name: string, clone: string) => {
     const protocol = name === PAGE ? PAGE_FILES.map((file) => join(clone, file)).find(existsSync) : name;
     if (protocol === undefined) return null;
-    const contender = await ownCluster({ title, clone, protocol, clients: Math.max(...LOADS.map(({ clients }) => clients)) });
+    const contender = new Contender(title, await ownCluster(clone, protocol, Math.max(...LOADS.map(({ clients }) => clients))));
     contenders.push(contender);
     return contender;
   };
@@ -58,7 +59,7 @@ export async function protocols({ before, isQuick, progress }: Settings): Promis
     for (const load of LOADS) rows.push(...rowsOf(load, pairs, await inTurns(contenders, load, schedule, say)));
     return {
       title: "All protocols: processor time of one replica per write (ratio to PBFT)",
-      about: `Medians of ${schedule.rounds} rounds in turns. All clusters are up at once, and warm up for only ${schedule.warmUpMs / 1_000} s, so V8 is still compiling. Warm clusters, such as those beside etcd, need less: compare these rows only with each other.`,
+      about: `Medians of ${schedule.rounds} rounds in turns. The clusters warm up for only ${schedule.warmUpMs / 1_000} s, so V8 is still compiling. Warm clusters, such as those beside etcd, need less: compare these rows only with each other.`,
       rows,
     };
   } finally {
@@ -71,9 +72,7 @@ function rowsOf(load: Load, pairs: readonly Pair[], turns: ReadonlyMap<Contender
   return pairs.map(({ now, earlier }, index): Row => {
     const own = turnsOf(now);
     const baseline = index === 0 ? null : medianOf(turnsOf(pairs[0]?.now), "serverUs");
-    const changes = earlier && ratiosOf(own, turnsOf(earlier), "serverUs");
-    const note =
-      changes === null ? "" : `to the other clone, round by round: × ${figure(median(changes))} (${rangeText(changes)})`;
+    const note = earlier === null ? "" : `to the other clone, round by round: ${changeText(own, turnsOf(earlier), "serverUs")}`;
     return row(`${load.title}: ${now.title}`, medianOf(own, "serverUs"), "µs", baseline, note);
   });
 }

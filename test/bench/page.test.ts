@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { page } from "../../bench/page.js";
-import { row } from "../../bench/report.js";
-import { peersSection } from "../../bench/sections/peers.js";
+import { row, sectionText } from "../../bench/report.js";
+import { LONE, OPEN_CALLS, peersSection } from "../../bench/sections/peers.js";
 
 const SECTIONS = [{ title: "A", about: "why", rows: [row("it", 3, "ms", 2)] }];
 const ORIGIN = {
@@ -26,25 +26,31 @@ describe("docs/performance.md", () => {
   });
 });
 
-describe("the comparison with etcd", () => {
-  const cluster = (title: string, ...times: number[]) => ({
-    title,
-    turns: times.map((medianMs) => ({ medianMs, perSecond: 1_000 / medianMs, serverUs: 1, clientsUs: 1 })),
-  });
-  const ours = [cluster("Raft", 9, 4, 3), cluster("PBFT", 10, 10, 10)];
-  const textOf = (clusters: typeof ours) => page(ORIGIN, [peersSection(clusters, clusters, 3)]);
+describe("the comparison with etcd and CometBFT", () => {
+  function cluster(name: string, ...times: number[]) {
+    const turns = times.map((ms) => ({ medianMs: ms, perSecond: 1_000 / ms, serverUs: 10 * ms, clientsUs: 1, serverMb: 60 }));
+    return [LONE, OPEN_CALLS].map((load) => ({ name, load, turns }));
+  }
+  const withEtcd = [...cluster("etcd", 2, 1, 6), ...cluster("Raft", 9, 4, 3), ...cluster("PBFT", 10, 10, 10)];
 
-  it("divides the figures that it shows, and begins with those of PBFT", () => {
-    const text = textOf([cluster("etcd", 2, 1, 6), ...ours]);
-    expect(text).to.contain("| 1 client: etcd | 2 ms |").and.contain("| 1 client: Raft | 4 ms | × 2 |");
-    expect(text).to.contain("a lone write takes 10 ms, and 200 clients get 100 writes per second");
-    expect(text).to.contain("2 times as long as etcd for a lone write, and reaches 50% of its throughput. It is slower");
+  it("divides each figure by that of the peer for the same faults and load, and begins with those of PBFT", () => {
+    const text = page(ORIGIN, [peersSection([...withEtcd, ...cluster("CometBFT", 40, 40, 40)])]);
+    expect(text).to.contain("| a lone write: Raft | 4 ms | × 2 | each server 40 µs, clients 1 µs; 60 MB |");
+    expect(text).to.contain("| 200 open calls: PBFT | 100 writes/s | × 4 |");
+    expect(text).to.contain("PBFT: 10 ms for a lone write, 100 writes/s for 200 open calls").and.not.contain("not found");
   });
 
-  it("calls our Raft slower only if it has measured that", () => {
-    expect(textOf([cluster("etcd", 8, 8, 8), ...ours]))
-      .to.contain("200%")
-      .and.not.contain("slower");
-    expect(textOf(ours)).to.contain("etcd was not found").and.not.contain("slower");
+  it("names a missing peer, and gives no ratio to it", () => {
+    const text = page(ORIGIN, [peersSection(withEtcd)]);
+    expect(text).to.contain("CometBFT was not found").and.not.contain("etcd was not found");
+    expect(text).to.contain("| a lone write: PBFT | 10 ms |  |");
+  });
+
+  it("prints the ratios to another clone, but keeps that clone out of the page", () => {
+    const section = peersSection([...cluster("PBFT", 50, 40, 60).map((each) => ({ ...each, isEarlier: true })), ...withEtcd]);
+    expect(sectionText(section)).to.contain(
+      "200 open calls: PBFT: writes/s × 5 (4.00 to 6.00), a server's processor time × 0.2 ",
+    );
+    expect(page(ORIGIN, [section])).to.equal(page(ORIGIN, [peersSection(withEtcd)]));
   });
 });

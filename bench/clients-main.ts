@@ -1,0 +1,69 @@
+import { quantile, range, sum } from "@bft/core";
+import { cometClients } from "./cometbft-client.js";
+import type { Load, Turn, TurnRequest } from "./contender.js";
+import { etcdClients } from "./etcd.js";
+import { ownClients } from "./own-cluster.js";
+import { type Address, type Clients, usageOf, type Write } from "./servers.js";
+
+// The process with all clients of one contender. It answers each `TurnRequest` with a `Turn`.
+
+const KEYS = 1_000;
+const VALUE_BYTES = 100;
+/** Each turn begins with writes that don't count. After a pause, etcd's members must connect to each other again. */
+const LEAD_IN_MS = { bft: 150, etcd: 600, cometbft: 300 };
+
+let clients: Clients | null = null;
+let written = 0;
+
+/** Our clients stay connected, because their handshakes are slow. CometBFT ends connections during a long pause. */
+async function connected(address: Address, count: number): Promise<Clients> {
+  if (address.system === "bft" && clients?.writes.length === count) return clients;
+  await clients?.close();
+  if (address.system === "bft") return ownClients(address.clone, address.dir, count);
+  return address.system === "etcd" ? etcdClients(address.ports, count) : cometClients(address.ports, count);
+}
+
+function nextPair() {
+  written += 1;
+  return [`key-${written % KEYS}`, `${written}`.padStart(VALUE_BYTES, "v")] as const;
+}
+
+/** Returns the latency of each call, once all have their answers. */
+async function writeFor({ writes }: Clients, { outstanding, writesPerCall }: Load, durationMs: number): Promise<number[]> {
+  const latencies: number[] = [];
+  const end = performance.now() + durationMs;
+  const keepWriting = async (write: Write) => {
+    do {
+      const pairs = range(writesPerCall).map(nextPair);
+      const sent = performance.now();
+      await write(pairs);
+      latencies.push(performance.now() - sent);
+    } while (performance.now() < end);
+  };
+  await Promise.all(range(outstanding).flatMap(() => writes.map(keepWriting)));
+  return latencies;
+}
+
+async function turnOf({ address, pids, load, durationMs }: TurnRequest): Promise<Turn> {
+  clients = await connected(address, load.clients);
+  await writeFor(clients, load, LEAD_IN_MS[address.system]);
+  const before = pids.map(usageOf);
+  const own = process.cpuUsage();
+  const began = performance.now();
+  const latencies = await writeFor(clients, load, durationMs);
+  const seconds = (performance.now() - began) / 1000;
+  const { user, system } = process.cpuUsage(own);
+  const after = pids.map(usageOf);
+  const serversMs = sum(after, ({ cpuMs }) => cpuMs) - sum(before, ({ cpuMs }) => cpuMs);
+  const writes = latencies.length * load.writesPerCall;
+  return {
+    perSecond: writes / seconds,
+    medianMs: quantile(latencies, 0.5) ?? Number.NaN,
+    serverUs: (1000 * serversMs) / pids.length / writes,
+    clientsUs: (user + system) / writes,
+    serverMb: sum(after, ({ residentBytes }) => residentBytes) / pids.length / 1e6,
+  };
+}
+
+process.on("message", (request: TurnRequest) => void turnOf(request).then((turn) => process.send?.(turn)));
+process.on("disconnect", () => process.exit());

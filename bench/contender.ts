@@ -1,0 +1,65 @@
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import type { Servers } from "./servers.js";
+
+/** A closed loop: each answer is followed by the next call. */
+export interface Load {
+  readonly title: string;
+  readonly clients: number;
+  /** How many calls each client keeps open. */
+  readonly outstanding: number;
+  readonly writesPerCall: number;
+}
+
+/** What a contender did in one turn. The processor times are per write, and the figures for a server are means. */
+export interface Turn {
+  readonly perSecond: number;
+  readonly medianMs: number;
+  readonly serverUs: number;
+  readonly clientsUs: number;
+  /** Resident memory at the end of the turn. */
+  readonly serverMb: number;
+}
+
+/** The message that starts a turn in the clients' process. */
+export type TurnRequest = Pick<Servers, "address" | "pids"> & Readonly<{ load: Load; durationMs: number }>;
+
+const TURN_MS_MAX = 120_000;
+
+/** A cluster and the process of its clients. Both are paused between their turns, so they take no time from others. */
+export class Contender {
+  readonly title: string;
+  /** True if V8 must first compile the servers' code. */
+  readonly warmsUpSlowly: boolean;
+  readonly #servers: Servers;
+  readonly #clients: ChildProcess = fork(new URL("clients-main.js", import.meta.url), { execArgv: [] });
+  readonly #ended = once(this.#clients, "exit");
+
+  constructor(title: string, servers: Servers) {
+    this.title = title;
+    this.warmsUpSlowly = servers.address.system === "bft";
+    this.#servers = servers;
+  }
+
+  async turn(load: Load, durationMs: number): Promise<Turn> {
+    const { address, pids } = this.#servers;
+    this.#signal("SIGCONT");
+    this.#clients.send({ address, pids, load, durationMs } satisfies TurnRequest);
+    const answer = once(this.#clients, "message", { signal: AbortSignal.timeout(TURN_MS_MAX) }).catch(() => null);
+    const messages = await Promise.race([answer, this.#ended.then(() => null)]);
+    if (messages === null) throw new Error(`${this.title} has not finished its turn (${load.title})`);
+    this.#signal("SIGSTOP");
+    return messages[0] as Turn;
+  }
+
+  async close(): Promise<void> {
+    this.#clients.kill("SIGKILL");
+    await this.#ended;
+    await this.#servers.close();
+  }
+
+  #signal(signal: NodeJS.Signals): void {
+    for (const pid of this.#servers.pids) process.kill(pid, signal);
+    this.#clients.kill(signal);
+  }
+}
