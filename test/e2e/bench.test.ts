@@ -32,6 +32,11 @@ describe("bft bench @long", () => {
     return JSON.parse(await lab.bench(args, () => lab.restart(3)));
   }
 
+  it("lets the open calls of one client share requests, so that an operation needs less than one signature", async () => {
+    const report = JSON.parse(await lab.bench(["--clients", "1", "--outstanding", "200"])) as BenchJson;
+    expect(report.perOperation?.signed).to.be.below(1);
+  });
+
   it("measures a running cluster during a fault, and writes CSV and SVG files", async () => {
     const [csv, svg] = [join(lab.dir, "run.csv"), join(lab.dir, "run.svg")];
     const args = [

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterClient, type SubmitOutcome } from "@bft/replica";
+import { Calls, ClusterClient, type SubmitOutcome } from "@bft/replica";
 import type { BenchRequest } from "./workload.js";
 
 export type Submit = (request: BenchRequest) => Promise<Pick<SubmitOutcome, "results">>;
@@ -95,8 +95,24 @@ export async function withClients<Result>(
 }
 
 export function submitTo(client: ClusterClient, timeoutMs: () => number, pauseMs = PAUSE_MS): Submit {
-  return ({ operations, readOnly }) =>
-    client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }).catch(async (error) => {
+  return pausing(pauseMs, ({ operations, readOnly }) =>
+    client.submit(operations, { readOnly, timeoutMs: timeoutMs(), linger: false }),
+  );
+}
+
+/** One function for each open call. Calls that wait share a request, as in `connect()`. */
+export function submittersOf(client: ClusterClient, outstanding: number, timeoutMs: () => number): readonly Submit[] {
+  if (outstanding === 1) return [submitTo(client, timeoutMs)];
+  const calls = new Calls(client);
+  const submit = pausing(PAUSE_MS, async ({ operations, readOnly }) => ({
+    results: await calls.make(operations, { readOnly, timeoutMs: timeoutMs(), signal: undefined }),
+  }));
+  return Array<Submit>(outstanding).fill(submit);
+}
+
+function pausing(pauseMs: number, submit: Submit): Submit {
+  return (request) =>
+    submit(request).catch(async (error) => {
       // The caller submits its next request at once.
       // Without this pause, a client that keeps failing would cause a busy loop.
       await setTimeout(pauseMs);

@@ -48,7 +48,9 @@ export function whatWasRun({ plan, cluster, clients }: BenchReport): string {
   const { ratePerSecond: rate, operationsPerRequest, readShare, valueBytes, keys, distribution } = plan;
   const loop = rate === null ? "each waiting for its answer (closed loop)" : `${exact(rate)} requests per second (open loop)`;
   const reads = readShare === 0 ? "writes" : `${Math.round(readShare * 100)}% ${plan.fastReads ? "fast " : ""}reads`;
-  const load = `${counted(plan.clients, "client")}, ${loop}, ${counted(operationsPerRequest, "operation")} per request, ${reads}`;
+  const open = plan.outstanding === 1 ? "" : `, ${exact(plan.outstanding)} open calls per client`;
+  const size = `${counted(operationsPerRequest, "operation")} per ${plan.outstanding === 1 ? "request" : "call"}`;
+  const load = `${counted(plan.clients, "client")}${open}, ${loop}, ${size}, ${reads}`;
   const data = cluster.service === "kv" ? `, values of ${valueBytes} bytes, ${exact(keys)} keys (${distribution})` : "";
   const traced = cluster.trace === "off" ? ", not traced" : "";
   const { protocol, replicas, faults, service, durability } = cluster;

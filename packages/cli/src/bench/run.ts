@@ -14,7 +14,7 @@ import { lookAt } from "../status/status.js";
 import { exact, timeSpan } from "../terminal/text.js";
 import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
 import { type Bottleneck, type LimitFacts, limitOf } from "./limit.js";
-import { closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "./load.js";
+import { closedLoop, type LoadOptions, openLoop, submittersOf, withClients } from "./load.js";
 import { type ClientFigures, type ClusterFigures, clusterFigures, measureFor } from "./measurement.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
 
@@ -129,7 +129,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   const isOver = () => stopped() || outage !== null;
   const ended = () => now() >= durationMs || isOver();
   const timeoutMs = () => clamp(durationMs - now() + END_GRACE_MS, 1, ANSWER_TIMEOUT_MS);
-  const submitters = clients.map((client) => submitTo(client, timeoutMs));
+  const submitters = clients.flatMap((client) => submittersOf(client, plan.outstanding, timeoutMs));
   const load: LoadOptions = { submitters, next, onAnswered: measurement.add, ended, now };
   const loading = ratePerSecond === null ? closedLoop(load).then(() => 0) : openLoop(load, ratePerSecond, sleep);
   const until = async (at: number) => {

@@ -14,6 +14,8 @@ interface WorkloadPlan {
 
 export interface BenchPlan extends WorkloadPlan {
   readonly clients: number;
+  /** How many calls each client can have open. */
+  readonly outstanding: number;
   /** The total rate of all clients in an open loop, or null for a closed loop. */
   readonly ratePerSecond: number | null;
   readonly warmUpMs: number;

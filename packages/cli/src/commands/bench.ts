@@ -45,6 +45,7 @@ export default folderCommand({
   examples: [
     "bft bench",
     "bft bench --fresh --clients 200 # run 200 clients against a temporary cluster",
+    "bft bench --clients 1 --outstanding 200 # one program with 200 open calls",
     "bft bench --clients 16 --ops-per-request 100 --reads 0.5",
     "bft bench --fresh --auth none # measure without signatures, to see what they cost",
     "bft bench --fresh --crypto noble # compute signatures in JavaScript",
@@ -54,6 +55,9 @@ export default folderCommand({
   ],
   flags: {
     clients: numberFlag("number of clients", 1, 1000, { default: 16 }),
+    outstanding: numberFlag("number of open calls of each client; they can share a request, as in connect()", 1, 1000, {
+      default: 1,
+    }),
     rate: numberFlag("total requests per second from all clients (open loop)", 1, 100_000),
     duration: durationFlag("length of the measurement", "10s"),
     "warm-up": durationFlag("time under load before the measurement begins", "2s"),
@@ -99,6 +103,7 @@ export default folderCommand({
     const replicas = running?.config.replicas.length ?? protocolNamed(protocol).replicasFor(faults);
     const plan = {
       clients: flags.clients,
+      outstanding: flags.outstanding,
       ratePerSecond: flags.rate ?? null,
       operationsPerRequest: flags["ops-per-request"],
       readShare,

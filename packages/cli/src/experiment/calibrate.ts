@@ -69,6 +69,7 @@ type Load = { readonly messages: number; readonly restUs: number };
 const CLIENTS = [4, 32];
 
 const PLAN: Omit<BenchPlan, "clients"> = {
+  outstanding: 1,
   ratePerSecond: null,
   operationsPerRequest: 1,
   readShare: 0,

@@ -14,6 +14,7 @@ const faults = [
 export const report: BenchReport = {
   plan: {
     clients: 16,
+    outstanding: 1,
     ratePerSecond: 300,
     operationsPerRequest: 2,
     readShare: 0.5,

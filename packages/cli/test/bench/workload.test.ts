@@ -4,6 +4,7 @@ import { BENCH_SERVICES, type BenchPlan, type BenchService, workloadFor } from "
 
 const plan: BenchPlan = {
   clients: 1,
+  outstanding: 1,
   ratePerSecond: null,
   operationsPerRequest: 10,
   readShare: 0.5,
