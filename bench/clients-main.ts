@@ -46,6 +46,8 @@ async function writeFor({ writes }: Clients, { outstanding, writesPerCall }: Loa
 
 async function turnOf({ address, pids, load, durationMs }: TurnRequest): Promise<Turn> {
   clients = await connected(address, load.clients);
+  // After its pause, a cluster might first elect a leader.
+  await writeFor(clients, { ...load, outstanding: 1 }, 0);
   await writeFor(clients, load, LEAD_IN_MS[address.system]);
   const before = pids.map(usageOf);
   const own = process.cpuUsage();

@@ -1,5 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { range } from "@bft/core";
 import { freePorts } from "../packages/replica/src/ports.js";
@@ -15,8 +16,8 @@ const SETTINGS = new Map<string, unknown>([
   ["indexer", "null"],
   ["discard_abci_responses", true],
   ["recheck", false],
-  ["timeout_commit", "0s"],
-  ["skip_timeout_commit", true],
+  // A short wait lets the clients' next writes reach the next block.
+  ["timeout_commit", "15ms"],
   ["create_empty_blocks", false],
   ["peer_gossip_sleep_duration", "5ms"],
   ["flush_throttle_timeout", "1ms"],
@@ -25,12 +26,15 @@ const SETTINGS = new Map<string, unknown>([
   ["recv_rate", 1_000_000_000],
 ]);
 
+/** Each validator uses only its share of the cores, and collects garbage less often. */
+const GO_SETTINGS = { GOMAXPROCS: `${Math.ceil(availableParallelism() / VALIDATORS)}`, GOGC: "400" };
+
 /** Starts four validators on loopback. They dial only each other. */
 export async function cometCluster(program: string): Promise<Servers> {
   const free = await freePorts(2 * VALIDATORS);
   const [ports, forPeers] = [free.slice(0, VALIDATORS), free.slice(VALIDATORS)];
   const run = (...args: readonly string[]) => execFileSync(program, args, { encoding: "utf8" }).trim();
-  return startPeer(program, { system: "cometbft", ports }, (dir) => {
+  return startPeer(program, { system: "cometbft", ports }, GO_SETTINGS, (dir) => {
     run("testnet", `--v=${VALIDATORS}`, `--o=${dir}`, `--home=${join(dir, "home")}`, "--populate-persistent-peers=false");
     const homes = range(VALIDATORS).map((id) => join(dir, `node${id}`));
     for (const home of homes) configure(join(home, "config", "config.toml"));

@@ -9,12 +9,12 @@ const MEMBERS = 3;
 
 const urlOf = (port: number) => `http://127.0.0.1:${port}`;
 
-/** Starts three members on loopback. */
+/** Starts three members with etcd's defaults on loopback. */
 export async function etcdCluster(program: string): Promise<Servers> {
   const free = await freePorts(2 * MEMBERS);
   const ports = free.slice(0, MEMBERS);
   const [forClients, forPeers] = [ports.map(urlOf), free.slice(MEMBERS).map(urlOf)];
-  return startPeer(program, { system: "etcd", ports }, (dir) =>
+  return startPeer(program, { system: "etcd", ports }, {}, (dir) =>
     range(MEMBERS).map((id) => {
       const flags = {
         name: `member-${id}`,

@@ -57,19 +57,17 @@ export function versionOf(program: string, argument: string): string | null {
   return /\d+\.\d+\.\d+/.exec(stdout ?? "")?.[0] ?? null;
 }
 
-/** With these, both peers are faster on shared cores (docs/maintainers/performance-profile.md). */
-const GO_SETTINGS = { GOGC: "400" };
-
 /** @param prepare gets a temporary folder, and returns the arguments of each server */
 export async function startPeer(
   program: string,
   address: Address,
+  variables: Readonly<Record<string, string>>,
   prepare: (dir: string) => readonly (readonly string[])[],
 ): Promise<Servers> {
   const dir = await mkdtemp(join(tmpdir(), `bft-${address.system}-`));
-  // Other variables could change the program's settings, such as its addresses.
+  // These variables could change the program's settings, such as its addresses.
   const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD_|CMT)/.test(name));
-  const env = { ...GO_SETTINGS, ...Object.fromEntries(inherited) };
+  const env = { ...variables, ...Object.fromEntries(inherited) };
   try {
     const children = prepare(dir).map((args) => spawn(program, args, { stdio: "ignore", env }));
     const ended = Promise.all(children.map((child) => once(child, "exit")));

@@ -20,8 +20,8 @@ export interface Comparison extends Load {
 }
 
 const ONE = { clients: 1, outstanding: 1, writesPerCall: 1 };
-const LATENCY = { shows: "medianMs", unit: "ms", schedule: { warmUpMs: 8_000, rounds: 5, turnMs: 600 } } as const;
-const THROUGHPUT = { shows: "perSecond", unit: "writes/s", schedule: { warmUpMs: 3_500, rounds: 3, turnMs: 1_200 } } as const;
+const LATENCY = { shows: "medianMs", unit: "ms", schedule: { warmUpMs: 7_000, rounds: 5, turnMs: 600 } } as const;
+const THROUGHPUT = { shows: "perSecond", unit: "writes/s", schedule: { warmUpMs: 3_000, rounds: 3, turnMs: 1_200 } } as const;
 
 export const LONE: Comparison = { ...ONE, ...LATENCY, title: "a lone write" };
 const SEPARATE: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} clients`, clients: CALLS };
@@ -59,7 +59,7 @@ const DIFFERENCES = `
 | a request that is sent again | executes once | executes again | is refused while a cache has it |
 | also keeps | traces, recordings, the clients' histories, and a Merkle tree of the state | every revision of each key, in a B+ tree on disk | every block with its votes; the state of its \`kvstore\` is only in memory |
 | spreads messages | directly | directly | by gossip, which also works without links between all validators |
-| settings | the defaults | [tuned](maintainers/performance-profile.md#the-settings-of-the-peers) | [tuned](maintainers/performance-profile.md#the-settings-of-the-peers) |`;
+| settings | the defaults | the defaults; others were no faster | [tuned for speed](maintainers/performance-profile.md#the-settings-of-the-peers), at the cost of memory |`;
 
 /** A peer with its version, or one of our protocols. `isEarlier` marks those of the other clone. */
 type Entrant = Readonly<{ name: string; version?: string; isEarlier?: boolean }>;
@@ -70,16 +70,21 @@ export type Measured = Entrant & Readonly<{ load: Comparison; turns: readonly Tu
 export async function peers(settings: Settings): Promise<Section> {
   const { before, isQuick, progress } = settings;
   const entrants = new Map<Contender, Entrant>();
-  const enter = (entrant: Entrant, servers: Servers) => entrants.set(new Contender(entrant.name, servers), entrant);
+  const enter = (entrant: Entrant, servers: Servers) => {
+    const contender = new Contender(entrant.name, servers);
+    entrants.set(contender, entrant);
+    // This shows that the cluster works, and pauses it.
+    return contender.turn(LONE, 0);
+  };
   try {
     progress(1, 1 + LOADS.length, "starting the clusters");
     for (const { name, flag, versionArgument, start, ours } of PEERS) {
       const version = versionOf(settings[flag], versionArgument);
       if (version === null) progress(1, 1 + LOADS.length, `${name} was not found`);
-      else enter({ name, version }, await start(settings[flag]));
+      else await enter({ name, version }, await start(settings[flag]));
       for (const title of ours) {
-        enter({ name: title }, await ownCluster(inProject(), title.toLowerCase(), CALLS));
-        if (before !== null) enter({ name: title, isEarlier: true }, await ownCluster(before, title.toLowerCase(), CALLS));
+        await enter({ name: title }, await ownCluster(inProject(), title.toLowerCase(), CALLS));
+        if (before !== null) await enter({ name: title, isEarlier: true }, await ownCluster(before, title.toLowerCase(), CALLS));
       }
     }
     const measured: Measured[] = [];
@@ -104,7 +109,8 @@ export function peersSection(measured: readonly Measured[]): Section {
     `**PBFT: ${ofPbft.join(", ")}.**\n`,
     `The ${CALLS} clients each have their own connections, and in bft their own key. The ${CALLS} open calls come from one client: in bft, from one \`connect()\`.`,
     "Each cluster tolerates one fault, runs on loopback, and waits for the disk. A write has 100 bytes, and counts once it is committed.",
-    "After a warm-up, the clusters take turns, and all others are paused meanwhile. The figures are the medians of these turns. The systems don't do the same work:",
+    `Our clusters warm up for ${LATENCY.schedule.warmUpMs / 1_000} s, and for ${THROUGHPUT.schedule.warmUpMs / 1_000} s more before each further load.`,
+    "Then the clusters take turns, and all others are paused meanwhile. The figures are the medians of these turns. The systems don't do the same work:",
     DIFFERENCES,
   ];
   const missing = PEERS.filter((peer) => !current.some(({ name }) => name === peer.name));
