@@ -196,9 +196,13 @@ function withoutPrepared(truth: ViewChange): ViewChange {
 }
 
 function askingFor(liar: PbftLiar, other: (view: View) => number): PbftBehaviour {
-  return (_input, honest) =>
+  return (input, honest) =>
     honest.flatMap((effect) => {
-      const signed = effect.kind === "broadcast" ? liar.own(effect) : null;
+      // The lie goes with the statuses. A replica that rests slows their timer, and sends them to single replicas.
+      const { statusIntervalMs: delayMs } = liar.config;
+      if (effect.kind === "start-timer" && effect.timer === "status" && effect.delayMs > delayMs) return [{ ...effect, delayMs }];
+      const isReport = effect.kind === "broadcast" || input.kind === "timer-fired";
+      const signed = isReport ? liar.own(effect) : null;
       if (signed?.kind !== "status") return [effect];
       // This view-change is valid. It says that nothing has ever been stable or prepared (§4.4).
       const newView = other(signed.message.view) as View;
