@@ -1,22 +1,40 @@
-import { readFileSync } from "node:fs";
+import { SmallTendermint } from "../../packages/sim/test/program/small-tendermint.js";
+import { SmallEngine } from "../../packages/sim/test/program/small-engine.js";
+import { type Program } from "@bft/sim/program";
+import { readFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import { edited, evaluated } from "../mutants/modules.js";
 import type { Edit } from "../mutants/mutant.js";
 import { inProject } from "../support/project.js";
 
-/** A shipped protocol of one file with one small change. `about` says what a search needs to find it. */
+/** A protocol of one file with one small change. `about` says what a search needs to find it. */
 export type Flawed = Edit & Readonly<{ name: string; protocol: string; about: string; what: string }>;
 
 /** Something that the search should find. Nobody may tune the search with a case that `isHeldOut`. */
-export type Case = Readonly<{ name: string; kind: "published" | "flawed" | "blind" | "planted"; isHeldOut: boolean }>;
+export type Case = Readonly<{
+  name: string;
+  kind: "published" | "flawed" | "blind" | "planted" | "dags" | "stakes" | "restarts" | "programs";
+  isHeldOut: boolean;
+}>;
 
 const read = (file: string) => JSON.parse(readFileSync(inProject("test", "yardstick", file), "utf8"));
 
 const KNOWING: readonly Flawed[] = read("flawed.json");
 /** A language model wrote these without a look at the search. */
 const BLIND: readonly (Flawed & Pick<Case, "isHeldOut">)[] = read("blind.json");
-export const FLAWED = [...KNOWING, ...BLIND];
+/** These need links, uneven stakes or a restart. */
+const OF_FEATURES: readonly (Flawed & Pick<Case, "kind">)[] = read("features.json");
+export const FLAWED = [...KNOWING, ...BLIND, ...OF_FEATURES];
+
+/** Engines that speak the lines of docs/engine.md, each with a mistake that allows a fork. */
+export const PROGRAMS: Readonly<Record<string, () => Program>> = {
+  "engine-oldest-lock": () => new SmallEngine({ mistake: "oldest lock" }),
+  "engine-trusts-the-leader": () => new SmallEngine({ mistake: "trusts the leader" }),
+  "engine-any-polka-unlocks": () => new SmallTendermint("any polka unlocks"),
+  "engine-keeps-its-first-lock": () => new SmallTendermint("keeps its first lock"),
+  "engine-forgets-its-lock": () => new SmallTendermint("forgets its lock in a crash"),
+};
 
 /** The planted bugs (test/mutants) that random plans and single steps miss. */
 const PLANTED = [
@@ -58,14 +76,13 @@ const PLANTED_HELD_OUT = [
   "tendermint-lock-in-valid-round",
 ];
 
-/** These have a search of their own, which the ideas of the yardstick don't change. */
-const OF_DAGS = ["aleo-commit", "mysticeti-jump"];
-
 /** The search was tuned on the published flaws, so none is held out. Of the flawed protocols, every second one is. */
 export const CASES: readonly Case[] = [
-  ...FLAWS.filter(({ name }) => !OF_DAGS.includes(name)).map(({ name }): Case => ({ name, kind: "published", isHeldOut: false })),
+  ...FLAWS.map(({ name }): Case => ({ name, kind: "published", isHeldOut: false })),
   ...KNOWING.map(({ name }, i): Case => ({ name, kind: "flawed", isHeldOut: i % 2 === 1 })),
   ...BLIND.map(({ name, isHeldOut }): Case => ({ name, kind: "blind", isHeldOut })),
+  ...OF_FEATURES.map(({ name, kind }): Case => ({ name, kind, isHeldOut: false })),
+  ...Object.keys(PROGRAMS).map((name): Case => ({ name, kind: "programs", isHeldOut: false })),
   ...PLANTED.map((name): Case => ({ name, kind: "planted", isHeldOut: false })),
   ...PLANTED_HELD_OUT.map((name): Case => ({ name, kind: "planted", isHeldOut: true })),
 ];
@@ -78,7 +95,8 @@ export const SAMPLE = [
   ...["tendermint-prevote-restarts-timer", "minimmit-any-block-cancels-timer", "hotstuff-commit-across-one-gap"],
   ...["hotstuff-timeout-certificate-unlocks", "tendermint-nil-polka-unlocks", "pbft-new-proposal-clears-proof"],
   ...["minimmit-parent-of-any-view", "certificate-for-another-number", "primary-vouches-twice-in-certificate"],
-  ...["joins-highest-view", "fast-reads-right-after-a-restart"],
+  ...["aleo-commit", "mysticeti-jump", "bullshark-weak-links-count", "mysticeti-counts-heads", "bullshark-commits-with-f-votes"],
+  ...["engine-oldest-lock", "engine-any-polka-unlocks", "engine-forgets-its-lock"],
 ];
 
 /**
@@ -86,6 +104,9 @@ export const SAMPLE = [
  * @throws RangeError if the text to change does not occur exactly once
  */
 export function moduleOf(flawed: Flawed, checkout = inProject()): unknown {
-  const file = join(checkout, "packages", "core", "src", "protocols", "one-file", `${flawed.protocol}.ts`);
+  const ofTests = inProject("test", "yardstick", "protocols", `${flawed.protocol}.js`);
+  const file = existsSync(ofTests)
+    ? ofTests
+    : join(checkout, "packages", "core", "src", "protocols", "one-file", `${flawed.protocol}.ts`);
   return evaluated(edited(file, [flawed]), file, {})["default"];
 }

@@ -1,4 +1,5 @@
 // Searches one case with one seed, and prints the result. Each search has a new process, as it has for a user.
+import { type Program } from "@bft/sim/program";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -9,7 +10,7 @@ import type { Pins } from "@bft/sim";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import { compileLess } from "../../packages/cli/src/sim/engine.js";
 import type { Simulator } from "../mutants/modules.js";
-import { FLAWED, type Flawed, moduleOf } from "./cases.js";
+import { FLAWED, type Flawed, moduleOf, PROGRAMS, type Case } from "./cases.js";
 import type { Result, Trial } from "./table.js";
 
 const { subject, contender, seed, limitMs, untilHarm } = JSON.parse(process.argv[2] as string) as Trial;
@@ -44,9 +45,22 @@ async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchO
   const { addProtocol } = await load<typeof import("@bft/core/protocols")>("packages/core/dist/protocols/index.js");
   const protocol = `./${subject.name}.js`;
   addProtocol(protocol, module as CustomProtocol);
-  // Up to release 0.6.0, the search is a part of `sim`.
-  const name = existsSync(join(contender.checkout, "packages/search")) ? "search" : "sim";
-  return search(await load(`packages/${name}/dist/index.js`), { protocol, ...pins }, limits);
+  return search(await loadSearch(), { protocol, ...pins }, limits);
+}
+
+/** Up to release 0.6.0, the search is a part of `sim`. */
+function loadSearch(): Promise<Simulator> {
+  return load(`packages/${existsSync(join(contender.checkout, "packages/search")) ? "search" : "sim"}/dist/index.js`);
+}
+
+/** These engines have no gossip, so they can stall without any mistake. */
+async function searchProgram(): Promise<Result> {
+  const { addSimProtocol, programProtocol } = await load<typeof import("@bft/sim/program")>(
+    "packages/sim/dist/program-runs/index.js",
+  );
+  const protocol = `./${subject.name}`;
+  addSimProtocol(programProtocol(protocol, PROGRAMS[subject.name] as () => Program));
+  return search(await loadSearch(), { protocol, without: ["liveness"] }, { mayGrow: true });
 }
 
 /** Two of the published protocols have a second flaw, which `bft flaws` leaves out, too. */
@@ -77,5 +91,9 @@ function searchFlawed(): Promise<Result> {
 // V8 gets the flags that the checkout's own command gives it.
 if (readFileSync(join(contender.checkout, "packages/cli/src/explore/searching.ts"), "utf8").includes("compileLess()"))
   compileLess();
-const searches = { published: searchPublished, flawed: searchFlawed, blind: searchFlawed, planted: searchPlanted };
-process.stdout.write(JSON.stringify(await searches[subject.kind]()));
+const searches: Partial<Record<Case["kind"], () => Promise<Result>>> = {
+  published: searchPublished,
+  programs: searchProgram,
+  planted: searchPlanted,
+};
+process.stdout.write(JSON.stringify(await (searches[subject.kind] ?? searchFlawed)()));

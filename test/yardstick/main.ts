@@ -1,16 +1,17 @@
 // `npm run yardstick` measures the search of `bft sim explore` (docs/maintainers/yardstick.md).
-import { spawnSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
+import { parseArgs, promisify } from "node:util";
 import { distinct, groupBy, range } from "@bft/core";
 import { IDEAS, type Idea } from "@bft/search";
 import { inProject } from "../support/project.js";
 import { CASES, type Case, SAMPLE } from "./cases.js";
-import { type Contender, cellOf, type Result, rowOf, type Trial } from "./table.js";
+import { type Contender, cellOf, type Result, rowOf, type Trial, comparisonOf } from "./table.js";
 
-const FULL = { seeds: 3, limitSeconds: 60 };
+/** Even if nothing is found, one contender then needs at most about an hour of one core. */
+const FULL = { seeds: 3, limitSeconds: 10 };
 /** Even if nothing is found, this takes about ten minutes. */
 const QUICK = { seeds: 1, limitSeconds: 6 };
 
@@ -23,6 +24,7 @@ const { values, positionals } = parseArgs({
     quick: { type: "boolean" },
     seeds: { type: "string" },
     limit: { type: "string" },
+    jobs: { type: "string" },
     harm: { type: "boolean" },
     tuning: { type: "boolean" },
     against: { type: "string" },
@@ -35,7 +37,7 @@ function refuse(why: string): never {
   process.exit(2);
 }
 
-function whole(flag: "seeds" | "limit", usual: number): number {
+function whole(flag: "seeds" | "limit" | "jobs", usual: number): number {
   const value = Number(values[flag] ?? usual);
   return Number.isInteger(value) && value > 0 ? value : refuse(`--${flag} needs a whole number above 0, not "${values[flag]}"`);
 }
@@ -64,17 +66,31 @@ function chosenContenders(): readonly Contender[] {
   ];
 }
 
-function resultOf(trial: Trial): Result {
+async function resultOf(trial: Trial): Promise<Result> {
   const child = fileURLToPath(new URL("child.js", import.meta.url));
-  const { stdout, stderr, status, signal } = spawnSync(process.execPath, [child, JSON.stringify(trial)], {
-    encoding: "utf8",
-    timeout: CLOCK_FACTOR * trial.limitMs,
-  });
-  if (status === 0) return JSON.parse(stdout);
-  const search = `the search of ${trial.subject.name} in ${trial.contender.title} with seed ${trial.seed}`;
-  if (signal !== "SIGTERM") refuse(`${search} has failed:\n${stderr}`);
-  process.stderr.write(`${search} did not end, and counts as a miss\n`);
-  return { ms: trial.limitMs, found: null };
+  try {
+    const { stdout } = await promisify(execFile)(process.execPath, [child, JSON.stringify(trial)], {
+      timeout: CLOCK_FACTOR * trial.limitMs,
+    });
+    return JSON.parse(stdout);
+  } catch (error) {
+    const search = `the search of ${trial.subject.name} in ${trial.contender.title} with seed ${trial.seed}`;
+    if ((error as { killed?: boolean }).killed !== true) refuse(`${search} has failed:\n${error}`);
+    process.stderr.write(`${search} did not end, and counts as a miss\n`);
+    return { ms: trial.limitMs, found: null };
+  }
+}
+
+/** Begins the trials in their order, and runs `--jobs` of them at a time. */
+async function resultsOf(trials: readonly Trial[]): Promise<readonly Result[]> {
+  const results: Result[] = [];
+  const waiting = trials.entries();
+  await Promise.all(
+    range(whole("jobs", 1)).map(async () => {
+      for (const [index, trial] of waiting) results[index] = await resultOf(trial);
+    }),
+  );
+  return results;
 }
 
 const form = values.quick === true ? QUICK : FULL;
@@ -90,8 +106,10 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
   print(`\n${rowOf(title, titles)}`);
   for (const subject of group) {
     // The contenders take turns, so a busy moment of the machine hits all of them.
-    const bySeed = seeds.map((seed) => contenders.map((contender) => resultOf({ subject, contender, seed, limitMs, untilHarm })));
-    const columns = contenders.map((_, i) => bySeed.map((results) => results[i] as Result));
+    const results = await resultsOf(
+      seeds.flatMap((seed) => contenders.map((contender) => ({ subject, contender, seed, limitMs, untilHarm }))),
+    );
+    const columns = contenders.map((_, i) => results.filter((_, index) => index % contenders.length === i));
     for (const [i, column] of columns.entries()) totals[i]?.push(...column);
     const leads = columns[0]?.flatMap(({ leadMs }) =>
       leadMs === undefined ? [] : `a lead after ${(leadMs / 1_000).toFixed(1)} s`,
@@ -100,4 +118,6 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
     print(`${rowOf(`  ${subject.name}`, columns.map(cellOf))}   ${how}`.trimEnd());
   }
   print(rowOf(`all ${title}`, totals.map(cellOf)));
+  const [ours = [], ...others] = totals;
+  for (const [i, theirs] of others.entries()) print(`  ${titles[i + 1]} takes ${comparisonOf(ours, theirs)}`);
 }

@@ -1,3 +1,4 @@
+import { estimateOf } from "@bft/sim/perf";
 import { sum } from "@bft/core";
 import type { Idea } from "@bft/search";
 import type { Case } from "./cases.js";
@@ -25,4 +26,25 @@ const CELL_WIDTH = 20;
 
 export function rowOf(title: string, cells: readonly string[]): string {
   return `${title.padEnd(TITLE_WIDTH)}${cells.map((cell) => ` ${cell.padStart(CELL_WIDTH)}`).join("")}`;
+}
+
+/** A difference of less than this factor is too small to keep or drop an idea for it. */
+const SAME_WITHIN = 1.15;
+
+/**
+ * `1.40 times as long (1.18 to 1.66): slower`: the geometric mean of the ratios, and its 95% confidence interval.
+ * Results with the same index have the same case and seed.
+ */
+export function comparisonOf(ours: readonly Result[], theirs: readonly Result[]): string {
+  const { mean, margin } = estimateOf(theirs.map(({ ms }, i) => Math.log(ms / (ours[i] as Result).ms)));
+  const ratio = `${Math.exp(mean).toFixed(2)} times as long`;
+  if (margin === null) return `${ratio}: unclear`;
+  const [low, high] = [Math.exp(mean - margin), Math.exp(mean + margin)];
+  return `${ratio} (${low.toFixed(2)} to ${high.toFixed(2)}): ${judgementOf(low, high)}`;
+}
+
+function judgementOf(low: number, high: number): string {
+  if (low > 1) return "slower";
+  if (high < 1) return "faster";
+  return low > 1 / SAME_WITHIN && high < SAME_WITHIN ? "the same" : "unclear";
 }

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { type Finding, ViewSearch } from "@bft/search";
+import { type Finding, viewSearchFor } from "@bft/search";
 import { expect } from "chai";
 import { MUTANTS } from "../mutants/catalogue/index.js";
 import { CASES, FLAWED, type Flawed, moduleOf, SAMPLE } from "./cases.js";
-import { cellOf } from "./table.js";
+import { cellOf, comparisonOf } from "./table.js";
 
 describe("the yardstick of the search", () => {
   it("has cases that exist and that bft accepts, and holds a third of them out", () => {
@@ -20,7 +20,7 @@ describe("the yardstick of the search", () => {
   it("finds a liar that restarts the timers of the others for ever @long", () => {
     const flawed = FLAWED.find(({ name }) => name === "tendermint-prevote-restarts-timer") as Flawed;
     addProtocol("./yardstick-patient.js", moduleOf(flawed) as CustomProtocol);
-    const search = new ViewSearch({ protocol: "./yardstick-patient.js", f: 1 }, { seed: 1 });
+    const search = viewSearchFor({ protocol: "./yardstick-patient.js", f: 1 }, { seed: 1 });
     let found: Finding | null = null;
     while (found === null && search.views < 10_000) found = search.next();
     const { violation, plan } = found as Finding;
@@ -36,12 +36,21 @@ describe("the yardstick of the search", () => {
     it(`finds ${what} @long`, () => {
       const protocol = `./found-${name}.js`;
       addProtocol(protocol, moduleOf(FLAWED.find((each) => each.name === name) as Flawed) as CustomProtocol);
-      const search = new ViewSearch({ protocol, f: 1 }, { seed: 1, mayGrow: true });
+      const search = viewSearchFor({ protocol, f: 1 }, { seed: 1, mayGrow: true });
       let found: Finding | null = null;
       while (found === null && search.views < 10_000) found = search.next();
       expect(found).not.to.equal(null);
       expect(found?.violation.checker === "liveness").to.equal(isStall);
     }).timeout(600_000);
+
+  it("tells a difference from chance, and an unclear result from no difference", () => {
+    const times = (...all: number[]) => all.map((ms) => ({ ms, found: null }));
+    const ours = times(100, 100, 100, 100);
+    expect(comparisonOf(ours, times(190, 210, 190, 210))).to.equal("2.00 times as long (1.82 to 2.19): slower");
+    expect(comparisonOf(ours, times(50, 800, 50, 800))).to.match(/^2.00 .*: unclear$/);
+    expect(comparisonOf(ours, times(99, 101, 99, 101))).to.match(/: the same$/);
+    expect(comparisonOf(times(100), times(50))).to.equal("0.50 times as long: unclear");
+  });
 
   it("counts a miss with the whole limit", () => {
     const results = [

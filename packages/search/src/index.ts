@@ -1,12 +1,12 @@
-export { explore, type Progress } from "./complete/search.js";
+export { explore } from "./complete/search.js";
 export type { Finding } from "./driver/finding.js";
 export { FREEDOMS, type Freedom } from "./driver/freedoms.js";
-export { IDEAS, type Idea } from "./driver/ideas.js";
 export { planFor } from "./driver/plan.js";
+export { merged, type ProgramSurvey, type Progress, type Survey } from "./driver/survey.js";
 export { type Harmful, HarmSearch } from "./harm.js";
-export { type Found, Portfolio, type SearchOptions, type Survey, viewSearchFor } from "./portfolio.js";
+export { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
 export { CrashPoints } from "./samplers/crash-points.js";
 export { Walks } from "./samplers/walk.js";
-export { ViewSearch } from "./targets/plain/search.js";
-export { ProgramSearch, type ProgramSurvey } from "./targets/programs/search.js";
+export { programSearchFor, viewSearchFor } from "./targets/index.js";
 export type { ProgramOptions } from "./targets/programs/setting.js";
+export { IDEAS, type Idea } from "./tuning/ideas.js";

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { type Finding, type ProgramOptions, ProgramSearch } from "@bft/search";
+import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search";
 import type { Program } from "@bft/sim/program";
 import { expect } from "chai";
 import { protocolOf } from "../../sim/test/program/support.js";
@@ -72,11 +72,11 @@ function singleRequest(mistake: Mistake): Program {
 function harmIn(mistake: Mistake, runs: number, options: Partial<ProgramOptions> = {}, f = 1) {
   const program = protocolOf(mistake, () => singleRequest(mistake));
   const pins = { f, without: ["liveness", "equivocation"] };
-  const search = new ProgramSearch(program, pins, { seed: 1, lockstep: 1, lies: 0, restarts: 0, ...options });
+  const search = programSearchFor(program, pins, { seed: 1, lockstep: 1, lies: 0, restarts: 0, ...options });
   let found: Finding | null = null;
-  while (found === null && search.runs < runs) found = search.next();
+  while (found === null && search.target.runs < runs) found = search.next();
   expect(search.unconfirmed).to.equal(0);
-  expect(search.survey.heights).to.be.above(search.runs / 2);
+  expect(search.target.counts.program.heights).to.be.above(search.target.runs / 2);
   return found?.violation.checker ?? null;
 }
 

@@ -6,11 +6,11 @@ import { type Finding, planFor, viewSearchFor } from "@bft/search";
 import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { Strategy } from "../src/driver/strategy.js";
-import { TUNING } from "../src/driver/tuning.js";
 import { processesOf, signedBy } from "../src/replicas/processes.js";
 import { AsynchronousMachineView } from "../src/targets/machines/asynchronous.js";
 import { MachineCluster } from "../src/targets/machines/cluster.js";
 import { PbftForger } from "../src/targets/machines/pbft-forger.js";
+import { TUNING } from "../src/tuning/table.js";
 
 function searched(pins: Pins, views: number, liars?: number) {
   const search = viewSearchFor(pins, { seed: 1, liars });

@@ -1,5 +1,5 @@
 import { planOf, STAGES } from "@bft/grader";
-import { type Finding, type ProgramOptions, ProgramSearch } from "@bft/search";
+import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search";
 import { type Pins, PROBES, parseTranscript, shrinkSteps, simulate, storyOf, writeTranscript } from "@bft/sim";
 import { judge, type Program, type ProgramProtocol, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
@@ -10,9 +10,9 @@ import { protocolOf } from "../../sim/test/program/support.js";
 const SAFETY = { without: ["liveness"] };
 
 function searched(program: ProgramProtocol, runs: number, pins: Pins = SAFETY, options: Partial<ProgramOptions> = {}) {
-  const search = new ProgramSearch(program, pins, { seed: 1, ...options });
+  const search = programSearchFor(program, pins, { seed: 1, ...options });
   let found: Finding | null = null;
-  while (found === null && search.runs < runs) found = search.next();
+  while (found === null && search.target.runs < runs) found = search.next();
   return { search, found };
 }
 
@@ -54,9 +54,9 @@ describe("the search for programs @long", () => {
       20,
     );
     expect(found).to.equal(null);
-    expect(search.survey.lies).to.include.keys("twin", "false-round");
+    expect(search.target.counts.program.lies).to.include.keys("twin", "false-round");
     expect([...search.used]).to.include("restarts");
-    expect(search.survey.different).to.equal(null);
+    expect(search.target.counts.program.different).to.equal(null);
   });
 
   it("finds the stall of an engine that never resends, and few runs shrink it", () => {
@@ -101,7 +101,7 @@ describe("the search for programs @long", () => {
       protocolOf("randomised", () => rewriting(sign)),
       2,
     );
-    expect(search.survey.different).to.include("Only encoded bytes differ, so look for randomised signatures");
+    expect(search.target.counts.program.different).to.include("Only encoded bytes differ, so look for randomised signatures");
   });
 
   it("uses the processes of a program with `resets` again, and notices what outlives `init`", () => {
@@ -119,7 +119,7 @@ describe("the search for programs @long", () => {
     const { search } = searched(protocolOf("resets", leaking), 5);
     // One for the declaration, five for the runs, and five new ones for the repetition.
     expect(starts).to.equal(11);
-    expect(search.survey.different).to.include('a variable outlives "init"');
+    expect(search.target.counts.program.different).to.include('a variable outlives "init"');
   });
 });
 

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { range, stakeOf, totalStake } from "@bft/core";
 import { addProtocol } from "@bft/core/protocols";
-import { explore, type Finding, type Idea, ViewSearch } from "@bft/search";
+import { explore, type Finding, type Idea, viewSearchFor } from "@bft/search";
 import { drawPlan, lyingReplicas, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../test/support/project.js";
@@ -32,7 +32,7 @@ async function counting(name: string, rule: string): Promise<string> {
 }
 
 function searched(protocol: string, views: number, withoutIdeas: readonly Idea[] = [], without: readonly string[] = []) {
-  const search = new ViewSearch({ protocol, f: 1, without }, { seed: 1, mayGrow: true, withoutIdeas });
+  const search = viewSearchFor({ protocol, f: 1, without }, { seed: 1, mayGrow: true, withoutIdeas });
   let found: Finding | null = null;
   while (found === null && search.views < views) found = search.next();
   return { found, search };

@@ -2,7 +2,7 @@ import type { TraceEvent } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { Random } from "@bft/lies";
-import { type Finding, ViewSearch } from "@bft/search";
+import { type Finding, viewSearchFor } from "@bft/search";
 import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../test/support/project.js";
@@ -30,7 +30,7 @@ async function shipped(name: string): Promise<string> {
 }
 
 function searched(protocol: string, views: number, options = {}, without?: readonly string[]) {
-  const search = new ViewSearch({ protocol, f: 1, ...(without && { without }) }, { seed: 1, ...options });
+  const search = viewSearchFor({ protocol, f: 1, ...(without && { without }) }, { seed: 1, ...options });
   let found: Finding | null = null;
   while (found === null && search.views < views) found = search.next();
   return { found, search };

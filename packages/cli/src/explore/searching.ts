@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import { distinct, objectOf, sum, truthy } from "@bft/core";
-import { type Found, type Harmful, HarmSearch, type ProgramSurvey, planFor, type SearchOptions, type Survey } from "@bft/search";
+import { truthy } from "@bft/core";
+import { type Found, type Harmful, HarmSearch, merged, planFor, type SearchOptions, type Survey } from "@bft/search";
 import { keptTranscript, writeTranscript } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
 import { unusedIn } from "../command-line/custom-code.js";
@@ -64,7 +64,7 @@ export async function searchProtocol(order: SearchOrder): Promise<SearchResult> 
   const search = explaining("the search", () => new HarmSearch(pins, options, elapsedMs));
   const portfolio = search.first;
   const helpers = startHelpers(hasHelp ? jobs - 1 : 0, { texts, options: { ...faults, seed, bound: null } });
-  const survey = () => merged([portfolio.survey, ...helpers.surveys]);
+  const survey = () => merged([portfolio.survey, ...truthy(helpers.surveys)]);
   const lead = () => search.lead ?? helpers.lead();
   let found: Harmful | null = null;
   try {
@@ -125,41 +125,6 @@ function startHelpers(count: number, { texts, options }: HelperOrder) {
       return found;
     },
     close: () => Promise.all(workers.map((worker) => worker.terminate())),
-  };
-}
-
-/** Only the first survey has a complete search. */
-function merged(all: readonly (Survey | undefined)[]): Survey {
-  const surveys = all.filter((survey) => survey !== undefined);
-  const first = surveys[0] as Survey;
-  const byView = surveys.flatMap(({ viewByView }) => viewByView ?? []);
-  const viewByView = first.viewByView && {
-    ...first.viewByView,
-    views: sum(byView, ({ views }) => views),
-    deepest: Math.max(...byView.map(({ deepest }) => deepest)),
-    unconfirmed: sum(byView, ({ unconfirmed }) => unconfirmed),
-  };
-  const total = (count: "randomRuns" | "randomPlans" | "crashRuns") => sum(surveys, (survey) => survey[count]);
-  const used = distinct(surveys.flatMap((survey) => survey.used));
-  const programs = surveys.flatMap(({ program }) => program ?? []);
-  return {
-    ...first,
-    ...(first.program && { program: mergedPrograms(programs) }),
-    viewByView,
-    randomRuns: total("randomRuns"),
-    randomPlans: total("randomPlans"),
-    crashRuns: total("crashRuns"),
-    used,
-  };
-}
-
-function mergedPrograms(all: readonly ProgramSurvey[]): ProgramSurvey {
-  const names = distinct(all.flatMap(({ lies }) => Object.keys(lies)));
-  return {
-    runs: sum(all, ({ runs }) => runs),
-    heights: sum(all, ({ heights }) => heights),
-    lies: objectOf(names, (name) => sum(all, ({ lies }) => lies[name] ?? 0)),
-    different: all.find(({ different }) => different !== null)?.different ?? null,
   };
 }
 

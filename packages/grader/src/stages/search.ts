@@ -1,6 +1,6 @@
 import { getOrCreate } from "@bft/core";
 import { harmOf } from "@bft/observe";
-import { type ProgramOptions, ProgramSearch } from "@bft/search";
+import { type ProgramOptions, programSearchFor } from "@bft/search";
 import { judge, type Plan, type ProgramProtocol, worldOf } from "@bft/sim/program";
 
 /** What the search may do in a stage: only what the course has taught by then. */
@@ -27,13 +27,13 @@ export function searchedPlan(protocol: ProgramProtocol, freedoms: Freedoms, seed
 function search(protocol: ProgramProtocol, { runs, f = 1, ...freedoms }: Freedoms, seed: number): Plan | null {
   // The other worlds check the inner rules. Here, only harm counts.
   const without = ["too-early", "equivocation"];
-  const adversary = new ProgramSearch(protocol, { without, f }, { lockstep: 1, ...freedoms, seed, needsReliableLinks: true });
-  while (adversary.runs < runs) {
+  const adversary = programSearchFor(protocol, { without, f }, { lockstep: 1, ...freedoms, seed, needsReliableLinks: true });
+  while (adversary.target.runs < runs) {
     const found = adversary.next();
     if (found === null || harmOf(found.violation.checker) === null) continue;
     // Whether a program reaches a limit of time or memory can depend on the computer.
     if (!found.violation.isAtLimit) return found.plan;
   }
-  const last = adversary.latestPlan;
+  const last = adversary.target.latestPlan;
   return last !== null && judge(protocol, last, {}).failure === null ? last : null;
 }

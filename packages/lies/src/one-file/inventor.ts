@@ -11,6 +11,8 @@ export interface Stock {
   batchBesides(truth: unknown): unknown;
   /** Digests that the liar can name although no message has them. */
   readonly digests?: readonly string[];
+  /** If true, a number or digest can come from any field of its type, and not only from one of the same name. */
+  readonly mixesFields?: boolean;
   /** Changes whenever `heardOf` does. Without it, the messages are searched again for each value. */
   revision?(): number;
 }
@@ -78,10 +80,7 @@ export class Inventor {
     return this.#random.pick([least, known ?? least, Math.max(least, near - 1), Math.min(near + 1, INTEGER_MAX), INTEGER_MAX]);
   }
 
-  /**
-   * The values of this type in the messages that the liar has heard. Numbers and digests must be from a field of this
-   * name.
-   */
+  /** The values of this type in the messages that the liar has heard. */
   #seen(wanted: FieldType & { readonly name: string }, field: string): readonly unknown[] {
     const revision = this.#stock.revision?.();
     if (revision === undefined) return this.#search(wanted, field);
@@ -96,7 +95,7 @@ export class Inventor {
       if (type.is === "list" && Array.isArray(value)) for (const item of value) search(type.of, name, item);
       if (type.is === "record" && isObject(value)) for (const [part, of] of type.fields) search(of, part, value[part]);
       const isSameType = type.is === wanted.is && "name" in type && type.name === wanted.name;
-      if (isSameType && (type.is !== "simple" || name === field)) found.push(value);
+      if (isSameType && (type.is !== "simple" || name === field || this.#stock.mixesFields)) found.push(value);
     };
     for (const [kind, type] of this.#table) for (const said of this.#stock.heardOf(kind)) search(type, "", said);
     return found;

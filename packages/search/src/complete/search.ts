@@ -3,42 +3,13 @@ import { claimOf } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Action, type Pins, type Plan, simulate } from "@bft/sim";
 import { extend, planFor, withScript } from "../driver/plan.js";
+import { NO_PROGRESS, type Progress } from "../driver/survey.js";
 import { proofsIn, withProofs } from "../replicas/contents.js";
 import { arrivalOf, begun, type Cause, RESTART, signedBy } from "../replicas/processes.js";
 import { type Graph, graphOf, holds, type StateClass } from "./graph.js";
 import type { Message } from "./messages.js";
 import { type Bound, type Replicas, replicasOf, type State, type Step } from "./replicas.js";
 import { findSteps } from "./steps.js";
-
-/** The search starts again for each number of views, and so do the counts of states. */
-export interface Progress {
-  /** Everything within this many views has been tried. */
-  views: number;
-  replicaStates: number;
-  liars: readonly (readonly number[])[];
-  states: number;
-  /** The states in which a correct replica has executed a batch. */
-  decided: number;
-  depth: number;
-  /** Runs that looked wrong, but that the ordinary simulator could not repeat. */
-  unconfirmed: number;
-  /** States in which nothing is executed, and no correct replica can do anything more without the help of a liar. */
-  deadEnds: number;
-  /** From how many dead ends, and from how many other states, the simulator has continued to check liveness. */
-  continued: Readonly<{ deadEnds: number; others: number }>;
-}
-
-export const NO_PROGRESS: Readonly<Progress> = {
-  views: 0,
-  replicaStates: 0,
-  liars: [],
-  states: 0,
-  decided: 0,
-  depth: 0,
-  unconfirmed: 0,
-  deadEnds: 0,
-  continued: { deadEnds: 0, others: 0 },
-};
 
 /**
  * One state of the cluster: the disks of the correct replicas, and one bit in `said` for each message that they have

@@ -1,6 +1,6 @@
-import { sum } from "@bft/core";
+import { invariant, sum } from "@bft/core";
 import type { Random } from "@bft/lies";
-import type { Tuning } from "./tuning.js";
+import type { Tuning } from "../tuning/table.js";
 
 /** The same for similar snapshots. */
 type Cell = number | string;
@@ -53,6 +53,7 @@ export class Archive<T> {
 
   /** Returns whether the cell is new. */
   add(item: T, { depth, cell, name, weight }: Score): boolean {
+    invariant(weight > 0 && Number.isFinite(weight) && depth >= 0, "each state in the archive can be picked");
     const group = this.#groups.get(name) ?? this.#newGroup(name, weight);
     const known = group.cells.get(cell);
     const { replace, bucketMax } = this.#tuning;

@@ -13,7 +13,9 @@ export const FREEDOMS = {
   "uneven-stakes": "uneven stakes",
   "postponed-timers": "liars that keep restarting timers",
   "hurried-views": "liars that end views early",
+  "reused-values": "lies made of earlier certificates and values",
   restarts: "restarts",
+  "restarts-after-promises": "restarts just after a vote or a timeout",
   "crashes-within-steps": "crashes between two writes",
   "power-failures": "power failures",
   "lost-disks": "lost disks",
@@ -25,6 +27,18 @@ export const FREEDOMS = {
 
 /** The name of one of the `FREEDOMS`. */
 export type Freedom = keyof typeof FREEDOMS;
+
+/** What a search does about each freedom. `never` is the reason why it can't draw one. */
+export type Freedoms = Readonly<Record<Freedom, "drawn" | { readonly never: string }>>;
+
+/** The reason of all targets for what needs many requests. */
+export const ONLY_IN_WHOLE_RUNS = { never: "its runs have a few requests of correct clients, and no operator" };
+
+/** The reason of the targets that run only the rules of a protocol. */
+export const NO_DISKS = { never: "it runs the rules without the runtime, which keeps the disk and the checkpoints" };
+
+/** The reason of the targets that repeat a run to get to a state. */
+export const NO_COPIES = { never: "such lies are found by trying them on a copy of a replica, and it can't copy one" };
 
 /** @param executed the highest sequence number that the run has reached */
 export function freedomsIn(plan: Plan, executed: number): readonly Freedom[] {

@@ -1,4 +1,8 @@
-import type { Idea } from "./ideas.js";
+import { mostFaulty } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import type { Pins } from "@bft/sim";
+import type { Idea } from "../tuning/ideas.js";
+import { planFor } from "./plan.js";
 
 /** What all searches that sample are told. */
 export interface SampleOptions {
@@ -11,4 +15,26 @@ export interface SampleOptions {
   readonly mayGrow?: boolean | undefined;
   /** For measurements. */
   readonly withoutIdeas?: readonly Idea[] | undefined;
+}
+
+/** The faults that the user's options allow in the smallest cluster. */
+export interface Allowed {
+  readonly liars: number;
+  /** The most correct replicas that stop for good or lose their disks, as far as f leaves room for them. */
+  readonly crashes: number;
+  readonly mayGrow: boolean;
+  /** With more than f liars, no protocol promises progress. */
+  readonly checksLiveness: boolean;
+}
+
+/** @throws RangeError if the options are invalid */
+export function allowedBy(pins: Pins, options: SampleOptions): Allowed {
+  const plan = planFor(pins, []);
+  const faults = mostFaulty(plan);
+  const {
+    liars = protocolNamed(plan.protocol).toleratesLies ? faults : 0,
+    crashes = Number.POSITIVE_INFINITY,
+    mayGrow = false,
+  } = options;
+  return { liars, crashes, mayGrow, checksLiveness: liars <= faults && pins.without?.includes("liveness") !== true };
 }

@@ -16,11 +16,13 @@ import {
   simulate,
   type UntimedAction,
 } from "@bft/sim";
+import type { Search } from "../driver/contract.js";
 import type { Finding } from "../driver/finding.js";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
-import { tuningWithout } from "../driver/ideas.js";
 import type { SampleOptions } from "../driver/options.js";
-import type { Tuning } from "../driver/tuning.js";
+import type { Survey } from "../driver/survey.js";
+import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
+import type { Tuning } from "../tuning/table.js";
 
 /** After these events, a disk is between two states, or a client relies on what might not be on it yet. */
 const MOMENTS: readonly TraceEvent["kind"][] = [
@@ -42,12 +44,12 @@ const ALL_RECORDS = 1_000;
  * Crashes at chosen moments. It watches a short run without crashes, and then repeats that run many times, each with a
  * crash just after one of its events. Then the clients read. Crashes at random times rarely hit such a moment.
  */
-export class CrashPoints {
+export class CrashPoints implements Search {
   runs = 0;
   readonly used = new Set<Freedom>();
   readonly #pins: Pins;
   readonly #random: Random;
-  readonly #tuning: Tuning["crashPoints"];
+  readonly #swarm: Swarm;
   /** A user's protocol has no rules for new members, or for a replica that has lost its votes. */
   readonly #hasOperator: boolean;
   readonly #losesFiles: boolean;
@@ -57,9 +59,13 @@ export class CrashPoints {
   constructor(pins: Pins, { seed, crashes, withoutIdeas }: SampleOptions) {
     this.#pins = pins;
     this.#random = new Random(seed, "crash points");
-    this.#tuning = tuningWithout(withoutIdeas).crashPoints;
+    this.#swarm = new Swarm(seed, withoutIdeas);
     this.#hasOperator = !isOfUser(pins.protocol ?? DEFAULT_PROTOCOL) && pins.stakes === undefined;
     this.#losesFiles = this.#hasOperator && crashes !== 0;
+  }
+
+  get counts(): Partial<Survey> {
+    return { crashRuns: this.runs, used: [...this.used] };
   }
 
   next(): Finding | null {
@@ -71,6 +77,10 @@ export class CrashPoints {
     this.runs += 1;
     for (const freedom of freedomsIn(plan, stats.executed)) this.used.add(freedom);
     return violation && { plan, violation, cycle: null };
+  }
+
+  get #tuning(): Tuning["crashPoints"] {
+    return this.#swarm.tuningOf(this.runs % SWARM_SIZE).crashPoints;
   }
 
   #withoutCrashes(): Plan {

@@ -1,9 +1,11 @@
 import { Random } from "@bft/lies";
 import { drawPlan, type Pins, type Plan, Steering, simulate } from "@bft/sim";
+import type { Search } from "../driver/contract.js";
 import type { Finding } from "../driver/finding.js";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
-import { tuningWithout } from "../driver/ideas.js";
 import type { SampleOptions } from "../driver/options.js";
+import type { Survey } from "../driver/survey.js";
+import { TUNING } from "../tuning/table.js";
 
 /** Lower seeds lack some features, such as changes of the members (random-plans/options.ts). */
 const FIRST_SEED = 201;
@@ -11,24 +13,26 @@ const FIRST_SEED = 201;
 const PLANS_PER_SEED = 1_000;
 
 /** The runs of `bft sim run`: many requests, lying clients, and all of a protocol's behaviours. */
-export class RandomPlans {
+export class RandomPlans implements Search {
   runs = 0;
   readonly used = new Set<Freedom>();
   readonly #pins: Pins;
   readonly #hasStops: boolean;
-  readonly #smallShare: number;
   readonly #steering: Steering;
   #seed: number;
 
-  constructor(pins: Pins, { seed, liars, crashes, mayGrow, withoutIdeas }: SampleOptions) {
+  constructor(pins: Pins, { seed, liars, crashes, mayGrow }: SampleOptions) {
     const { f: _, ...anySize } = pins;
     const lies = liars === undefined ? {} : { liars, ...(liars === 0 && { "lying-clients": 0 }) };
     const disks = crashes === 0 ? { wipes: 0, mishaps: 0, trials: 0 } : {};
     this.#pins = { ...(mayGrow === true ? anySize : pins), ...lies, ...disks };
     this.#hasStops = crashes !== 0;
-    this.#smallShare = tuningWithout(withoutIdeas).portfolio.smallPlan;
     this.#seed = FIRST_SEED + (seed - 1) * PLANS_PER_SEED;
     this.#steering = new Steering(this.#seed, true);
+  }
+
+  get counts(): Partial<Survey> {
+    return { randomPlans: this.runs, used: [...this.used] };
   }
 
   next(): Finding | null {
@@ -45,7 +49,7 @@ export class RandomPlans {
   /** Null if the protocol refuses the cluster of this seed, or if the user has excluded its faults. */
   #draw(seed: number): Plan | null {
     const like = this.#steering.choose(seed);
-    const size = new Random(seed, "size").chance(this.#smallShare) ? "small" : "full";
+    const size = new Random(seed, "size").chance(TUNING.portfolio.smallPlan) ? "small" : "full";
     try {
       const plan = drawPlan(seed, { ...this.#pins, size, ...(like !== null && { like }) });
       return this.#hasStops || !freedomsIn(plan, 0).includes("stops-for-good") ? plan : null;

@@ -2,9 +2,11 @@ import { getOrCreate, messageIdOf, mostFaulty, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { Random } from "@bft/lies";
 import { type Pins, type Plan, sampleLiars, simulate } from "@bft/sim";
+import type { Search } from "../driver/contract.js";
+import { type Finding, failing } from "../driver/finding.js";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import { planFor } from "../driver/plan.js";
-import { TUNING } from "../driver/tuning.js";
+import type { Survey } from "../driver/survey.js";
 import {
   arrivalOf,
   BACKGROUND,
@@ -17,7 +19,11 @@ import {
   type Topic,
 } from "../replicas/processes.js";
 import { MachineCluster, type MachineNode } from "../targets/machines/cluster.js";
+import { drawn } from "../tuning/rates.js";
+import { TABLE, type Tuning } from "../tuning/table.js";
 
+/** Each seed has its own numbers of random runs. */
+const RUNS_PER_SEED = 1_000_000;
 const TOPICS_PER_TURN_MAX = 4;
 
 /** A message, and the replicas that it was sent to, as bits. */
@@ -34,16 +40,12 @@ interface WalkNode {
 }
 
 /** A random run in which messages arrive in any order, late, twice or never, and timers fire at any time. */
-function walk(cluster: MachineCluster, random: Random): void {
+function walk(cluster: MachineCluster, random: Random, tuning: Tuning["walks"]): void {
   const { processes } = cluster;
   const { plan, requests } = processes;
-  const tuning = TUNING.walks;
-  const [rounds, views, misses] = [random.pick(tuning.rounds), random.pick(tuning.views), random.pick(tuning.misses)];
-  const [earlyTimeouts, restarts, cuts] = [
-    random.pick(tuning.earlyTimeouts),
-    random.pick(tuning.restarts),
-    random.pick(tuning.cuts),
-  ];
+  const { misses, earlyTimeouts } = tuning;
+  const [rounds, views] = [random.pick(tuning.rounds), random.pick(tuning.views)];
+  const [restarts, cuts] = [random.pick(tuning.restarts), random.pick(tuning.cuts)];
   const said = new Map<string, Sent>();
   /**
    * Each view has a target. If `hearsAll` is true, only the other replicas miss votes in that view.
@@ -157,34 +159,48 @@ function walk(cluster: MachineCluster, random: Random): void {
 }
 
 /** Random runs that can be much longer than those that `explore` can try completely. */
-export class Walks {
+export class Walks implements Search {
+  runs = 0;
   readonly used = new Set<Freedom>();
   readonly #pins: Pins;
   readonly #liars: number;
   readonly #plan: Plan;
+  readonly #seed: number;
   readonly #clusters = new Map<string, Processes>();
 
-  constructor(pins: Pins, liars?: number) {
+  constructor(pins: Pins, liars?: number, seed = 1) {
     const plan = planFor(pins, []);
     this.#pins = pins;
     this.#liars = liars ?? (protocolNamed(plan.protocol).toleratesLies ? mostFaulty(plan) : 0);
     this.#plan = plan;
+    this.#seed = seed;
+  }
+
+  get counts(): Partial<Survey> {
+    return { randomRuns: this.runs, used: [...this.used] };
+  }
+
+  next(): Finding | null {
+    this.runs += 1;
+    const plan = this.walk((this.#seed - 1) * RUNS_PER_SEED + this.runs);
+    return plan && failing(plan);
   }
 
   /** The same number always gives the same run. Returns the run if it breaks a rule. */
   walk(number: number): Plan | null {
     const random = new Random(number, "walk");
+    const tuning = drawn(TABLE.walks, () => random.next());
     const liars = sampleLiars(random, this.#plan, this.#liars);
     const processes = getOrCreate(this.#clusters, liars.join(), () => processesOf(planFor(this.#pins, liars)));
-    const cluster = new MachineCluster(processes, random, TUNING.walks.behaviour);
+    const cluster = new MachineCluster(processes, random, tuning.behaviour);
     try {
-      walk(cluster, random);
+      walk(cluster, random, tuning);
     } finally {
       cluster.close();
     }
     const { script, isSuspicious, executed } = cluster;
     for (const freedom of freedomsIn(script, executed)) this.used.add(freedom);
-    if (!isSuspicious && !random.chance(TUNING.walks.recovery)) return null;
+    if (!isSuspicious && !random.chance(tuning.recovery)) return null;
     return simulate(script).violation === null ? null : script;
   }
 }

@@ -1,4 +1,4 @@
-import { type Finding, ProgramSearch } from "@bft/search";
+import { type Finding, programSearchFor } from "@bft/search";
 import { storyOf } from "@bft/sim";
 import { type Program, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
@@ -46,9 +46,9 @@ function withoutLeadersVote(engine: Program): Program {
 describe("the story of an engine's fork @long", () => {
   it("doesn't blame the quorum if a proposal counts as the leader's vote", () => {
     const program = protocolOf("silent leader", () => withoutLeadersVote(new SmallTendermint("believes the valid round")));
-    const search = new ProgramSearch(program, { without: ["liveness"] }, { seed: 1 });
+    const search = programSearchFor(program, { without: ["liveness"] }, { seed: 1 });
     let found: Finding | null = null;
-    while (found === null && search.runs < 1_000) found = search.next();
+    while (found === null && search.target.runs < 1_000) found = search.next();
     const story = JSON.stringify(storyOf((found as Finding).plan));
     expect(story)
       .to.include("a proposal counts as a vote")

@@ -1,7 +1,7 @@
 import { mapFields } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { type Finding, ProgramSearch, viewSearchFor } from "@bft/search";
+import { type Finding, programSearchFor, viewSearchFor } from "@bft/search";
 import {
   drawPlan,
   keptTranscript,
@@ -113,7 +113,7 @@ describe("the replay of a kept finding @long", () => {
         return { ask: (line) => change(engine.ask(line)), end() {} };
       });
     const slower = (factor: number) => (answer: string) => answer.replace(/(?<="ms":)\d+/g, (ms) => `${Number(ms) * factor}`);
-    const transcript = kept(firstOf(new ProgramSearch(install(false), { without: ["liveness"] }, { seed: 1 })));
+    const transcript = kept(firstOf(programSearchFor(install(false), { without: ["liveness"] }, { seed: 1 })));
     install(false, (answer) => answer.replaceAll('"body":{', '"body":{"version":2,'));
     expect(outcome(transcript)).to.equal("agreement");
     install(false, slower(5));

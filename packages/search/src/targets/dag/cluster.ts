@@ -1,6 +1,7 @@
 import { type AnyBlock, range, stakeOf } from "@bft/core";
+import type { Freedom } from "../../driver/freedoms.js";
 import type { Message } from "../plain/envelopes.js";
-import { DagNode, type NodeSnapshot, newNode, restarted, type Sent } from "./node.js";
+import { DagNode, type NodeSnapshot, newNode, type Sent } from "./node.js";
 import type { DagSetting } from "./setting.js";
 
 /** An input of a correct replica. `fetched` is a liar's block that the correct replica `sender` passes on. */
@@ -29,12 +30,14 @@ export interface Snapshot {
   readonly gst: Readonly<{ at: number; round: number }> | null;
   /** The replica whose blocks were the only late ones in the last round (network.ts). */
   readonly outcast: number | null;
+  /** The latest round in which a liar has made its links acceptable with another field, or 0 (liars.ts). */
+  readonly excusedRound: number;
 }
 
 export function beginningOf(setting: DagSetting, liars: readonly number[]): Snapshot {
   const ids = range(setting.plan.replicas);
   const nodes = ids.map((id) => newNode(id, ids.length));
-  return { setting, liars, nodes, requests: ids.map(() => 0), steps: [], now: 0, gst: null, outcast: null };
+  return { setting, liars, nodes, requests: ids.map(() => 0), steps: [], now: 0, gst: null, outcast: null, excusedRound: 0 };
 }
 
 /** Carries out the adversary's moves. Blocks wait and are fetched as in core/src/runtime/one-file/links. */
@@ -47,23 +50,33 @@ export class DagCluster {
   outcast: number | null;
   /** True if the rules of a correct replica have thrown, or have made two blocks for a round. */
   isSuspicious = false;
+  excusedRound: number;
+  /** Whether the liars repeat what correct replicas say outside of blocks. */
+  liarsCopy = false;
+  /** Called after a correct replica has got a message or a timeout, with the kinds of messages that it has sent. */
+  afterStep: ((node: DagNode, isTimeout: boolean, said: readonly string[]) => void) | null = null;
+  /** The faults that have happened. */
+  readonly used = new Set<Freedom>();
+  /** The kinds of messages that were sent since the latest step was noted. */
+  #said: string[] = [];
   readonly #requests: number[];
   #earlier: Snapshot["steps"];
   #steps: Step[] = [];
 
-  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast }: Snapshot) {
+  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast, excusedRound }: Snapshot) {
     this.setting = setting;
     this.liars = liars;
     this.nodes = nodes.map((each) => new DagNode(setting, each));
     this.now = now;
     this.gst = gst;
     this.outcast = outcast;
+    this.excusedRound = excusedRound;
     this.#requests = [...requests];
     this.#earlier = steps;
   }
 
   snapshot(): Snapshot {
-    const { setting, liars, now, gst, outcast } = this;
+    const { setting, liars, now, gst, outcast, excusedRound } = this;
     this.#earlier = [...this.#earlier, this.#steps];
     this.#steps = [];
     return {
@@ -75,6 +88,7 @@ export class DagCluster {
       now,
       gst,
       outcast,
+      excusedRound,
     };
   }
 
@@ -123,13 +137,14 @@ export class DagCluster {
     // After GST, the simulator fires the timers itself.
     if (this.gst === null) this.#note({ kind: "timer", to: node.id, at: this.now, timer });
     this.#react(node, []);
+    this.afterStep?.(node, true, this.#said);
   }
 
   restart(node: DagNode): void {
-    const next = new DagNode(this.setting, restarted(node.snapshot()));
-    this.nodes[this.nodes.indexOf(node)] = next;
+    node.restart();
+    this.used.add("restarts");
     this.#note({ kind: "restart", to: node.id, at: this.now });
-    this.#react(next, []);
+    this.#react(node, []);
   }
 
   /** Delivers these messages in order, and then whatever their blocks still lack. */
@@ -146,6 +161,7 @@ export class DagCluster {
       else if (node.accepts(message, from)) {
         this.#note({ kind: "message", to: node.id, at: this.now, from, message });
         this.#react(node, [sent]);
+        this.afterStep?.(node, false, this.#said);
       }
     }
     while (this.#fetchOne(node)) {}
@@ -175,7 +191,10 @@ export class DagCluster {
     const admitted: AnyBlock[] = [];
     for (;;) {
       const next = state.waiting.find((each) => !each.block.links.some((link) => dag.lacks(link)));
-      if (next === undefined && admitted.length === 0) return true;
+      if (next === undefined && admitted.length === 0) {
+        this.afterStep?.(node, false, this.#said);
+        return true;
+      }
       state.waiting = state.waiting.filter((each) => each !== next);
       if (next === undefined) this.#react(node, admitted.splice(0));
       else if (isWelcome(next)) {
@@ -190,15 +209,23 @@ export class DagCluster {
     try {
       for (const sent of node.react(news, this.now)) {
         this.isSuspicious ||= isCorrect && sent.block !== null && node.dag.rivalsOf(sent.block).length > 1;
-        for (const other of this.nodes)
-          if (other !== node && (sent.to ?? other.id) === other.id) other.state.due = [...other.state.due, sent];
+        this.#said.push(sent.message.kind);
+        this.#send(sent, node);
+        const isCopied = this.liarsCopy && isCorrect && sent.block === null && sent.to !== node.id;
+        if (isCopied) for (const from of this.liars) this.#send({ ...sent, from }, null);
       }
     } catch {
       this.isSuspicious ||= isCorrect;
     }
   }
 
+  #send(sent: Sent, by: DagNode | null): void {
+    for (const node of this.nodes)
+      if (node !== by && (sent.to ?? node.id) === node.id) node.state.due = [...node.state.due, sent];
+  }
+
   #note(step: Step): void {
+    this.#said = [];
     if (!this.lies(step.to)) this.#steps.push(step);
   }
 }

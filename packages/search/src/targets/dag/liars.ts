@@ -1,23 +1,26 @@
 import { type AnyBlock, LINK, type Link, withoutNull } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
+import type { Tuning } from "../../tuning/table.js";
 import type { Message } from "../plain/envelopes.js";
 import type { DagCluster } from "./cluster.js";
+import { DagForger } from "./forger.js";
 import type { Obstacles } from "./network.js";
 import { DagNode } from "./node.js";
-import { ROUND_TUNING } from "./tuning.js";
 
-// A liar runs the protocol's own rules, once or as twins, and changes the links in their blocks.
+// A liar runs the protocol's own rules, once or as twins, and changes the links and other fields of their messages.
 // It knows only the table, and what `accepts` lets through.
 
-const TUNING = ROUND_TUNING.liars;
+type Rates = Tuning["dag"]["liars"];
 
 /** Call this before each round. */
 export function prepareLiars(cluster: DagCluster, { group, isolated, isOutcast }: Obstacles, strategy: Strategy): void {
+  const rates = strategy.tuning.dag.liars;
+  cluster.liarsCopy = cluster.gst === null && strategy.choice("copies").chance(rates.copies);
   for (const id of cluster.liars) {
     const [first, second] = cluster.nodes.filter((node) => node.id === id) as [DagNode, DagNode?];
     const wantsTwin =
-      group.length > 0 || (isolated.length === 0 && !isOutcast && strategy.choice(`twin of ${id}`).chance(TUNING.twin));
+      group.length > 0 || (isolated.length === 0 && !isOutcast && strategy.choice(`twin of ${id}`).chance(rates.twin));
     if (second === undefined && wantsTwin) {
       const twin = new DagNode(cluster.setting, first.snapshot());
       twin.state.requests = [];
@@ -34,28 +37,35 @@ export function prepareLiars(cluster: DagCluster, { group, isolated, isOutcast }
       const random = strategy.choice(`links of ${index}`);
       const isTempted = cluster.gst !== null || node.leaderOf(truth["round"]) === node.id;
       if (isOutcast && !isTempted) return [truth];
-      return random.chance(isTempted ? TUNING.relinksIfTempted : TUNING.relinks)
-        ? falsified(cluster, node, truth, random)
+      return random.chance(isTempted ? rates.relinksIfTempted : rates.relinks)
+        ? falsified(cluster, node, truth, random, rates)
         : [truth];
     };
   }
 }
 
 /** The liar's own rules go on with the first of these messages. */
-function falsified(cluster: DagCluster, node: DagNode, truth: Message, random: Random): readonly Message[] {
-  let lie = truth;
+function falsified(cluster: DagCluster, node: DagNode, truth: Message, random: Random, rates: Rates): readonly Message[] {
+  const forger = new DagForger(cluster, node, random);
+  const forged = random.chance(rates.forges) ? forger.changed(truth) : null;
+  let lie = forged !== null && node.accepts(forged, node.id) ? forged : truth;
   const further: Message[] = [];
   for (const [name, declared] of cluster.setting.table.get(truth.kind)?.fields ?? []) {
     const type = withoutNull(declared);
     const isAccepted = (value: unknown) => node.accepts({ ...lie, [name]: value }, node.id);
     if (truth[name] === null) continue;
-    if (type.is === "list" && type.of === LINK)
-      lie = {
-        ...lie,
-        [name]:
-          evading(cluster, node, truth[name], isAccepted) ?? relinked(node, truth["round"], truth[name], isAccepted, random),
-      };
-    if (type !== LINK || !random.chance(TUNING.oddLinks)) continue;
+    if (type.is === "list" && type.of === LINK) {
+      // Links that are refused might pass with an excuse in another field, such as an old certificate.
+      const excuse = forger.changed(lie, (_, other) => withoutNull(other).is !== "batch");
+      const passes = (links: readonly Link[]) =>
+        isAccepted(links) || (excuse !== null && node.accepts({ ...excuse, [name]: links }, node.id));
+      const links =
+        evading(cluster, node, truth[name], passes) ?? relinked(node, truth["round"], truth[name], passes, random, rates);
+      const needsExcuse = excuse !== null && !isAccepted(links);
+      if (needsExcuse) cluster.excusedRound = truth["round"];
+      lie = { ...(needsExcuse ? excuse : lie), [name]: links };
+    }
+    if (type !== LINK || !random.chance(rates.oddLinks)) continue;
     const others = knownUpTo(node, truth["round"]).filter((link) => link.id !== truth[name].id && isAccepted(link));
     if (others.length > 0) further.push({ ...lie, [name]: random.pick(others) });
   }
@@ -92,9 +102,10 @@ function relinked(
   truth: readonly Link[],
   isAccepted: (links: readonly Link[]) => boolean,
   random: Random,
+  rates: Rates,
 ): readonly Link[] {
   const { dag } = node;
-  const [isFew, isNoVote, isOdd] = [TUNING.fewLinks, TUNING.noVote, TUNING.oddLinks].map((each) => random.chance(each));
+  const [isFew, isNoVote, isOdd] = [rates.fewLinks, rates.noVote, rates.oddLinks].map((each) => random.chance(each));
   const isLeader = (link: Link) => link.round === round - 1 && node.leaderOf(link.round) === link.from;
   let links = truth;
   const attempt = (changed: readonly Link[]) => {
@@ -109,7 +120,7 @@ function relinked(
   if (isFew) for (const gone of random.sample(links, links.length)) attempt(links.filter((link) => link !== gone));
   if (!isOdd) return links;
   const known = knownUpTo(node, round);
-  const oddFor = random.pick(oddLinksOf(node, known, links, random));
+  const oddFor = random.pick(oddLinksOf(node, known, links, random, rates));
   for (const [index, link] of links.entries()) attempt(links.with(index, oddFor(link) ?? link));
   // A liar's rivals beside each other could count twice.
   for (const link of known)
@@ -124,9 +135,10 @@ function oddLinksOf(
   known: readonly Link[],
   links: readonly Link[],
   random: Random,
+  rates: Rates,
 ): readonly ((link: Link) => Link | undefined)[] {
   const repeated = random.pick(links);
-  const back = 1 + random.below(TUNING.roundsBackMax);
+  const back = 1 + random.below(rates.roundsBackMax);
   const kindOf = (link: Link) => dag.get(link)?.message.kind;
   const ofAuthor = ({ from }: Link, round: number) => known.filter((each) => each.from === from && each.round === round);
   return [

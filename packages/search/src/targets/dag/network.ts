@@ -1,11 +1,9 @@
 import { range, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
+import type { Tuning } from "../../tuning/table.js";
 import type { DagCluster } from "./cluster.js";
 import type { DagNode, Sent } from "./node.js";
-import { ROUND_TUNING } from "./tuning.js";
-
-const { network: NETWORK, liars: LIARS, outcast: OUTCAST } = ROUND_TUNING;
 
 /** How the network treats one node in one round. */
 export interface Treatment {
@@ -43,21 +41,28 @@ export interface Obstacles {
 
 export function obstaclesOf(cluster: DagCluster, strategy: Strategy): Obstacles {
   const random = strategy.choice(`outcast in ${cluster.round}`);
-  const odds = cluster.round === 0 ? OUTCAST.begins : cluster.outcast === null ? 0 : OUTCAST.goesOn;
-  return cluster.gst === null && random.chance(odds) ? outcastIn(cluster, random) : mixtureIn(cluster, strategy);
+  const tuning = strategy.tuning.dag;
+  const odds = cluster.round === 0 ? tuning.outcast.begins : cluster.outcast === null ? 0 : tuning.outcast.goesOn;
+  return cluster.gst === null && random.chance(odds) ? outcastIn(cluster, random, tuning) : mixtureIn(cluster, strategy);
 }
 
 /**
  * One replica's blocks are late for all others, all but one, or only one. That leaves leader after leader with one vote
  * more or less than a threshold, which any further disorder would spoil.
  */
-function outcastIn({ correct, loneCommitters: isolated, setting, round, outcast }: DagCluster, random: Random): Obstacles {
+function outcastIn(
+  { correct, loneCommitters: isolated, setting, round, outcast }: DagCluster,
+  random: Random,
+  tuning: Tuning["dag"],
+): Obstacles {
   const ids = range(setting.plan.replicas);
-  const leader = random.chance(OUTCAST.isLeader) ? correct[0]?.leaderOf(round) : null;
-  const victim = isolated[0] ?? leader ?? (random.chance(OUTCAST.stays) ? outcast : null) ?? random.pick(ids);
+  const leader = random.chance(tuning.outcast.isLeader) ? correct[0]?.leaderOf(round) : null;
+  const victim = isolated[0] ?? leader ?? (random.chance(tuning.outcast.stays) ? outcast : null) ?? random.pick(ids);
   const others = without(ids, victim);
   const count =
-    victim !== leader && random.chance(OUTCAST.forAll) ? others.length : random.pick([1, others.length - 1, others.length]);
+    victim !== leader && random.chance(tuning.outcast.forAll)
+      ? others.length
+      : random.pick([1, others.length - 1, others.length]);
   const deprived = isolated.length > 0 ? [] : random.sample(others, count);
   return {
     isolated,
@@ -65,7 +70,7 @@ function outcastIn({ correct, loneCommitters: isolated, setting, round, outcast 
     group: [],
     victim,
     deprived,
-    lateKind: setting.linked.at(-1) ?? null,
+    lateKind: random.chance(tuning.network.allKindsLate) ? null : (setting.linked.at(-1) ?? null),
     sleeper: null,
     isOutcast: true,
   };
@@ -73,11 +78,12 @@ function outcastIn({ correct, loneCommitters: isolated, setting, round, outcast 
 
 function mixtureIn({ correct, ahead, setting, round, gst }: DagCluster, strategy: Strategy): Obstacles {
   const ids = range(setting.plan.replicas);
+  const tuning = strategy.tuning.dag;
   const maybe = <T>(name: "loner" | "partition" | "sleeper", draw: (random: Random) => T) => {
     const random = strategy.choice(name);
-    return random.chance(NETWORK[name]) ? draw(random) : null;
+    return random.chance(tuning.network[name]) ? draw(random) : null;
   };
-  const isolated = strategy.choice("isolation").chance(NETWORK.isolation) ? ahead : [];
+  const isolated = strategy.choice("isolation").chance(tuning.network.isolation) ? ahead : [];
   // These obstacles aim at a fork. After GST, they would end before they have any effect.
   const isTimely = gst !== null;
   const loner = isolated.length > 0 || isTimely ? null : maybe("loner", (random) => random.pick(correct).id);
@@ -89,9 +95,9 @@ function mixtureIn({ correct, ahead, setting, round, gst }: DagCluster, strategy
     isolated,
     loner,
     group: group.map(({ id }) => id),
-    victim: (delay.chance(NETWORK.leaderIsLate) ? correct[0]?.leaderOf(round) : null) ?? delay.pick(ids),
+    victim: (delay.chance(tuning.network.leaderIsLate) ? correct[0]?.leaderOf(round) : null) ?? delay.pick(ids),
     deprived: delay.sample(ids, delay.below(ids.length + 1)),
-    lateKind: strategy.choice("late kinds").chance(NETWORK.allKindsLate) ? null : (setting.linked.at(-1) ?? null),
+    lateKind: strategy.choice("late kinds").chance(tuning.network.allKindsLate) ? null : (setting.linked.at(-1) ?? null),
     sleeper: isEnough || group.length > 0 ? null : maybe("sleeper", (random) => random.pick(correct).id),
     isOutcast: false,
   };
@@ -112,10 +118,11 @@ function treatmentOf(
 ): Treatment {
   const { isolated, loner, group, victim, deprived, lateKind, sleeper, isOutcast } = obstacles;
   const { id, replicas } = node;
+  const tuning = strategy.tuning.dag;
   const random = strategy.choice(`network of ${id}`);
   const order = random.sample(range(replicas), replicas);
   const lies = liars.includes(id);
-  const isLatestFirst = random.chance(NETWORK.latestFirst) && node.state.round < round && !isOutcast;
+  const isLatestFirst = random.chance(tuning.network.latestFirst) && node.state.round < round && !isOutcast;
   // In a partition, each side has one twin.
   const isInGroup = lies ? nodes.indexOf(node) >= replicas : group.includes(id);
   const strangers = order.filter((other) => !liars.includes(other) && group.includes(other) !== isInGroup);
@@ -125,8 +132,8 @@ function treatmentOf(
       ? []
       : [...delayed, ...isolated, ...(loner === null ? [] : [loner])];
   const areLiarsNeeded = isOutcast || isLatestFirst || sleeper !== null || loner !== null || isolated.length + group.length > 0;
-  const muted = liars.filter(() => random.chance(LIARS.mute) && !areLiarsNeeded);
-  const hidesOld = random.chance(LIARS.hidesOldBlocks);
+  const muted = liars.filter(() => random.chance(tuning.liars.mute) && !areLiarsNeeded);
+  const hidesOld = random.chance(tuning.liars.hidesOldBlocks);
   // Of a liar's two blocks, the first to arrive counts.
   const prefersTwin = group.length > 0 ? isInGroup : random.pick([true, false]);
   // Most blocks link to the leader's. If that comes last, they all become complete together.
@@ -135,7 +142,7 @@ function treatmentOf(
   return {
     node,
     late,
-    stopsListening: random.chance(NETWORK.stopsListening) && !lies && id !== loner && !isOutcast,
+    stopsListening: random.chance(tuning.network.stopsListening) && !lies && id !== loner && !isOutcast,
     isAtOnce: lies || isLatestFirst,
     holds({ from, block, message }) {
       if (late.includes(from) && ((lateKind ?? message.kind) === message.kind || isolated.includes(from))) return true;

@@ -54,16 +54,11 @@ export type NodeSnapshot = Readonly<{ id: number; state: Readonly<State>; dag: D
 
 /** What a restart loses. */
 const VOLATILE = { heard: [], timers: [], requests: [], waiting: [] };
-const UNSIGNED = { payload: new Uint8Array(), signature: new Uint8Array() };
+export const UNSIGNED = { payload: new Uint8Array(), signature: new Uint8Array() };
 
 export function newNode(id: number, replicas: number): NodeSnapshot {
   const state = { ...VOLATILE, memory: [], told: [], executed: [], skipped: 0, round: 0, due: [] };
   return { id, state, dag: new Dag(replicas, ({ commands }) => commands.length > 0) };
-}
-
-export function restarted({ id, state, dag }: NodeSnapshot): NodeSnapshot {
-  const heard = state.told.filter(({ to, block }) => block === null && (to ?? id) === id);
-  return { id, state: { ...state, ...VOLATILE, heard }, dag };
 }
 
 /**
@@ -109,6 +104,19 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
 
   snapshot(): NodeSnapshot {
     return { id: this.id, state: { ...this.state }, dag: this.dag.copy() };
+  }
+
+  /** Keeps only what is on the disk. The others resend their latest messages. */
+  restart(): void {
+    const { id, state } = this;
+    const own = state.told.filter(({ to, block }) => block === null && (to ?? id) === id);
+    const resent = new Map(
+      state.heard.filter(({ from }) => from !== id).map((sent) => [`${sent.from} ${sent.message.kind}`, sent]),
+    );
+    Object.assign(state, VOLATILE, { heard: own, due: [...state.due, ...resent.values()] });
+    this.timers.running.clear();
+    this.#memory.length = 0;
+    this.startRules(this.#setting.module, this as unknown as Replica);
   }
 
   accepts(message: Message, from: number): boolean {

@@ -1,11 +1,12 @@
+import { Restarts } from "../../driver/restarts.js";
 import type { Strategy } from "../../driver/strategy.js";
+import { TUNING } from "../../tuning/table.js";
 import type { DagCluster } from "./cluster.js";
 import { prepareLiars } from "./liars.js";
 import { obstaclesOf, type Treatment, treatmentsOf } from "./network.js";
 import type { DagNode, Sent } from "./node.js";
-import { ROUND_TUNING } from "./tuning.js";
 
-const { network: NETWORK, timely: TIMELY } = ROUND_TUNING;
+const TIMELY = TUNING.dag.timely;
 /** Ends a round whose messages or timers keep causing further ones. */
 const PASSES_MAX = 200;
 
@@ -33,9 +34,11 @@ export class Round {
     prepareLiars(cluster, obstacles, this.#strategy);
     if (!isTimely) this.#restartAndRequest();
     const treatments = treatmentsOf(cluster, obstacles, this.#strategy);
+    if (!isTimely) this.#armRestarts(treatments);
     const forAll = (move: (each: Treatment) => boolean) => treatments.filter(move, this).length > 0;
     for (let pass = 0; pass < PASSES_MAX; pass++)
       if (!(forAll(this.#deliver) || forAll(this.#hurry) || this.#relent(treatments))) break;
+    cluster.afterStep = null;
     if (isTimely) this.#deliverOwed(({ at }) => at + TIMELY.overdueMs <= cluster.now);
     for (let pass = 0; pass < PASSES_MAX && cluster.round === this.#round; pass++)
       if (!(this.#deliverOwed(() => true) || this.#awaitTimer())) break;
@@ -44,10 +47,26 @@ export class Round {
 
   #restartAndRequest(): void {
     const cluster = this.#cluster;
+    const { restarts, dag } = this.#strategy.tuning;
     const random = this.#strategy.choice("restart");
-    if (random.chance(NETWORK.restart)) cluster.restart(random.pick(cluster.correct));
+    if (random.chance(restarts.between)) cluster.restart(random.pick(cluster.correct));
     const requests = this.#strategy.choice("requests");
-    for (const node of cluster.nodes) if (requests.chance(NETWORK.request) || cluster.round === 0) cluster.request(node);
+    for (const node of cluster.nodes) if (requests.chance(dag.network.request) || cluster.round === 0) cluster.request(node);
+  }
+
+  #armRestarts(treatments: readonly Treatment[]): void {
+    const cluster = this.#cluster;
+    const restarts = new Restarts(
+      this.#strategy,
+      cluster.correct.map(({ id }) => id),
+    );
+    cluster.afterStep = (node, isTimeout, said) => {
+      if (!restarts.isDue(node.id, isTimeout, said)) return;
+      if (said.length > 0) cluster.used.add("restarts-after-promises");
+      cluster.restart(node);
+      if (restarts.tempts) treatments.find((each) => each.node === node)?.late.splice(0);
+    };
+    for (const each of treatments) if (restarts.awaitsTimeout(each.node.id)) this.#hurry(each);
   }
 
   #hasMovedOn({ state }: DagNode): boolean {

@@ -83,13 +83,13 @@ function withSteps(plan: Plan, { setting, liars, steps, now }: Snapshot): Plan {
 
 /** Also signs the votes in the message's certificates. A liar has only those that were sent to it. */
 function signedAs(setting: DagSetting, from: number, message: Message): Signed {
-  const withSignatures = (value: unknown, field: string): unknown => {
-    if (Array.isArray(value)) return value.map((item) => withSignatures(item, field));
+  const withSignatures = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(withSignatures);
     if (!(value instanceof Certified))
       return isObject(value) && !(value instanceof Batch) ? mapFields(value, withSignatures) : value;
     const votes = value.votes.map((vote) => ({ ...signedAs(setting, vote.from, vote.message), ...vote }));
-    return new Certified(field, [], value, votes);
+    return new Certified(Certified.packed(value).name, [], value, votes);
   };
-  const own = pack(withSignatures(message, "") as Message, 0, null);
+  const own = pack(withSignatures(message) as Message, 0, null);
   return signedBy(from, { kind: own.kind, message: own, payload: setting.protocol.codec.encode(own), attachment: null });
 }

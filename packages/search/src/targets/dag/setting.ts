@@ -1,13 +1,14 @@
 import { type AnyBlock, blockOf, getOrCreate, linkedKindsOf, mostFaulty, range, type Signed } from "@bft/core";
 import { type Batch, claimOf, makeBatch } from "@bft/core/pbft";
 import { ask, at, type Pins, type Plan, unevenStakes } from "@bft/sim";
+import type { Allowed } from "../../driver/options.js";
 import { begun, processesOf } from "../../replicas/processes.js";
+import { TUNING, type Tuning } from "../../tuning/table.js";
 import type { Message } from "../plain/envelopes.js";
 import { Setting } from "../plain/setting.js";
-import { ROUND_TUNING } from "./tuning.js";
 
 /** Enough for two twins in each round. */
-const REQUESTS = 2 * ROUND_TUNING.tries.roundsMax + 4;
+const REQUESTS = 2 * TUNING.dag.tries.roundsMax + 4;
 
 /** A request of the client that belongs to a replica, and the batch with only that request. */
 export type Work = Readonly<{ signed: Signed; batch: Batch }>;
@@ -48,17 +49,15 @@ export class DagSetting extends Setting {
 }
 
 /** A cluster that the search tries. */
-export type Variant = Readonly<{ setting: DagSetting; liars: number; share: number }>;
+export type DagVariant = Readonly<{ setting: DagSetting; liars: number; share: number }>;
 
 /** @throws RangeError if the protocol does not work with these options */
-export function variantsOf(pins: Pins, wanted: number | undefined, mayGrow: boolean): readonly Variant[] {
+export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed, shares: Tuning["dag"]["variants"]): readonly DagVariant[] {
   const usual = new DagSetting(pins);
   const { replicas, faults, stakes } = usual.plan;
   const { toleratesLies, acceptsStakes } = usual.protocol;
-  const shares = ROUND_TUNING.variants;
   const mostIn = ({ plan }: DagSetting) => (toleratesLies ? mostFaulty(plan) : 0);
-  const liars = wanted ?? mostIn(usual);
-  const variants: Variant[] = [{ setting: usual, liars, share: shares.smallest }];
+  const variants: DagVariant[] = [{ setting: usual, liars, share: shares.smallest }];
   if (liars > 0) variants.push({ setting: usual, liars: 0, share: shares.withoutLiars });
   if (stakes !== undefined || pins.replicas !== undefined) return variants;
 

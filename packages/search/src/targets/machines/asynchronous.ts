@@ -1,9 +1,9 @@
 import { getOrCreate, type Signed, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import { kindOf } from "@bft/sim";
+import { Barrier } from "../../driver/barrier.js";
 import { LinkFaults } from "../../driver/link-faults.js";
 import type { Strategy } from "../../driver/strategy.js";
-import { Barrier } from "../../replicas/barrier.js";
 import { arrivalOf, type Cause, firingOf } from "../../replicas/processes.js";
 import type { MachineCluster, MachineNode } from "./cluster.js";
 import { Crashes } from "./crashes.js";
@@ -74,7 +74,7 @@ export class AsynchronousMachineView {
     this.#links = new LinkFaults(strategy, ids, strategy.choice("fault rate").pick(tuning.faultRates));
     this.#liars = new MachineLiars(cluster, strategy, forger);
     this.#crashes = new Crashes(cluster, strategy, present);
-    const hasFirst = strategy.choice("first receiver").chance(tuning.firstReceiver);
+    const hasFirst = strategy.choice("first receiver").chance(strategy.tuning.network.firstReceiver);
     this.#firstReceiver = present.find(({ id }) => hasFirst && id === this.#links.target);
     this.#endsWithDecision = strategy.choice("end").chance(tuning.endsWithDecision);
     this.#retransmits = strategy.choice("retransmission").chance(tuning.retransmission);
@@ -191,7 +191,7 @@ export class AsynchronousMachineView {
     if (node.twin !== null) return;
     if (effects.some(({ kind }) => kind === "persist")) this.#writes -= 1;
     if (this.#endsWithDecision && effects.some(({ kind }) => kind === "executed")) this.#writes = 0;
-    this.#crashes.afterStep(node, effects);
+    if (this.#crashes.afterStep(node, cause, effects)) this.#queue.unshift(...this.#run.lost.filter(({ to }) => to === node));
   }
 
   #post(signed: Signed, by: MachineNode, receiver: number): void {
@@ -237,7 +237,8 @@ export class AsynchronousMachineView {
 }
 
 function presentIn({ correct, processes: { quorum, plan } }: MachineCluster, strategy: Strategy): readonly MachineNode[] {
-  const { allPresent, isolateAhead } = strategy.tuning.machines;
+  const { allPresent } = strategy.tuning.machines;
+  const { isolateAhead } = strategy.tuning.network;
   const random = strategy.choice("cuts");
   const size = random.chance(allPresent) ? correct.length : Math.max(1, quorum - plan.liars.length);
   const executed = correct.map(({ machine }) => machine?.inspect().lastExecuted ?? 0);

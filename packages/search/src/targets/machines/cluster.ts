@@ -12,6 +12,7 @@ import {
   type UntimedAction,
   World,
 } from "@bft/sim";
+import type { Freedom } from "../../driver/freedoms.js";
 import { actionsOfCause, STEP_MS } from "../../driver/plan.js";
 import { type Cause, type Live, noteTimers, type Processes, run, START } from "../../replicas/processes.js";
 
@@ -35,6 +36,8 @@ export type OnSent = (signed: Signed, by: MachineNode, receiver: number) => void
  * with its disks and checkers, and all that they get is written down as a script. The twins run beside it.
  */
 export class MachineCluster {
+  /** The faults that have happened, as far as the script does not show them. */
+  readonly used = new Set<Freedom>();
   readonly processes: Processes;
   readonly correct: readonly MachineNode[];
   readonly twins: readonly MachineNode[];

@@ -1,7 +1,9 @@
 import type { Effect } from "@bft/core";
 import type { Random } from "@bft/lies";
-import { kill, MOMENTS, powerCut, restart, type UntimedAction } from "@bft/sim";
+import { kill, kindOf, MOMENTS, powerCut, restart, type UntimedAction } from "@bft/sim";
+import { Restarts } from "../../driver/restarts.js";
 import type { Strategy } from "../../driver/strategy.js";
+import type { Cause } from "../../replicas/processes.js";
 import type { MachineCluster, MachineNode } from "./cluster.js";
 
 /** The effects after which a replica has the most to lose. */
@@ -19,12 +21,17 @@ export class Crashes {
   readonly #strategy: Strategy;
   readonly #present: readonly MachineNode[];
   readonly #random: Random;
+  readonly #restarts: Restarts;
   #point: CrashPoint | null = null;
 
   constructor(cluster: MachineCluster, strategy: Strategy, present: readonly MachineNode[]) {
     this.#cluster = cluster;
     this.#strategy = strategy;
     this.#present = present;
+    this.#restarts = new Restarts(
+      strategy,
+      present.map(({ id }) => id),
+    );
     this.#random = strategy.choice("kinds of crashes");
   }
 
@@ -33,8 +40,7 @@ export class Crashes {
     const { restart: rate, restartEach } = this.#strategy.tuning.machines;
     const random = this.#strategy.choice("restarts");
     if (!random.chance(rate)) return;
-    const each = random.pick(restartEach);
-    for (const node of this.#cluster.correct) if (random.chance(each)) this.#cluster.carryOut(this.#crashOf(node, 0));
+    for (const node of this.#cluster.correct) if (random.chance(restartEach)) this.#cluster.carryOut(this.#crashOf(node, 0));
     this.#restartAll();
   }
 
@@ -49,10 +55,10 @@ export class Crashes {
 
   /** Sometimes arranges a crash in this view: after a step, between two effects, or between two changes to a disk. */
   arm(): void {
-    const { crash, crashAll, crashPoints, crashAfter, tornRecords } = this.#strategy.tuning.machines;
+    const { crash, crashPoints, crashAfter, tornRecords } = this.#strategy.tuning.machines;
     const random = this.#strategy.choice("crash");
     if (!random.chance(crash)) return;
-    const victims = random.chance(crashAll) ? this.#present : [random.pick(this.#present)];
+    const victims = random.chance(this.#strategy.tuning.restarts.all) ? this.#present : [random.pick(this.#present)];
     const where = random.pick(crashPoints);
     if (where === "step") {
       const moment = random.pick(VULNERABLE);
@@ -67,15 +73,22 @@ export class Crashes {
     }
   }
 
-  /** Call this after each input of a correct replica. */
-  afterStep(node: MachineNode, effects: readonly Effect[]): void {
+  /** Call this after each input of a correct replica. Returns whether it should now get its lost messages. */
+  afterStep(node: MachineNode, cause: Cause, effects: readonly Effect[]): boolean {
     const point = this.#point;
     const skipped = point?.skipped.get(node) ?? -1;
     if (point !== null && skipped >= 0 && effects.some(({ kind }) => kind === point.moment)) {
       point.skipped.set(node, skipped - 1);
       if (skipped === 0) this.#cluster.carryOut(this.#crashOf(node, 0));
     }
+    const said = effects.flatMap((effect) =>
+      effect.kind === "send" || effect.kind === "broadcast" ? kindOf(effect.signed) : [],
+    );
+    const isDue = this.#cluster.isUp(node) && this.#restarts.isDue(node.id, cause.kind === "timer-fired", said);
+    if (isDue) this.#cluster.carryOut(this.#crashOf(node, 0));
+    if (isDue && said.length > 0) this.#cluster.used.add("restarts-after-promises");
     this.#restartAll();
+    return isDue && this.#restarts.tempts;
   }
 
   #crashOf({ id }: MachineNode, effects: number): UntimedAction {

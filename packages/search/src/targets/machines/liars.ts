@@ -20,9 +20,9 @@ export class MachineLiars {
 
   /** @param forger null if the protocol has no certificates that the search knows */
   constructor(cluster: MachineCluster, strategy: Strategy, forger: PbftForger | null) {
-    const { oneTwin, copies, forgeryRates } = strategy.tuning.machines;
+    const { copies, forgeryRates } = strategy.tuning.machines;
     const random = strategy.choice("liars");
-    const forAll = random.chance(oneTwin) ? random.pick(["first", "second"] as const) : null;
+    const forAll = random.chance(strategy.tuning.liars.oneTwin) ? random.pick(["first", "second"] as const) : null;
     this.#cluster = cluster;
     this.#strategy = strategy;
     this.#forger = forger;
@@ -46,6 +46,7 @@ export class MachineLiars {
     const forger = this.#forger;
     const place = forger?.placeOf(truth) ?? null;
     if (forger === null || place === null || !this.#deceivedAbout(truth.kind).includes(receiver)) return truth;
+    this.#cluster.used.add("reused-values");
     const forge = () => forger.instead(truth, this.#strategy.choice(`forged ${truth.kind}`));
     return getOrCreate(this.#forgeries, place, forge) ?? truth;
   }

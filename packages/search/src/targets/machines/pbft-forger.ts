@@ -14,8 +14,8 @@ import {
 } from "@bft/core/pbft";
 import type { Random } from "@bft/lies";
 import { orderFrom } from "@bft/observe";
-import type { Tuning } from "../../driver/tuning.js";
 import { arrivalOf, type Processes, run, START, signedBy } from "../../replicas/processes.js";
+import type { Tuning } from "../../tuning/table.js";
 
 type Slot = Pick<Vote, "view" | "seq" | "digest">;
 type Certificate = ViewChange["prepared"][number];
@@ -34,12 +34,14 @@ type Rule = (typeof RULES)[number];
 export class PbftForger {
   readonly #processes: Processes;
   readonly #tuning: Tuning["machines"];
+  readonly #anyValue: number;
   readonly #liars: readonly number[];
   readonly #nullDigest: Vote["digest"];
   /** What correct replicas have sent, by kind. */
   readonly #heard = new Map<string, Claimed<PbftMessage>[]>();
 
-  constructor(processes: Processes, { machines }: Tuning) {
+  constructor(processes: Processes, { machines, forgeries }: Tuning) {
+    this.#anyValue = forgeries.anyValue;
     this.#processes = processes;
     this.#tuning = machines;
     this.#liars = processes.plan.liars.map(({ replica }) => replica);
@@ -142,7 +144,9 @@ export class PbftForger {
   /** V has the liars' forged view-changes, and as few others as possible. O follows from it. */
   #newView(liar: number, { view }: NewView, random: Random): Signed | null {
     const lies = this.#liars.map((id) => claimOf(this.#viewChange(id, emptyViewChange(view), random) as Signed<ViewChange>));
-    const heard = this.#of("view-change").filter(({ message }) => message.newView === view);
+    // View-changes for an earlier view lack what has prepared since.
+    const shown = random.chance(this.#anyValue) ? (random.pick(this.#of("view-change"))?.message.newView ?? view) : view;
+    const heard = this.#of("view-change").filter(({ message }) => message.newView === shown);
     const others = [...new Map(heard.map((each) => [each.signerId, each])).values()];
     const viewChanges = [...lies, ...random.sample(others, this.#processes.quorum - lies.length)];
     if (viewChanges.length < this.#processes.quorum) return null;

@@ -2,7 +2,7 @@ import { ascending, getOrCreate, type MachineStatus, type SlotStatus, type Trace
 import { type VoteStatement, votesIn } from "@bft/observe";
 import type { Plan } from "@bft/sim";
 import type { Score } from "../../driver/archive.js";
-import type { Tuning } from "../../driver/tuning.js";
+import type { Tuning } from "../../tuning/table.js";
 
 /** What the correct replicas have voted for in a run. Their statuses show only the votes of the latest view. */
 export class VoteHistory {

@@ -1,5 +1,7 @@
 import { stakeIn, totalStake } from "@bft/core";
 import type { Random } from "@bft/lies";
+import type { Freedom } from "../../driver/freedoms.js";
+import { Restarts } from "../../driver/restarts.js";
 import type { Strategy } from "../../driver/strategy.js";
 import { Cluster, type Ending, type Snapshot, type Step } from "./cluster.js";
 import type { Envelope, Post } from "./envelopes.js";
@@ -23,6 +25,7 @@ export class AsynchronousView {
   readonly #cluster: Cluster;
   readonly #network: NetworkFaults;
   readonly #liars: Liars;
+  readonly #restarts: Restarts;
   readonly #lookahead: Lookahead | null = null;
   readonly #queue: Step[] = [];
   readonly #pending: Step[] = [];
@@ -46,10 +49,11 @@ export class AsynchronousView {
     this.#before = from.nodes.map(() => []);
     this.#after = from.nodes.map(() => []);
     this.#firings = from.nodes.map(() => 0);
-    const lateness = strategy.choice("lateness").pick(strategy.tuning.liars.lateness.asynchronous);
+    const lateness = strategy.tuning.liars.lateness.asynchronous;
     const options = { strategy, sides: this.#network.sides, lateness };
     this.#liars = new Liars(this.#cluster, options, (lie, to, timing) => this.#onLie(lie, to, timing));
     const { present } = this.#network;
+    this.#restarts = new Restarts(strategy, present);
     const canHarm = from.roles.liars.length > 0 && present.length > 0;
     if (canHarm && strategy.choice("looks ahead").chance(strategy.tuning.lookahead.rate))
       this.#lookahead = new Lookahead(this.#cluster, strategy, present);
@@ -64,7 +68,7 @@ export class AsynchronousView {
     const isFifo = random.chance(network.fifo);
     const releases = random.chance(network.release) && this.#network.withoutTimeouts.length <= 1;
     const interrupts = this.#strategy.choice("interrupt");
-    // At this event, a replica restarts, or one of its timers fires although messages are still on their way.
+    // At this event, a timer fires although messages are still on their way.
     const interrupt = interrupts.chance(timers.interrupt) ? interrupts.below(timers.interruptWithin) : -1;
     let hasSentUnasked = false;
     this.#begin();
@@ -85,6 +89,10 @@ export class AsynchronousView {
       ...this.#queue.filter((step) => step.kind === "message" && cluster.isCorrect(step.envelope.from)),
     ];
     return { next: cluster.close({ pending, view, synchrony: null }), ending: cluster.ending };
+  }
+
+  get used(): Iterable<Freedom> {
+    return this.#cluster.used;
   }
 
   get hasCollision(): boolean {
@@ -134,11 +142,38 @@ export class AsynchronousView {
     const cluster = this.#cluster;
     const { correct, liars } = cluster.roles;
     const executed = cluster.nodes[step.to]?.executed ?? 0;
-    for (const post of cluster.apply(step)) this.#post(post);
+    if (step.kind === "message" && this.#awaitsTimeout(step.to)) return void this.#after[step.to]?.push(step);
+    const posts = cluster.apply(step);
+    for (const post of posts) this.#post(post);
     const isFirst = cluster.isCorrect(step.to) && cluster.node(step.to).executed > executed && cluster.ahead.length === 1;
     if (isFirst && step.kind === "message") this.#cutAfter(step.envelope.message.kind);
     for (const input of cluster.localInputsOf(step.to, 0, this.#network.isMild ? liars : correct))
       if (!this.#queue.some(({ kind, to }) => kind === input.kind && to === input.to)) this.#queue.push(input);
+    const said = posts.map(({ envelope }) => envelope.message.kind);
+    if (cluster.ending !== null || !this.#restarts.isDue(step.to, step.kind === "timer", said)) return;
+    if (said.length > 0) cluster.used.add("restarts-after-promises");
+    this.#restart(step.to);
+  }
+
+  #awaitsTimeout(index: number): boolean {
+    if (!this.#restarts.awaitsTimeout(index)) return false;
+    const node = this.#cluster.node(index);
+    return node.view === this.#view && this.#mayFire(node);
+  }
+
+  /** The others resend what the replica has lost. Before that, it can get the messages that it had not got. */
+  #restart(to: number): void {
+    const cluster = this.#cluster;
+    const isMessage = (step: Step) => step.kind === "message" && step.to === to && step.envelope.view <= this.#view;
+    const heard = cluster.steps.filter(isMessage);
+    this.#apply({ kind: "restart", to, at: 0 });
+    if (this.#restarts.tempts) {
+      const lies = cluster.log.filter(({ author, envelope }) => !cluster.isCorrect(author) && envelope.view === this.#view);
+      for (const { envelope } of lies)
+        if (!heard.some((step) => step.kind === "message" && step.envelope === envelope)) this.#sendLie(envelope, to, "now");
+      this.#queue.push(...this.#pending.filter(isMessage));
+    }
+    this.#queue.push(...(this.#after[to] as Step[]).splice(0), ...heard);
   }
 
   #cutAfter(decisive: string): void {
@@ -212,7 +247,9 @@ export class AsynchronousView {
     const ready = this.#cluster.nodes.filter((node) => this.#mayFire(node));
     if (ready.length === 0) return false;
     const shortest = Math.min(...ready.map(({ nextTimer }) => nextTimer?.ms ?? 0));
-    const node = random.pick(random.chance(shortestFirst) ? ready.filter(({ nextTimer }) => nextTimer?.ms === shortest) : ready);
+    const victim = ready.find(({ index }) => this.#awaitsTimeout(index));
+    const node =
+      victim ?? random.pick(random.chance(shortestFirst) ? ready.filter(({ nextTimer }) => nextTimer?.ms === shortest) : ready);
     const lies = (this.#before[node.index] as Step[]).splice(0);
     for (const lie of lies) this.#apply(lie);
     if (this.#mayFire(node) && (lies.length === 0 || random.chance(despiteLie))) this.#fire(node);
@@ -229,9 +266,7 @@ export class AsynchronousView {
 
   #interrupt(random: Random): void {
     const node = random.pick(this.#cluster.nodes);
-    if (node !== null && random.chance(this.#strategy.tuning.timers.restart))
-      this.#apply({ kind: "restart", to: node.index, at: 0 });
-    else if (this.#mayFire(node)) this.#fire(node);
+    if (this.#mayFire(node)) this.#fire(node);
   }
 
   /** Delivers what has waited for a timer that doesn't run. */

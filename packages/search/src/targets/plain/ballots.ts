@@ -1,4 +1,4 @@
-import { getOrCreate, stakeIn, stakeOf, stakeOfOne } from "@bft/core";
+import { getOrCreate, stakeIn, stakeOf, stakeOfOne, isObject } from "@bft/core";
 import type { Snapshot } from "./cluster.js";
 import { type Ballot, Certificate, type Envelope, type Fields, partsIn } from "./envelopes.js";
 import type { Setting } from "./setting.js";
@@ -67,13 +67,14 @@ function newBallot(setting: Setting, envelope: Envelope): Ballot | null {
   return { key: `${phase} ${names}`, phase, kind, view, seq, batch, ancestors: ancestorsOf(setting, message), ...rule };
 }
 
-/** A block's id is a hash of its fields, one of which is the certificate of its parent. */
+/** A block names the hash of its parent, or its own id is a hash of fields that include the parent's certificate. */
 function ancestorsOf(setting: Setting, block: Fields): (string | undefined)[] {
   const { hashed, seqField, batches } = setting;
   const headers = Object.values(block).map((value) => typeof value === "string" && hashed.get(value));
   const seq = Number(block[seqField]) - 1;
-  const parent = partsIn(headers).find((part) => part instanceof Certificate && part[seqField] === seq && "digest" in part);
-  if (!(parent instanceof Certificate)) return [];
+const isParent = (part: unknown): part is Fields => isObject(part) && part[seqField] === seq && "digest" in part;
+const parent = [...partsIn(headers), ...headers].find(isParent);
+if (parent === undefined) return [];
   const ancestors = ancestorsOf(setting, parent);
   ancestors[seq - 1] = String(parent["digest"] ?? batches.at(-1)?.digest);
   return ancestors;

@@ -1,6 +1,7 @@
-import { range } from "@bft/core";
+import { distinct, range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "@bft/lies";
+import type { Freedom } from "../../driver/freedoms.js";
 import type { Strategy } from "../../driver/strategy.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";
 import { PlainNode } from "./node.js";
@@ -29,6 +30,8 @@ export interface Snapshot {
   readonly view: number;
   /** Null until the network is timely. */
   readonly synchrony: Synchrony | null;
+  /** The messages that a correct replica has sent only because it has forgotten something in a restart. */
+  readonly brokenPromises: readonly Envelope[];
 }
 
 /** The inputs of the correct replicas in one view, and the views before it. */
@@ -52,7 +55,7 @@ export type Hurry = Readonly<{ lie: Envelope; ended: number }>;
 
 export function beginningOf(roles: Roles): Snapshot {
   const nodes = new Array(roles.setting.plan.replicas + roles.liars.length).fill(INITIAL_STATE);
-  return { roles, nodes, log: [], pending: [], history: null, view: 0, synchrony: null };
+  return { roles, nodes, log: [], pending: [], history: null, view: 0, synchrony: null, brokenPromises: [] };
 }
 
 export function leaderIn({ roles, nodes }: Snapshot): number {
@@ -80,7 +83,12 @@ export class Cluster {
   /** The leader of the latest view, as far as it is known when the cluster begins. */
   readonly leader: number;
   ending: Ending | null = null;
+  /** The faults that have happened in this view. */
+  readonly used = new Set<Freedom>();
   readonly #from: Snapshot;
+  /** For each replica that has restarted in this view: the same replica, had its code kept all its variables. */
+  readonly #unforgetting = new Map<number, PlainNode>();
+  #brokenPromises: readonly Envelope[];
 
   /** @param hasTwins false if the liars say nothing of their own in this view */
   constructor(from: Snapshot, hasTwins: boolean) {
@@ -93,6 +101,7 @@ export class Cluster {
     this.log = [...from.log];
     this.leader = leaderIn(from);
     this.#from = from;
+    this.#brokenPromises = from.brokenPromises;
   }
 
   /** The node of a correct replica. */
@@ -158,7 +167,8 @@ export class Cluster {
     const executed = node.executed;
     if (isCorrect) this.steps.push(step);
     try {
-      const posts = this.#react(node, step);
+      const posts = this.#react(step.kind === "restart" ? this.#restart(node) : node, step);
+      this.#compare(step, posts);
       for (const post of posts) this.#note(post, isCorrect);
       if (node.executed > executed) this.#onExecuted(node, isCorrect);
       return posts;
@@ -166,6 +176,30 @@ export class Cluster {
       if (!isCorrect) this.nodes[step.to] = null;
       else this.ending = step.kind === "message" && !this.isCorrect(step.envelope.from) ? "undone" : "broke";
       return NONE;
+    }
+  }
+
+  #restart(node: PlainNode): PlainNode {
+    const next = node.restarted();
+    this.nodes[node.index] = next;
+    this.used.add("restarts");
+    const hasRun = this.steps.some(({ to, kind }) => to === node.index && kind !== "restart");
+    if (hasRun) this.#unforgetting.set(node.index, node);
+    return next;
+  }
+
+  /** Notes what a restarted replica says although it would not have said it with its old variables. */
+  #compare(step: Step, posts: readonly Post[]): void {
+    const other = this.#unforgetting.get(step.to);
+    if (other === undefined) return;
+    try {
+      const usual = this.#concerns(other, step) ? this.#react(other, step) : NONE;
+      const odd = posts.filter(({ envelope }) => usual.every((post) => post.envelope.content !== envelope.content));
+      if (odd.length > 0)
+        this.#brokenPromises = [...this.#brokenPromises, ...odd.map(({ envelope }) => envelope)];
+    } catch {
+      // No real replica has these variables without its messages, so the rules may fail.
+      this.#unforgetting.delete(step.to);
     }
   }
 
@@ -181,11 +215,6 @@ export class Cluster {
     switch (step.kind) {
       case "message":
         return node.react(step.envelope, step.at);
-      case "restart": {
-        const next = node.restarted();
-        this.nodes[step.to] = next;
-        return next.react(null, step.at);
-      }
       case "requests":
         return this.roles.setting.requests.flatMap(() => {
           if (node.lacksRequests) state.arrived += 1;
@@ -233,7 +262,8 @@ export class Cluster {
     const { roles, nodes, history: before } = this.#from;
     const history = { steps: this.steps, depth: (before?.depth ?? 0) + 1, before };
     const states = nodes.map((state, index) => this.nodes[index]?.snapshot() ?? state);
-    return { roles, nodes: states, log: this.log, history, pending: next.pending, view: next.view, synchrony: next.synchrony };
+    const { pending, view, synchrony } = next;
+    return { roles, nodes: states, log: this.log, history, pending, view, synchrony, brokenPromises: this.#brokenPromises };
   }
 }
 

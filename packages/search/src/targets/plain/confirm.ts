@@ -2,7 +2,7 @@ import { ascending } from "@bft/core";
 import { HEALED_WITHIN_MS, simulate } from "@bft/sim";
 import { type Finding, failing } from "../../driver/finding.js";
 import { TIMERS_MAX } from "../../driver/plan.js";
-import { TUNING } from "../../driver/tuning.js";
+import { TUNING } from "../../tuning/table.js";
 import { type Ending, type History, type Snapshot, type Step, type Synchrony, stepsOf } from "./cluster.js";
 import { textOf } from "./envelopes.js";
 import { fingerprintOf, repeats } from "./fingerprint.js";

@@ -1,10 +1,10 @@
 import { areAlike, firstWith, isObject, stakeIn, type Tally, without } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { Inventor, type Random } from "@bft/lies";
-import type { Tuning } from "../../driver/tuning.js";
+import type { Tuning } from "../../tuning/table.js";
 import { ballotOf } from "./ballots.js";
 import { type Cluster, isPublic, NOBODY } from "./cluster.js";
-import { areEqual, Certificate, type Envelope, type Fields, isPlain, type Message, textOf } from "./envelopes.js";
+import { areEqual, Certificate, type Envelope, type Fields, isPlain, type Message, partsIn, textOf } from "./envelopes.js";
 import type { Setting } from "./setting.js";
 
 /**
@@ -23,8 +23,10 @@ export class Forger {
 
   constructor(cluster: Cluster, random: Random, { forgeries }: Tuning) {
     const { setting } = cluster.roles;
+    const isFree = random.chance(forgeries.anyValue);
     const stock = {
-      heardOf: (kind: string) => this.#envelopesOf(kind, forgeries.recent).map(({ message }) => message),
+      mixesFields: isFree,
+      heardOf: (kind: string) => this.#envelopesOf(kind, isFree ? undefined : forgeries.recent).map(({ message }) => message),
       certificatesNamed: (name: string) => this.certificatesNamed(name),
       batchBesides: (truth: unknown) => random.pick(setting.batches.filter((batch) => batch !== truth)),
       digests: setting.batches.map(({ digest }) => digest),
@@ -53,7 +55,7 @@ export class Forger {
   instead(truth: Envelope): Envelope | null {
     const { replay, changeReplay } = this.#tuning;
     return this.#accepted(truth.from, truth.view, () => {
-      const model = this.#random.chance(replay) ? this.#earlier(truth.message.kind, truth.view) : truth.message;
+      const model = this.#random.chance(replay) ? this.#replayFor(truth) : truth.message;
       const lie = model !== null && (model === truth.message || this.#random.chance(changeReplay)) ? this.#changed(model) : model;
       return areEqual(lie, truth.message) ? null : lie;
     });
@@ -111,7 +113,9 @@ export class Forger {
     for (let attempt = 0; attempt < this.#tuning.attempts; attempt++) {
       const message = draw();
       const envelope = message && this.#setting.envelope(liar, message, view);
-      if (envelope !== null && this.#cluster.isAccepted(envelope)) return envelope;
+      if (envelope === null) continue;
+      this.#cluster.used.add("reused-values");
+      if (this.#cluster.isAccepted(envelope)) return envelope;
     }
     return null;
   }
@@ -122,6 +126,14 @@ export class Forger {
     if (message === undefined) return null;
     return this.#moved(this.#random.chance(this.#tuning.renumber) ? this.#renumbered(message) : message, view);
   }
+
+/** An earlier message in place of `truth`. It can take the certificates that justify this view from the truth. */
+#replayFor({ message: truth, view }: Envelope): Message | null {
+const earlier = this.#earlier(truth.kind, view);
+const justifying = Object.entries(truth).filter(([, value]) => partsIn(value).some((part) => part instanceof Certificate));
+const taken = justifying.filter(() => this.#random.pick([true, false]));
+return earlier && this.#rehashed({ ...earlier, ...Object.fromEntries(taken) });
+}
 
   /** For a kind that nobody has sent yet: the latest message that has all its fields, such as a block for its copy. */
   #borrowed(kind: string): Message | undefined {
@@ -225,13 +237,20 @@ export class Forger {
       const certificate = this.#formed(tally, alike);
       if (certificate !== null) return [certificate];
     }
-    return [...this.#known.values()].flat().flatMap(({ message }) => (message[name] instanceof Certificate ? message[name] : []));
+    const parts = [...this.#known.values()].flat().flatMap(({ message }) => partsIn(message));
+    return parts.filter((part): part is Certificate => part instanceof Certificate && Certificate.tallyOf(part) === tally);
   }
 
   #formed(tally: Tally, alike: readonly Envelope[]): Certificate | null {
     const random = this.#random;
     const { liars } = this.#cluster.roles;
-    const correct = new Map(alike.filter(({ from }) => !liars.includes(from)).map((vote) => [vote.from, vote]));
+    // A replica can have voted more than once, and the liars choose among its votes.
+    const correct = new Map(
+      random
+        .sample(alike, alike.length)
+        .filter(({ from }) => !liars.includes(from))
+        .map((vote) => [vote.from, vote]),
+    );
     const model = random.pick(alike);
     if (model === undefined || stakeIn(tally, [...correct.keys(), ...liars], Number) < tally.needed) return null;
     const lies = liars.map((liar) => this.#voteLike(tally, this.#setting.envelope(liar, model.message, model.view)));

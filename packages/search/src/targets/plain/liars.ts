@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
-import type { Source } from "../../driver/tuning.js";
+import type { Source } from "../../tuning/adversary.js";
 import { type Cluster, isPublic } from "./cluster.js";
 import { areEqual, type Envelope, type Post, votesIn } from "./envelopes.js";
 import { Forger } from "./forger.js";

@@ -1,7 +1,7 @@
 import { getOrCreate, sum } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
-import type { Tuning } from "../../driver/tuning.js";
+import type { Tuning } from "../../tuning/table.js";
 import { ballotOf, countOf } from "./ballots.js";
 import type { Cluster } from "./cluster.js";
 import { areEqual, type Ballot, type Envelope } from "./envelopes.js";

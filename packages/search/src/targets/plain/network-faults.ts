@@ -1,7 +1,7 @@
 import { getOrCreate, mostFaulty, without } from "@bft/core";
+import { Barrier } from "../../driver/barrier.js";
 import { type Delivery, LinkFaults } from "../../driver/link-faults.js";
 import type { Strategy } from "../../driver/strategy.js";
-import { Barrier } from "../../replicas/barrier.js";
 import { ballotOf } from "./ballots.js";
 import type { Cluster } from "./cluster.js";
 import { type Envelope, partsIn } from "./envelopes.js";
@@ -69,7 +69,7 @@ export class NetworkFaults {
     if (timeouts.chance(protocol.toleratesLies ? timers.onlyOne.withLiars : timers.onlyOne.withoutLiars))
       this.withoutTimeouts = timeouts.sample(correct, correct.length - 1);
     else this.withoutTimeouts = timeouts.chance(timers.allButOne) ? [this.isolated[0] ?? target] : [];
-    const restarts = cluster.roles.restarts === true || strategy.choice("restarts").chance(timers.restartAll);
+    const restarts = cluster.roles.restarts === true || strategy.choice("restarts").chance(strategy.tuning.restarts.between);
     this.restarting = restarts && !isFirstView ? correct : [];
   }
 

@@ -118,11 +118,18 @@ export class PlainNode
     }
   }
 
-  /** A new node that has only what this one has on its disk. */
+  /** A new node that has only what this one has on its disk. This one also keeps the variables of its rules. */
   restarted(): PlainNode {
     const { memory, told, executed, first } = this.snapshot();
-    const next = new PlainNode(this.#setting, this.id, this.index, { ...INITIAL_STATE, memory, told, executed, first });
-    for (const { envelope, to } of told) if (to === null || to === this.id) next.hear(envelope);
+    for (const kind in this.#heard) this.#heard[kind] = NONE;
+    Object.assign(this.state, INITIAL_STATE, { memory, told, executed, first, heard: this.#heard });
+    this.view = INITIAL_STATE.view;
+    this.leader = INITIAL_STATE.leader;
+    this.#arrivals = null;
+    this.timers.running.clear();
+    for (const { envelope, to } of told) if (to === null || to === this.id) this.hear(envelope);
+    const next = new PlainNode(this.#setting, this.id, this.index, this.state);
+    next.preferredRequest = this.preferredRequest;
     return next;
   }
 

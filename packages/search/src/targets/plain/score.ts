@@ -1,6 +1,6 @@
 import { mostFaulty } from "@bft/core";
-import type { Tuning } from "../../driver/tuning.js";
-import { batchAt, countOf } from "./ballots.js";
+import type { Tuning } from "../../tuning/table.js";
+import { batchAt, countOf, ballotOf } from "./ballots.js";
 import { leaderIn, type Snapshot } from "./cluster.js";
 import { type Ballot, Certificate, partsIn, textOf } from "./envelopes.js";
 import type { NodeState } from "./node-state.js";
@@ -9,6 +9,8 @@ import type { NodeState } from "./node-state.js";
 export interface ForkScore {
   readonly name: string;
   readonly weight: number;
+/** Whether the latest votes are against an executed batch. A fork might then need no further fault. */
+readonly isRipe: boolean;
 }
 
 /** Only the latest changes of the value count. */
@@ -42,10 +44,12 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const against = executed === undefined ? 0 : quorumsAgainst(full, decided + 1, executed);
   const undermined = Math.min(HISTORY_MAX, Math.max(against, Math.sign(undermining.length)));
   const isLiarsTurn = executed !== undefined && roles.liars.includes(leaderIn(snapshot));
+const last = full.at(-1);
+const isRipe = executed !== undefined && last !== undefined && (batchAt(last, decided + 1) ?? executed) !== executed;
   const isContested = batches.length > 1;
   if (decided !== roles.setting.decidedBefore || ahead.length > Math.max(1, mostFaulty(roles.setting.plan))) {
     const name = [Math.min(decided, 2), Math.min(ahead.length, 2), isContested, isSuspicious, undermined].join(" ");
-    return { name, weight: isSuspicious || undermined > 0 ? weights.settledButSuspicious : weights.settled };
+    return { name, isRipe, weight: isSuspicious || undermined > 0 ? weights.settledButSuspicious : weights.settled };
   }
   const history = turnsIn(next, phases).map(({ kind, batch }) => `${kind}${Math.min(batches.indexOf(batch), 2)}`);
   // In a chain, it also matters how many blocks follow, and whether some of them are rivals.
@@ -59,6 +63,8 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const doubting = others.filter((state) => batches.some((batch) => batch !== executed && remembers(state, batch))).length;
   // A batch that has too few votes can still come back in a view change.
   const hasDissent = batches.length === 1 && begun.some((ballot) => isNext(ballot) && ballot.batch !== batches[0]);
+  const latest = full.findLast((ballot) => executed === undefined || batchAt(ballot, decided + 1) === executed);
+const hasBrokenPromise = latest !== undefined && snapshot.brokenPromises.some((vote) => ballotOf(roles.setting, vote)?.key === latest.key);
   const factors = [
     isContested ? weights.contested : 1,
     !isWeak && executed === undefined ? weights.undecided : 1,
@@ -69,6 +75,7 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
     weights.undermined ** undermined,
     isLiarsTurn ? weights.liarsTurn : 1,
     isSuspicious ? weights.suspicious : 1,
+    hasBrokenPromise ? weights.brokenPromise : 1,
   ];
   const name = [
     knowing,
@@ -81,8 +88,9 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
     undermined,
     isLiarsTurn,
     isSuspicious,
+    hasBrokenPromise,
   ].join(" ");
-  return { name, weight: factors.reduce((a, b) => a * b) };
+  return { name, isRipe, weight: factors.reduce((a, b) => a * b) };
 }
 
 /** How many ballots have had enough votes for another batch at `seq`, in views after the last one for this batch. */

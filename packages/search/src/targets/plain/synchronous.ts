@@ -1,5 +1,6 @@
 import { getOrCreate, mostFaulty, range, without } from "@bft/core";
 import type { Random } from "@bft/lies";
+import type { Freedom } from "../../driver/freedoms.js";
 import { DELAY_MS_MAX } from "../../driver/plan.js";
 import type { Strategy } from "../../driver/strategy.js";
 import { Cluster, type Ending, type Snapshot, type Step, type Synchrony } from "./cluster.js";
@@ -115,6 +116,10 @@ export class SynchronousView {
       strategies: [...strategies, ...worked],
     };
     return { next: this.#cluster.close({ pending: this.#queue, view: this.#view, synchrony }), ending };
+  }
+
+  get used(): Iterable<Freedom> {
+    return this.#cluster.used;
   }
 
   #run(): SynchronousEnding {

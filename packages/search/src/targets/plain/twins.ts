@@ -1,6 +1,6 @@
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
-import type { Tuning } from "../../driver/tuning.js";
+import type { Tuning } from "../../tuning/table.js";
 import type { Cluster } from "./cluster.js";
 import type { Forger } from "./forger.js";
 import { PlainNode } from "./node.js";

@@ -1,20 +1,14 @@
 import { mostFaulty, range, without } from "@bft/core";
 import { areLiarsToTry, type Pins, unevenStakes } from "@bft/sim";
-import type { Tuning } from "../../driver/tuning.js";
+import type { Allowed } from "../../driver/options.js";
+import type { Tuning } from "../../tuning/table.js";
 import { type Roles, Setting } from "./setting.js";
 
-export type VariantName = keyof Tuning["variants"];
+type VariantName = keyof Tuning["variants"];
 
-/**
- * The clusters that the search tries, each with all choices of its liars. tuning.ts says why.
- * @param usual the smallest cluster, in which `liars` replicas lie
- */
-export function variantsOf(
-  usual: Setting,
-  pins: Pins,
-  liars: number,
-  mayGrow: boolean,
-): Map<VariantName, () => readonly Roles[]> {
+/** The clusters that the search tries, each with all choices of its liars. tuning/plain.ts says why. */
+export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Map<VariantName, readonly Roles[]> {
+  const usual = new Setting(pins);
   const { replicas, faults } = usual.plan;
   const spare = pins.replicas === undefined && pins.stakes === undefined ? [1, 2] : [];
   // With one liar fewer, a correct replica can stop for good.
@@ -22,14 +16,16 @@ export function variantsOf(
   const uneven = mayGrow && usual.protocol.acceptsStakes === true ? unevenStakes(replicas) : [];
   const rolesFor = (setting: Setting | null) => rolesWith(setting, setting === null ? 0 : mostFaulty(setting.plan));
   return new Map([
-    ["smallest", () => rolesWith(usual, liars)],
-    ["livelocks", () => (liars > 0 ? rolesWith(usual, liars) : [])],
-    ["withoutLiars", () => (liars > 0 ? rolesWith(usual, 0) : [])],
-    ["spareReplicas", () => spare.flatMap((more) => rolesWith(possible({ ...pins, replicas: replicas + more }), liars))],
-    ["pipelined", () => (usual.module.window === true ? rolesWith(possible({ ...pins, pipeline: 2 }), liars) : [])],
-    ["secondHeight", () => rolesWith(possible(pins, 1), liars)],
-    ["unevenStakes", () => uneven.flatMap((stakes) => rolesFor(possible({ ...pins, stakes })))],
-    ["twoLiars", () => counts.flatMap((count) => rolesWith(possible({ ...pins, f: faults + 1 }), count))],
+    ["smallest", rolesWith(usual, liars)],
+    ["livelocks", liars > 0 ? rolesWith(usual, liars) : []],
+    ["withoutLiars", liars > 0 ? rolesWith(usual, 0) : []],
+    ["spareReplicas", spare.flatMap((more) => rolesWith(possible({ ...pins, replicas: replicas + more }), liars))],
+    ["pipelined", usual.module.window === true ? rolesWith(possible({ ...pins, pipeline: 2 }), liars) : []],
+    ["secondHeight", rolesWith(possible(pins, 1), liars)],
+    ["unevenStakes", uneven.flatMap((stakes) => rolesFor(possible({ ...pins, stakes })))],
+    ["twoLiars", counts.flatMap((count) => rolesWith(possible({ ...pins, f: faults + 1 }), count))],
+    // What the search forgets between two views, a real replica forgets in a restart. So such runs can be repeated.
+    ["restarting", rolesWith(usual, liars).map((roles) => ({ ...roles, restarts: true }))],
   ]);
 }
 

@@ -7,7 +7,6 @@ import { REASONS, Round } from "./round.js";
 import { lineFor, type Script } from "./script.js";
 import { HOP_MS, powerOf, type Setting } from "./setting.js";
 import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
-import { PROGRAM_TUNING } from "./tuning.js";
 
 /** What the adversary needs from its run. */
 export interface Stage {
@@ -29,8 +28,6 @@ type Sent = Readonly<{ message: Message; round: Round }>;
 
 /** A message that the adversary has stopped on one link. `reason` is null while it only waits for a moment. */
 type Stopped = Sent & { readonly crossing: Crossing; reason: (typeof REASONS)[number] | null };
-
-const TUNING = PROGRAM_TUNING.moves;
 
 /**
  * Sees each message as it is sent. `Round` says which ones to stop; this class delivers them later, lies and restarts.
@@ -55,6 +52,10 @@ export class Adversary {
 
   constructor(stage: Stage) {
     this.#stage = stage;
+  }
+
+  get #tuning() {
+    return this.#stage.setting.tuning.programs.moves;
   }
 
   /** The messages that have not arrived. */
@@ -89,7 +90,7 @@ export class Adversary {
   #isUselessLie(message: Message, round: Round): boolean {
     if (!message.isLie || !this.#challenges.has(round)) return false;
     const { sight } = this.#stage;
-    const wantsOldLock = sight.rivals.length > 1 && round.happens("old lock", TUNING.oldLock);
+    const wantsOldLock = sight.rivals.length > 1 && round.happens("old lock", this.#tuning.oldLock);
     const isRival =
       message.phase === 0 && sight.rivalsDecision(message) && (!wantsOldLock || sight.rivals.includes(message.value));
     const chosen = this.#challenges.get(round) ?? (isRival ? message : null);
@@ -143,7 +144,7 @@ export class Adversary {
     this.#stage.onRound(round.name);
     this.#editMessages(round);
     const before = this.#entered.at(-2);
-    if (setting.kind === "engine" && !setting.habits.hasRoundsPerHeight && round.happens("follow", TUNING.follow))
+    if (setting.kind === "engine" && !setting.habits.hasRoundsPerHeight && round.happens("follow", this.#tuning.follow))
       this.#later(1, () => this.#deliver((each) => each.round === before && this.#keepsContest(each)));
     // The last height is settled. Whoever is still there is needed at this one.
     if (setting.habits.hasRoundsPerHeight && this.#isFirst(`height ${height}`))
@@ -167,7 +168,7 @@ export class Adversary {
   #recallVotes(proposal: Message, round: Round): void {
     const { sight, setting } = this.#stage;
     const { value } = proposal;
-    const probability = TUNING.oldVotes[sight.rivalsDecision(proposal) ? "rival" : "other"];
+    const probability = this.#tuning.oldVotes[sight.rivalsDecision(proposal) ? "rival" : "other"];
     if (value === NIL || value === UNKNOWN || !round.happens("old votes", probability)) return;
     const isOld = ({ message, round: its }: Stopped) =>
       its !== round && message.value === value && message.phase < setting.habits.phases.length - 1;
@@ -178,7 +179,7 @@ export class Adversary {
   #mixRounds({ from, type, value }: Message, round: Round): void {
     if (value === NIL || this.#stage.sight.ahead.length > 0 || !round.lockers.includes(from)) return;
     const isAlike = ({ message, crossing }: Stopped) => crossing.to === from && message.type === type && message.value === value;
-    if (round.happens(`mixed ${type}`, TUNING.mixedRounds))
+    if (round.happens(`mixed ${type}`, this.#tuning.mixedRounds))
       this.#later(1, () => this.#deliver((each) => each.round !== round && isAlike(each)));
   }
 
@@ -188,9 +189,9 @@ export class Adversary {
     if (!round.happens("late", setting.rates.late)) return;
     const late = round.choose("late messages", (random) => ({
       after: random.pick(this.#types),
-      isForAll: random.chance(TUNING.lateForAll),
-      round: random.pick([...this.#entered.slice(-TUNING.lateRounds), null]),
-      mayDecide: random.chance(TUNING.lateDecision),
+      isForAll: random.chance(this.#tuning.lateForAll),
+      round: random.pick([...this.#entered.slice(-this.#tuning.lateRounds), null]),
+      mayDecide: random.chance(this.#tuning.lateDecision),
     }));
     if (late.after !== type || !(late.isForAll || from === round.target)) return;
     const isDecisive = ({ message, reason }: Stopped) =>
@@ -213,13 +214,13 @@ export class Adversary {
     if (!setting.correct.includes(from) || !round.happens("restart", setting.rates.restarts)) return;
     const crash = round.choose("crash", (random) => ({
       after: random.pick(this.#types),
-      victims: random.pick(TUNING.victims),
-      afterMs: random.pick(TUNING.crashHops) * HOP_MS,
-      effects: random.pick(TUNING.crashEffects),
-      losesPower: setting.kind === "engine" && random.chance(TUNING.powerCut),
-      losesWords: random.chance(TUNING.lostWords),
-      isRepeated: random.chance(TUNING.repeatedCrash),
-      isTempted: random.chance(TUNING.temptation),
+      victims: random.pick(this.#tuning.victims),
+      afterMs: random.pick(this.#tuning.crashHops) * HOP_MS,
+      effects: random.pick(this.#tuning.crashEffects),
+      losesPower: setting.kind === "engine" && random.chance(this.#tuning.powerCut),
+      losesWords: random.chance(this.#tuning.lostWords),
+      isRepeated: random.chance(this.#tuning.repeatedCrash),
+      isTempted: random.chance(this.#tuning.temptation),
     }));
     if (crash.after !== type && !crash.isRepeated) return;
     const victims = { one: [round.target], lockers: this.#stage.sight.locked, all: setting.correct }[crash.victims];
@@ -229,11 +230,11 @@ export class Adversary {
       return this.#later(1, () => script.carryOut(kill(from)));
     }
     this.#later(crash.afterMs, () =>
-      script.carryOut((crash.losesPower ? powerCut : kill)(from, crash.effects, TUNING.tornRecords)),
+      script.carryOut((crash.losesPower ? powerCut : kill)(from, crash.effects, this.#tuning.tornRecords)),
     );
     const isTempting = ({ crossing, message, reason }: Stopped) =>
       crossing.to === from && reason !== "decided" && (reason !== "secret" || message.phase === 0);
-    if (crash.isTempted) this.#later(crash.afterMs + TUNING.temptationHops * HOP_MS, () => this.#deliver(isTempting));
+    if (crash.isTempted) this.#later(crash.afterMs + this.#tuning.temptationHops * HOP_MS, () => this.#deliver(isTempting));
   }
 
   /** A replica that has voted restarts, and gets the round's other proposal, with the votes for it. */
@@ -244,14 +245,14 @@ export class Adversary {
       its === round && crossing.to === from && message.phase >= 0 && (message.value !== value || value === UNKNOWN);
     const hasRival = [...this.#stopped].some((each) => isRival(each) && each.message.phase === 0);
     if (!hasRival || !this.#isFirst(`rival in ${round.name}`)) return;
-    const afterMs = round.choose("moment", (random) => random.pick(TUNING.crashHops)) * HOP_MS;
+    const afterMs = round.choose("moment", (random) => random.pick(this.#tuning.crashHops)) * HOP_MS;
     this.#later(afterMs, () => script.carryOut(kill(from)));
     this.#later(afterMs + 2 * HOP_MS, () => this.#deliver(isRival));
   }
 
   #timeOutEarly({ from, type }: Message, round: Round): void {
     const { setting, clocks } = this.#stage;
-    if (setting.kind === "engine" || from !== round.target || !round.happens("early timeout", TUNING.earlyTimeout)) return;
+    if (setting.kind === "engine" || from !== round.target || !round.happens("early timeout", this.#tuning.earlyTimeout)) return;
     if (type === round.choose("timeout", (random) => random.pick(this.#types))) this.#later(1, () => clocks.timeOut(from));
   }
 
@@ -268,8 +269,8 @@ export class Adversary {
       const round = this.#isCalm ? null : this.#roundAt(topic);
       if (!round?.happens("lie", setting.rates.lies)) return { message: EVERY_TYPE, names: [] };
       const random = round.strategy.choice("lies");
-      const message = random.chance(TUNING.lieThroughout) ? EVERY_TYPE : random.pick(this.#types);
-      const names = random.sample(setting.lies.offered, random.pick(TUNING.liesAtOnce));
+      const message = random.chance(this.#tuning.lieThroughout) ? EVERY_TYPE : random.pick(this.#types);
+      const names = random.sample(setting.lies.offered, random.pick(this.#tuning.liesAtOnce));
       for (const behaviour of names) script.note({ kind: "cue", replica, behaviour, message, height, round: number });
       return { message, names };
     });
@@ -285,7 +286,7 @@ export class Adversary {
       const phase = setting.habits.phases.indexOf(message);
       if (this.#isCalm || phase < 0 || sight.ahead.length === 0) return { message, names: [] };
       const round = this.#roundAt(topic);
-      if (phase === 0 && round.happens("challenge", TUNING.challenge)) getOrCreate(this.#challenges, round, () => null);
+      if (phase === 0 && round.happens("challenge", this.#tuning.challenge)) getOrCreate(this.#challenges, round, () => null);
       const { offered } = setting.lies;
       const names = this.#challenges.has(round) ? round.strategy.choice("lies").sample(offered, offered.length) : [];
       for (const behaviour of names) script.note({ kind: "cue", replica, behaviour, message, height, round: number });

@@ -1,12 +1,10 @@
 import { range, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import { ask, cutClient, type Ids, kill, restart } from "@bft/sim";
+import { LOCKSTEP } from "../../tuning/course.js";
 import type { Stage } from "./adversary.js";
 import { type Held, isVote, type Mail, type Sent } from "./mail.js";
 import { powerOf, replicaOf, type Setting } from "./setting.js";
-import { PROGRAM_TUNING } from "./tuning.js";
-
-const TUNING = PROGRAM_TUNING.lockstep;
 
 /** Moves of the adversary, with the milliseconds that pass between them. */
 export type Pauses<Result = void> = Generator<number, Result>;
@@ -29,7 +27,7 @@ export interface Contest {
   hasRival: boolean;
 }
 
-type Moment = (typeof TUNING.restartMoments)[number];
+type Moment = (typeof LOCKSTEP.restartMoments)[number];
 
 /** One view of a run in lockstep. Each quorum grows one by one, so a program that needs too few gets no more. */
 export class LockstepView {
@@ -67,14 +65,14 @@ export class LockstepView {
     const leads = (id: number) => replicaOf(stage.setting, id) === mail.view % plan.replicas;
     this.#leader = [...correct, ...this.#ignorant].find(leads) as number;
     this.#rival = this.#knowing.find(leads);
-    const hasBlind = this.#strays(TUNING.blind[this.#rival === undefined ? "correctLeader" : "twinLeader"]);
+    const hasBlind = this.#strays(LOCKSTEP.blind[this.#rival === undefined ? "correctLeader" : "twinLeader"]);
     const blind = hasBlind ? random.sample(without(correct, this.#leader), plan.faults) : [];
     this.#followers = without(this.#all, ...blind, ...(this.#rival === undefined ? [] : this.#knowing));
-    this.#restartAt = random.chance(rates.restarts * (this.#view < contest.decisiveView ? TUNING.earlyRestarts : 1))
-      ? random.pick(TUNING.restartMoments)
+    this.#restartAt = random.chance(rates.restarts * (this.#view < contest.decisiveView ? LOCKSTEP.earlyRestarts : 1))
+      ? random.pick(LOCKSTEP.restartMoments)
       : null;
     this.#awaitsRestart = this.#restartAt !== null;
-    this.hasLies = random.chance(rates.lies * (this.#isDecided ? 1 : TUNING.earlyLies));
+    this.hasLies = random.chance(rates.lies * (this.#isDecided ? 1 : LOCKSTEP.earlyLies));
   }
 
   get #isDecided(): boolean {
@@ -105,7 +103,7 @@ export class LockstepView {
   /** Plays until the followers have the proposals. False if the replicas don't get to this view. */
   *begin(): Pauses<boolean> {
     const mail = this.#mail;
-    const lateAt = this.#view > 0 && this.#strays(TUNING.late) ? this.#random.pick(["complained", "voted"]) : null;
+    const lateAt = this.#view > 0 && this.#strays(LOCKSTEP.late) ? this.#random.pick(["complained", "voted"]) : null;
     if (this.#view > 0) {
       if (!(yield* this.#timeOut())) return false;
       yield* this.#restart("complained");
@@ -126,7 +124,7 @@ export class LockstepView {
   *#timeOut(): Pauses<boolean> {
     const { habits, correct, plan } = this.#setting;
     const behind = (ids: Ids) => ids.filter((id) => !this.#mail.hasReachedView(id));
-    for (const attempt of range(TUNING.waitsMax)) {
+    for (const attempt of range(LOCKSTEP.waitsMax)) {
       for (const id of behind(this.#all)) this.#stage.clocks.timeOut(id);
       yield 1;
       if (this.#mail.deliver(behind(this.#all), this.#isComplaint)) yield 1;
@@ -141,9 +139,9 @@ export class LockstepView {
   #reporters(): Ids {
     const { correct, quorum } = this.#setting;
     const others = without([...correct, ...this.#ignorant], this.#leader);
-    if (this.#strays(TUNING.anyQuorum)) return this.#ranked(others);
+    if (this.#strays(LOCKSTEP.anyQuorum)) return this.#ranked(others);
     const order = this.#ranked(others, (id) => this.#lockView(id) - (correct.includes(id) ? 0 : 0.5));
-    return this.#random.chance(TUNING.shuffle)
+    return this.#random.chance(LOCKSTEP.shuffle)
       ? [...this.#ranked(order.slice(0, quorum - 1)), ...order.slice(quorum - 1)]
       : order;
   }
@@ -170,7 +168,7 @@ export class LockstepView {
   *#announce(leader: number, receivers: Ids): Pauses {
     const mail = this.#mail;
     const due = mail.waiting(receivers, ({ from, role, round }) => from === leader && role === "other" && round === this.#view);
-    if (this.#random.chance(TUNING.overtaking)) due.sort((a, b) => b.phase - a.phase);
+    if (this.#random.chance(LOCKSTEP.overtaking)) due.sort((a, b) => b.phase - a.phase);
     for (const each of due) if (!(each.isLie && this.#awaitsRestart)) mail.arrive(each);
     yield 1;
   }
@@ -192,7 +190,7 @@ export class LockstepView {
     }
     if (this.#isDecided) yield* this.#supportRivals();
     if (!this.#isDecided && this.#view >= this.#contest.decisiveView) yield* this.#decide(this.#view);
-    else if (!this.#strays(TUNING.noLock[this.#isDecided ? "afterDecision" : "before"])) {
+    else if (!this.#strays(LOCKSTEP.noLock[this.#isDecided ? "afterDecision" : "before"])) {
       const lockers = this.#candidates(this.#view, this.#height).slice(0, faults);
       // One copy must stay without a lock.
       const isFirst = this.#knowing.every((id) => this.#lockView(id) < 0);
@@ -212,7 +210,7 @@ export class LockstepView {
     const { correct, plan } = this.#setting;
     const mail = this.#mail;
     const able = correct.filter((id) => view < this.#view || this.#followers.includes(id));
-    if (this.#strays(TUNING.anyLockers)) return this.#ranked(able);
+    if (this.#strays(LOCKSTEP.anyLockers)) return this.#ranked(able);
     const value = able.map((id) => mail.voteOf(id, height, view)).find((vote) => vote !== undefined)?.value;
     const hasRival = (id: number) => Number((mail.lockOf(id, height)?.value ?? value) !== value);
     const isHeir = (id: number) => Number(id === (view + 1) % plan.replicas);
@@ -240,7 +238,7 @@ export class LockstepView {
   *#decide(view: number): Pauses {
     const mail = this.#mail;
     const decider = this.#candidates(view, this.#height)[0] as number;
-    const isSwapped = view === this.#view && (this.#rival !== undefined || this.#random.chance(TUNING.swapCopies));
+    const isSwapped = view === this.#view && (this.#rival !== undefined || this.#random.chance(LOCKSTEP.swapCopies));
     for (const height of mail.heightsIn(view)) {
       yield* this.#prepare(isSwapped ? this.#ignorant : this.#knowing, view, height);
       const order = [decider, ...without(this.#candidates(view, height), decider)];
@@ -258,7 +256,7 @@ export class LockstepView {
   *#tempt(replica: number, view: number, height: number): Pauses {
     const { sight } = this.#stage;
     const mail = this.#mail;
-    if (this.#random.chance(TUNING.help)) yield* this.#askForHelp(replica);
+    if (this.#random.chance(LOCKSTEP.help)) yield* this.#askForHelp(replica);
     mail.deliver([replica], ({ role }) => role === "commit");
     yield 1;
     const hasExecuted = sight.decisions > this.#contest.executed;
@@ -287,7 +285,7 @@ export class LockstepView {
   *#lockLaterNumbers(): Pauses {
     const { correct } = this.#setting;
     const later = this.#mail.heightsIn(this.#view).filter((height) => height > this.#height);
-    if (later.length === 0 || !this.#random.chance(TUNING.laterLocks)) return;
+    if (later.length === 0 || !this.#random.chance(LOCKSTEP.laterLocks)) return;
     const lockers = this.#ranked(correct, (id) => this.#lockView(id)).slice(0, 1 + this.#random.below(correct.length));
     yield* this.#prepare(lockers, this.#view, this.#random.pick(later));
   }
@@ -300,7 +298,7 @@ export class LockstepView {
     yield 1;
     yield* this.#announce(this.#rival ?? this.#leader, this.#rival === undefined ? this.#followers : this.#all);
     yield* this.#supportRivals();
-    if (this.#rival === undefined || !this.#random.chance(TUNING.foreignVotes)) return;
+    if (this.#rival === undefined || !this.#random.chance(LOCKSTEP.foreignVotes)) return;
     mail.deliver(blind, isVote);
     yield* this.#supportRivals();
   }
@@ -326,7 +324,7 @@ export class LockstepView {
   }
 
   *#deliverVotes(isDue: (held: Held) => boolean): Pauses {
-    for (const _ of range(TUNING.wavesMax)) {
+    for (const _ of range(LOCKSTEP.wavesMax)) {
       if (!this.#mail.deliver(this.#all, (each) => each.round === this.#view && isVote(each) && isDue(each))) return;
       yield 1;
     }
@@ -335,7 +333,7 @@ export class LockstepView {
   /** Lets the last view succeed, which shows mistakes in the execution of gaps and repeated requests. */
   *finish(): Pauses {
     const hasFalseProposals = this.hasLies && this.#rival !== undefined;
-    if (!hasFalseProposals && !this.#random.chance(TUNING.finish)) return;
+    if (!hasFalseProposals && !this.#random.chance(LOCKSTEP.finish)) return;
     yield* this.#deliverVotes(() => true);
     if (this.#restartAt !== null) yield* this.#restart(this.#restartAt);
     for (const id of without(this.#setting.correct, ...this.#followers)) yield* this.#askForHelp(id);
@@ -346,7 +344,7 @@ export class LockstepView {
     if (moment !== this.#restartAt) return;
     const { script } = this.#stage;
     const { correct } = this.#setting;
-    const victims = this.#random.chance(TUNING.restartAll) ? correct : [this.#random.pick(correct)];
+    const victims = this.#random.chance(LOCKSTEP.restartAll) ? correct : [this.#random.pick(correct)];
     for (const id of victims) script.carryOut(kill(id));
     yield 1;
     for (const id of victims) script.carryOut(restart(id));
@@ -357,7 +355,7 @@ export class LockstepView {
       script.carryOut(cutClient(client, ...without(this.#all, this.#leader)));
       script.carryOut(ask(client, `set x ${client}`));
     }
-    yield TUNING.retry.allWithinMs;
+    yield LOCKSTEP.retry.allWithinMs;
     yield* this.#announce(this.#leader, this.#followers);
   }
 }

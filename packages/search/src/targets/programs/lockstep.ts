@@ -2,13 +2,11 @@ import { getOrCreate, range } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Crossing } from "@bft/sim";
 import { SAME_VOTE, type Topic } from "@bft/sim/program";
+import { LOCKSTEP } from "../../tuning/course.js";
 import type { Opponent, Stage } from "./adversary.js";
 import { type Contest, LockstepView, type Pauses } from "./lockstep-view.js";
 import { isVote, Mail } from "./mail.js";
 import { HOP_MS } from "./setting.js";
-import { PROGRAM_TUNING } from "./tuning.js";
-
-const TUNING = PROGRAM_TUNING.lockstep;
 
 /**
  * The adversary for programs of the course, whose leaders take turns and whose timers may fire at any time.
@@ -57,19 +55,19 @@ export class Lockstep implements Opponent {
     const random = this.#random;
     const { plan } = this.#stage.setting;
     const size = plan.faults > 1 ? "large" : "small";
-    const decisiveView = this.#drawLockViews(TUNING.lockViews[size]);
+    const decisiveView = this.#drawLockViews(LOCKSTEP.lockViews[size]);
     const hasAsked = (client: number) => plan.actions.some((each) => each.kind === "submit" && each.client === client);
     const contest: Contest = {
-      place: random.pick(TUNING.place),
+      place: random.pick(LOCKSTEP.place),
       decisiveView,
-      isStrict: random.chance(TUNING.strictPerView * decisiveView),
+      isStrict: random.chance(LOCKSTEP.strictPerView * decisiveView),
       spareClients: range(plan.clients).filter((client) => !hasAsked(client)),
       decided: new Map(),
       executed: 0,
       hasRival: false,
     };
-    let challenges: number = random.pick(TUNING.challenges[size]);
-    for (const number of range(TUNING.viewsMax)) {
+    let challenges: number = random.pick(LOCKSTEP.challenges[size]);
+    for (const number of range(LOCKSTEP.viewsMax)) {
       this.#mail.view = number;
       if (contest.decided.size > 0) challenges -= 1;
       const view = new LockstepView(this.#stage, this.#mail, contest, random);
@@ -85,7 +83,7 @@ export class Lockstep implements Opponent {
   #drawLockViews(counts: readonly number[]): number {
     const { plan, rates } = this.#stage.setting;
     const fitting = counts.filter((count) => plan.twins.includes(count + Number(rates.lies > 0)));
-    return this.#random.pick(fitting.length > 0 && this.#random.chance(TUNING.liarLeads) ? fitting : counts);
+    return this.#random.pick(fitting.length > 0 && this.#random.chance(LOCKSTEP.liarLeads) ? fitting : counts);
   }
 
   cuesFor(replica: number, { type, height, round }: Topic): readonly string[] {
@@ -101,7 +99,7 @@ export class Lockstep implements Opponent {
     if (this.#view?.hasLies !== true) return [];
     const role = this.#mail.roleOf(type);
     if (isVote({ role })) return [SAME_VOTE];
-    const { proposal, complaint, other } = TUNING.spoils;
+    const { proposal, complaint, other } = LOCKSTEP.spoils;
     if (type === this.#stage.setting.habits.phases[0]) return this.#random.pick(proposal);
     return this.#random.pick<readonly string[]>(role === "complaint" ? complaint : other);
   }

@@ -1,12 +1,12 @@
-import { getOrCreate, without } from "@bft/core";
+import { getOrCreate, objectOf, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Ids } from "@bft/sim";
 import { pickWeighted } from "../../driver/archive.js";
 import { LinkFaults } from "../../driver/link-faults.js";
 import type { Strategy } from "../../driver/strategy.js";
+import { AIMS, type Aims } from "../../tuning/programs.js";
 import { HOP_MS, powerOf, replicaOf, type Setting } from "./setting.js";
 import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
-import { PROGRAM_TUNING } from "./tuning.js";
 
 /**
  * Why a message is stopped. If the cluster is stuck, it gets them in this order: what is only `spare`, what keeps a
@@ -20,7 +20,6 @@ export type Verdict = "passes" | (typeof REASONS)[number] | number;
 /** Who may see a quorum in the phase that locks, and in the one that decides. Null allows it to everybody. */
 type Witnesses = Readonly<Record<"lockers" | "deciders", Ids | null>>;
 
-const TUNING = PROGRAM_TUNING.round;
 /** Long enough for all phases of a round. */
 const MOMENT_MS = 5 * HOP_MS;
 
@@ -50,6 +49,10 @@ export class Round {
     this.#sight = sight;
     this.#noise = new LinkFaults(strategy, setting.correct, setting.rates.noise);
     this.target = this.#noise.target;
+  }
+
+  get #tuning() {
+    return this.#setting.tuning.programs.round;
   }
 
   get lockers(): Ids {
@@ -93,18 +96,18 @@ export class Round {
   /** @param hasWaited true if an earlier verdict has stopped the message */
   judge(message: Message, to: number, hasWaited: boolean): Verdict {
     const { from, type, height } = message;
-    if (this.#sight.ahead.includes(from) && !hasWaited && this.#leans("mute", TUNING.muteDecider)) return "decided";
+    if (this.#sight.ahead.includes(from) && !hasWaited && this.#leans("mute", this.#tuning.muteDecider)) return "decided";
     const verdict = this.#byRole(message, to);
     if (typeof verdict === "string" && verdict !== "passes") return verdict;
     const noise = this.#noise.deliveryOf(`${type} ${height}`, from, to);
     if (noise === "lost") return "spare";
     const isForOne = message.isLie && !this.#sight.rivalsDecision(message);
-    if (isForOne && to !== this.target && !this.happens("lie to all", TUNING.lieToAll)) return "secret";
+    if (isForOne && to !== this.target && !this.happens("lie to all", this.#tuning.lieToAll)) return "secret";
     const voice = this.#setting.correct.includes(from) || message.isLie ? "passes" : this.#byVoice(message, to);
     if (voice === "spare") return voice;
     if (hasWaited) return "passes";
-    if (to === this.target && !message.isLie && this.#leans("laggard", TUNING.laggard))
-      return this.choose("lag", (random) => random.pick(TUNING.lagTimeouts)) * this.#setting.habits.timeoutMs;
+    if (to === this.target && !message.isLie && this.#leans("laggard", this.#tuning.laggard))
+      return this.choose("lag", (random) => random.pick(this.#tuning.lagTimeouts)) * this.#setting.habits.timeoutMs;
     if (voice !== "passes") return voice;
     return noise === "delayed" ? MOMENT_MS : verdict;
   }
@@ -127,20 +130,20 @@ export class Round {
 
   #proposal(message: Message, to: number): Verdict {
     if (this.#sight.rivalsDecision(message) || this.#locksAfterNil(to, message)) return "passes";
-    if (this.#leans(`no proposal ${message.height}`, TUNING.noProposal) || this.#blind(message.value).includes(to))
+    if (this.#leans(`no proposal ${message.height}`, this.#tuning.noProposal) || this.#blind(message.value).includes(to))
       return "secret";
-    return to === this.target && this.happens("late proposal", TUNING.lateProposal) ? MOMENT_MS : "passes";
+    return to === this.target && this.happens("late proposal", this.#tuning.lateProposal) ? MOMENT_MS : "passes";
   }
 
   get #hasBlindLocker(): boolean {
-    return this.#setting.habits.votesNil && this.happens("blind locker", TUNING.blindLocker);
+    return this.#setting.habits.votesNil && this.happens("blind locker", this.#tuning.blindLocker);
   }
 
   /** True if the process has given up on the proposal, and should get it for its lock. */
   #locksAfterNil(process: number, { height }: Message): boolean {
     if (!this.#hasBlindLocker || !this.lockers.includes(process)) return false;
     const votes = this.#knownTo(process, { type: this.#setting.habits.phases[1] ?? "", height });
-    return votes.some(({ from }) => from === process) && this.happens("proposal after nil", TUNING.proposalAfterNil);
+    return votes.some(({ from }) => from === process) && this.happens("proposal after nil", this.#tuning.proposalAfterNil);
   }
 
   /** Who misses the proposal. The others must still be a quorum, without those whose locks forbid this value. */
@@ -148,7 +151,7 @@ export class Round {
     return this.choose("blind", (random) => {
       const { correct, habits, twins } = this.#setting;
       if (correct.some((id) => this.#refuses(id, value))) return [];
-      const who = this.#prefer("whom to blind", TUNING.blind[habits.votesNil ? "withNil" : "withoutNil"]);
+      const who = this.#prefer("whom to blind", this.#tuning.blind[habits.votesNil ? "withNil" : "withoutNil"]);
       const copies = this.#isLedByTwin ? [] : without(twins.flat(), ...this.#knowingCopies(value));
       if (who === "nobody") return [];
       if (this.#sight.ahead.length > 0 || (who === "copy" && copies.length > 0)) return copies;
@@ -166,7 +169,7 @@ export class Round {
     const { habits, quorum } = this.#setting;
     const { value, from } = message;
     if (value === NIL || this.#maySeeQuorum(message, to)) return "passes";
-    if (!habits.votesNil && !this.happens("near miss", TUNING.nearMiss)) return "secret";
+    if (!habits.votesNil && !this.happens("near miss", this.#tuning.nearMiss)) return "secret";
     const known = this.#knownTo(to, message);
     const voters = known.filter((each) => each.value === value).map((each) => each.from);
     const mightJoin = !known.some((each) => each.from === to);
@@ -183,10 +186,12 @@ export class Round {
 
   #drawWitnesses(value: string): Witnesses {
     const { correct, quorum } = this.#setting;
-    const aim = this.#prefer("aim", PROGRAM_TUNING.aims[this.#sight.standingOf(value)]);
+    const named = this.#setting.tuning.programs.aims[this.#sight.standingOf(value)];
+    const others = objectOf(AIMS, () => this.#tuning.otherAim) as Aims;
+    const aim = this.#prefer("aim", { ...others, ...named });
     const random = this.strategy.choice("witnesses");
     const { ahead, locked } = this.#sight;
-    const avoided = this.happens("spread", TUNING.spreadLocks) ? locked : [];
+    const avoided = this.happens("spread", this.#tuning.spreadLocks) ? locked : [];
     const isUnfit = (id: number) => this.#blind(value).includes(id) !== this.#hasBlindLocker;
     const rank = (id: number) => 2 * Number(isUnfit(id)) + Number(avoided.includes(id));
     const order = shuffled(without(correct, ...ahead), random).sort((a, b) => rank(a) - rank(b));
@@ -194,7 +199,7 @@ export class Round {
     const enough = order.filter((_, index) => powerOf(this.#setting, [...copies, ...order.slice(0, index)]) < quorum);
     // Most leaders take turns. The next one always hears itself, and must not be the one that has left.
     const heir =
-      this.#leans("heir", TUNING.spareNextLeader) && this.#leader !== null
+      this.#leans("heir", this.#tuning.spareNextLeader) && this.#leader !== null
         ? (this.#leader + 1) % this.#setting.plan.replicas
         : -1;
     const few = this.#few(without(order, heir));
@@ -205,7 +210,7 @@ export class Round {
         return { lockers: copies, deciders: [] };
       case "lone-lock":
         // A correct program can't decide with so few locks. A wrong one gets the chance.
-        return { lockers: [...few, ...(this.#leans("liar locks", TUNING.liarLocks) ? copies : [])], deciders: few };
+        return { lockers: [...few, ...(this.#leans("liar locks", this.#tuning.liarLocks) ? copies : [])], deciders: few };
       case "many-locks":
         return { lockers: [...enough, ...copies], deciders: [] };
       case "lone-decision":
@@ -225,11 +230,11 @@ export class Round {
   #complaint({ from }: Message): Verdict {
     const { correct } = this.#setting;
     const unheard = this.choose("unheard", (random) => {
-      const who = this.#sight.ahead.length > 0 ? "nobody" : this.#prefer("whom to leave out", TUNING.unheard);
+      const who = this.#sight.ahead.length > 0 ? "nobody" : this.#prefer("whom to leave out", this.#tuning.unheard);
       return this.#few({ latest: this.#sight.locked, any: shuffled(correct, random), nobody: [] }[who]);
     });
     if (unheard.includes(from)) return "spare";
-    const hops = this.happens("shuffle", TUNING.shuffle) ? this.choose(`turn of ${from}`, (random) => random.below(3)) : 0;
+    const hops = this.happens("shuffle", this.#tuning.shuffle) ? this.choose(`turn of ${from}`, (random) => random.below(3)) : 0;
     return hops === 0 ? "passes" : HOP_MS + hops;
   }
 
@@ -254,14 +259,14 @@ export class Round {
   get #speakingCopy(): number {
     return this.choose("speaker", () => {
       const [first = -1, second = -1] = this.#setting.twins[0]?.map((copy) => this.#sight.lockOf(copy)?.round) ?? [];
-      return Number(first >= second !== this.#leans("swap voices", TUNING.swapCopies));
+      return Number(first >= second !== this.#leans("swap voices", this.#tuning.swapCopies));
     });
   }
 
   /** The copies that may see quorums. They must vote for this value, and a leader's copy votes only for its own. */
   #knowingCopies(value: string): Ids {
     return this.choose("knowing copies", () => {
-      const isSpeaker = this.#isLedByTwin || this.#leans("swap copies", TUNING.swapCopies);
+      const isSpeaker = this.#isLedByTwin || this.#leans("swap copies", this.#tuning.swapCopies);
       const index = isSpeaker ? this.#speakingCopy : 1 - this.#speakingCopy;
       return this.#setting.twins.map(
         (copies) => copies[this.#refuses(copies[index] as number, value) ? 1 - index : index] as number,
@@ -273,8 +278,8 @@ export class Round {
   #byVoice(message: Message, to: number): Verdict {
     const setting = this.#setting;
     const voices = this.#isLedByTwin
-      ? this.#prefer("leader's voices", TUNING.leaderVoices)
-      : this.#prefer("voices", TUNING.voices);
+      ? this.#prefer("leader's voices", this.#tuning.leaderVoices)
+      : this.#prefer("voices", this.#tuning.voices);
     const liar = replicaOf(setting, message.from);
     const isRival = ({ from, isLie }: Message) => replicaOf(setting, from) === liar && (isLie || from !== message.from);
     if (voices !== "both" && this.#knownTo(to, message).some(isRival)) return "spare";
@@ -285,7 +290,7 @@ export class Round {
   }
 
   #sideOf(process: number): number {
-    if (!this.happens("lone side", TUNING.loneSide)) return this.choose(`side of ${process}`, (random) => random.below(2));
+    if (!this.happens("lone side", this.#tuning.loneSide)) return this.choose(`side of ${process}`, (random) => random.below(2));
     return process === this.target ? 1 - this.#speakingCopy : this.#speakingCopy;
   }
 

@@ -11,7 +11,6 @@ import { Lockstep } from "./lockstep.js";
 import { Script } from "./script.js";
 import { HOP_MS, type Setting } from "./setting.js";
 import { Sight } from "./sight.js";
-import { PROGRAM_TUNING } from "./tuning.js";
 
 /** A cluster at the beginning of a round. A deterministic program gets there again with the same strategies. */
 export interface Situation {
@@ -31,7 +30,6 @@ export interface RunOrder extends Situation {
   readonly onSituation: (situation: Situation, score: Score) => void;
 }
 
-const TUNING = PROGRAM_TUNING.runs;
 /** A cluster has recovered after so many new decisions. The first might still have had the liars' help. */
 const DECISIONS_OF_RECOVERY = 2;
 
@@ -85,6 +83,10 @@ export class Run implements Stage {
     program.journal().cuesFor = (replica, topic) => this.#adversary.cuesFor(replica, topic);
   }
 
+  get #tuning() {
+    return this.setting.tuning.programs.runs;
+  }
+
   get rounds(): number {
     return this.#adversary instanceof Lockstep ? this.#adversary.views : this.#entered.length;
   }
@@ -99,7 +101,7 @@ export class Run implements Stage {
   }
 
   get #hasTime(): boolean {
-    return this.#troubleMs < TUNING.timeoutsMax * this.setting.habits.timeoutMs;
+    return this.#troubleMs < this.#tuning.timeoutsMax * this.setting.habits.timeoutMs;
   }
 
   get #hasHealed(): boolean {
@@ -118,7 +120,7 @@ export class Run implements Stage {
 
   play(): void {
     const world = this.#world;
-    const isFlooded = () => this.inputs[this.#period] >= TUNING.inputsPerLink[this.#period] * world.replicas.length ** 2;
+    const isFlooded = () => this.inputs[this.#period] >= this.#tuning.inputsPerLink[this.#period] * world.replicas.length ** 2;
     const goesOn = () => !world.hasEnded && this.sight.decisions < this.#enoughDecisions && !isFlooded();
     try {
       this.script.begin();
@@ -150,7 +152,7 @@ export class Run implements Stage {
   }
 
   strategyFor(round: string): Strategy {
-    const strategy = this.#strategies.get(round) ?? new Strategy(this.#random);
+    const strategy = this.#strategies.get(round) ?? new Strategy(this.#random, undefined, this.setting.tuning);
     this.#strategies.set(round, strategy);
     return strategy;
   }
@@ -163,16 +165,16 @@ export class Run implements Stage {
 
   onRound(round: string): void {
     const { rounds, setting } = this;
-    const score = rounds < TUNING.rounds.max ? this.sight.score(rounds) : null;
+    const score = rounds < this.#tuning.rounds.max ? this.sight.score(rounds) : null;
     if (score !== null && rounds >= Math.max(1, this.#order.strategies.size)) {
       const strategies = new Map(this.#entered.map((name) => [name, this.strategyFor(name)]));
       this.#order.onSituation({ setting, strategies }, score);
     }
     this.#entered.push(round);
     if (this.#triesDeadlock()) return this.script.after(4 * HOP_MS, () => this.#endFaults(true));
-    const overtime = this.sight.isPromising ? TUNING.overtime[setting.kind] : 0;
+    const overtime = this.sight.isPromising ? this.#tuning.overtime[setting.kind] : 0;
     const isSettled = this.sight.decisions > setting.calmDecisions && overtime === 0;
-    const isDone = setting.kind === "course" && isSettled && this.#random.chance(TUNING.endWhenSettled);
+    const isDone = setting.kind === "course" && isSettled && this.#random.chance(this.#tuning.endWhenSettled);
     if (!isDone && this.#hasTime && rounds < this.#order.rounds + overtime) return;
     if (!this.#order.checksRecovery) return this.#world.end();
     this.script.after(this.#random.below(4 * HOP_MS), () => this.#endFaults());
@@ -182,7 +184,7 @@ export class Run implements Stage {
   #triesDeadlock(): boolean {
     const { without, strategies } = this.#order;
     if (this.setting.kind !== "engine" || without.includes("liveness") || this.rounds <= strategies.size) return false;
-    return this.sight.hasRivalLocks && this.sight.ahead.length === 0 && this.#random.chance(TUNING.deadlock);
+    return this.sight.hasRivalLocks && this.sight.ahead.length === 0 && this.#random.chance(this.#tuning.deadlock);
   }
 
   /** Lets no round last much longer than the first one. */
@@ -199,7 +201,7 @@ export class Run implements Stage {
   /** Helps the cluster whenever it is stuck. */
   #watch(adversary: Adversary): void {
     if (this.#hasHealed) return;
-    const { patience, giveUp } = PROGRAM_TUNING.moves;
+    const { patience, giveUp } = this.setting.tuning.programs.moves;
     const { now } = this.#world.scheduler;
     const restMs = () => this.#quietSince + patience * this.#longestPauseMs - now;
     if (restMs() <= 0) {
@@ -208,7 +210,7 @@ export class Run implements Stage {
         this.#order.checksRecovery &&
         this.rounds > this.#order.strategies.size &&
         this.#random.chance(giveUp[this.hasRestarted ? "afterRestart" : "otherwise"]);
-      if (givesUp || ++this.#helps > TUNING.helpsMax) return this.#endFaults();
+      if (givesUp || ++this.#helps > this.#tuning.helpsMax) return this.#endFaults();
       // An engine that waits although it has got everything is the likeliest stall.
       if (!adversary.relent()) return this.#endFaults(this.setting.kind === "engine");
     }
@@ -224,13 +226,13 @@ export class Run implements Stage {
     const { habits, plan, twins } = this.setting;
     const world = this.#world;
     const { now } = world.scheduler;
-    const isFilibuster = this.setting.isLockstep && this.#random.chance(TUNING.filibuster);
+    const isFilibuster = this.setting.isLockstep && this.#random.chance(this.#tuning.filibuster);
     if (isFilibuster) for (const copy of twins.flat()) this.script.carryOut(lie(copy, FILIBUSTER));
-    this.#adversary.end(needsReliableLinks || !this.#random.chance(TUNING.loss));
-    if (!isFilibuster && this.#random.chance(TUNING.desertion))
+    this.#adversary.end(needsReliableLinks || !this.#random.chance(this.#tuning.loss));
+    if (!isFilibuster && this.#random.chance(this.#tuning.desertion))
       for (const copy of twins.flat()) this.script.carryOut(lie(copy, "silent"));
     Object.assign(this.#heal, { at: now, withinMs: recoveryMs(habits, plan, this.#troubleMs) });
-    if (!isFilibuster && !this.#random.chance(TUNING.wholeRecovery))
+    if (!isFilibuster && !this.#random.chance(this.#tuning.wholeRecovery))
       this.#enoughDecisions = this.sight.decisions + DECISIONS_OF_RECOVERY;
     recover(world);
   }

@@ -1,10 +1,13 @@
 import { groupBy, runsOf } from "@bft/core";
 import { type Action, type Crossing, type Gated, isGated, type Scheduler, type UntimedAction, type World } from "@bft/sim";
+import type { Freedom } from "../../driver/freedoms.js";
 
 type Line = Action & Gated;
 
 /** Carries out the adversary's actions, and writes them down so that the ordinary simulator repeats the run exactly. */
 export class Script {
+  /** The faults that only the actions show. */
+  readonly used = new Set<Freedom>();
   readonly #world: World;
   readonly #actions: Action[] = [];
   /** Tasks from the time in which the replicas start, before the plan's own actions have their turns. */
@@ -30,6 +33,8 @@ export class Script {
   }
 
   carryOut(action: UntimedAction): void {
+    if (action.kind === "power-cut") this.used.add("power-failures");
+    if ("effects" in action && action.effects > 0) this.used.add("crashes-within-steps");
     this.#actions.push({ at: this.#world.scheduler.now, ...action });
     this.#world.carryOut(action);
   }

@@ -16,7 +16,8 @@ import {
 } from "@bft/sim";
 import { type Habits, ON_CUE, type ProgramProtocol, TWIN, UNFIT, worldOf } from "@bft/sim/program";
 import type { SampleOptions } from "../../driver/options.js";
-import { PROGRAM_TUNING } from "./tuning.js";
+import { LOCKSTEP } from "../../tuning/course.js";
+import type { Tuning } from "../../tuning/table.js";
 
 /** What the search for programs is told. */
 export interface ProgramOptions extends SampleOptions {
@@ -35,6 +36,7 @@ export interface ProgramOptions extends SampleOptions {
 export interface Setting {
   /** The cluster and its clients, without faults. */
   readonly plan: Plan;
+  readonly tuning: Tuning;
   readonly habits: Habits;
   /** A program of the course declares nothing. */
   readonly kind: "engine" | "course";
@@ -58,12 +60,18 @@ export const HOP_MS = 2;
 /** Some engines make a block only if a request waits. */
 const REQUESTS_PER_CLIENT = { engine: 3, course: 2 };
 
-export function drawSetting(program: ProgramProtocol, pins: Pins, options: ProgramOptions, random: Random): Setting {
-  const tuning = PROGRAM_TUNING.setting;
+export function drawSetting(
+  program: ProgramProtocol,
+  pins: Pins,
+  options: ProgramOptions,
+  random: Random,
+  numbers: Tuning,
+): Setting {
+  const tuning = numbers.programs.setting;
   const { core, declared } = program;
   const habits = program.habits();
   const kind = declared === null ? "course" : "engine";
-  const { faults, replicas, stakes, liars } = drawCluster(program, pins, options, random);
+  const { faults, replicas, stakes, liars } = drawCluster(program, pins, options, random, numbers);
   const twins = liars.map((id, index) => [id, replicas + index]);
   const lies = liesOf(program, pins);
   const focus = random.pick(tuning.focus);
@@ -77,7 +85,7 @@ export function drawSetting(program: ProgramProtocol, pins: Pins, options: Progr
   };
   const isLockstep = kind === "course" && (pins.behaviour ?? ANY) === ANY && random.chance(options.lockstep ?? tuning.lockstep);
   const audience = isLockstep
-    ? random.pick(PROGRAM_TUNING.lockstep.audiences[rates.restarts > 0 ? "withRestarts" : "otherwise"])
+    ? random.pick(LOCKSTEP.audiences[rates.restarts > 0 ? "withRestarts" : "otherwise"])
     : random.pick(tuning.clients[kind]);
   const deaf = deafToClients(audience, range(replicas + liars.length), twins, random);
   const isOnce = kind === "course" && !isLockstep && random.chance(tuning.once);
@@ -86,7 +94,7 @@ export function drawSetting(program: ProgramProtocol, pins: Pins, options: Progr
     replicas,
     twins: liars,
     liars: hasCues ? liars.map((replica) => ({ replica, behaviour: ON_CUE })) : [],
-    clients: isLockstep && rates.restarts > 0 ? PROGRAM_TUNING.lockstep.clientsMax : deaf.length,
+    clients: isLockstep && rates.restarts > 0 ? LOCKSTEP.clientsMax : deaf.length,
     happens: [
       ...at(0, options.areLiarsSilent || pins.behaviour === "silent" ? twins.flat().map((copy) => lie(copy, "silent")) : []),
       ...deaf.flatMap((processes, client) => requestsOf(client, processes, audience === "all" ? REQUESTS_PER_CLIENT[kind] : 1)),
@@ -99,12 +107,13 @@ export function drawSetting(program: ProgramProtocol, pins: Pins, options: Progr
       duplicate: Number(random.chance(tuning.duplicates)),
       ...(isOnce && { once: true }),
     },
-    ...(isLockstep && rates.restarts > 0 && { retryMs: PROGRAM_TUNING.lockstep.retry.firstMs }),
+    ...(isLockstep && rates.restarts > 0 && { retryMs: LOCKSTEP.retry.firstMs }),
     ...(declared !== null && { retryMs: 2 * habits.timeoutMs }),
   });
   const settings = { ...plan.settings, statusIntervalMs: random.pick(tuning.blockTimeouts) * habits.timeoutMs };
   return {
     plan: { ...plan, faults, settings, ...(stakes && { stakes }), ...(pins.without && { without: pins.without }) },
+    tuning: numbers,
     habits,
     kind,
     isLockstep,
@@ -118,8 +127,8 @@ export function drawSetting(program: ProgramProtocol, pins: Pins, options: Progr
   };
 }
 
-function drawCluster({ core, declared }: ProgramProtocol, pins: Pins, options: ProgramOptions, random: Random) {
-  const tuning = PROGRAM_TUNING.setting;
+function drawCluster({ core, declared }: ProgramProtocol, pins: Pins, options: ProgramOptions, random: Random, numbers: Tuning) {
+  const tuning = numbers.programs.setting;
   const isFree = options.mayGrow === true && pins.stakes === undefined;
   const f = (pins.f ?? 1) + Number(isFree && random.chance(tuning.larger));
   const replicas = pins.stakes?.length ?? pins.replicas ?? core.replicasFor(f);
@@ -149,7 +158,7 @@ function deafToClients(audience: Audience, processes: Ids, twins: readonly Ids[]
   if (audience === "all") return [0, 1].map((copy) => twins.flatMap((copies) => copies[copy] ?? []));
   if (audience === "single") return [[]];
   if (audience === "leaders") {
-    const { clients, furtherRequests } = PROGRAM_TUNING.lockstep;
+    const { clients, furtherRequests } = LOCKSTEP;
     const first = twins.find(([id]) => id === 0) ?? [0];
     const own = range(Math.min(clients, processes.length)).map((client) => processes.filter((id) => id % clients !== client));
     return [...own, ...range(random.pick(furtherRequests)).map(() => without(processes, ...first))];

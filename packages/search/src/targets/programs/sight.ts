@@ -2,8 +2,8 @@ import { distinct, getOrCreate, truthy } from "@bft/core";
 import type { Crossing, Ids, Step } from "@bft/sim";
 import { idIn, type Journal, type Topic } from "@bft/sim/program";
 import type { Score } from "../../driver/archive.js";
+import type { Tuning } from "../../tuning/table.js";
 import { powerOf, type Setting } from "./setting.js";
-import { PROGRAM_TUNING } from "./tuning.js";
 
 /** The value of a vote for nothing, and that of a message which doesn't show its value. */
 export const NIL = "nil";
@@ -149,7 +149,7 @@ export class Sight {
   }
 
   /** How a round about this value relates to the earlier ones. */
-  standingOf(value: string): keyof typeof PROGRAM_TUNING.aims {
+  standingOf(value: string): keyof Tuning["programs"]["aims"] {
     if (this.ahead.length > 0) return value === this.#decided.get(this.#contested) ? "decided" : "unknown";
     const earlier = this.rivals;
     if (earlier.length === 0) return "open";
@@ -159,7 +159,7 @@ export class Sight {
 
   /** Null if nothing is at stake. */
   score(depth: number): Score | null {
-    const { weights } = PROGRAM_TUNING;
+    const { weights } = this.#setting.tuning.programs;
     const { correct, plan, rates } = this.#setting;
     const { quorums, locks, challengers } = this.#contest;
     if (this.rivals.length === 0 && !this.#hasDoubleVote) return null;

@@ -1,11 +1,10 @@
 import type { Random } from "@bft/lies";
-import { type Entry, lessTried } from "../../driver/archive.js";
-import type { Tuning } from "../../driver/tuning.js";
-import type { Snapshot } from "./cluster.js";
+import type { Tuning } from "../tuning/table.js";
+import { type Entry, lessTried } from "./archive.js";
 
 /** Timely runs that have not decided yet, by the number of correct leaders that have failed in them. */
-export class Stalls {
-  readonly #levels: Entry<Snapshot>[][] = [];
+export class Stalls<T> {
+  readonly #levels: Entry<T>[][] = [];
   readonly #random: Random;
   readonly #tuning: Tuning;
   #burst = 0;
@@ -15,32 +14,31 @@ export class Stalls {
     this.#tuning = tuning;
   }
 
-  add(snapshot: Snapshot, cell: number): void {
+  add(item: T, depth: number, cell: number): void {
     const { bucketMax, replace } = this.#tuning.archive;
-    const depth = snapshot.synchrony?.strategies.length ?? 0;
-    if (depth >= Math.max(2, this.#levels.length)) this.#burst = this.#tuning.synchrony.burst;
+    if (depth >= Math.max(2, this.#levels.length)) this.#burst = this.#tuning.stalls.burst;
     while (this.#levels.length <= depth) this.#levels.push([]);
-    const level = this.#levels[depth] as Entry<Snapshot>[];
+    const level = this.#levels[depth] as Entry<T>[];
     const known = level.find((entry) => entry.cell === cell);
     if (known === undefined) {
       const place = level.length < bucketMax ? level.length : this.#random.below(bucketMax);
-      level[place] = { cell, item: snapshot, depth, tries: 0 };
-    } else if (this.#random.chance(replace)) known.item = snapshot;
+      level[place] = { cell, item, depth, tries: 0 };
+    } else if (this.#random.chance(replace)) known.item = item;
   }
 
   /** One of the longest runs, if they are new. */
-  promising(): Snapshot | null {
+  promising(): T | null {
     if (this.#burst === 0) return null;
     this.#burst -= 1;
-    const { burstLongest } = this.#tuning.synchrony;
-    const level = this.#levels.findLast(({ length }) => length > 0 && this.#random.chance(burstLongest));
+    const { longest } = this.#tuning.stalls;
+    const level = this.#levels.findLast(({ length }) => length > 0 && this.#random.chance(longest));
     return level === undefined ? null : lessTried(this.#random, level).item;
   }
 
   /** Prefers the longest runs. Null if a new run should begin. */
-  pick(): Snapshot | null {
+  pick(): T | null {
     const random = this.#random;
-    const { longest, newStall, triesMax } = this.#tuning.synchrony;
+    const { longest, newStall, triesMax } = this.#tuning.stalls;
     const levels = this.#levels.filter(({ length }) => length > 0);
     const hasBegun = levels.some((level) => level !== this.#levels[0]);
     const level = random.pick(random.chance(longest) ? levels.slice(-2) : levels);

@@ -1,38 +1,59 @@
-import { ascending, distinct, getOrCreate, range, without } from "@bft/core";
-import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
+import { ascending, getOrCreate, range, without } from "@bft/core";
+import { isOfUser } from "@bft/core/protocols";
 import { Random } from "@bft/lies";
 import type { Pins, Plan } from "@bft/sim";
-import { Archive, pickWeighted } from "../../driver/archive.js";
+import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
-import { type Freedom, freedomsIn } from "../../driver/freedoms.js";
-import { tuningWithout } from "../../driver/ideas.js";
-import type { SampleOptions } from "../../driver/options.js";
+import { type Freedoms, freedomsIn, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import type { Allowed } from "../../driver/options.js";
 import { DELAY_MS_MAX, planFor, TIMERS_MAX, withTimeLimit } from "../../driver/plan.js";
 import { Strategy } from "../../driver/strategy.js";
-import { FOCUSED, type Tuning } from "../../driver/tuning.js";
 import { type Processes, processesOf } from "../../replicas/processes.js";
+import { FOCUSED, FOCUSED_PARTITIONS, ONLY_PARTITIONS } from "../../tuning/styles.js";
+import type { Changes, Tuning } from "../../tuning/table.js";
 import { AsynchronousMachineView, type MachineRun } from "./asynchronous.js";
 import { MachineCluster } from "./cluster.js";
 import { PbftForger } from "./pbft-forger.js";
 import { scoreOf, VoteHistory } from "./score.js";
 import { playAfterGst } from "./synchronous.js";
 
+function freedomsOf(protocol: string): Freedoms {
+  return {
+    liars: "drawn",
+    "stops-for-good": "drawn",
+    "timely-order": "drawn",
+    "liars-together": "drawn",
+    "uneven-stakes": { never: "the protocol accepts no stakes" },
+    "postponed-timers": NO_COPIES,
+    "hurried-views": NO_COPIES,
+    "reused-values": protocol === "pbft" ? "drawn" : { never: "the protocol declares no certificates" },
+    restarts: "drawn",
+    "restarts-after-promises": "drawn",
+    "crashes-within-steps": "drawn",
+    "power-failures": "drawn",
+    "lost-disks": isOfUser(protocol) ? { never: "the protocol has no rule for a replica without its disk" } : "drawn",
+    "more-requests": "drawn",
+    checkpoints: "drawn",
+    "lying-clients": ONLY_IN_WHOLE_RUNS,
+    "new-members": ONLY_IN_WHOLE_RUNS,
+  };
+}
+
 /** Two requests of this size don't fit into one message. */
 const LARGE_BYTES = 1_000;
 /** The seed of a plan chooses when states are saved, and a few settings that repeat every 8 seeds (`settingsOf`). */
 const PLAN_SEEDS = 8;
 
-const ONLY_PARTITIONS = { faultRates: [0], lateArrival: 0, retransmission: 0, restart: 0, crash: 0 };
-
 type VariantName = keyof Tuning["machines"]["variants"];
 
-const hasOnlyPartitions = (variant: VariantName) => variant === "partitions" || variant === "larger";
+const hasOnlyPartitions = (variant: string) => variant === "partitions" || variant === "larger";
 
 /** A run from the beginning. `name` stands for its cluster, and `seed` chooses the behaviour of the twins. */
-interface Schedule {
+export interface Schedule {
   readonly name: string;
   readonly processes: Processes;
   readonly seed: number;
+  readonly tuning: Tuning;
   readonly disksToLose: number;
   readonly strategies: readonly Strategy[];
   /** If set, the run goes on after GST. */
@@ -41,121 +62,94 @@ interface Schedule {
   readonly down?: readonly number[];
 }
 
-/**
- * The search view by view for protocols that are not of one file, such as `pbft` and `raft` (../README.md).
- * The same seed always gives the same search.
- */
-export class MachineSearch {
-  /** How many views have been played, without those that were only repeated. */
-  views = 0;
-  /** The most views in one run. */
-  deepest = 0;
-  /** Runs that looked wrong, but that the ordinary simulator could not repeat. */
-  unconfirmed = 0;
-  /** The numbers of replicas that the search has tried. */
-  sizes: readonly number[];
-  readonly used = new Set<Freedom>();
+/** Plays protocols that are not of one file, such as `pbft` and `raft`, in the simulator's own world. */
+export class MachineTarget implements Target<Schedule> {
+  readonly freedoms: Freedoms;
+  readonly variants: readonly Variant<Schedule>[];
+  readonly pauseViews = 0;
   readonly #pins: Pins;
   /** The same with f one higher. Null if the user has chosen the size, or has a module that might refuse it. */
   readonly #larger: Pins | null;
-  readonly #liars: number;
-  readonly #crashes: number;
-  /** With more than f liars, no protocol promises progress. */
-  readonly #checksLiveness: boolean;
-  readonly #tuning: Tuning;
-  readonly #focused: Tuning;
-  readonly #random: Random;
+  readonly #replicas: number;
+  readonly #allowed: Allowed;
   readonly #clusters = new Map<string, Processes>();
-  readonly #archives = new Map<VariantName, Archive<Schedule>>();
 
-  constructor(pins: Pins, { seed, liars, crashes, mayGrow, withoutIdeas }: SampleOptions) {
+  constructor(pins: Pins, allowed: Allowed, { machines }: Tuning) {
     const { protocol, faults, replicas } = planFor(pins, []);
-    this.sizes = [replicas];
+    this.freedoms = freedomsOf(protocol);
     this.#pins = pins;
-    this.#larger = mayGrow === true && !isOfUser(protocol) ? { ...pins, f: faults + 1 } : null;
-    this.#liars = liars ?? (protocolNamed(protocol).toleratesLies ? faults : 0);
-    this.#crashes = crashes ?? faults;
-    this.#checksLiveness = this.#liars <= faults && pins.without?.includes("liveness") !== true;
-    this.#tuning = tuningWithout(withoutIdeas);
-    this.#focused = tuningWithout(withoutIdeas, FOCUSED);
-    this.#random = new Random(seed, "machines view by view");
+    this.#larger = allowed.mayGrow && !isOfUser(protocol) ? { ...pins, f: faults + 1 } : null;
+    this.#replicas = replicas;
+    this.#allowed = allowed;
+    const shares = { ...machines.variants };
+    if (this.#larger === null) shares.larger = 0;
+    if (allowed.liars === 0) shares.partitions *= machines.partitionsWithoutLiars;
+    this.variants = (Object.keys(shares) as VariantName[]).map((name) => ({
+      name,
+      share: () => shares[name],
+      newRun: machines.newRun,
+      // A run can't be resumed after GST. Instead, `#judge` lets some runs go on with one strategy for all views.
+      livelocks: 0,
+      begin: (random, tuning) => this.#beginning(name, random, tuning),
+    }));
   }
 
-  /** Plays a few views. Returns a finding that the ordinary simulator has confirmed, or null. */
-  next(): Finding | null {
-    const random = this.#random;
-    const { machines, tries } = this.#tuning;
-    const names = Object.keys(machines.variants) as VariantName[];
-    const variant = pickWeighted(random, names, (name) => machines.variants[name] * this.#boostOf(name)) as VariantName;
-    const archive = getOrCreate(this.#archives, variant, () => new Archive<Schedule>(random, this.#tuning));
-    const known = (random.chance(machines.newRun) ? null : archive.pick()) ?? this.#beginning(variant);
+  play(known: Schedule, attempt: Try<Schedule>): Finding | null {
+    const { random } = attempt;
+    const { machines, tries } = attempt.tuning();
     const strategies = [...known.strategies];
     const { run, history } = this.#repeated(known);
     const { cluster } = run;
     for (let count = 0; count < machines.viewsPerTry && strategies.length < tries.depthMax; count++) {
-      const strategy = new Strategy(random, undefined, this.#drawTuning(variant, known));
+      const strategy = new Strategy(random, undefined, attempt.tuning(drawStyle(attempt, known)));
       const depth = strategies.push(strategy);
       new AsynchronousMachineView(run, strategy).play();
-      this.views += 1;
-      this.deepest = Math.max(this.deepest, depth);
+      attempt.played(1, { depth, replicas: known.processes.plan.replicas });
       if (cluster.isSuspicious) break;
       const statuses = cluster.correct.flatMap(({ machine }) => machine?.inspect() ?? []);
       // Without a request that waits, no further view would begin.
       const { protocol, requests } = known.processes;
       if (protocol.toleratesLies && statuses.every(({ lastExecuted }) => lastExecuted >= requests.length)) break;
       const { cell, ...group } = scoreOf(statuses, history, machines.score);
-      archive.add({ ...known, strategies: [...strategies] }, { ...group, cell: `${known.name} ${cell}`, depth });
+      attempt.reached({ ...known, strategies: [...strategies] }, { ...group, cell: `${known.name} ${cell}`, depth });
     }
-    return this.#judge({ ...known, strategies }, run);
-  }
-
-  #boostOf(variant: VariantName): number {
-    if (variant === "larger") return Number(this.#larger !== null);
-    return variant === "partitions" && this.#liars === 0 ? this.#tuning.machines.partitionsWithoutLiars : 1;
-  }
-
-  #drawTuning(variant: VariantName, { processes }: Schedule): Tuning {
-    const isFocused = processes.protocol.toleratesLies && this.#random.chance(this.#tuning.machines.focus);
-    const tuning = isFocused ? this.#focused : this.#tuning;
-    return hasOnlyPartitions(variant) ? { ...tuning, machines: { ...tuning.machines, ...ONLY_PARTITIONS } } : tuning;
+    return this.#judge(attempt, { ...known, strategies }, run);
   }
 
   /** Unless a checker has complained already, sometimes looks whether the cluster recovers. */
-  #judge(played: Schedule, run: MachineRun): Finding | null {
-    const random = this.#random;
-    const { synchronous, recovery, longestTimerMs } = this.#tuning.machines;
+  #judge(attempt: Try<Schedule>, played: Schedule, run: MachineRun): Finding | null {
+    const { random } = attempt;
+    const { synchronous, recovery, longestTimerMs } = attempt.tuning().machines;
     const { cluster } = run;
-    const goesOn = !cluster.isSuspicious && this.#checksLiveness;
+    const goesOn = !cluster.isSuspicious && this.#allowed.checksLiveness;
     const isSimulated = goesOn && random.chance(recovery);
     const hasGst = goesOn && !isSimulated && cluster.longestMs <= longestTimerMs && random.chance(synchronous);
     const schedule = {
       ...played,
-      ...(isSimulated && { down: this.#stopping(played, run) }),
-      ...(hasGst && { afterGst: new Strategy(random, undefined, this.#tuning) }),
+      ...(isSimulated && { down: this.#stopping(attempt, played, run) }),
+      ...(hasGst && { afterGst: new Strategy(random, undefined, attempt.tuning()) }),
     };
     const { plan, isDoubtful } = finished(schedule, run);
-    for (const freedom of freedomsIn(plan, cluster.executed)) this.used.add(freedom);
-    const found = isDoubtful || isSimulated ? failing(plan) : null;
-    if (cluster.isSuspicious && found === null) this.unconfirmed += 1;
+    attempt.used([...freedomsIn(plan, cluster.executed), ...cluster.used]);
+    if (!isDoubtful && !isSimulated) return null;
+    const judge = cluster.isSuspicious ? attempt.suspect : attempt.doubt;
+    const found = judge("run", () => failing(plan));
     return found && this.#shortened(schedule, found);
   }
 
   /** Liars, replicas that have lost their disks, and those that stop are at most f together. */
-  #stopping({ processes: { plan }, disksToLose }: Schedule, run: MachineRun): readonly number[] {
+  #stopping(attempt: Try<Schedule>, { processes: { plan }, disksToLose }: Schedule, run: MachineRun): readonly number[] {
     const spare = plan.faults - plan.liars.length - (disksToLose - run.disksToLose);
-    const stops = this.#random.chance(this.#tuning.tries.stopForGood);
-    return stops ? this.#random.sample(plan.heal.core, Math.min(this.#crashes, spare)) : [];
+    const stops = attempt.random.chance(attempt.tuning().tries.stopForGood);
+    return stops ? attempt.random.sample(plan.heal.core, Math.min(this.#allowed.crashes, spare)) : [];
   }
 
-  #beginning(variant: VariantName): Schedule {
-    const random = this.#random;
-    const { largeRequests, checkpointIntervals, clients: counts, liarLeads } = this.#tuning.machines;
-    // A user's own protocol has no rule that lets a replica vote again after it has lost its disk.
-    const losesDisks = variant === "lostDisks" && !isOfUser(this.#pins.protocol ?? DEFAULT_PROTOCOL);
+  #beginning(variant: VariantName, random: Random, tuning: Tuning): Schedule {
+    const { largeRequests, checkpointIntervals, clients: counts, liarLeads } = tuning.machines;
+    const losesDisks = variant === "lostDisks" && this.freedoms["lost-disks"] === "drawn";
     const larger = variant === "larger" ? this.#larger : null;
-    const replicas = larger === null ? (this.sizes[0] as number) : planFor(larger, []).replicas;
-    const lying = this.#liars + Number(larger !== null && this.#liars > 0);
-    this.sizes = distinct([...this.sizes, replicas]);
+    const replicas = larger === null ? this.#replicas : planFor(larger, []).replicas;
+    const lying = this.#allowed.liars + Number(larger !== null && this.#allowed.liars > 0);
     const shuffled = random.sample(range(replicas), replicas);
     const seats = random.chance(liarLeads) ? [0, ...without(shuffled, 0)] : shuffled;
     const liars = ascending(seats.slice(0, variant === "lostDisks" ? 0 : lying));
@@ -173,15 +167,16 @@ export class MachineSearch {
       name,
       processes,
       seed: random.below(2 ** 32),
-      disksToLose: losesDisks ? Math.min(this.#crashes, processes.plan.faults) : 0,
+      disksToLose: losesDisks ? Math.min(this.#allowed.crashes, processes.plan.faults) : 0,
+      tuning,
       strategies: [],
     };
   }
 
-  #repeated({ processes, seed, disksToLose, strategies }: Schedule): { run: MachineRun; history: VoteHistory } {
+  #repeated({ processes, seed, tuning, disksToLose, strategies }: Schedule): { run: MachineRun; history: VoteHistory } {
     const { plan } = processes;
-    const cluster = new MachineCluster(processes, new Random(seed), this.#tuning.machines.behaviour);
-    const forger = plan.protocol === "pbft" && plan.liars.length > 0 ? new PbftForger(processes, this.#tuning) : null;
+    const cluster = new MachineCluster(processes, new Random(seed), tuning.machines.behaviour);
+    const forger = plan.protocol === "pbft" && plan.liars.length > 0 ? new PbftForger(processes, tuning) : null;
     const run = { cluster, forger, lost: [], disksToLose, views: 0 };
     const history = new VoteHistory(plan);
     cluster.onEvent = (event) => history.observe(event);
@@ -218,4 +213,10 @@ function finished({ afterGst, down = [] }: Schedule, run: MachineRun): { plan: P
     plan: isBrief ? withTimeLimit(plan, withinMs) : plan,
     isDoubtful: isSuspicious || (ending ?? "answered") !== "answered",
   };
+}
+
+function drawStyle({ random, tuning, variant }: Try<Schedule>, { processes }: Schedule): Changes | undefined {
+  const isFocused = processes.protocol.toleratesLies && random.chance(tuning().machines.focus);
+  if (hasOnlyPartitions(variant)) return isFocused ? FOCUSED_PARTITIONS : ONLY_PARTITIONS;
+  return isFocused ? FOCUSED : undefined;
 }

@@ -1,0 +1,46 @@
+import type { Search } from "../driver/contract.js";
+import { type Finding, failing } from "../driver/finding.js";
+import type { Survey } from "../driver/survey.js";
+import { NO_PROGRESS, type Progress } from "../driver/survey.js";
+import type { explore } from "./search.js";
+
+/** The complete search as a part of the portfolio. */
+export class CompleteSearch implements Search {
+  readonly counts: Pick<Survey, "complete" | "whyNotComplete" | "used"> = {
+    complete: NO_PROGRESS,
+    whyNotComplete: null,
+    used: [],
+  };
+  isOver = false;
+  /** What it is doing at the moment. */
+  latest: Readonly<Progress> = NO_PROGRESS;
+  readonly #steps: ReturnType<typeof explore>;
+  readonly #isRequired: boolean;
+
+  constructor(steps: ReturnType<typeof explore>, isRequired: boolean) {
+    this.#steps = steps;
+    this.#isRequired = isRequired;
+  }
+
+  /** @throws RangeError if it is required, and the protocol allows no complete search */
+  next(): Finding | null {
+    const { counts } = this;
+    try {
+      const { done, value } = this.#steps.next();
+      if (done === true) {
+        this.isOver = true;
+        counts.complete = { ...this.latest };
+        return value && failing(value);
+      }
+      this.latest = value;
+      if (value.views > 0) counts.used = value.liars[0]?.length === 0 ? ["restarts"] : ["restarts", "liars"];
+      counts.complete =
+        value.views > counts.complete.views ? { ...value } : { ...counts.complete, unconfirmed: value.unconfirmed };
+    } catch (error) {
+      if (!(error instanceof RangeError) || this.#isRequired) throw error;
+      this.isOver = true;
+      counts.whyNotComplete = error.message;
+    }
+    return null;
+  }
+}

@@ -1,0 +1,68 @@
+import type { Random } from "@bft/lies";
+import type { Changes, Tuning } from "../tuning/table.js";
+import type { Score } from "./archive.js";
+import type { Finding } from "./finding.js";
+import type { Freedom, Freedoms } from "./freedoms.js";
+import type { Survey } from "./survey.js";
+
+/** A part of the portfolio. The same seed always gives the same search. */
+export interface Search {
+  /** What it has tried so far. */
+  readonly counts: Partial<Survey>;
+  /** True if it has nothing left to try. */
+  readonly isOver?: boolean;
+  /** Works for a moment. Returns a finding that the ordinary simulator has confirmed, or null. */
+  next(): Finding | null;
+}
+
+/**
+ * A way to run one kind of protocol, for the loop in guided.ts. A `State` is a cluster between two views: a copy of it,
+ * or the choices that lead to it.
+ */
+export interface Target<State> {
+  readonly freedoms: Freedoms;
+  readonly variants: readonly Variant<State>[];
+  /** Each refuted suspicion pauses its kind for this many more views, if the simulator is far slower than a view. */
+  readonly pauseViews: number;
+  /** Set if the protocol has rounds instead of views. */
+  readonly word?: "round";
+  readonly counts?: Pick<Survey, "program">;
+  /** Plays a few views, and tells `attempt` what happens. Returns what `attempt` or the simulator has confirmed. */
+  play(from: State, attempt: Try<State>): Finding | null;
+}
+
+/** Clusters of one kind, such as those without liars. Each variant has its own archive. */
+export interface Variant<State> {
+  readonly name: string;
+  /** Its weight when the next try is drawn. */
+  share(): number;
+  /** The probability that a try begins a new run. */
+  readonly newRun: number;
+  /** The probability that a try looks for a livelock. */
+  readonly livelocks: number;
+  begin(random: Random, tuning: Tuning): State;
+}
+
+/** What a target gets for one try, and how it reports. */
+export interface Try<State> {
+  readonly variant: string;
+  /** If true, the network is timely, and the adversary wants views that decide nothing. */
+  readonly seeksLivelock: boolean;
+  readonly random: Random;
+  /** The views that all tries have played. */
+  readonly views: number;
+  /** The rates of this run. @param style one of tuning/styles.ts */
+  tuning(style?: Changes): Tuning;
+  /** Counts views. `depth` is the length of their run. */
+  played(views: number, run: { readonly depth: number; readonly replicas: number }): void;
+  /** Call this when a fault has really happened. */
+  used(freedoms: Iterable<Freedom | false>): void;
+  /** Offers a state to the archive. Returns whether no similar one was known. */
+  reached(state: State, score: Score): boolean;
+  /** Offers a timely run in which `length` leaders have decided nothing. */
+  stalled(state: State, length: number, cell: number): void;
+  /** For a run that looks wrong. If `confirm` finds nothing, the verdict counts the run as unconfirmed. */
+  suspect(kind: string, confirm: () => Finding | null): Finding | null;
+  /** The same for a run that is often harmless, such as a slow recovery. The verdict doesn't count it. */
+  doubt(kind: string, confirm: () => Finding | null): Finding | null;
+}

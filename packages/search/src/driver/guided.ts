@@ -1,0 +1,120 @@
+import { ascending, invariant } from "@bft/core";
+import { Random } from "@bft/lies";
+import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
+import type { Tuning } from "../tuning/table.js";
+import { Archive, pickWeighted } from "./archive.js";
+import type { Search, Target, Try, Variant } from "./contract.js";
+import type { Finding } from "./finding.js";
+import type { Freedom } from "./freedoms.js";
+import type { SampleOptions } from "./options.js";
+import { Stalls } from "./stalls.js";
+import type { Survey } from "./survey.js";
+
+/** A state, and the member of the swarm whose rates have led to it. */
+type Kept<State> = Readonly<{ state: State; rates: number }>;
+
+/** A variant, and the states from which its runs can go on. */
+type Pool<State> = Readonly<{ variant: Variant<State>; archive: Archive<Kept<State>>; stalls: Stalls<Kept<State>> }>;
+
+type Choice<State> = Readonly<{ pool: Pool<State>; from: Kept<State>; seeksLivelock: boolean }>;
+
+/** The search view by view: the one loop that chooses, keeps and confirms the runs of every target. */
+export class GuidedSearch<State = unknown, Played extends Target<State> = Target<State>> implements Search {
+  readonly target: Played;
+  /** How many views have been played, and the most in one run. */
+  views = 0;
+  deepest = 0;
+  /** Runs that looked wrong, but that the ordinary simulator could not repeat. */
+  unconfirmed = 0;
+  readonly used = new Set<Freedom>();
+  readonly #sizes = new Set<number>();
+  readonly #random: Random;
+  readonly #swarm: Swarm;
+  readonly #pools: readonly Pool<State>[];
+  readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
+
+  constructor({ seed, withoutIdeas }: SampleOptions, targetFor: (common: Tuning) => Played) {
+    const random = new Random(seed, "view by view");
+    this.#random = random;
+    this.#swarm = new Swarm(seed, withoutIdeas);
+    const { common } = this.#swarm;
+    this.target = targetFor(common);
+    this.#pools = this.target.variants.map((variant) => ({
+      variant,
+      archive: new Archive(random, common),
+      stalls: new Stalls(random, common),
+    }));
+  }
+
+  get counts(): Partial<Survey> {
+    const { views, deepest, unconfirmed } = this;
+    const { word, counts, freedoms } = this.target;
+    const viewByView = { views, deepest, sizes: ascending(this.#sizes), unconfirmed, ...(word && { word }) };
+    return { ...counts, viewByView, used: [...this.used], freedoms };
+  }
+
+  next(): Finding | null {
+    const choice = this.#choose();
+    return this.target.play(choice.from.state, this.#tryOf(choice));
+  }
+
+  #choose(): Choice<State> {
+    const random = this.#random;
+    for (const pool of this.#pools) {
+      const record = pool.stalls.promising();
+      if (record !== null) return { pool, from: record, seeksLivelock: true };
+    }
+    const pool = pickWeighted(random, this.#pools, ({ variant }) => variant.share());
+    invariant(pool !== undefined, "a target has a variant");
+    const { variant, archive, stalls } = pool;
+
+    const seeksLivelock = random.chance(variant.livelocks);
+    const stall = seeksLivelock ? stalls.pick() : null;
+    if (stall !== null) return { pool, from: stall, seeksLivelock };
+
+    const rates = random.below(SWARM_SIZE);
+    const known = random.chance(variant.newRun) ? null : archive.pick();
+    if (known === null)
+      return { pool, from: { state: variant.begin(random, this.#swarm.tuningOf(rates)), rates }, seeksLivelock };
+    const keepsRates = random.chance(this.#swarm.common.archive.sameRates);
+    return { pool, from: keepsRates ? known : { state: known.state, rates }, seeksLivelock };
+  }
+
+  #tryOf({ pool, from: { rates }, seeksLivelock }: Choice<State>): Try<State> {
+    return {
+      variant: pool.variant.name,
+      seeksLivelock,
+      random: this.#random,
+      views: this.views,
+      tuning: (style) => this.#swarm.tuningOf(rates, style),
+      played: (views, { depth, replicas }) => {
+        this.views += views;
+        this.deepest = Math.max(this.deepest, depth);
+        this.#sizes.add(replicas);
+      },
+      used: (freedoms) => this.#noteUsed(freedoms),
+      reached: (state, score) => pool.archive.add({ state, rates }, score),
+      stalled: (state, length, cell) => pool.stalls.add({ state, rates }, length, cell),
+      suspect: (kind, confirm) => this.#confirm(kind, confirm, true),
+      doubt: (kind, confirm) => this.#confirm(kind, confirm, false),
+    };
+  }
+
+  #noteUsed(freedoms: Iterable<Freedom | false>): void {
+    for (const freedom of freedoms) {
+      if (freedom === false || this.used.has(freedom)) continue;
+      invariant(this.target.freedoms[freedom] === "drawn", `a target that uses "${freedom}" declares that`);
+      this.used.add(freedom);
+    }
+  }
+
+  #confirm(kind: string, confirm: () => Finding | null, isCounted: boolean): Finding | null {
+    const { until, refuted } = this.#pauses.get(kind) ?? { until: 0, refuted: 0 };
+    if (this.views < until) return null;
+    const found = confirm();
+    if (found !== null) return found;
+    if (isCounted) this.unconfirmed += 1;
+    this.#pauses.set(kind, { until: this.views + refuted * this.target.pauseViews, refuted: refuted + 1 });
+    return null;
+  }
+}

@@ -1,0 +1,175 @@
+import { ascending, stakeOf, without } from "@bft/core";
+import type { Random } from "@bft/lies";
+import { type Pins, sampleLiars, sampleWithin, simulate } from "@bft/sim";
+import type { Target, Try, Variant } from "../../driver/contract.js";
+import { type Finding, failing } from "../../driver/finding.js";
+import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import type { Allowed } from "../../driver/options.js";
+import { Strategy } from "../../driver/strategy.js";
+import { RESTARTING } from "../../tuning/styles.js";
+import type { Tuning } from "../../tuning/table.js";
+import { beginningOf, DagCluster, type Snapshot } from "./cluster.js";
+import { Round } from "./round.js";
+import { fingerprintOf, forkScoreOf } from "./score.js";
+import { scriptOf, timelyScriptOf } from "./script.js";
+import { type DagVariant, variantsOf } from "./setting.js";
+
+const NO_VIEWS = { never: "a DAG has no view that a liar could keep or end" };
+
+const FREEDOMS: Freedoms = {
+  liars: "drawn",
+  "stops-for-good": "drawn",
+  "timely-order": "drawn",
+  "liars-together": "drawn",
+  "uneven-stakes": "drawn",
+  "postponed-timers": NO_VIEWS,
+  "hurried-views": NO_VIEWS,
+  "reused-values": "drawn",
+  restarts: "drawn",
+  "restarts-after-promises": "drawn",
+  "crashes-within-steps": NO_DISKS,
+  "power-failures": NO_DISKS,
+  "lost-disks": NO_DISKS,
+  "more-requests": "drawn",
+  checkpoints: NO_DISKS,
+  "lying-clients": ONLY_IN_WHOLE_RUNS,
+  "new-members": ONLY_IN_WHOLE_RUNS,
+};
+
+/** A snapshot, and the strategy of the round that has led to it. */
+export type Reached = Readonly<{ snapshot: Snapshot; strategy?: Strategy }>;
+
+/** Plays protocols with links round by round, around the runtime's own `Dag`. */
+export class DagTarget implements Target<Reached> {
+  readonly freedoms = FREEDOMS;
+  readonly variants: readonly Variant<Reached>[];
+  readonly pauseViews: number;
+  readonly word = "round";
+  readonly #allowed: Allowed;
+  /** Whether the protocol seems to keep something outside of `remember()`. */
+  #hasHiddenState = false;
+
+  /** @throws RangeError if the options are invalid */
+  constructor(pins: Pins, allowed: Allowed, { dag: { tries, variants: shares } }: Tuning) {
+    const variants = variantsOf(pins, allowed, shares).map((variant) => ({
+      name: "usual",
+      share: () => variant.share,
+      newRun: tries.fresh,
+      livelocks: allowed.checksLiveness ? tries.timely : 0,
+      begin: (random: Random) => beginningIn(variant, random),
+    }));
+    // A snapshot lacks the variables of the rules, so these runs are played in one piece.
+    const restarting = { name: "restarting", share: () => (this.#hasHiddenState ? shares.smallest : 0), newRun: 1, livelocks: 0 };
+    this.variants = [...variants, { ...(variants[0] as Variant<Reached>), ...restarting }];
+    this.pauseViews = tries.pauseRounds;
+    this.#allowed = allowed;
+  }
+
+  play(from: Reached, attempt: Try<Reached>): Finding | null {
+    const { snapshot } = from;
+    if (attempt.seeksLivelock) {
+      // A timely run can begin with the disorder that an asynchronous one has left.
+      const start = hasCommitted(snapshot) ? { snapshot: beginningOf(snapshot.setting, snapshot.liars) } : from;
+      return this.#playTimely(start, attempt);
+    }
+    if (attempt.random.chance(attempt.tuning().dag.tries.inspect)) return this.#checkRecovery(snapshot, attempt);
+    return this.#playAsynchronous(from, attempt);
+  }
+
+  #playAsynchronous(from: Reached, attempt: Try<Reached>): Finding | null {
+    const { random } = attempt;
+    const isRestarting = attempt.variant === "restarting";
+    const tuning = attempt.tuning(isRestarting ? RESTARTING : undefined);
+    const { tries, score } = tuning.dag;
+    const cluster = new DagCluster(from.snapshot);
+    const steady = random.chance(tries.steady) ? new Strategy(random, undefined, tuning) : null;
+    const usualRounds = steady === null ? tries.rounds : tries.steadyRounds;
+    const rounds = isRestarting ? tries.roundsMax : usualRounds;
+    let { strategy } = from;
+    // A lone commit is rare, so the try goes on until the others have decided, too.
+    for (let played = 0; played < rounds || (cluster.outcast !== null && cluster.loneCommitters.length > 0); played++) {
+      strategy = steady ?? strategyAfter(strategy, random, tuning);
+      const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
+      if (cluster.hasFork) return attempt.suspect(`fork ${attempt.variant}`, () => this.#confirm(snapshot));
+      if (cluster.isSuspicious) return attempt.doubt(`contradiction ${attempt.variant}`, () => this.#confirm(snapshot));
+      if (!hasMoved) return attempt.doubt("stuck", () => this.#checkRecovery(snapshot, attempt));
+      if (cluster.round >= tries.roundsMax) return null;
+      attempt.reached({ snapshot, strategy }, { ...forkScoreOf(cluster, score), cell: fingerprintOf(cluster) });
+    }
+    return null;
+  }
+
+  #playTimely(from: Reached, attempt: Try<Reached>): Finding | null {
+    const tuning = attempt.tuning();
+    const cluster = new DagCluster(from.snapshot);
+    let { strategy } = from;
+    for (let played = 0; played < tuning.dag.tries.rounds; played++) {
+      // The requests arrive in the first round.
+      if (cluster.round > 0) cluster.gst ??= { at: cluster.now + 1, round: cluster.round };
+      strategy = strategyAfter(strategy, attempt.random, tuning);
+      const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
+      const { round, gst } = cluster;
+      if (!hasMoved || hasCommitted(snapshot)) return null;
+      if (gst === null) continue;
+      const length = round - gst.round;
+      if (length >= tuning.dag.timely.turns * snapshot.setting.plan.replicas)
+        return attempt.suspect("livelock", () => livelockIn(snapshot, gst.at, length));
+      attempt.stalled({ snapshot, strategy }, length, fingerprintOf(cluster));
+    }
+    return null;
+  }
+
+  #confirm(snapshot: Snapshot): Finding | null {
+    const found = failing(scriptOf(snapshot));
+    this.#hasHiddenState ||= found === null;
+    return found;
+  }
+
+  /** Liars and replicas that stop for good together have at most f. */
+  #checkRecovery(snapshot: Snapshot, { random, tuning, used }: Try<Reached>): Finding | null {
+    const plan = scriptOf(snapshot);
+    const spare = plan.faults - stakeOf(plan, snapshot.liars);
+    const stops = spare > 0 && random.chance(tuning().tries.stopForGood);
+    const down = stops ? sampleWithin(random, plan, plan.heal.core, spare, this.#allowed.crashes) : [];
+    used([down.length > 0 && "stops-for-good"]);
+    return failing({ ...plan, heal: { ...plan.heal, core: without(plan.heal.core, ...down) } });
+  }
+}
+
+function beginningIn({ setting, liars }: DagVariant, random: Random): Reached {
+  // With stakes, one heavy liar can do what several light ones can't.
+  const count = setting.plan.stakes === undefined || liars === 0 ? liars : 1 + random.below(liars);
+  return { snapshot: beginningOf(setting, ascending(sampleLiars(random, setting.plan, count))) };
+}
+
+function strategyAfter(last: Strategy | undefined, random: Random, tuning: Tuning): Strategy {
+  return new Strategy(random, random.chance(tuning.dag.tries.sameStrategy) ? last : undefined, tuning);
+}
+
+function playRound(cluster: DagCluster, strategy: Strategy, attempt: Try<Reached>) {
+  const hasMoved = new Round(cluster, strategy).play();
+  const { liars, gst, setting, round, used } = cluster;
+  attempt.played(1, { depth: round, replicas: setting.plan.replicas });
+  attempt.used([
+    ...used,
+    "more-requests",
+    liars.length > 0 && "liars",
+    liars.length > 1 && "liars-together",
+    new Set(setting.plan.stakes).size > 1 && "uneven-stakes",
+    gst !== null && "timely-order",
+  ]);
+  return { snapshot: cluster.snapshot(), hasMoved };
+}
+
+function hasCommitted({ nodes, liars }: Snapshot): boolean {
+  return nodes.some(({ id, dag }) => dag.committed > 0 && !liars.includes(id));
+}
+
+/** The time limit ends with the script. It proves nothing unless the real replicas have gone through these rounds. */
+function livelockIn(end: Snapshot, gstMs: number, rounds: number): Finding | null {
+  let hasExecuted = false;
+  const { plan, violation, fruitlessViews } = simulate(timelyScriptOf(end, gstMs), (event) => {
+    hasExecuted ||= event.kind === "executed" && !end.liars.includes(event.replica);
+  });
+  return violation !== null && !hasExecuted && fruitlessViews >= rounds - 1 ? { plan, violation, cycle: null } : null;
+}

@@ -1,0 +1,180 @@
+import { distinct } from "@bft/core";
+import type { Random } from "@bft/lies";
+import { isLead } from "@bft/observe";
+import type { Action, Pins, Plan } from "@bft/sim";
+import type { ProgramProtocol } from "@bft/sim/program";
+import type { Target, Try, Variant } from "../../driver/contract.js";
+import { type Finding, failing } from "../../driver/finding.js";
+import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { Strategy } from "../../driver/strategy.js";
+import type { ProgramSurvey } from "../../driver/survey.js";
+import type { Tuning } from "../../tuning/table.js";
+import { Run, type Situation } from "./run.js";
+import { drawSetting, type ProgramOptions } from "./setting.js";
+
+/** This checker needs the detailed events, which take time. It shows no harm, either. */
+const TOO_EARLY = "too-early";
+
+function freedomsOf({ declared }: ProgramProtocol): Freedoms {
+  const restarts = declared?.restarts === false ? { never: "the program declares that it can't restart" } : "drawn";
+  return {
+    liars: "drawn",
+    "stops-for-good": { never: "its liars fall silent instead" },
+    "timely-order": { never: "it orders messages only until the faults end" },
+    "liars-together": "drawn",
+    "uneven-stakes": declared?.stakes === true ? "drawn" : { never: "the program declares no stakes" },
+    "postponed-timers": NO_COPIES,
+    "hurried-views": NO_COPIES,
+    "reused-values": { never: "it can't read the types of a program's fields" },
+    restarts,
+    "restarts-after-promises": restarts,
+    "crashes-within-steps": restarts,
+    "power-failures": declared === null ? { never: "the course has no power failures" } : restarts,
+    "lost-disks": { never: "a program has no rule for a replica without its disk" },
+    "more-requests": "drawn",
+    checkpoints: { never: "it can't see a program's checkpoints" },
+    "lying-clients": ONLY_IN_WHOLE_RUNS,
+    "new-members": ONLY_IN_WHOLE_RUNS,
+  };
+}
+
+/** Plays programs in other languages round by round. Their memory is hidden, so each try is a whole run. */
+export class ProgramTarget implements Target<Situation> {
+  readonly freedoms: Freedoms;
+  readonly variants: readonly Variant<Situation>[];
+  readonly pauseViews = 0;
+  runs = 0;
+  #latest: Run | null = null;
+  #heights = 0;
+  #different: string | null = null;
+  readonly #lies = new Map<string, number>();
+  readonly #program: ProgramProtocol;
+  readonly #pins: Pins;
+  readonly #options: ProgramOptions;
+  /** The inner rules that a finding has broken. Later runs go on past them. */
+  readonly #leads: string[] = [];
+  /** The inputs that checks of the recovery may still use. */
+  #recoveryCredit = 0;
+
+  constructor(program: ProgramProtocol, pins: Pins, options: ProgramOptions, { programs: { runs } }: Tuning) {
+    this.freedoms = freedomsOf(program);
+    this.#program = program;
+    this.#pins = pins;
+    this.#options = options;
+    const beginningWith = (faults: readonly Partial<ProgramOptions>[]) => (random: Random, tuning: Tuning) => ({
+      setting: drawSetting(program, pins, { ...random.pick(faults), ...options }, random, tuning),
+      strategies: new Map(),
+    });
+    const briefShare = () => Number(program.declared !== null && this.#checksRecovery);
+    this.variants = [
+      { name: "usual", share: () => 1, newRun: runs.fresh, livelocks: 0, begin: beginningWith([{}]) },
+      { name: "brief", share: briefShare, newRun: 1, livelocks: 0, begin: beginningWith(runs.brief.faults) },
+    ];
+  }
+
+  get counts(): { readonly program: ProgramSurvey } {
+    return {
+      program: { runs: this.runs, heights: this.#heights, lies: Object.fromEntries(this.#lies), different: this.#different },
+    };
+  }
+
+  /** The faults of the latest run. */
+  get latestPlan(): Plan | null {
+    return this.#latest && withoutRecovery(this.#latest.plan);
+  }
+
+  get #checksRecovery(): boolean {
+    return this.#recoveryCredit >= 0 && this.#pins.without?.includes("liveness") !== true;
+  }
+
+  play(from: Situation, attempt: Try<Situation>): Finding | null {
+    const without = [...(this.#pins.without ?? []), ...this.#leads, TOO_EARLY];
+    const { needsReliableLinks = false } = this.#options;
+    const order = { without, checksRecovery: this.#checksRecovery, needsReliableLinks, onSituation: attempt.reached };
+    const run = new Run(this.#program, { ...continued(from, attempt), ...order }, attempt.random);
+    run.play();
+    this.#count(run, attempt);
+    // The user should soon learn if the program doesn't repeat. The second run is the first with used processes.
+    if (run.suspicion === null && this.runs === 2 && !needsReliableLinks) this.#confirm(withoutRecovery(run.plan), without);
+    if (run.suspicion === null) return null;
+    // A slow recovery is no error of the search.
+    const judge = run.suspicion === "liveness" ? attempt.doubt : attempt.suspect;
+    const found = judge(run.suspicion, () => this.#confirm(run.plan, without));
+    if (found !== null && isLead(found.violation.checker)) this.#leads.push(found.violation.checker);
+    return found && plainer(found, this.#pins.without ?? []);
+  }
+
+  #count(run: Run, attempt: Try<Situation>): void {
+    const { twins, plan, tuning } = run.setting;
+    this.#latest = run;
+    this.#heights += run.sight.decisions;
+    for (const [name, times] of Object.entries(this.#program.journal().effects.counts))
+      if (times > 0) this.#lies.set(name, (this.#lies.get(name) ?? 0) + 1);
+    this.runs += 1;
+    this.#recoveryCredit += tuning.programs.runs.recovery[run.setting.kind] * run.inputs.faults - run.inputs.recovery;
+    attempt.played(run.rounds, { depth: run.rounds, replicas: plan.replicas });
+    attempt.used([
+      ...run.script.used,
+      twins.length > 0 && "liars",
+      twins.length > 1 && "liars-together",
+      new Set(plan.stakes).size > 1 && "uneven-stakes",
+      plan.actions.filter(({ kind }) => kind === "submit").length > 2 && "more-requests",
+      // Both adversaries choose the moment by what a replica has just said.
+      run.hasRestarted && "restarts",
+      run.hasRestarted && "restarts-after-promises",
+    ]);
+  }
+
+  /** Repeats the run in the ordinary simulator, with new processes. */
+  #confirm(plan: Plan, without: readonly string[]): Finding | null {
+    let found = null as Finding | null;
+    const difference = this.#program.whyDifferent(() => {
+      found = failing({ ...plan, without: distinct(without) });
+    });
+    this.#different ??= difference;
+    return found && !isLiarsCrash(found) ? found : null;
+  }
+}
+
+/** How many rounds the next run has. It can also vary the last round that has led to the situation. */
+function continued(
+  { setting, strategies }: Situation,
+  { random, variant }: Try<Situation>,
+): Situation & { readonly rounds: number } {
+  const { vary, rounds, brief } = setting.tuning.programs.runs;
+  const last = [...strategies].at(-1);
+  if (last === undefined)
+    return { setting, strategies, rounds: random.pick(variant === "brief" ? brief.rounds : rounds.fresh[setting.kind]) };
+  const varied = new Map(strategies);
+  if (random.chance(vary)) varied.set(last[0], new Strategy(random, last[1], setting.tuning));
+  return { setting, strategies: varied, rounds: strategies.size + random.pick(rounds.further) };
+}
+
+function isLiarsCrash({ plan, violation }: Finding): boolean {
+  return violation.checker === "broke" && violation.replicas.some((id) => plan.twins.includes(id));
+}
+
+function withoutRecovery(plan: Plan): Plan {
+  return { ...plan, heal: { ...plan.heal, core: [] } };
+}
+
+/** Leaves out each kind of fault that the finding doesn't need, so that its story blames no bystander. */
+function plainer(whole: Finding, leftOut: readonly string[]): Finding {
+  let best = whole;
+  const isEarly = whole.violation.at < whole.plan.heal.at;
+  const attempt = (change: (plan: Plan) => Plan) => {
+    const plan = change(best.plan);
+    const found = JSON.stringify(plan) === JSON.stringify(best.plan) ? null : failing(isEarly ? withoutRecovery(plan) : plan);
+    if (found?.violation.checker === whole.violation.checker && !isLiarsCrash(found)) best = { ...found, plan };
+  };
+  const omitting = (isOmitted: (action: Action) => boolean) => (plan: Plan) => ({
+    ...plan,
+    actions: plan.actions.filter((action) => !isOmitted(action)),
+  });
+  attempt((plan) => ({ ...plan, network: { ...plan.network, duplicate: 0 } }));
+  attempt(omitting(({ kind }) => kind === "crash" || kind === "power-cut" || kind === "restart"));
+  attempt(omitting(({ kind }) => kind === "behave"));
+  attempt((plan) => omitting(({ kind }) => kind === "cue")({ ...plan, liars: [] }));
+  attempt(({ without: _, ...plan }) => (leftOut.length === 0 ? plan : { ...plan, without: leftOut }));
+  return best;
+}

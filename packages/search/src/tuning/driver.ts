@@ -1,0 +1,49 @@
+/** portfolio.ts: how the searches share the time. The search view by view has the share 1. */
+export const portfolio = {
+  /** The search view by view finds the most, and its runs are the easiest to read. So it begins alone. */
+  headStartMs: 4_000,
+  /** For programs and protocols of one file, whole runs begin even later. Their first runs are slow. */
+  simulationsFromMs: 12_000,
+  /** After this time, quick findings have become unlikely, and a proof is worth more. */
+  quickMs: { alone: 60_000, withHelp: 15_000 },
+  /** The delays of the runs with slow links, in timeouts. From 1 on, no view succeeds until the timeouts have grown. */
+  slowLinks: [0.3, 0.6, 1, 2.5],
+  /** A small random plan has a quarter of the messages of a full one, and reveals most bugs as often. */
+  smallPlan: 0.75,
+  /** Some flaws need an order of single messages that no view has. The few runs with slow links get as much. */
+  singleSteps: 0.1,
+  /** Each kind of whole run: random plans, mixed plans and crash points. They only fill the gaps of fast plain nodes. */
+  wholeRuns: { oneFile: 0.12, machines: 0.3 },
+  /** A DAG has no complete search, and only whole runs reach its epochs. So mixed plans get this many shares. */
+  mixedPlansWithLinks: 13,
+  /** The complete search, before `quickMs` and after it. */
+  complete: { atFirst: 0.12, later: 2 },
+};
+
+/** archive.ts: from which snapshot the next view is played. */
+export const archive = {
+  /** The most snapshots of one group and depth. This bounds the memory. */
+  bucketMax: 150,
+  /** To pass over the snapshots of one depth, for deeper ones. Below one half, findings stay short. */
+  deeper: 0.45,
+  /** To replace a snapshot by a similar one. They differ in what the liars know, and in the messages on their way. */
+  replace: 0.3,
+  /** A group's share is divided by (this + its depth)². A larger number favours groups that take many views. */
+  depthOffset: 2,
+  /** A new group counts as tried this often, so it doesn't take all of the time at once. */
+  triesAtFirst: 10,
+  /** That a run goes on with the rates that have brought it so far. Its next step might need others. */
+  sameRates: 0.5,
+};
+
+/** stalls.ts: which timely run without a decision goes on. */
+export const stalls = {
+  /** A stall that has led nowhere in this many tries makes room for others. */
+  triesMax: 200,
+  /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
+  burst: 100,
+  /** To begin a new stall. That is more likely while no correct leader has failed. */
+  newStall: { atFirst: 0.7, later: 0.25 },
+  /** That a try takes one of the longest runs. Not always, as the latest view can have lost what stalls it. */
+  longest: 0.5,
+};

@@ -1,0 +1,40 @@
+import { getOrCreate } from "@bft/core";
+import { Random } from "@bft/lies";
+import { IDEAS, type Idea } from "./ideas.js";
+import { changed, drawn } from "./rates.js";
+import { type Changes, TABLE, type Tuning } from "./table.js";
+
+/** Runs share this many sets of rates, because the archive keeps thousands of runs. */
+export const SWARM_SIZE = 64;
+
+const USUAL: Changes = {};
+
+/** The sets of rates of one search (swarm testing, Groce et al., ISSTA '12). */
+export class Swarm {
+  /** For the numbers that are the same in all runs. */
+  readonly common: Tuning;
+  readonly #seed: number;
+  readonly #without: readonly Idea[];
+  readonly #styles = new Map<Changes, { readonly table: typeof TABLE; readonly members: Tuning[] }>();
+
+  constructor(seed: number, withoutIdeas: readonly Idea[] = []) {
+    this.#seed = seed;
+    this.#without = withoutIdeas;
+    this.common = this.tuningOf(0);
+  }
+
+  /** @param style other numbers for some views (styles.ts). They can't switch an idea on again. */
+  tuningOf(member: number, style = USUAL): Tuning {
+    const { table, members } = getOrCreate(this.#styles, style, () => ({ table: this.#tableFor(style), members: [] }));
+    members[member] ??= this.#draw(table, new Random(this.#seed, `rates ${member}`));
+    return members[member];
+  }
+
+  #tableFor(style: Changes): typeof TABLE {
+    return this.#without.reduce((table, idea) => changed(table, IDEAS[idea]), changed(TABLE, style));
+  }
+
+  #draw(table: typeof TABLE, random: Random): Tuning {
+    return drawn(table, this.#without.includes("drawn-rates") ? () => 0.5 : () => random.next());
+  }
+}

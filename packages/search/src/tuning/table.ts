@@ -1,0 +1,41 @@
+// Every number by which the searches decide is in this folder, with its reason. A number between 0 and 1 is a
+// probability, unless it is a share or a weight. From a list, one item is drawn.
+
+import { forgeries, liars, network, restarts, synchrony, timers } from "./adversary.js";
+import { dag } from "./dag.js";
+import { archive, portfolio, stalls } from "./driver.js";
+import { machines } from "./machines.js";
+import { lookahead, score, tries, variants } from "./plain.js";
+import { programs } from "./programs.js";
+import { type Changed, type Drawn, drawn } from "./rates.js";
+import { crashPoints, walks } from "./samplers.js";
+
+export const TABLE = {
+  portfolio,
+  archive,
+  stalls,
+  network,
+  timers,
+  restarts,
+  liars,
+  forgeries,
+  synchrony,
+  tries,
+  variants,
+  score,
+  lookahead,
+  machines,
+  dag,
+  programs,
+  crashPoints,
+  walks,
+};
+
+/** The numbers of one run. */
+export type Tuning = Drawn<typeof TABLE>;
+
+/** Some numbers or rates that replace those of the table. */
+export type Changes = Changed<typeof TABLE>;
+
+/** Each rate is in the middle of its range. Use this only for the numbers that no run draws and no idea changes. */
+export const TUNING: Tuning = drawn(TABLE, () => 0.5);
