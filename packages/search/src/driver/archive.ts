@@ -25,6 +25,8 @@ interface Group<T> {
   readonly buckets: Map<number, Entry<T>[]>;
   /** The depths that have a bucket, in ascending order. */
   depths: readonly number[];
+  /** Its tries since one of them has last led to a better group. */
+  fruitless: number;
   tries: number;
 }
 
@@ -32,8 +34,12 @@ interface Group<T> {
  * A group deserves less time if it takes many views to reach. If it has had less than it deserves, it catches up, so a
  * group that is found late gets most of the next tries.
  */
-function urgencyOf({ weight, depths, tries }: Group<unknown>, { depthOffset, triesAtFirst }: Tuning["archive"]): number {
-  const share = weight / (depthOffset + (depths[0] ?? 0)) ** 2;
+function urgencyOf(
+  { weight, depths, tries, fruitless }: Group<unknown>,
+  { depthOffset, triesAtFirst, patience }: Tuning["archive"],
+): number {
+  // A high score can be a dead end. So its advantage fades if many tries have led to no better group.
+  const share = weight ** (patience / (patience + fruitless)) / (depthOffset + (depths[0] ?? 0)) ** 2;
   return share ** 2 / (tries + triesAtFirst);
 }
 
@@ -45,6 +51,8 @@ export class Archive<T> {
   readonly #groups = new Map<string, Group<T>>();
   readonly #random: Random;
   readonly #tuning: Tuning["archive"];
+  /** The group of the latest try. */
+  #latest: Group<T> | null = null;
 
   constructor(random: Random, { archive }: Tuning) {
     this.#random = random;
@@ -74,7 +82,8 @@ export class Archive<T> {
   }
 
   #newGroup(name: string, weight: number): Group<T> {
-    const group = { weight, cells: new Map(), buckets: new Map(), depths: [], tries: 0 };
+    const group = { weight, cells: new Map(), buckets: new Map(), depths: [], tries: 0, fruitless: 0 };
+    if (this.#latest !== null && weight > this.#latest.weight) this.#latest.fruitless = 0;
     this.#groups.set(name, group);
     return group;
   }
@@ -85,6 +94,8 @@ export class Archive<T> {
     const group = pickWeighted(random, [...this.#groups.values()], (each) => urgencyOf(each, this.#tuning));
     if (group === undefined) return null;
     group.tries += 1;
+    group.fruitless += 1;
+    this.#latest = group;
     const { buckets, depths } = group;
     const depth = depths.find(() => !random.chance(this.#tuning.deeper)) ?? (depths[0] as number);
     return lessTried(random, buckets.get(depth) as Entry<T>[]).item;

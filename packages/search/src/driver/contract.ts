@@ -24,6 +24,8 @@ export interface Target<State> {
   readonly variants: readonly Variant<State>[];
   /** Each refuted suspicion pauses its kind for this many more views, if the simulator is far slower than a view. */
   readonly pauseViews: number;
+  /** A timely run that has stalled more leaders than any other gets this many tries at once. */
+  readonly burst?: number;
   /** Set if the protocol has rounds instead of views. */
   readonly word?: "round";
   readonly counts?: Pick<Survey, "program">;

@@ -42,7 +42,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     this.#pools = this.target.variants.map((variant) => ({
       variant,
       archive: new Archive(random, common),
-      stalls: new Stalls(random, common),
+      stalls: new Stalls(random, common, this.target.burst),
     }));
   }
 

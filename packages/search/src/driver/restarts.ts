@@ -14,12 +14,12 @@ export class Restarts {
   readonly #victims = new Map<number, number>();
   readonly #moment: "timeout" | "message" | "step" = "step";
   readonly #steps: number = 0;
-readonly #strategy: Strategy;
-/** The kinds of messages that a timeout has caused. A replica can also send them to join the timeouts of others. */
-readonly #complaints = new Set<string>();
+  readonly #strategy: Strategy;
+  /** The kinds of messages that a timeout has caused. A replica can also send them to join the timeouts of others. */
+  readonly #complaints = new Set<string>();
 
-constructor(strategy: Strategy, correct: readonly number[]) {
-this.#strategy = strategy;
+  constructor(strategy: Strategy, correct: readonly number[]) {
+    this.#strategy = strategy;
     const { within, afterPromise, all, timeOutFirst, tempts } = strategy.tuning.restarts;
     const random = strategy.choice("restarts within");
     if (!random.chance(within)) return;
@@ -38,15 +38,15 @@ this.#strategy = strategy;
   isDue(id: number, isTimeout: boolean, said: readonly string[]): boolean {
     const steps = this.#victims.get(id);
     if (steps === undefined) return false;
-if (isTimeout) for (const kind of said) this.#complaints.add(kind);
+    if (isTimeout) for (const kind of said) this.#complaints.add(kind);
     const isDue = this.#moment === "step" ? steps + 1 === this.#steps : said.some((kind) => this.#isPromise(kind));
     if (isDue) this.#victims.delete(id);
     else this.#victims.set(id, steps + 1);
     return isDue;
   }
 
-#isPromise(kind: string): boolean {
-if (this.#moment === "timeout") return this.#complaints.has(kind);
-return this.#strategy.choice(`restart after ${kind}`).pick([true, false]);
-}
+  #isPromise(kind: string): boolean {
+    if (this.#moment === "timeout") return this.#complaints.has(kind);
+    return this.#strategy.choice(`restart after ${kind}`).pick([true, false]);
+  }
 }

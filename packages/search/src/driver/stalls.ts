@@ -7,16 +7,18 @@ export class Stalls<T> {
   readonly #levels: Entry<T>[][] = [];
   readonly #random: Random;
   readonly #tuning: Tuning;
+  readonly #burstLength: number;
   #burst = 0;
 
-  constructor(random: Random, tuning: Tuning) {
+  constructor(random: Random, tuning: Tuning, burstLength = 0) {
+    this.#burstLength = burstLength;
     this.#random = random;
     this.#tuning = tuning;
   }
 
   add(item: T, depth: number, cell: number): void {
     const { bucketMax, replace } = this.#tuning.archive;
-    if (depth >= Math.max(2, this.#levels.length)) this.#burst = this.#tuning.stalls.burst;
+    if (depth >= Math.max(2, this.#levels.length)) this.#burst = this.#burstLength;
     while (this.#levels.length <= depth) this.#levels.push([]);
     const level = this.#levels[depth] as Entry<T>[];
     const known = level.find((entry) => entry.cell === cell);

@@ -32,6 +32,8 @@ export const archive = {
   depthOffset: 2,
   /** A new group counts as tried this often, so it doesn't take all of the time at once. */
   triesAtFirst: 10,
+  /** After so many tries without a better group, a group has only the square root of its weight. */
+  patience: 100,
   /** That a run goes on with the rates that have brought it so far. Its next step might need others. */
   sameRates: 0.5,
 };
@@ -40,8 +42,6 @@ export const archive = {
 export const stalls = {
   /** A stall that has led nowhere in this many tries makes room for others. */
   triesMax: 200,
-  /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
-  burst: 100,
   /** To begin a new stall. That is more likely while no correct leader has failed. */
   newStall: { atFirst: 0.7, later: 0.25 },
   /** That a try takes one of the longest runs. Not always, as the latest view can have lost what stalls it. */

@@ -16,8 +16,8 @@ export const tries = {
   synchronous: 0.12,
   /** The same in the variant that looks for livelocks. */
   livelocks: 0.6,
-  /** That such a view varies a strategy that has stalled a leader. Fewer than one new strategy in a hundred does. */
-  reuseStall: ANY,
+  /** That a view varies a strategy that has stalled a leader, or broken a promise. Few new strategies do. */
+  reuse: ANY,
   /** That a varied strategy draws one of its choices anew. Most must stay, or it loses what made it work. */
   redraw: 0.2,
   /** That the liars try, from a new snapshot, to keep a view that one of them leads, or to end any other one early. */
@@ -31,6 +31,8 @@ export const tries = {
   inspect: { every: 1_500, after: 15_000 },
   /** Each refuted suspicion pauses its kind for this many more views. The simulator is far slower than a view. */
   pauseViews: 300,
+  /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
+  burst: 100,
   /** That a try looks whether the protocol keeps something outside of `remember()`. */
   probe: 0.01,
 };
@@ -67,6 +69,8 @@ export const score = {
   contested: 3,
   /** A batch has had enough votes, but no replica has executed it. A later view may still replace it. */
   undecided: 2,
+/** Only the next leader can prove those votes. */
+leadersSecret: 4,
   /** A second batch has a few votes. It can come back in a view change. */
   dissent: 1.5,
   /** Two batches have votes, but neither has enough. That is common. */
@@ -83,8 +87,8 @@ export const score = {
   undermined: 6,
   /** The votes seem to break a rule already. */
   suspicious: 6,
-  /** The latest quorum has the vote of a replica that would not have voted without its restart. */
-  brokenPromise: 6,
+  /** A decision needs the vote of a replica that has promised the opposite before its restart. */
+  brokenPromise: 16,
 };
 
 /** plain/lookahead.ts: liars that try their lies on copies of the replicas. */

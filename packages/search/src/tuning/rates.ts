@@ -15,7 +15,7 @@ export class Rate {
 }
 
 /** For a move that costs much time, or spoils most runs. */
-export const RARE = new Rate(0, 0.15);
+export const RARE = new Rate(0, 0.1);
 /** For a move that gets in the way of others. */
 export const LOW = new Rate(0, 0.4);
 /** For a choice about which we know nothing. Use this unless there is a reason. */

@@ -34,7 +34,7 @@ export class Round {
     prepareLiars(cluster, obstacles, this.#strategy);
     if (!isTimely) this.#restartAndRequest();
     const treatments = treatmentsOf(cluster, obstacles, this.#strategy);
-    if (!isTimely) this.#armRestarts(treatments);
+    if (!isTimely && !obstacles.isOutcast) this.#armRestarts(treatments);
     const forAll = (move: (each: Treatment) => boolean) => treatments.filter(move, this).length > 0;
     for (let pass = 0; pass < PASSES_MAX; pass++)
       if (!(forAll(this.#deliver) || forAll(this.#hurry) || this.#relent(treatments))) break;

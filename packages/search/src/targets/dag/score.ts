@@ -14,7 +14,7 @@ export function forkScoreOf(
   const behind = correct.filter(({ dag }) => dag.committed < most).map(({ dag }) => dag.top - dag.committed);
   const undecided = Math.min(weights.undecidedMax, behind.length > 0 ? Math.max(...behind) : round - most);
   // Such a block can pass by the leader before it. That matters while one replica can still commit that leader alone.
-const isExcused = excusedRound > Math.min(...committed) + 1 && (excusedRound === round || most === excusedRound - 1);
+  const isExcused = excusedRound > Math.min(...committed) + 1 && (excusedRound === round || most === excusedRound - 1);
   const weight = (isExcused ? weights.excused : 1) * (1 + undecided) * (behind.length > 0 ? weights.loneCommit : 1);
   // Rare situations get a group of their own: a lone commit that has skipped a leader, and a liar as a later leader.
   const hasSkipped = correct.some(({ state }) => state.skipped > Math.min(...committed));

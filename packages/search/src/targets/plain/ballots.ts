@@ -72,9 +72,9 @@ function ancestorsOf(setting: Setting, block: Fields): (string | undefined)[] {
   const { hashed, seqField, batches } = setting;
   const headers = Object.values(block).map((value) => typeof value === "string" && hashed.get(value));
   const seq = Number(block[seqField]) - 1;
-const isParent = (part: unknown): part is Fields => isObject(part) && part[seqField] === seq && "digest" in part;
-const parent = [...partsIn(headers), ...headers].find(isParent);
-if (parent === undefined) return [];
+  const isParent = (part: unknown): part is Fields => isObject(part) && part[seqField] === seq && "digest" in part;
+  const parent = [...partsIn(headers), ...headers].find(isParent);
+  if (parent === undefined) return [];
   const ancestors = ancestorsOf(setting, parent);
   ancestors[seq - 1] = String(parent["digest"] ?? batches.at(-1)?.digest);
   return ancestors;

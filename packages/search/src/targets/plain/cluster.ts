@@ -195,8 +195,7 @@ export class Cluster {
     try {
       const usual = this.#concerns(other, step) ? this.#react(other, step) : NONE;
       const odd = posts.filter(({ envelope }) => usual.every((post) => post.envelope.content !== envelope.content));
-      if (odd.length > 0)
-        this.#brokenPromises = [...this.#brokenPromises, ...odd.map(({ envelope }) => envelope)];
+      if (odd.length > 0) this.#brokenPromises = [...this.#brokenPromises, ...odd.map(({ envelope }) => envelope)];
     } catch {
       // No real replica has these variables without its messages, so the rules may fail.
       this.#unforgetting.delete(step.to);

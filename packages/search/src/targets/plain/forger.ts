@@ -127,13 +127,13 @@ export class Forger {
     return this.#moved(this.#random.chance(this.#tuning.renumber) ? this.#renumbered(message) : message, view);
   }
 
-/** An earlier message in place of `truth`. It can take the certificates that justify this view from the truth. */
-#replayFor({ message: truth, view }: Envelope): Message | null {
-const earlier = this.#earlier(truth.kind, view);
-const justifying = Object.entries(truth).filter(([, value]) => partsIn(value).some((part) => part instanceof Certificate));
-const taken = justifying.filter(() => this.#random.pick([true, false]));
-return earlier && this.#rehashed({ ...earlier, ...Object.fromEntries(taken) });
-}
+  /** An earlier message in place of `truth`. It can take the certificates that justify this view from the truth. */
+  #replayFor({ message: truth, view }: Envelope): Message | null {
+    const earlier = this.#earlier(truth.kind, view);
+    const justifying = Object.entries(truth).filter(([, value]) => partsIn(value).some((part) => part instanceof Certificate));
+    const taken = justifying.filter(() => this.#random.pick([true, false]));
+    return earlier && this.#rehashed({ ...earlier, ...Object.fromEntries(taken) });
+  }
 
   /** For a kind that nobody has sent yet: the latest message that has all its fields, such as a block for its copy. */
   #borrowed(kind: string): Message | undefined {

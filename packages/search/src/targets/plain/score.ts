@@ -1,16 +1,16 @@
-import { mostFaulty } from "@bft/core";
+import { mostFaulty, stakeOf, type Tally } from "@bft/core";
 import type { Tuning } from "../../tuning/table.js";
 import { batchAt, countOf, ballotOf } from "./ballots.js";
 import { leaderIn, type Snapshot } from "./cluster.js";
-import { type Ballot, Certificate, partsIn, textOf } from "./envelopes.js";
+import { type Ballot, Certificate, partsIn, textOf, type Envelope, votesIn } from "./envelopes.js";
 import type { NodeState } from "./node-state.js";
 
 /** How close a snapshot is to a fork. Snapshots with the same `name` share the time that `weight` gives them. */
 export interface ForkScore {
   readonly name: string;
   readonly weight: number;
-/** Whether the latest votes are against an executed batch. A fork might then need no further fault. */
-readonly isRipe: boolean;
+  /** Whether the latest votes are against an executed batch. A fork might then need no further fault. */
+  readonly isRipe: boolean;
 }
 
 /** Only the latest changes of the value count. */
@@ -44,8 +44,8 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const against = executed === undefined ? 0 : quorumsAgainst(full, decided + 1, executed);
   const undermined = Math.min(HISTORY_MAX, Math.max(against, Math.sign(undermining.length)));
   const isLiarsTurn = executed !== undefined && roles.liars.includes(leaderIn(snapshot));
-const last = full.at(-1);
-const isRipe = executed !== undefined && last !== undefined && (batchAt(last, decided + 1) ?? executed) !== executed;
+  const last = full.at(-1);
+  const isRipe = executed !== undefined && last !== undefined && (batchAt(last, decided + 1) ?? executed) !== executed;
   const isContested = batches.length > 1;
   if (decided !== roles.setting.decidedBefore || ahead.length > Math.max(1, mostFaulty(roles.setting.plan))) {
     const name = [Math.min(decided, 2), Math.min(ahead.length, 2), isContested, isSuspicious, undermined].join(" ");
@@ -63,8 +63,11 @@ const isRipe = executed !== undefined && last !== undefined && (batchAt(last, de
   const doubting = others.filter((state) => batches.some((batch) => batch !== executed && remembers(state, batch))).length;
   // A batch that has too few votes can still come back in a view change.
   const hasDissent = batches.length === 1 && begun.some((ballot) => isNext(ballot) && ballot.batch !== batches[0]);
-  const latest = full.findLast((ballot) => executed === undefined || batchAt(ballot, decided + 1) === executed);
-const hasBrokenPromise = latest !== undefined && snapshot.brokenPromises.some((vote) => ballotOf(roles.setting, vote)?.key === latest.key);
+  const supporting = executed === undefined ? [] : full.filter((ballot) => batchAt(ballot, decided + 1) === executed);
+  const isBetrayed = restsOnBrokenPromise(snapshot, supporting);
+  // A leader that alone knows of a quorum can build on it, while the others report that there was none.
+  const holders = roles.correct.filter((id) => last !== undefined && canProve(nodes[id] as NodeState, last.batch, nothing));
+  const isLeadersSecret = executed === undefined && holders.length === 1 && holders[0] === leaderIn(snapshot);
   const factors = [
     isContested ? weights.contested : 1,
     !isWeak && executed === undefined ? weights.undecided : 1,
@@ -75,7 +78,8 @@ const hasBrokenPromise = latest !== undefined && snapshot.brokenPromises.some((v
     weights.undermined ** undermined,
     isLiarsTurn ? weights.liarsTurn : 1,
     isSuspicious ? weights.suspicious : 1,
-    hasBrokenPromise ? weights.brokenPromise : 1,
+isLeadersSecret ? weights.leadersSecret : 1,
+    isBetrayed ? weights.brokenPromise : 1,
   ];
   const name = [
     knowing,
@@ -88,9 +92,32 @@ const hasBrokenPromise = latest !== undefined && snapshot.brokenPromises.some((v
     undermined,
     isLiarsTurn,
     isSuspicious,
-    hasBrokenPromise,
+    isLeadersSecret,
+    isBetrayed,
   ].join(" ");
   return { name, isRipe, weight: factors.reduce((a, b) => a * b) };
+}
+
+/**
+ * Whether the deciding ballot has a vote that a replica has cast only because of its restart, while the liars can form
+ * a certificate for that view from reports that don't show the batch, such as timeouts.
+ * @param supporting the quorums for an executed batch, or for a block after it
+ */
+function restsOnBrokenPromise(
+  { roles: { setting, liars }, brokenPromises, log }: Snapshot,
+  supporting: readonly Ballot[],
+): boolean {
+  const deciding = supporting.at(-1);
+  if (deciding === undefined || !brokenPromises.some((vote) => ballotOf(setting, vote)?.key === deciding.key)) return false;
+  const isSupport = (vote: Envelope) => supporting.some(({ key }) => key === ballotOf(setting, vote)?.key);
+  const unaware = log
+    .map(({ envelope }) => envelope)
+    .filter((each) => each.view === deciding.view && !votesIn(each).some(isSupport));
+  const isFormed = ({ of, needed }: Tally) => {
+    const reports = unaware.filter((each) => each.message.kind === of && ballotOf(setting, each) === null);
+    return stakeOf(setting.plan, [...liars, ...reports.map(({ from }) => from)]) >= needed;
+  };
+  return setting.tallies.some(isFormed);
 }
 
 /** How many ballots have had enough votes for another batch at `seq`, in views after the last one for this batch. */

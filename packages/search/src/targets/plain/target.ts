@@ -1,3 +1,4 @@
+import { ballotOf, countOf } from "./ballots.js";
 import { stakeOf } from "@bft/core";
 import { type Pins, sampleWithin } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
@@ -53,14 +54,20 @@ export class PlainTarget implements Target<Snapshot> {
   readonly freedoms = FREEDOMS;
   readonly variants: readonly Variant<Snapshot>[];
   readonly pauseViews: number;
+  readonly burst: number;
   readonly #allowed: Allowed;
   #nextInspection: number;
   /** Whether the protocol has been seen to keep something outside of `remember()`. */
   #hasHiddenState = false;
+  /** The checkers see the first such run at once, because the way from there to a fork can be long. */
+  #hasShownDoubleVote = false;
+  /** The latest strategies with which a restarted replica has voted against its promise. */
+  #breaking: readonly Strategy[] = [];
 
   /** @throws RangeError if the protocol is not of one file */
   constructor(pins: Pins, allowed: Allowed, { tries, variants }: Tuning) {
     this.pauseViews = tries.pauseViews;
+    this.burst = tries.burst;
     this.#allowed = allowed;
     this.#nextInspection = tries.inspect.after;
     const livelocksIn = (name: string) => (name === "livelocks" ? tries.livelocks : tries.synchronous);
@@ -93,12 +100,19 @@ export class PlainTarget implements Target<Snapshot> {
     const { random } = attempt;
     const { depthMax, rollouts } = attempt.tuning().tries;
     const tuning = attempt.tuning(rollout > 0 ? UNDISTURBED : drawStyle(attempt, from));
-    const view = new AsynchronousView(from, new Strategy(random, undefined, tuning));
+    const isReused = from.roles.restarts === true && rollout === 0 && random.chance(tuning.tries.reuse);
+    const like = isReused ? random.pick(this.#breaking) : undefined;
+    const strategy = new Strategy(random, like, like?.tuning ?? tuning);
+    const view = new AsynchronousView(from, strategy);
     const { next, ending } = view.play();
     count(attempt, next, view.used);
-    this.#hasHiddenState ||= next.brokenPromises.length > 0;
+    this.#noteBrokenPromises(from, next, strategy);
     if (ending === "undone") return null;
     if (ending !== null) return this.#suspect(attempt, ending, next, () => confirmEnding(next, ending));
+    if (!this.#hasShownDoubleVote && next.brokenPromises.length > from.brokenPromises.length && countOf(next).hasDoubleVote) {
+      this.#hasShownDoubleVote = true;
+      return inspect(next);
+    }
     const depth = next.history?.depth ?? 0;
     if (depth > depthMax || next.roles.correct.every((id) => isDone(next, id))) return null;
     const score = scoreOf(next, attempt.tuning().score);
@@ -107,6 +121,13 @@ export class PlainTarget implements Target<Snapshot> {
     if (rollout === 0 && isNew && (view.hasCollision || score.isRipe) && random.chance(rollouts.rate))
       return this.#playAsynchronous(attempt, next, rollouts.views);
     return this.#lookForStall(attempt, next, isNew);
+  }
+
+  #noteBrokenPromises(from: Snapshot, { brokenPromises, roles }: Snapshot, strategy: Strategy): void {
+    const broken = brokenPromises.slice(from.brokenPromises.length);
+    this.#hasHiddenState ||= broken.length > 0;
+    if (broken.some((each) => ballotOf(roles.setting, each) !== null))
+      this.#breaking = [strategy, ...this.#breaking].slice(0, strategy.tuning.archive.bucketMax);
   }
 
   /** Sometimes declares GST, with liars that attack the timers or are silent. */
@@ -123,7 +144,7 @@ export class PlainTarget implements Target<Snapshot> {
 
   #playSynchronous(attempt: Try<Snapshot>, from: Snapshot, attack?: TimerAttack): Finding | null {
     const { random } = attempt;
-    const like = random.chance(attempt.tuning().tries.reuseStall) ? random.pick(from.synchrony?.strategies ?? []) : undefined;
+    const like = random.chance(attempt.tuning().tries.reuse) ? random.pick(from.synchrony?.strategies ?? []) : undefined;
     const view = new SynchronousView(from, { strategy: new Strategy(random, like, attempt.tuning()), random, attack });
     const { next, ending } = view.play();
     const { ends = [], strategies = [], down = [], hurry = null } = next.synchrony ?? {};
@@ -171,8 +192,8 @@ function drawStyle({ random, tuning, variant }: Try<Snapshot>, { roles, nodes }:
   const { undisturbed, focus } = tuning().tries;
   const isEarly = roles.correct.some((id) => (nodes[id]?.executed.length ?? 0) < roles.setting.decidedBefore);
   if (isEarly && random.chance(undisturbed)) return UNDISTURBED;
-  if (variant === "livelocks" || !random.chance(focus)) return undefined;
-  return roles.restarts === true ? RESTARTING : FOCUSED;
+if (roles.restarts === true) return RESTARTING;
+return variant !== "livelocks" && random.chance(focus) ? FOCUSED : undefined;
 }
 
 function count(attempt: Try<Snapshot>, { history, roles: { liars, setting } }: Snapshot, used: Iterable<Freedom>): void {
