@@ -13,6 +13,7 @@ import {
   sayingOf,
 } from "../program/lines.js";
 import type { Program } from "../program/program.js";
+import { Stock } from "./stock.js";
 
 export type ProgramBehaviour = Behaviour<ProgramMessage>;
 
@@ -41,11 +42,19 @@ export class Deceiver extends Liar<ProgramMessage> {
   /** The lines that replicas really sent, by signature. */
   readonly genuine = new Map<Json | undefined, MessageLine>();
   hasSeenProof = false;
+  readonly #stock = new Stock();
+  /** The lines that are not yet in the stock. Most liars never look there. */
+  readonly #unsorted: Json[] = [];
 
   constructor({ protocol, context }: Liar<ProgramMessage>, journal: Journal, launch: () => Program["ask"]) {
     super(protocol, context);
     this.journal = journal;
     this.launch = launch;
+  }
+
+  get stock(): Stock {
+    for (const line of this.#unsorted.splice(0)) this.#stock.add(line);
+    return this.#stock;
   }
 
   readonly isOwn = (line: Json) => isEvidence(line) && line["from"] === this.config.self;
@@ -87,11 +96,14 @@ export class Deceiver extends Liar<ProgramMessage> {
   note(signed: SignedOf<ProgramMessage>): void {
     if (signed.kind === "request") {
       const line = requestLine(signed);
+      if (!this.requests.has(line.sig)) this.#unsorted.push(line);
       this.requests.set(line.sig, line);
     }
     if (signed.kind !== "message") return;
     const { body } = signed.message;
-    this.genuine.set(messageIdOf(signed), sayingOf(signed));
+    const [id, said] = [messageIdOf(signed), sayingOf(signed)];
+    if (!this.genuine.has(id)) this.#unsorted.push(said);
+    this.genuine.set(id, said);
     this.hasSeenProof ||= hasEvidence(body);
     for (const { valid, ...line } of found(body, isRequest)) if (!this.requests.has(line.sig)) this.requests.set(line.sig, line);
     for (const [name, value] of isObject(body) ? Object.entries(body) : [])

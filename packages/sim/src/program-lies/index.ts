@@ -10,7 +10,7 @@ import { Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.
 import { aboutAnother, EDITS, withEachNumber, withNonsense, withNumbers } from "./edits.js";
 import { FALSE_WORLDS } from "./false-world.js";
 import { offeredLies } from "./offered.js";
-import { SEARCH_LIES } from "./spoiled.js";
+import { RECYCLE, recycle, SEARCH_LIES } from "./spoiled.js";
 
 const IMPATIENT_CLOCK_RATE = 100;
 /** Higher than any number that replicas reach, but not so high that programs refuse it for its size. */
@@ -74,6 +74,7 @@ const LIES = inGroup<(liar: Deceiver) => ProgramBehaviour>("programs", {
   ),
   vague: repeating("says everything first with null in place of a number", (body) => withEachNumber(body, null)),
   countless: repeating("says everything first with a number missing", (body) => withEachNumber(body, undefined)),
+  [RECYCLE]: recycle,
   // Plans run a twin as two processes (rounds/plan.ts). Only a scenario, which names a lie, gets this simpler one.
   [TWIN]: onRequestOnly(
     lie("runs twice with one key, and the network chooses in each round who hears which copy", twin as never),

@@ -7,9 +7,13 @@ import { canonical, isSigned, type Json, kindOf, type Said } from "../program/li
 import { topicIn, withRound } from "../program/topic.js";
 import { type Deceiver, lie, onRequestOnly, type ProgramBehaviour } from "./deceiver.js";
 import { aboutAnother } from "./edits.js";
+import { fieldOf } from "./stock.js";
+
+/** The lie that fills one field with something else of its type. */
+export const RECYCLE = "recycle";
 
 /** What can stand in place of one part of a message. */
-type Spoil = (part: Json, liar: Deceiver) => readonly Json[];
+type Spoil = (part: Json, liar: Deceiver, field: string) => readonly Json[];
 
 const SPOILS = {
   "other-request": (part, liar) => (partsOf(part).some(isRequest) ? [aboutAnother(part, liar, false) ?? part] : []),
@@ -23,6 +27,11 @@ const SPOILS = {
     isEvidence(part)
       ? [...genuine.values()].filter(({ from, body }) => from === part["from"] && kindOf(body) === kindOf(bodyOf(part)))
       : [],
+  [RECYCLE]: (part, liar, field) => {
+    const held = field === "" ? [] : liar.stock.alternativesTo(part, field);
+    const signedAgain = (each: Json) => (liar.isOwn(part) && isEvidence(each) ? [liar.line(bodyOf(each))] : []);
+    return liar.random.sample(held, Math.min(1, held.length)).flatMap((each) => [each, ...signedAgain(each)]);
+  },
 } satisfies Readonly<Record<string, Spoil>>;
 
 export type SpoilName = keyof typeof SPOILS;
@@ -40,14 +49,26 @@ export const SEARCH_LIES = {
   [FILIBUSTER]: onRequestOnly(lie("says nothing, except that it asks for the next view that a liar leads", filibuster)),
 };
 
+/** For the runs in which a liar gets no cues. */
+export const recycle = onRequestOnly(
+  lie("fills one field with a value or certificate from any earlier message", (liar) =>
+    liar.editing((body) => liar.random.pick([body, ...recycled(body, liar)])),
+  ),
+);
+
+function recycled(body: Json, liar: Deceiver): readonly Json[] {
+  const { type } = topicIn(body, null);
+  return versionsOf(body, SPOILS[RECYCLE], liar).filter((each) => topicIn(each, null).type === type);
+}
+
 /** Each version differs in one part. All signatures stay valid, because the liar signs its own lines again. */
-function versionsOf(value: Json, spoil: Spoil, liar: Deceiver): readonly Json[] {
-  const whole = spoil(value, liar);
+function versionsOf(value: Json, spoil: Spoil, liar: Deceiver, field = ""): readonly Json[] {
+  const whole = spoil(value, liar, field);
   if (liar.isOwn(value) && hasEvidence(bodyOf(value)))
     return [...whole, ...versionsOf(bodyOf(value), spoil, liar).map((body) => liar.line(body))];
   if (typeof value !== "object" || value === null || isSigned(value)) return whole;
   const inside = Object.entries(value).flatMap(([name, part]) =>
-    versionsOf(part, spoil, liar).map((version) => changedAt(value, [name], version)),
+    versionsOf(part, spoil, liar, fieldOf(name, field)).map((version) => changedAt(value, [name], version)),
   );
   return [...whole, ...inside];
 }
@@ -71,9 +92,11 @@ function onCue(liar: Deceiver): ProgramBehaviour {
   function spoiled(body: Json, name: string): readonly Json[] {
     if (!Object.hasOwn(SPOILS, name)) return [];
     const [truth, { round }] = [canonical(body), topicIn(body, null)];
-    const all = versionsOf(body, SPOILS[name as SpoilName], liar).filter((each) => topicIn(each, null).round === round);
-    // The versions that hide most come first.
-    const versions = random.sample(all, all.length).sort((a, b) => linesIn(a) - linesIn(b));
+    const changed = name === RECYCLE ? recycled(body, liar) : versionsOf(body, SPOILS[name as SpoilName], liar);
+    const all = changed.filter((each) => topicIn(each, null).round === round);
+    const versions = random.sample(all, all.length);
+    // The versions that hide most come first. But an old certificate must be whole to convince anybody.
+    if (name !== RECYCLE) versions.sort((a, b) => linesIn(a) - linesIn(b));
     return versions.slice(0, VERSIONS_MAX).filter((each) => canonical(each) !== truth);
   }
 

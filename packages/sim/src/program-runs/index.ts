@@ -36,7 +36,7 @@ export {
 } from "../program/program.js";
 export type { Topic } from "../program/topic.js";
 export { UNFIT } from "../program-lies/index.js";
-export { FILIBUSTER, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
+export { FILIBUSTER, RECYCLE, SAME_VOTE, type SpoilName } from "../program-lies/spoiled.js";
 export { addSimProtocol } from "../protocols/registry.js";
 export { drawPlan } from "../random-plans/draw.js";
 export { type Conditions, judge, liesIn } from "./judge.js";
