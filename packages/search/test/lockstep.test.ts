@@ -1,10 +1,26 @@
 import { getOrCreate } from "@bft/core";
+import { planOf, STAGES } from "@bft/grader";
 import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search";
-import type { Program } from "@bft/sim/program";
+import { judge, type Program } from "@bft/sim/program";
 import { expect } from "chai";
 import { protocolOf } from "../../sim/test/program/support.js";
 
-type Mistake = "none" | "oldest lock" | "keeps an old lock" | "mixes views" | "f + 2 commits" | "saves no lock";
+const FORGOTTEN = [
+  "saves no proposal",
+  "saves no vote",
+  "saves no vote after view 0",
+  "saves no view change",
+  "saves last",
+] as const;
+
+type Mistake =
+  | (typeof FORGOTTEN)[number]
+  | "none"
+  | "oldest lock"
+  | "keeps an old lock"
+  | "mixes views"
+  | "f + 2 commits"
+  | "saves no lock";
 type Lock = Readonly<{ view: number; request: { readonly sig: string } }>;
 type Body = Lock & Readonly<{ type: string; lock: Lock | null }>;
 
@@ -52,7 +68,15 @@ function singleRequest(mistake: Mistake): Program {
     if (line.type === "message") read(line.from, line.body);
     if (line.type === "request") onRequest(line);
     if (line.type === "timer") onTimeout();
-    return JSON.stringify([{ do: "save", state: mistake === "saves no lock" ? { ...state, lock: null } : state }, ...actions]);
+    const save = { do: "save", state: { ...state, ...unsaved() } };
+    return JSON.stringify(mistake === "saves last" ? [...actions, save] : [save, ...actions]);
+  }
+
+  function unsaved(): Partial<typeof state> {
+    if (mistake === "saves no lock") return { lock: null };
+    if (mistake === "saves no view change") return { view: Math.max(0, state.voted) };
+    if (mistake === "saves no vote after view 0") return { voted: Math.min(0, state.voted) };
+    return mistake === (state.view % n === id ? "saves no proposal" : "saves no vote") ? { voted: -1 } : {};
   }
 
   function onRequest(request: Lock["request"]): void {
@@ -94,8 +118,42 @@ describe("the search in lockstep @long", () => {
     expect(harmIn("saves no lock", 40, { restarts: 0.6 })).to.equal("agreement");
   });
 
+  it("says that it has reused values only if a liar has", () => {
+    const usedWith = (lies: number) => {
+      const program = protocolOf("none", () => singleRequest("none"));
+      const search = programSearchFor(program, { without: ["liveness"] }, { seed: 1, lockstep: 1, lies, restarts: 0 });
+      while (search.target.runs < 30) search.next();
+      return [...search.used];
+    };
+    expect(usedWith(1)).to.include("reused-values");
+    expect(usedWith(0)).to.have.members(["liars", "more-requests"]);
+  });
+
   it("finds that a program believes claims, but only if liars change their messages", () => {
     expect(harmIn("none", 30, { restarts: 0.3 })).to.equal(null);
     expect(harmIn("none", 40, { lies: 0.9 })).to.equal("agreement");
+  });
+});
+
+describe("the grader's restarts just after a promise @long", () => {
+  const test = STAGES[6]?.tests[2] ?? expect.fail("there is no test 7.3");
+
+  function firstHarmIn(mistake: Mistake): string | null {
+    const program = protocolOf(mistake, () => singleRequest(mistake));
+    for (const [world, { search }] of test.worlds.entries()) {
+      if (search?.splits !== 1) continue;
+      const { failure } = judge(program, planOf(program, test, world, 1), test);
+      if (failure !== null) return failure.checker;
+    }
+    return null;
+  }
+
+  for (const mistake of FORGOTTEN)
+    it(`end in a fork if a program ${mistake}`, () => {
+      expect(firstHarmIn(mistake)).to.equal("agreement");
+    });
+
+  it("end in no fork if it saves each promise first", () => {
+    expect(firstHarmIn("none")).to.equal(null);
   });
 });

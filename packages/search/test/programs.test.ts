@@ -8,6 +8,8 @@ import { SmallTendermint } from "../../sim/test/program/small-tendermint.js";
 import { protocolOf } from "../../sim/test/program/support.js";
 
 const SAFETY = { without: ["liveness"] };
+/** The hardest mistake takes about 150 runs on average. With this limit, hardly any seed misses it. */
+const RUNS_MAX = 1_000;
 
 function searched(program: ProgramProtocol, runs: number, pins: Pins = SAFETY, options: Partial<ProgramOptions> = {}) {
   const search = programSearchFor(program, pins, { seed: 1, ...options });
@@ -38,15 +40,32 @@ describe("the search for programs @long", () => {
     "any polka unlocks",
     "keeps its first lock",
     "believes the valid round",
-    "forgets its lock in a crash",
     "takes no lock if the proposal was late",
   ] as const)
     it(`finds a fork in an engine with votes for nil and the mistake "${mistake}"`, () => {
       const program = protocolOf(mistake, () => new SmallTendermint(mistake));
-      expect(findingIn(program, 300, SAFETY, { restarts: mistake.includes("crash") ? 0.7 : 0 }).violation.checker).to.equal(
-        "agreement",
-      );
+      expect(findingIn(program, RUNS_MAX, SAFETY, { restarts: 0 }).violation.checker).to.equal("agreement");
     });
+
+  for (const mistake of [
+    "forgets its lock in a crash",
+    "saves no prevote",
+    "saves no precommit",
+    "saves after it sends",
+  ] as const)
+    it(`finds a fork, without a hint at restarts, in an engine that ${mistake}`, () => {
+      const program = protocolOf(mistake, () => new SmallTendermint(mistake));
+      expect(findingIn(program, RUNS_MAX, { without: ["liveness", "equivocation"] }).violation.checker).to.equal("agreement");
+    });
+
+  it("stops a replica for good only in place of a liar, and not with --crashes 0", () => {
+    const program = protocolOf("correct", () => new SmallEngine());
+    const usedWith = (options: Partial<ProgramOptions>) => [...searched(program, 10, {}, options).search.used];
+    expect(usedWith({ liars: 0 }))
+      .to.include("stops-for-good")
+      .and.not.to.include("liars");
+    expect(usedWith({ liars: 0, crashes: 0 })).not.to.include("stops-for-good");
+  });
 
   it("finds no fork in a correct engine, although twins, lies and restarts take effect", () => {
     const { found, search } = searched(
@@ -55,7 +74,7 @@ describe("the search for programs @long", () => {
     );
     expect(found).to.equal(null);
     expect(search.target.counts.program.lies).to.include.keys("twin", "false-round");
-    expect([...search.used]).to.include("restarts");
+    expect([...search.used]).to.include.members(["restarts", "restarts-after-promises"]);
     expect(search.target.counts.program.different).to.equal(null);
   });
 

@@ -254,6 +254,7 @@ export const LYING_PRIMARY = [
     searched("Nor if both happen.", 1, { runs: 25, liars: 1, lies: 0.9, restarts: 0.6 }),
     searched("Nor if two of seven replicas lie together.", 3, { runs: 10, f: 2, liars: 2, lies: 0.3, restarts: 0 }),
     searched("Nor if messages and timers come at any time.", 1, { runs: 30, liars: 1, lockstep: 0 }),
+    searched("Nor if a replica is killed just after a promise.", 2, { runs: 50, liars: 1, lies: 0, restarts: 1, splits: 1 }),
   ]),
 ];
 

@@ -4,7 +4,7 @@ import { type ProgramOptions, programSearchFor } from "@bft/search";
 import { judge, type Plan, type ProgramProtocol, worldOf } from "@bft/sim/program";
 
 /** What the search may do in a stage: only what the course has taught by then. */
-export interface Freedoms extends Pick<ProgramOptions, "liars" | "lies" | "restarts" | "lockstep"> {
+export interface Freedoms extends Pick<ProgramOptions, "liars" | "lies" | "restarts" | "lockstep" | "splits"> {
   /** A number, and not a time, so that points repeat. */
   readonly runs: number;
   readonly f?: number;
@@ -27,7 +27,11 @@ export function searchedPlan(protocol: ProgramProtocol, freedoms: Freedoms, seed
 function search(protocol: ProgramProtocol, { runs, f = 1, ...freedoms }: Freedoms, seed: number): Plan | null {
   // The other worlds check the inner rules. Here, only harm counts.
   const without = ["too-early", "equivocation"];
-  const adversary = programSearchFor(protocol, { without, f }, { lockstep: 1, ...freedoms, seed, needsReliableLinks: true });
+  const adversary = programSearchFor(
+    protocol,
+    { without, f },
+    { lockstep: 1, splits: 0, ...freedoms, seed, needsReliableLinks: true },
+  );
   while (adversary.target.runs < runs) {
     const found = adversary.next();
     if (found === null || harmOf(found.violation.checker) === null) continue;

@@ -24,15 +24,15 @@ const runs = {
     rounds: [1, 2],
     faults: [
       { lies: 1, restarts: 0 },
-      { lies: 0, restarts: 1 },
-      { lies: 0, restarts: 1, areLiarsSilent: true },
+      { lies: 0, restarts: 1, aimedRestarts: 0 },
+      { lies: 0, restarts: 1, aimedRestarts: 0, areLiarsSilent: true },
     ],
   },
   /** That the faults end, for such a check, when a round begins with rival locks. */
   deadlock: LOW,
   /** That this check waits for all answers, and not only for new decisions. */
   wholeRecovery: RARE,
-  /** That the liars fall silent when the faults end, and that the stopped messages are then lost. */
+  /** That the liars fall silent when the faults end, or others stop in their place; and that held messages are lost. */
   desertion: HIGH,
   loss: ANY,
   /** After a run in lockstep: that the liars keep asking for their own views instead. */
@@ -52,6 +52,8 @@ const setting = {
   larger: 0.03,
   /** That a new run of a student's program is in lockstep. The others assume less about the program. */
   lockstep: HIGH,
+  /** That such a run has a split view, if it has twins and restarts. */
+  splits: ANY,
   /** That the replicas have uneven stakes, if the program knows stakes. */
   stakes: LOW,
   /** The power to which the weights of a round are raised. Rival locks take a dozen likely choices in a row. */
@@ -62,9 +64,11 @@ const setting = {
   calmDecisions: [0, 0, 0, 0, 1, 2],
   /** The probabilities of a lie, a restart, a link fault and late messages in each round. */
   lies: [0, ANY],
-  restarts: [0, ANY],
+  restarts: [0, 0, ANY],
   noise: [0, RARE],
   late: [0, ANY, ANY],
+  /** That the restarts of a run come just after promises. The others come at any step, and find more stalls. */
+  aimedRestarts: HIGH,
   /** That messages outside the phases, such as certificates, can't pass a quorum on. A student's are seldom such. */
   discretion: { engine: [1, 1, 1, 0.5], course: [0, 0, 0, 1] },
   /** That all messages arrive twice. This doubles the time of a run. */
@@ -85,8 +89,8 @@ const aims = {
   same: { nothing: 3, "lone-lock": 2, "lone-decision": 2 },
   /** Another value has. If this one is decided, the next round must choose between two locks. */
   rival: { nothing: 0.2, "lone-lock": 5, "lone-decision": 6 },
-  /** Several values have. */
-  crowded: { "lone-lock": 2, "lone-decision": 6 },
+  /** Several values have, or the run aims at a forgotten lock, which needs no rival lock. */
+  ripe: { "lone-lock": 2, "lone-decision": 6 },
   /** One replica has decided this value. The others must not, or the chance of a fork is over. */
   decided: { nothing: 6, "lone-decision": 0 },
   /** One replica has decided, and the messages don't tell whether it was this value. */
@@ -109,6 +113,8 @@ const round = {
   leaderVoices: { one: 3, split: 2, both: 1 },
   /** That a split leaves one replica alone with one copy, so that the other side is a quorum. */
   loneSide: ANY,
+  /** In a run with aimed restarts: that the round has two sides, between which one replica restarts. */
+  split: { twinLeader: HIGH, correctLeader: LOW },
   /** Who misses the proposal. Where rounds end by votes for nil, somebody has to cast one. */
   blind: {
     withNil: { copy: 2, correct: 2, both: 3, nobody: 0.3 },
@@ -140,8 +146,8 @@ const round = {
 
 /** adversary.ts: what it does besides. */
 const moves = {
-  /** That the old votes for a value arrive when it is proposed again: if it rivals a decision, and otherwise. */
-  oldVotes: { rival: HIGH, other: HIGH },
+  /** That the old votes for a value arrive when it is proposed again. */
+  oldVotes: HIGH,
   /** That a replica which may lock gets the same votes of earlier rounds too. */
   mixedRounds: LOW,
   /** In a chain: that the others follow into the next view. They stay in theirs until they see its quorum. */
@@ -162,7 +168,7 @@ const moves = {
   /** That the victims restart after each of their steps in a round. */
   repeatedCrash: LOW,
   /** Who restarts in a round. */
-  victims: ["one", "one", "lockers", "lockers", "all", "all"],
+  victims: ["one", "lockers", "all"],
   /** When, after the step that was chosen. A later crash lets the round reach its aim first. */
   crashHops: [0, 0, 8],
   /** After how many effects of its next step a replica dies. With 0, it dies between two steps. */
@@ -170,8 +176,6 @@ const moves = {
   /** That a restarted replica then gets what was kept from it, such as a twin's second proposal. */
   temptation: ANY,
   temptationHops: 7,
-  /** A crash destroys up to so many records that are not yet safe. */
-  tornRecords: 9,
   /** That a replica's last message dies with it. After its restart, it must know that, and send it again. */
   lostWords: ANY,
   /** That an engine loses power, and with it what it has not synced. */

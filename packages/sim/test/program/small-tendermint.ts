@@ -6,6 +6,9 @@ export type Mistake =
   | "keeps its first lock"
   | "believes the valid round"
   | "forgets its lock in a crash"
+  | "saves no prevote"
+  | "saves no precommit"
+  | "saves after it sends"
   | "takes no lock if the proposal was late";
 
 type Step = "proposal" | "prevote" | "precommit";
@@ -77,7 +80,9 @@ export class SmallTendermint implements Program {
   #say(type: Step, vote?: string): void {
     const { height, round, valid } = Object.assign(this.#state, { step: type });
     const body = { type, height, round, vote, ...(type === "proposal" && { validRound: valid.round }) };
-    this.#actions.push({ do: "save", state: { ...this.#state } }, { do: "send", to: "all", body });
+    const saves = this.#mistake === `saves no ${type}` ? [] : [{ do: "save", state: { ...this.#state } }];
+    const send = { do: "send", to: "all", body };
+    this.#actions.push(...(this.#mistake === "saves after it sends" ? [send, ...saves] : [...saves, send]));
   }
 
   #wait(step: Step): void {

@@ -4,7 +4,7 @@ import { idIn, type Topic } from "@bft/sim/program";
 import type { Strategy } from "../../driver/strategy.js";
 import type { Clocks } from "./clocks.js";
 import { REASONS, Round } from "./round.js";
-import { lineFor, type Script } from "./script.js";
+import { lineFor, type Script, TORN_RECORDS } from "./script.js";
 import { HOP_MS, powerOf, type Setting } from "./setting.js";
 import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
 
@@ -23,6 +23,9 @@ export interface Stage {
 
 /** What a run needs from its adversary. */
 export type Opponent = Pick<Adversary, "stopped" | "stops" | "cuesFor" | "end">;
+
+/** A replica that dies just after its step is back by then. */
+const RESTARTED_MS = 3;
 
 type Sent = Readonly<{ message: Message; round: Round }>;
 
@@ -111,12 +114,12 @@ export class Adversary {
     if (phase > 0 && isStep) this.#mixRounds(message, round);
     if (isStep && this.#isFirst(`${from} ${type} in ${round.name}`)) {
       if (setting.correct.includes(from)) this.#stage.onProgress();
-      this.#restart(message, round);
-      if (phase >= 0) this.#offerRival(message, round);
       this.#timeOutEarly(message, round);
       this.#deliverLate(message, round);
       // The adversary had left room for this process's own vote, or has waited for it with the proposal.
       if (phase > 0 && setting.habits.votesNil) this.#later(1, () => this.#reconsider(message, round));
+      // This comes last, because a dead replica would miss what the other moves deliver.
+      if (setting.correct.includes(from)) this.#restart(message, round);
     }
     return { message, round };
   }
@@ -166,10 +169,9 @@ export class Adversary {
 
   /** A value that is proposed again might need its old quorum, which most replicas have not seen. */
   #recallVotes(proposal: Message, round: Round): void {
-    const { sight, setting } = this.#stage;
+    const { setting } = this.#stage;
     const { value } = proposal;
-    const probability = this.#tuning.oldVotes[sight.rivalsDecision(proposal) ? "rival" : "other"];
-    if (value === NIL || value === UNKNOWN || !round.happens("old votes", probability)) return;
+    if (value === NIL || value === UNKNOWN || !round.happens("old votes", this.#tuning.oldVotes)) return;
     const isOld = ({ message, round: its }: Stopped) =>
       its !== round && message.value === value && message.phase < setting.habits.phases.length - 1;
     this.#later(HOP_MS, () => this.#deliver(isOld));
@@ -207,11 +209,39 @@ export class Adversary {
     return [...phases, ...complaints];
   }
 
-  /** After one of its steps, a replica dies, at once or within the next one. */
+  /** Most restarts come just after a promise that a quorum needs. The replica then gets a reason to break it. */
   #restart(last: Message, round: Round): void {
+    const { from, phase, value } = last;
+    const { setting, script, sight } = this.#stage;
+    const crash = () => script.carryOut(kill(from, 0, TORN_RECORDS));
+    const missed = () => [...this.#stopped].filter(({ crossing }) => crossing.to === from);
+    if (round.split !== null) {
+      if (from !== round.target || phase < round.split.phase || !this.#isFirst(`split ${round.name}`)) return;
+      this.#later(1, () => {
+        crash();
+        round.hasChangedSides = true;
+      });
+      this.#later(RESTARTED_MS, () => {
+        for (const each of missed()) if (each.round === round) this.#judgeAgain(each);
+      });
+    } else if (!setting.aimsRestarts) this.#crashAnywhere(last, round);
+    else if (phase < 0 || value === NIL) {
+      // It has given up on a round, and gets what it would have needed to vote there.
+      if (from !== round.target || sight.ahead.length > 0 || !round.happens("return", setting.rates.restarts)) return;
+      this.#later(1, crash);
+      const isTempting = (each: Stopped) => each.message.phase >= 0 && this.#keepsContest(each);
+      this.#later(RESTARTED_MS, () => this.#deliver(isTempting, missed()));
+    } else if (phase === setting.habits.phases.length - 1 && round.reliesOn(from)) {
+      // Only its lock protects the decision from the rivals of later rounds.
+      this.#later(1, crash);
+    }
+  }
+
+  /** After one of its steps, a replica dies, at once or within the next one. */
+  #crashAnywhere(last: Message, round: Round): void {
     const { from, type } = last;
     const { setting, script } = this.#stage;
-    if (!setting.correct.includes(from) || !round.happens("restart", setting.rates.restarts)) return;
+    if (!round.happens("restart", setting.rates.restarts)) return;
     const crash = round.choose("crash", (random) => ({
       after: random.pick(this.#types),
       victims: random.pick(this.#tuning.victims),
@@ -229,25 +259,10 @@ export class Adversary {
       this.#lastWords.add(last);
       return this.#later(1, () => script.carryOut(kill(from)));
     }
-    this.#later(crash.afterMs, () =>
-      script.carryOut((crash.losesPower ? powerCut : kill)(from, crash.effects, this.#tuning.tornRecords)),
-    );
+    this.#later(crash.afterMs, () => script.carryOut((crash.losesPower ? powerCut : kill)(from, crash.effects, TORN_RECORDS)));
     const isTempting = ({ crossing, message, reason }: Stopped) =>
       crossing.to === from && reason !== "decided" && (reason !== "secret" || message.phase === 0);
     if (crash.isTempted) this.#later(crash.afterMs + this.#tuning.temptationHops * HOP_MS, () => this.#deliver(isTempting));
-  }
-
-  /** A replica that has voted restarts, and gets the round's other proposal, with the votes for it. */
-  #offerRival({ from, value }: Message, round: Round): void {
-    const { setting, script } = this.#stage;
-    if (from !== round.target || !round.happens("rival", setting.rates.restarts)) return;
-    const isRival = ({ round: its, crossing, message }: Stopped) =>
-      its === round && crossing.to === from && message.phase >= 0 && (message.value !== value || value === UNKNOWN);
-    const hasRival = [...this.#stopped].some((each) => isRival(each) && each.message.phase === 0);
-    if (!hasRival || !this.#isFirst(`rival in ${round.name}`)) return;
-    const afterMs = round.choose("moment", (random) => random.pick(this.#tuning.crashHops)) * HOP_MS;
-    this.#later(afterMs, () => script.carryOut(kill(from)));
-    this.#later(afterMs + 2 * HOP_MS, () => this.#deliver(isRival));
   }
 
   #timeOutEarly({ from, type }: Message, round: Round): void {

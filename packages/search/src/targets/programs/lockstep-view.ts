@@ -4,6 +4,7 @@ import { ask, cutClient, type Ids, kill, restart } from "@bft/sim";
 import { LOCKSTEP } from "../../tuning/course.js";
 import type { Stage } from "./adversary.js";
 import { type Held, isVote, type Mail, type Sent } from "./mail.js";
+import { TORN_RECORDS } from "./script.js";
 import { powerOf, replicaOf, type Setting } from "./setting.js";
 
 /** Moves of the adversary, with the milliseconds that pass between them. */
@@ -68,9 +69,9 @@ export class LockstepView {
     const hasBlind = this.#strays(LOCKSTEP.blind[this.#rival === undefined ? "correctLeader" : "twinLeader"]);
     const blind = hasBlind ? random.sample(without(correct, this.#leader), plan.faults) : [];
     this.#followers = without(this.#all, ...blind, ...(this.#rival === undefined ? [] : this.#knowing));
-    this.#restartAt = random.chance(rates.restarts * (this.#view < contest.decisiveView ? LOCKSTEP.earlyRestarts : 1))
-      ? random.pick(LOCKSTEP.restartMoments)
-      : null;
+    const restartRate = rates.restarts * (this.#view < contest.decisiveView ? LOCKSTEP.earlyRestarts : 1);
+    this.#restartAt =
+      stage.setting.temptation === null && random.chance(restartRate) ? random.pick(LOCKSTEP.restartMoments) : null;
     this.#awaitsRestart = this.#restartAt !== null;
     this.hasLies = random.chance(rates.lies * (this.#isDecided ? 1 : LOCKSTEP.earlyLies));
   }
@@ -80,6 +81,7 @@ export class LockstepView {
   }
 
   #strays(probability: number): boolean {
+    if (this.#setting.temptation !== null) return false;
     return (this.#isDecided || !this.#contest.isStrict) && this.#random.chance(probability);
   }
 
@@ -89,8 +91,11 @@ export class LockstepView {
     return first[this.#contest.place] ?? first[0] ?? 1;
   }
 
+  /** Of two locks from one view, the one against the decision counts as older. */
   #lockView(process: number): number {
-    return this.#mail.lockOf(process, this.#height)?.round ?? -1;
+    const lock = this.#mail.lockOf(process, this.#height);
+    if (lock === undefined) return -1;
+    return lock.round + (lock.value === this.#contest.decided.get(this.#height) ? 0.5 : 0);
   }
 
   /** The lowest rank comes first, and chance breaks ties. */
@@ -105,8 +110,8 @@ export class LockstepView {
     const mail = this.#mail;
     const lateAt = this.#view > 0 && this.#strays(LOCKSTEP.late) ? this.#random.pick(["complained", "voted"]) : null;
     if (this.#view > 0) {
-      if (!(yield* this.#timeOut())) return false;
-      yield* this.#restart("complained");
+      if (!(yield* this.timeOut(this.#all))) return false;
+      yield* this.#restartIfDue("complained");
       if (lateAt === "complained") yield* this.#resumeLastView();
       yield* this.#report(this.#leader, this.#reporters());
     }
@@ -116,19 +121,21 @@ export class LockstepView {
     if (this.#rival !== undefined) yield* this.#report(this.#rival, this.#ranked(this.#all));
     if (mail.deliver(idle, this.#isComplaint)) yield* this.#announce(this.#leader, this.#followers);
     if (this.#setting.rates.lies > 0) mail.deliver(this.#ignorant, this.#isComplaint);
-    yield* this.#restart("voted");
+    yield* this.#restartIfDue("voted");
     if (lateAt === "voted") yield* this.#resumeLastView();
     return true;
   }
 
-  *#timeOut(): Pauses<boolean> {
+  /** Makes these processes ask for this view. False if too few do. */
+  *timeOut(processes: Ids): Pauses<boolean> {
     const { habits, correct, plan } = this.#setting;
-    const behind = (ids: Ids) => ids.filter((id) => !this.#mail.hasReachedView(id));
+    const behind = () => processes.filter((id) => !this.#mail.hasReachedView(id));
+    const spare = processes.length === this.#all.length ? plan.faults : 0;
     for (const attempt of range(LOCKSTEP.waitsMax)) {
-      for (const id of behind(this.#all)) this.#stage.clocks.timeOut(id);
+      for (const id of behind()) this.#stage.clocks.timeOut(id);
       yield 1;
-      if (this.#mail.deliver(behind(this.#all), this.#isComplaint)) yield 1;
-      if (behind(correct).length <= (attempt < 2 ? 0 : plan.faults)) return true;
+      if (this.#mail.deliver(behind(), this.#isComplaint)) yield 1;
+      if (behind().filter((id) => correct.includes(id)).length <= (attempt < 2 ? 0 : spare)) return true;
       // A program that counts ticks has no timeout to fire.
       if (attempt > 0) yield (attempt * habits.timeoutMs) / 4;
     }
@@ -189,6 +196,8 @@ export class LockstepView {
       this.#contest.executed = this.#stage.sight.decisions;
     }
     if (this.#isDecided) yield* this.#supportRivals();
+    // A new lock would repair what a split view has left.
+    if (this.#setting.temptation !== null) return;
     if (!this.#isDecided && this.#view >= this.#contest.decisiveView) yield* this.#decide(this.#view);
     else if (!this.#strays(LOCKSTEP.noLock[this.#isDecided ? "afterDecision" : "before"])) {
       const lockers = this.#candidates(this.#view, this.#height).slice(0, faults);
@@ -201,8 +210,13 @@ export class LockstepView {
       if (!this.#isDecided) this.#mail.deliver(this.#setting.correct, ({ role }) => role === "commit");
     }
     yield* this.#lockLaterNumbers();
-    yield* this.#restart("locked");
+    yield* this.#restartIfDue("locked");
     if (this.#isDecided) yield* this.#tellSecondStory();
+  }
+
+  /** Only one copy of each twin gets a lock, so the liars choose whether the next leader learns of it. */
+  *lockLiars(): Pauses {
+    yield* this.#prepare(this.#ignorant, this.#view, this.#height);
   }
 
   /** Who gets a lock first. Locks on other values should survive, and the next leader always hears itself. */
@@ -335,26 +349,32 @@ export class LockstepView {
     const hasFalseProposals = this.hasLies && this.#rival !== undefined;
     if (!hasFalseProposals && !this.#random.chance(LOCKSTEP.finish)) return;
     yield* this.#deliverVotes(() => true);
-    if (this.#restartAt !== null) yield* this.#restart(this.#restartAt);
+    if (this.#restartAt !== null) yield* this.#restartIfDue(this.#restartAt);
     for (const id of without(this.#setting.correct, ...this.#followers)) yield* this.#askForHelp(id);
     yield* this.#deliverVotes(() => true);
   }
 
-  *#restart(moment: Moment): Pauses {
-    if (moment !== this.#restartAt) return;
+  *restart(victims: Ids): Pauses {
     const { script } = this.#stage;
-    const { correct } = this.#setting;
-    const victims = this.#random.chance(LOCKSTEP.restartAll) ? correct : [this.#random.pick(correct)];
-    for (const id of victims) script.carryOut(kill(id));
+    for (const id of victims) script.carryOut(kill(id, 0, TORN_RECORDS));
     yield 1;
     for (const id of victims) script.carryOut(restart(id));
+  }
+
+  /** A new request shows which number a leader takes for the next one. */
+  askOnly(leader: number): void {
+    const client = this.#contest.spareClients.shift();
+    if (client === undefined) return;
+    this.#stage.script.carryOut(cutClient(client, ...without(this.#all, leader)));
+    this.#stage.script.carryOut(ask(client, `set x ${client}`));
+  }
+
+  *#restartIfDue(moment: Moment): Pauses {
+    if (moment !== this.#restartAt) return;
+    const { correct } = this.#setting;
+    yield* this.restart(this.#random.chance(LOCKSTEP.restartAll) ? correct : [this.#random.pick(correct)]);
     this.#awaitsRestart = false;
-    // A new request shows which number the leader takes for the next one.
-    const client = this.#isDecided ? this.#contest.spareClients.shift() : undefined;
-    if (client !== undefined) {
-      script.carryOut(cutClient(client, ...without(this.#all, this.#leader)));
-      script.carryOut(ask(client, `set x ${client}`));
-    }
+    if (this.#isDecided) this.askOnly(this.#leader);
     yield LOCKSTEP.retry.allWithinMs;
     yield* this.#announce(this.#leader, this.#followers);
   }

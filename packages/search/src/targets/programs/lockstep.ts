@@ -6,7 +6,9 @@ import { LOCKSTEP } from "../../tuning/course.js";
 import type { Opponent, Stage } from "./adversary.js";
 import { type Contest, LockstepView, type Pauses } from "./lockstep-view.js";
 import { isVote, Mail } from "./mail.js";
+import type { Temptation } from "./promises.js";
 import { HOP_MS } from "./setting.js";
+import { SplitView } from "./split-view.js";
 
 /**
  * The adversary for programs of the course, whose leaders take turns and whose timers may fire at any time.
@@ -42,7 +44,8 @@ export class Lockstep implements Opponent {
   }
 
   play(onEnd: () => void): void {
-    const plot = this.#plot();
+    const { temptation } = this.#stage.setting;
+    const plot = temptation === null ? this.#plot() : this.#splitPlot(temptation);
     const goOn = () => {
       const pause = plot.next();
       if (pause.done) onEnd();
@@ -56,21 +59,42 @@ export class Lockstep implements Opponent {
     const { plan } = this.#stage.setting;
     const size = plan.faults > 1 ? "large" : "small";
     const decisiveView = this.#drawLockViews(LOCKSTEP.lockViews[size]);
+    const isStrict = random.chance(LOCKSTEP.strictPerView * decisiveView);
+    const contest = this.#contestFor({ place: random.pick(LOCKSTEP.place), decisiveView, isStrict });
+    yield* this.#playViews(0, contest, random.pick(LOCKSTEP.challenges[size]));
+  }
+
+  /** The run ends early if the pivot keeps its promise, so a correct program pays little for it. */
+  *#splitPlot({ view: decisiveView, role, inherits, follows }: Temptation): Pauses {
+    const random = this.#random;
+    const mail = this.#mail;
+    const { plan } = this.#stage.setting;
+    const contest = this.#contestFor({ place: 0, decisiveView, isStrict: true });
+    yield 2 * HOP_MS;
+    for (; mail.view < decisiveView; mail.view += 1) {
+      const view = new LockstepView(this.#stage, mail, contest, random);
+      if (!(yield* view.begin())) return;
+      if (inherits) yield* view.lockLiars();
+    }
+    const split = new SplitView(this.#stage, mail, contest, random);
+    const isBroken = yield* role === "complainer" ? split.tryReturn(!follows) : split.tryTwoValues(!follows);
+    // Which of two locks from one view wins can depend on the leader, so each replica gets a turn.
+    if (isBroken) yield* this.#playViews(decisiveView + 1, contest, plan.replicas);
+  }
+
+  #contestFor(plot: Pick<Contest, "place" | "decisiveView" | "isStrict">): Contest {
+    const { plan } = this.#stage.setting;
     const hasAsked = (client: number) => plan.actions.some((each) => each.kind === "submit" && each.client === client);
-    const contest: Contest = {
-      place: random.pick(LOCKSTEP.place),
-      decisiveView,
-      isStrict: random.chance(LOCKSTEP.strictPerView * decisiveView),
-      spareClients: range(plan.clients).filter((client) => !hasAsked(client)),
-      decided: new Map(),
-      executed: 0,
-      hasRival: false,
-    };
-    let challenges: number = random.pick(LOCKSTEP.challenges[size]);
-    for (const number of range(LOCKSTEP.viewsMax)) {
+    const spareClients = range(plan.clients).filter((client) => !hasAsked(client));
+    return { ...plot, spareClients, decided: new Map(), executed: 0, hasRival: false };
+  }
+
+  *#playViews(first: number, contest: Contest, viewsAfterDecision: number): Pauses {
+    let challenges = viewsAfterDecision;
+    for (const number of range(LOCKSTEP.viewsMax, first)) {
       this.#mail.view = number;
       if (contest.decided.size > 0) challenges -= 1;
-      const view = new LockstepView(this.#stage, this.#mail, contest, random);
+      const view = new LockstepView(this.#stage, this.#mail, contest, this.#random);
       this.#view = view;
       yield 2 * HOP_MS;
       if (!(yield* view.begin())) return;

@@ -5,7 +5,7 @@ import { pickWeighted } from "../../driver/archive.js";
 import { LinkFaults } from "../../driver/link-faults.js";
 import type { Strategy } from "../../driver/strategy.js";
 import { AIMS, type Aims } from "../../tuning/programs.js";
-import { HOP_MS, powerOf, replicaOf, type Setting } from "./setting.js";
+import { HOP_MS, powerOf, replicaOf, type Setting, type Sides, sidesAround } from "./setting.js";
 import { type Message, NIL, type Sight, UNKNOWN } from "./sight.js";
 
 /**
@@ -20,6 +20,9 @@ export type Verdict = "passes" | (typeof REASONS)[number] | number;
 /** Who may see a quorum in the phase that locks, and in the one that decides. Null allows it to everybody. */
 type Witnesses = Readonly<Record<"lockers" | "deciders", Ids | null>>;
 
+/** A round whose two quorums have only the target in common. It restarts after its message in `phase`, and changes sides. */
+type Split = Readonly<{ sides: Sides; phase: number }>;
+
 /** Long enough for all phases of a round. */
 const MOMENT_MS = 5 * HOP_MS;
 
@@ -33,6 +36,9 @@ export class Round {
   readonly target: number;
   /** The correct replicas that have spoken in this round. */
   readonly speakers = new Set<number>();
+  /** Null in most rounds, and until the leader is known. */
+  split: Split | null = null;
+  hasChangedSides = false;
   readonly #setting: Setting;
   readonly #sight: Sight;
   readonly #noise: LinkFaults;
@@ -59,6 +65,12 @@ export class Round {
     return this.#witnesses?.lockers ?? [];
   }
 
+  /** True if another replica should decide alone, with the help of this one. */
+  reliesOn(replica: number): boolean {
+    const deciders = this.#witnesses?.deciders ?? [];
+    return deciders.length > 0 && !deciders.includes(replica);
+  }
+
   /** Draws a choice once. */
   choose<T>(name: string, draw: (random: Random) => T): T {
     if (!this.#choices.has(name)) this.#choices.set(name, draw(this.strategy.choice(name)));
@@ -81,8 +93,34 @@ export class Round {
 
   noteSent(message: Message): void {
     if (message.isLie) return;
-    if (message.phase === 0) this.#leader ??= replicaOf(this.#setting, message.from);
+    if (message.phase === 0 && this.#leader === null) {
+      this.#leader = replicaOf(this.#setting, message.from);
+      this.#drawSplit();
+    }
     this.noteHeard(message, message.from);
+  }
+
+  /** Two values need a leader that lies, or one that forgets its proposal. */
+  #drawSplit(): void {
+    const { twins, habits, correct, aimsRestarts } = this.#setting;
+    const isFit = twins.length > 0 && this.#sight.ahead.length === 0 && (this.#isLedByTwin || this.#leader === this.target);
+    if (!aimsRestarts || !isFit || !this.happens("split", this.#tuning.split[this.#isLedByTwin ? "twinLeader" : "correctLeader"]))
+      return;
+    const random = this.strategy.choice("sides");
+    const sides = sidesAround(this.#setting, this.target, (ids) => shuffled(ids, random));
+    this.split = { sides, phase: this.#isLedByTwin ? random.below(habits.phases.length) : 0 };
+    this.#witnesses = { lockers: null, deciders: [this.target, ...sides[0].filter((id) => correct.includes(id))] };
+  }
+
+  #bySide(message: Message, to: number, { sides: [, second], phase }: Split): Verdict {
+    const { correct, habits } = this.#setting;
+    const isSecond = (id: number) => (id === this.target ? this.hasChangedSides : second.includes(id));
+    const isVote = message.phase >= 0 && !this.#isProposal(message);
+    if (to === this.target && !this.hasChangedSides && isVote && message.phase >= phase) return "secret";
+    // Some engines leave a round only after a quorum of last votes, for whatever values.
+    const endsRound = message.phase === habits.phases.length - 1 && correct.includes(message.from);
+    if (!endsRound && (message.isLie || isSecond(message.from)) !== isSecond(to)) return "secret";
+    return isVote ? this.#vote(message, to) : "passes";
   }
 
   noteHeard(message: Message, process: number): void {
@@ -97,6 +135,8 @@ export class Round {
   judge(message: Message, to: number, hasWaited: boolean): Verdict {
     const { from, type, height } = message;
     if (this.#sight.ahead.includes(from) && !hasWaited && this.#leans("mute", this.#tuning.muteDecider)) return "decided";
+    const hasSide = message.value !== NIL && (message.phase >= 0 || !this.#setting.habits.complaints.includes(type));
+    if (this.split !== null && hasSide) return this.#bySide(message, to, this.split);
     const verdict = this.#byRole(message, to);
     if (typeof verdict === "string" && verdict !== "passes") return verdict;
     const noise = this.#noise.deliveryOf(`${type} ${height}`, from, to);

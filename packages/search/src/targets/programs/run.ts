@@ -7,6 +7,7 @@ import type { Score } from "../../driver/archive.js";
 import { Strategy } from "../../driver/strategy.js";
 import { Adversary, type Stage } from "./adversary.js";
 import { Clocks } from "./clocks.js";
+import { CrashWatch } from "./crashes.js";
 import { Lockstep } from "./lockstep.js";
 import { Script } from "./script.js";
 import { HOP_MS, type Setting } from "./setting.js";
@@ -42,6 +43,7 @@ export class Run implements Stage {
   readonly sight: Sight;
   readonly script: Script;
   readonly clocks: Clocks;
+  readonly crashes: CrashWatch;
   /** The checker that seems to be violated. */
   suspicion: string | null = null;
   hasRestarted = false;
@@ -68,15 +70,17 @@ export class Run implements Stage {
     this.#strategies = new Map(order.strategies);
     this.#longestPauseMs = setting.habits.timeoutMs;
     this.#heal = { ...setting.plan.heal, at: Number.POSITIVE_INFINITY };
+    this.crashes = new CrashWatch(program);
     this.#checks = new Checks(factsOf(setting.plan), [], order.without);
     this.#world = new World({ ...setting.plan, heal: this.#heal }, (event) => this.#observe(event), false);
     this.sight = new Sight(setting, program.journal());
-    this.script = new Script(this.#world);
+    this.script = new Script(this.#world, (action) => this.crashes.noteAction(action));
     this.clocks = new Clocks(this.#world, this.script, setting.habits.timeoutMs);
     this.#adversary = setting.isLockstep ? new Lockstep(this, random) : new Adversary(this);
     this.#world.gates.stops = (crossing) => this.#adversary.stops(crossing);
     this.#world.onStep = (step) => {
       this.inputs[this.#period] += 1;
+      this.crashes.noteStep(step);
       this.sight.noteDecisions(step);
       if (setting.kind === "course") this.clocks.note(step);
     };
@@ -140,6 +144,7 @@ export class Run implements Stage {
   }
 
   #observe(event: TraceEvent): void {
+    this.crashes.noteEvent(event);
     if (event.kind === "crashed") {
       this.hasRestarted = true;
       if (this.#adversary instanceof Adversary) this.#adversary.onCrash(event.replica);
@@ -229,9 +234,13 @@ export class Run implements Stage {
     const isFilibuster = this.setting.isLockstep && this.#random.chance(this.#tuning.filibuster);
     if (isFilibuster) for (const copy of twins.flat()) this.script.carryOut(lie(copy, FILIBUSTER));
     this.#adversary.end(needsReliableLinks || !this.#random.chance(this.#tuning.loss));
-    if (!isFilibuster && this.#random.chance(this.#tuning.desertion))
-      for (const copy of twins.flat()) this.script.carryOut(lie(copy, "silent"));
-    Object.assign(this.#heal, { at: now, withinMs: recoveryMs(habits, plan, this.#troubleMs) });
+    const isDesertion = !isFilibuster && this.#random.chance(this.#tuning.desertion);
+    if (isDesertion) for (const copy of twins.flat()) this.script.carryOut(lie(copy, "silent"));
+    // A program that sends nothing again can't make up for the last messages of a replica that stops.
+    const stopping = isDesertion && !needsReliableLinks ? this.setting.dispensable : [];
+    if (stopping.length > 0) this.crashes.used.add("stops-for-good");
+    const core = plan.heal.core.filter((id) => !stopping.includes(id));
+    Object.assign(this.#heal, { at: now, core, withinMs: recoveryMs(habits, plan, this.#troubleMs) });
     if (!isFilibuster && !this.#random.chance(this.#tuning.wholeRecovery))
       this.#enoughDecisions = this.sight.decisions + DECISIONS_OF_RECOVERY;
     recover(world);

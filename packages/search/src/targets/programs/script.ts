@@ -1,20 +1,22 @@
 import { groupBy, runsOf } from "@bft/core";
 import { type Action, type Crossing, type Gated, isGated, type Scheduler, type UntimedAction, type World } from "@bft/sim";
-import type { Freedom } from "../../driver/freedoms.js";
+
+/** A crash destroys up to so many records that no message has made safe yet. That is more than a step writes. */
+export const TORN_RECORDS = 9;
 
 type Line = Action & Gated;
 
 /** Carries out the adversary's actions, and writes them down so that the ordinary simulator repeats the run exactly. */
 export class Script {
-  /** The faults that only the actions show. */
-  readonly used = new Set<Freedom>();
+  readonly #onAction: (action: UntimedAction) => void;
   readonly #world: World;
   readonly #actions: Action[] = [];
   /** Tasks from the time in which the replicas start, before the plan's own actions have their turns. */
   readonly #early: Parameters<Scheduler["at"]>[] = [];
   #schedule: Scheduler["at"] = (...task) => void this.#early.push(task);
 
-  constructor(world: World) {
+  constructor(world: World, onAction: (action: UntimedAction) => void) {
+    this.#onAction = onAction;
     this.#world = world;
   }
 
@@ -33,8 +35,7 @@ export class Script {
   }
 
   carryOut(action: UntimedAction): void {
-    if (action.kind === "power-cut") this.used.add("power-failures");
-    if ("effects" in action && action.effects > 0) this.used.add("crashes-within-steps");
+    this.#onAction(action);
     this.#actions.push({ at: this.#world.scheduler.now, ...action });
     this.#world.carryOut(action);
   }

@@ -12,20 +12,26 @@ import {
   type Pins,
   type Plan,
   sampleLiars,
+  sampleWithin,
   unevenStakes,
 } from "@bft/sim";
 import { type Habits, ON_CUE, type ProgramProtocol, TWIN, UNFIT, worldOf } from "@bft/sim/program";
 import type { SampleOptions } from "../../driver/options.js";
 import { LOCKSTEP } from "../../tuning/course.js";
 import type { Tuning } from "../../tuning/table.js";
+import { drawTemptation, type Temptation } from "./promises.js";
 
 /** What the search for programs is told. */
 export interface ProgramOptions extends SampleOptions {
   /** The probabilities of a restart and of a lie in each round. By default, each run draws them. */
   readonly lies?: number;
   readonly restarts?: number;
+  /** The share of the runs with restarts in which these aim at promises. */
+  readonly aimedRestarts?: number;
   /** The share of runs in lockstep, for a program of the course. */
   readonly lockstep?: number;
+  /** The share of those with a split view, if they have twins and restarts. */
+  readonly splits?: number;
   /** Then each quorum needs all correct replicas, and no vote of a liar hides that one of theirs is lost. */
   readonly areLiarsSilent?: boolean;
   /** If true, a stall counts only if no message was lost, because the program need not send anything again. */
@@ -42,7 +48,13 @@ export interface Setting {
   readonly kind: "engine" | "course";
   /** True if the adversary is that of lockstep.ts. */
   readonly isLockstep: boolean;
+  /** Set if its plot is that of split-view.ts. */
+  readonly temptation: Temptation | null;
+  /** True if replicas restart just after the promises that quorums need, and not at any step. */
+  readonly aimsRestarts: boolean;
   readonly correct: Ids;
+  /** The correct replicas that can stop for good when the faults end. */
+  readonly dispensable: Ids;
   /** The two processes of each liar. */
   readonly twins: readonly Ids[];
   readonly quorum: number;
@@ -71,22 +83,25 @@ export function drawSetting(
   const { core, declared } = program;
   const habits = program.habits();
   const kind = declared === null ? "course" : "engine";
-  const { faults, replicas, stakes, liars } = drawCluster(program, pins, options, random, numbers);
-  const twins = liars.map((id, index) => [id, replicas + index]);
+  const { faults, replicas, stakes, liars: anyLiars } = drawCluster(program, pins, options, random, numbers);
   const lies = liesOf(program, pins);
   const focus = random.pick(tuning.focus);
-  const isUndisturbed = focus > 1 && random.chance(tuning.undisturbed);
+  const restarts = declared?.restarts === false || options.crashes === 0 ? 0 : (options.restarts ?? random.pick(tuning.restarts));
+  const aimsRestarts = restarts > 0 && random.chance(options.aimedRestarts ?? tuning.aimedRestarts);
+  const isUndisturbed = aimsRestarts || (focus > 1 && random.chance(tuning.undisturbed));
   const rates = {
     lies: options.lies ?? random.pick(tuning.lies.filter((rate) => rate > 0 || (pins.behaviour ?? ANY) === ANY)),
-    restarts: declared?.restarts === false || options.crashes === 0 ? 0 : (options.restarts ?? random.pick(tuning.restarts)),
+    restarts,
     noise: isUndisturbed ? 0 : random.pick(tuning.noise),
     late: isUndisturbed ? 0 : random.pick(tuning.late),
     discretion: random.pick(tuning.discretion[kind]),
   };
   const isLockstep = kind === "course" && (pins.behaviour ?? ANY) === ANY && random.chance(options.lockstep ?? tuning.lockstep);
-  const audience = isLockstep
-    ? random.pick(LOCKSTEP.audiences[rates.restarts > 0 ? "withRestarts" : "otherwise"])
-    : random.pick(tuning.clients[kind]);
+  const canSplit = isLockstep && rates.restarts > 0 && stakes === undefined && faults > 0 && anyLiars.length === faults;
+  const temptation = canSplit && random.chance(options.splits ?? tuning.splits) ? drawTemptation(replicas, faults, random) : null;
+  const liars = temptation?.liars ?? anyLiars;
+  const twins = liars.map((id, index) => [id, replicas + index]);
+  const audience = random.pick<Audience>(isLockstep ? audiencesInLockstep(temptation, rates.restarts) : tuning.clients[kind]);
   const deaf = deafToClients(audience, range(replicas + liars.length), twins, random);
   const isOnce = kind === "course" && !isLockstep && random.chance(tuning.once);
   const hasCues = isLockstep ? rates.lies > 0 : options.lies !== 0 && lies.offered.length > 0;
@@ -110,14 +125,26 @@ export function drawSetting(
     ...(isLockstep && rates.restarts > 0 && { retryMs: LOCKSTEP.retry.firstMs }),
     ...(declared !== null && { retryMs: 2 * habits.timeoutMs }),
   });
-  const settings = { ...plan.settings, statusIntervalMs: random.pick(tuning.blockTimeouts) * habits.timeoutMs };
+  const blockTimeouts = aimsRestarts ? Math.max(...tuning.blockTimeouts) : random.pick(tuning.blockTimeouts);
+  const settings = { ...plan.settings, statusIntervalMs: blockTimeouts * habits.timeoutMs };
+  const cluster = { ...plan, faults, settings, ...(stakes && { stakes }) };
+  const correct = without(range(replicas), ...liars);
   return {
-    plan: { ...plan, faults, settings, ...(stakes && { stakes }), ...(pins.without && { without: pins.without }) },
+    plan: { ...cluster, ...(pins.without && { without: pins.without }) },
     tuning: numbers,
     habits,
     kind,
     isLockstep,
-    correct: without(range(replicas), ...liars),
+    temptation,
+    aimsRestarts,
+    correct,
+    dispensable: sampleWithin(
+      random,
+      cluster,
+      correct,
+      Math.max(0, faults - stakeOf(cluster, liars)),
+      options.crashes ?? replicas,
+    ),
     twins,
     quorum: core.quorums(replicas, faults, stakes).quorum,
     focus,
@@ -138,10 +165,13 @@ function drawCluster({ core, declared }: ProgramProtocol, pins: Pins, options: P
   const most = Math.min(replicas - 1, isFree ? mostFaulty(cluster) : (options.liars ?? mostFaulty(cluster)));
   // One heavy liar can do other things than two light ones.
   const count = stakes === undefined || most === 0 ? most : 1 + random.below(most);
-  return { ...cluster, liars: sampleLiars(random, cluster, random.chance(tuning.withoutLiars) ? 0 : count) };
+  return {
+    ...cluster,
+    liars: sampleLiars(random, cluster, options.splits !== 1 && random.chance(tuning.withoutLiars) ? 0 : count),
+  };
 }
 
-function liesOf({ declared, lies }: ProgramProtocol, { behaviour = ANY }: Pins): Setting["lies"] {
+export function liesOf({ declared, lies }: ProgramProtocol, { behaviour = ANY }: Pins): Setting["lies"] {
   const offered = Object.keys(declared?.lies ?? {});
   if (behaviour === TWIN) return { offered: [], edited: [] };
   if (behaviour !== ANY)
@@ -152,6 +182,12 @@ function liesOf({ declared, lies }: ProgramProtocol, { behaviour = ANY }: Pins):
 }
 
 type Audience = "all" | "own" | "some" | "leaders" | "single";
+
+function audiencesInLockstep(temptation: Temptation | null, restarts: number): readonly Audience[] {
+  if (temptation === null) return LOCKSTEP.audiences[restarts > 0 ? "withRestarts" : "otherwise"];
+  // A new leader with a request of its own would propose that at once, and save the beginning of its view with it.
+  return [temptation.role === "leader" && temptation.inherits ? "single" : "leaders"];
+}
 
 /** For each client, the processes that don't hear it. The copies of a twin always know different requests. */
 function deafToClients(audience: Audience, processes: Ids, twins: readonly Ids[], random: Random): readonly Ids[] {
@@ -170,6 +206,15 @@ function deafToClients(audience: Audience, processes: Ids, twins: readonly Ids[]
 function requestsOf(client: number, deaf: Ids, count: number): readonly Action[] {
   const requests = range(count).map((index) => ask(client, `set x ${10 * index + client}`));
   return [...(deaf.length > 0 ? at(0, cutClient(client, ...deaf)) : []), ...at(1, requests)];
+}
+
+/** Two groups of processes. With equal stakes and f liars, each lacks only one replica for a quorum. */
+export type Sides = readonly [first: Ids, second: Ids];
+
+/** Each side gets one copy of each twin, and half of the correct replicas other than the pivot. */
+export function sidesAround({ correct, twins }: Setting, pivot: number, ranked: (ids: Ids) => Ids): Sides {
+  const groups = [without(correct, pivot), ...twins].map(ranked);
+  return [groups.flatMap((ids) => ids.slice(0, ids.length / 2)), groups.flatMap((ids) => ids.slice(ids.length / 2))];
 }
 
 /** The id under which a process signs. */

@@ -152,8 +152,8 @@ export class Sight {
   standingOf(value: string): keyof Tuning["programs"]["aims"] {
     if (this.ahead.length > 0) return value === this.#decided.get(this.#contested) ? "decided" : "unknown";
     const earlier = this.rivals;
+    if (earlier.length > 1 || this.#setting.aimsRestarts) return "ripe";
     if (earlier.length === 0) return "open";
-    if (earlier.length > 1) return "crowded";
     return value !== UNKNOWN && earlier.every((each) => each === value) ? "same" : "rival";
   }
 

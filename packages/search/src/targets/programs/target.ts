@@ -2,7 +2,7 @@ import { distinct } from "@bft/core";
 import type { Random } from "@bft/lies";
 import { isLead } from "@bft/observe";
 import type { Action, Pins, Plan } from "@bft/sim";
-import type { ProgramProtocol } from "@bft/sim/program";
+import { type ProgramProtocol, RECYCLE } from "@bft/sim/program";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_COPIES, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
@@ -10,26 +10,31 @@ import { Strategy } from "../../driver/strategy.js";
 import type { ProgramSurvey } from "../../driver/survey.js";
 import type { Tuning } from "../../tuning/table.js";
 import { Run, type Situation } from "./run.js";
-import { drawSetting, type ProgramOptions } from "./setting.js";
+import { drawSetting, liesOf, type ProgramOptions } from "./setting.js";
 
 /** This checker needs the detailed events, which take time. It shows no harm, either. */
 const TOO_EARLY = "too-early";
 
-function freedomsOf({ declared }: ProgramProtocol): Freedoms {
+function freedomsOf(program: ProgramProtocol, pins: Pins): Freedoms {
+  const { declared } = program;
+  const canEdit = [{}, pins].some((each) => liesOf(program, each).edited.includes(RECYCLE));
   const restarts = declared?.restarts === false ? { never: "the program declares that it can't restart" } : "drawn";
   return {
     liars: "drawn",
-    "stops-for-good": { never: "its liars fall silent instead" },
+    "stops-for-good": "drawn",
     "timely-order": { never: "it orders messages only until the faults end" },
     "liars-together": "drawn",
     "uneven-stakes": declared?.stakes === true ? "drawn" : { never: "the program declares no stakes" },
     "postponed-timers": NO_COPIES,
     "hurried-views": NO_COPIES,
-    "reused-values": { never: "it can't read the types of a program's fields" },
+    "reused-values": canEdit
+      ? "drawn"
+      : { never: "only the adapter changes the messages of a program that signs or offers lies" },
     restarts,
     "restarts-after-promises": restarts,
     "crashes-within-steps": restarts,
-    "power-failures": declared === null ? { never: "the course has no power failures" } : restarts,
+    "power-failures":
+      declared === null ? { never: "the course promises that what is saved before a message survives" } : restarts,
     "lost-disks": { never: "a program has no rule for a replica without its disk" },
     "more-requests": "drawn",
     checkpoints: { never: "it can't see a program's checkpoints" },
@@ -57,7 +62,7 @@ export class ProgramTarget implements Target<Situation> {
   #recoveryCredit = 0;
 
   constructor(program: ProgramProtocol, pins: Pins, options: ProgramOptions, { programs: { runs } }: Tuning) {
-    this.freedoms = freedomsOf(program);
+    this.freedoms = freedomsOf(program, pins);
     this.#program = program;
     this.#pins = pins;
     this.#options = options;
@@ -108,20 +113,18 @@ export class ProgramTarget implements Target<Situation> {
     const { twins, plan, tuning } = run.setting;
     this.#latest = run;
     this.#heights += run.sight.decisions;
-    for (const [name, times] of Object.entries(this.#program.journal().effects.counts))
-      if (times > 0) this.#lies.set(name, (this.#lies.get(name) ?? 0) + 1);
+    const lies = Object.entries(this.#program.journal().effects.counts).flatMap(([name, times]) => (times > 0 ? [name] : []));
+    for (const name of lies) this.#lies.set(name, (this.#lies.get(name) ?? 0) + 1);
     this.runs += 1;
     this.#recoveryCredit += tuning.programs.runs.recovery[run.setting.kind] * run.inputs.faults - run.inputs.recovery;
     attempt.played(run.rounds, { depth: run.rounds, replicas: plan.replicas });
     attempt.used([
-      ...run.script.used,
-      twins.length > 0 && "liars",
-      twins.length > 1 && "liars-together",
+      ...run.crashes.used,
+      lies.length > 0 && "liars",
+      lies.length > 0 && twins.length > 1 && "liars-together",
+      lies.includes(RECYCLE) && this.freedoms["reused-values"] === "drawn" && "reused-values",
       new Set(plan.stakes).size > 1 && "uneven-stakes",
       plan.actions.filter(({ kind }) => kind === "submit").length > 2 && "more-requests",
-      // Both adversaries choose the moment by what a replica has just said.
-      run.hasRestarted && "restarts",
-      run.hasRestarted && "restarts-after-promises",
     ]);
   }
 
