@@ -66,7 +66,7 @@ export async function startPeer(
 ): Promise<Servers> {
   const dir = await mkdtemp(join(tmpdir(), `bft-${address.system}-`));
   // These variables could change the program's settings, such as its addresses.
-  const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD_|CMT)/.test(name));
+  const inherited = Object.entries(process.env).filter(([name]) => !/^(ETCD_|CMT|GOGC|GOMAXPROCS|GOMEMLIMIT)/.test(name));
   const env = { ...variables, ...Object.fromEntries(inherited) };
   try {
     const children = prepare(dir).map((args) => spawn(program, args, { stdio: "ignore", env }));

@@ -1,9 +1,9 @@
-import { SmallTendermint } from "../../packages/sim/test/program/small-tendermint.js";
-import { SmallEngine } from "../../packages/sim/test/program/small-engine.js";
-import { type Program } from "@bft/sim/program";
-import { readFileSync, existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Program } from "@bft/sim/program";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
+import { SmallEngine } from "../../packages/sim/test/program/small-engine.js";
+import { SmallTendermint } from "../../packages/sim/test/program/small-tendermint.js";
 import { edited, evaluated } from "../mutants/modules.js";
 import type { Edit } from "../mutants/mutant.js";
 import { inProject } from "../support/project.js";

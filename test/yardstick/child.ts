@@ -1,5 +1,5 @@
 // Searches one case with one seed, and prints the result. Each search has a new process, as it has for a user.
-import { type Program } from "@bft/sim/program";
+
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -7,10 +7,11 @@ import { FLAWED as PUBLISHED } from "@bft/core/flaws";
 import type { CustomProtocol } from "@bft/core/protocols";
 import type { SearchOptions } from "@bft/search";
 import type { Pins } from "@bft/sim";
+import type { Program } from "@bft/sim/program";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import { compileLess } from "../../packages/cli/src/sim/engine.js";
 import type { Simulator } from "../mutants/modules.js";
-import { FLAWED, type Flawed, moduleOf, PROGRAMS, type Case } from "./cases.js";
+import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
 import type { Result, Trial } from "./table.js";
 
 const { subject, contender, seed, limitMs, untilHarm } = JSON.parse(process.argv[2] as string) as Trial;

@@ -8,7 +8,7 @@ import { distinct, groupBy, range } from "@bft/core";
 import { IDEAS, type Idea } from "@bft/search";
 import { inProject } from "../support/project.js";
 import { CASES, type Case, SAMPLE } from "./cases.js";
-import { type Contender, cellOf, type Result, rowOf, type Trial, comparisonOf } from "./table.js";
+import { type Contender, cellOf, comparisonOf, type Result, rowOf, type Trial } from "./table.js";
 
 /** Even if nothing is found, one contender then needs at most about an hour of one core. */
 const FULL = { seeds: 3, limitSeconds: 10 };

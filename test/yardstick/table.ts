@@ -1,6 +1,6 @@
-import { estimateOf } from "@bft/sim/perf";
 import { sum } from "@bft/core";
 import type { Idea } from "@bft/search";
+import { estimateOf } from "@bft/sim/perf";
 import type { Case } from "./cases.js";
 
 /** One of the searches that are compared: that of a built checkout, without some of its ideas. */

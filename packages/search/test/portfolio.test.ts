@@ -14,12 +14,11 @@ function portfolioOf(protocol: string, options: Partial<ConstructorParameters<ty
 describe("the searches of bft sim explore together", () => {
   it("begin view by view, and then take turns", () => {
     const portfolio = portfolioOf("tendermint", {}, 100);
-    const { survey } = portfolio;
     for (let step = 0; step < 15; step++) expect(portfolio.step()).to.equal(null);
-    expect(survey.viewByView?.views).to.be.at.least(10);
-    expect([survey.randomRuns, portfolio.latest.replicaStates]).to.deep.equal([0, 0]);
+    expect(portfolio.survey.viewByView?.views).to.be.at.least(10);
+    expect([portfolio.survey.randomRuns, portfolio.latest.replicaStates]).to.deep.equal([0, 0]);
     for (let step = 0; step < 25; step++) expect(portfolio.step()).to.equal(null);
-    expect(survey.randomRuns).to.be.within(1, 4);
+    expect(portfolio.survey.randomRuns).to.be.within(1, 4);
     expect(portfolio.latest.replicaStates).to.be.greaterThan(0);
   });
 

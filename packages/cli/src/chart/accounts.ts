@@ -69,9 +69,13 @@ export function markFalseReplies(messages: readonly Transmission[], lanes: reado
     event.kind === "executed" && correct.includes(event.replica) ? event.requests : [],
   );
   const byRequest = groupBy(executed, requestKey);
-  for (const reply of messages.filter(({ phase }) => phase === "reply")) {
+  const replies = messages.filter(({ phase }) => phase === "reply");
+  const bySender = groupBy(replies, ({ from, request }) => `${from} ${request}`);
+  for (const reply of replies) {
     const truths = byRequest.get(reply.request ?? "")?.map(({ results }) => resultsText(results)) ?? null;
-    reply.lying = isLie([reply], lanes, truths);
+    // Without the truth, only replies that contradict each other show a lie.
+    const judged = truths === null ? bySender.get(`${reply.from} ${reply.request}`) : undefined;
+    reply.lying = isLie(judged ?? [reply], lanes, truths);
   }
 }
 

@@ -1,4 +1,4 @@
-import { listed, truthy } from "@bft/core";
+import { listed, truthy, without } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { harmOf } from "@bft/observe";
 import { shellWord } from "@bft/replica";
@@ -148,7 +148,12 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   const program = programNamed(searched.plan.protocol);
   if (program !== null && survey.program !== undefined) {
     const gaps = [...gapsIn(program, survey.program), ...(searched.plan.without ?? []).map((name) => `what ${name} would find`)];
-    return truthy(["a larger --budget or another --seed samples more", gaps.length > 0 && `not tested: ${gaps.join("; ")}`]);
+    const unused = notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]);
+    return truthy([
+      "a larger --budget or another --seed samples more",
+      unused.length > 0 && `not tried here: ${unused.join(", ")}`,
+      gaps.length > 0 && `not tested: ${gaps.join("; ")}`,
+    ]);
   }
   const { views = 0 } = options.bound ?? {};
   const unseen = hasTried ? unseenTexts(searched) : [];
@@ -165,15 +170,27 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   ]);
 }
 
-function unseenTexts({ survey: { viewByView, randomRuns, used }, plan }: Searched): readonly string[] {
-  const isSampled = randomRuns > 0 || (viewByView?.views ?? 0) > 0;
-  const { without = [] } = plan;
-  const goesWithoutSaying: Freedom[] = used.includes("liars") ? [] : ["liars-together", "postponed-timers", "hurried-views"];
+/** The freedoms of the adversary that no run has used. `why` is set if the search view by view can't draw one. */
+export function notTriedIn({ survey: { used, freedoms }, plan }: Pick<Searched, "survey" | "plan">) {
+  const goesWithoutSaying: Freedom[] = used.includes("liars")
+    ? []
+    : ["liars-together", "postponed-timers", "hurried-views", "reused-values"];
+  if (!used.includes("restarts")) goesWithoutSaying.push("restarts-after-promises");
   if (protocolNamed(plan.protocol).acceptsStakes !== true || plan.stakes) goesWithoutSaying.push("uneven-stakes");
-  const unused = (Object.keys(FREEDOMS) as Freedom[]).filter((each) => !used.includes(each) && !goesWithoutSaying.includes(each));
+  const unused = without(Object.keys(FREEDOMS) as Freedom[], ...used, ...goesWithoutSaying);
+  return unused.map((fault) => {
+    const declared = freedoms?.[fault] ?? "drawn";
+    return { fault, why: declared === "drawn" ? null : declared.never };
+  });
+}
+
+function unseenTexts(searched: Searched): readonly string[] {
+  const { viewByView, randomRuns } = searched.survey;
+  const isSampled = randomRuns > 0 || (viewByView?.views ?? 0) > 0;
+  const { without: leftOut = [] } = searched.plan;
   return truthy([
-    without.length > 0 && `what ${listed(without)} would find`,
+    leftOut.length > 0 && `what ${listed(leftOut)} would find`,
     !isSampled && "later views",
-    ...unused.map((freedom) => FREEDOMS[freedom]),
+    ...notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]),
   ]);
 }

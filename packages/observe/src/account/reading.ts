@@ -34,7 +34,7 @@ export function placeInRound(kind: string): number | null {
 }
 
 /** The other reasons of the kind `timing` mean that a message came too early. */
-const OUTDATED: ReadonlySet<string> = new Set(["view-old", "ballot-old", "old-term", "below-window"]);
+const OUTDATED: ReadonlySet<string> = new Set(["view-old", "ballot-old", "not-a-candidate", "old-term", "below-window"]);
 
 /**
  * True if a message that is dropped for this reason has only come too late, such as a vote after a quorum.

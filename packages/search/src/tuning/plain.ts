@@ -69,8 +69,8 @@ export const score = {
   contested: 3,
   /** A batch has had enough votes, but no replica has executed it. A later view may still replace it. */
   undecided: 2,
-/** Only the next leader can prove those votes. */
-leadersSecret: 4,
+  /** Only the next leader can prove those votes. */
+  leadersSecret: 4,
   /** A second batch has a few votes. It can come back in a view change. */
   dissent: 1.5,
   /** Two batches have votes, but neither has enough. That is common. */

@@ -8,7 +8,7 @@ import { command } from "../../command-line/command.js";
 import { isProgram, programNamed } from "../../command-line/custom-code.js";
 import { misuse } from "../../command-line/errors.js";
 import { durationFlag, numberFlag, textFlag } from "../../command-line/flags.js";
-import { cycleText, foundText, harmFields, hasSearched, nextSteps, subjectText } from "../../explore/lines.js";
+import { cycleText, foundText, harmFields, hasSearched, nextSteps, notTriedIn, subjectText } from "../../explore/lines.js";
 import { notTestedField, phaseFields, phaseLines } from "../../explore/program-lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { outFlag, pinFlags, withoutFlag } from "../../sim/flags.js";
@@ -109,7 +109,7 @@ export default command({
   },
 });
 
-function summaryOf({ survey, neverRan, found, isComplete, isInterrupted, elapsedMs, processorMs }: SearchResult) {
+function summaryOf({ survey, plan, neverRan, found, isComplete, isInterrupted, elapsedMs, processorMs }: SearchResult) {
   const { complete, randomRuns, randomPlans, crashRuns, used, viewByView: sampled } = survey;
   return {
     complete: isComplete,
@@ -120,6 +120,7 @@ function summaryOf({ survey, neverRan, found, isComplete, isInterrupted, elapsed
     randomPlans,
     crashRuns,
     faultsUsed: used,
+    notTried: notTriedIn({ survey, plan }),
     neverRan,
     viewByView: sampled && { views: sampled.views, deepest: sampled.deepest, sizes: sampled.sizes },
     elapsedMs,

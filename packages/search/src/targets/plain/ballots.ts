@@ -1,6 +1,6 @@
-import { getOrCreate, stakeIn, stakeOf, stakeOfOne, isObject } from "@bft/core";
+import { getOrCreate, isObject, stakeIn, stakeOf, stakeOfOne } from "@bft/core";
 import type { Snapshot } from "./cluster.js";
-import { type Ballot, Certificate, type Envelope, type Fields, partsIn } from "./envelopes.js";
+import { type Ballot, type Envelope, type Fields, partsIn } from "./envelopes.js";
 import type { Setting } from "./setting.js";
 
 /** The votes of the correct replicas in a run. Liars are assumed to vote for everything. */

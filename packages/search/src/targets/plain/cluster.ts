@@ -1,4 +1,4 @@
-import { distinct, range } from "@bft/core";
+import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "@bft/lies";
 import type { Freedom } from "../../driver/freedoms.js";

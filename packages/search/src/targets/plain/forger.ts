@@ -1,4 +1,4 @@
-import { areAlike, firstWith, isObject, stakeIn, type Tally, without } from "@bft/core";
+import { areAlike, firstWith, isObject, stakeIn, type Tally, without, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { Inventor, type Random } from "@bft/lies";
 import type { Tuning } from "../../tuning/table.js";
@@ -127,12 +127,17 @@ export class Forger {
     return this.#moved(this.#random.chance(this.#tuning.renumber) ? this.#renumbered(message) : message, view);
   }
 
-  /** An earlier message in place of `truth`. It can take the certificates that justify this view from the truth. */
+  /** An earlier message in place of `truth`. Other certificates can justify it in this view. */
   #replayFor({ message: truth, view }: Envelope): Message | null {
     const earlier = this.#earlier(truth.kind, view);
-    const justifying = Object.entries(truth).filter(([, value]) => partsIn(value).some((part) => part instanceof Certificate));
-    const taken = justifying.filter(() => this.#random.pick([true, false]));
-    return earlier && this.#rehashed({ ...earlier, ...Object.fromEntries(taken) });
+    if (earlier === null) return null;
+    const lie: Record<string, unknown> = { ...earlier };
+    for (const [field, declared] of this.#setting.table.get(truth.kind)?.fields ?? []) {
+      const type = withoutNull(declared);
+      if (type.is !== "certificate" || this.#random.pick([true, false])) continue;
+      lie[field] = this.#random.pick(this.certificatesNamed(type.name)) ?? truth[field];
+    }
+    return this.#rehashed(lie as Message);
   }
 
   /** For a kind that nobody has sent yet: the latest message that has all its fields, such as a block for its copy. */

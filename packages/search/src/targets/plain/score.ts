@@ -1,8 +1,8 @@
 import { mostFaulty, stakeOf, type Tally } from "@bft/core";
 import type { Tuning } from "../../tuning/table.js";
-import { batchAt, countOf, ballotOf } from "./ballots.js";
+import { ballotOf, batchAt, countOf } from "./ballots.js";
 import { leaderIn, type Snapshot } from "./cluster.js";
-import { type Ballot, Certificate, partsIn, textOf, type Envelope, votesIn } from "./envelopes.js";
+import { type Ballot, Certificate, type Envelope, partsIn, textOf, votesIn } from "./envelopes.js";
 import type { NodeState } from "./node-state.js";
 
 /** How close a snapshot is to a fork. Snapshots with the same `name` share the time that `weight` gives them. */
@@ -78,7 +78,7 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
     weights.undermined ** undermined,
     isLiarsTurn ? weights.liarsTurn : 1,
     isSuspicious ? weights.suspicious : 1,
-isLeadersSecret ? weights.leadersSecret : 1,
+    isLeadersSecret ? weights.leadersSecret : 1,
     isBetrayed ? weights.brokenPromise : 1,
   ];
   const name = [

@@ -1,4 +1,3 @@
-import { ballotOf, countOf } from "./ballots.js";
 import { stakeOf } from "@bft/core";
 import { type Pins, sampleWithin } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
@@ -10,6 +9,7 @@ import { Strategy } from "../../driver/strategy.js";
 import { FOCUSED, RESTARTING, UNDISTURBED } from "../../tuning/styles.js";
 import type { Changes, Tuning } from "../../tuning/table.js";
 import { AsynchronousView } from "./asynchronous.js";
+import { ballotOf, countOf } from "./ballots.js";
 import { beginningOf, leaderIn, type Snapshot } from "./cluster.js";
 import {
   confirmEnding,
@@ -192,8 +192,8 @@ function drawStyle({ random, tuning, variant }: Try<Snapshot>, { roles, nodes }:
   const { undisturbed, focus } = tuning().tries;
   const isEarly = roles.correct.some((id) => (nodes[id]?.executed.length ?? 0) < roles.setting.decidedBefore);
   if (isEarly && random.chance(undisturbed)) return UNDISTURBED;
-if (roles.restarts === true) return RESTARTING;
-return variant !== "livelocks" && random.chance(focus) ? FOCUSED : undefined;
+  if (roles.restarts === true) return RESTARTING;
+  return variant !== "livelocks" && random.chance(focus) ? FOCUSED : undefined;
 }
 
 function count(attempt: Try<Snapshot>, { history, roles: { liars, setting } }: Snapshot, used: Iterable<Freedom>): void {
