@@ -85,7 +85,9 @@ export function momentOf(run: Run, t: number): Moment {
     storiesOf(liar: number) {
       const told = inFocus.filter(({ from, to, phase }) => from === liar && to >= 0 && phase !== "proof");
       const asLiar = told.filter((each) => run.isSaidByLiar(each) && each.says !== null);
-      return run.storiesIn(asLiar, t);
+      // True votes of one phase must not hide the two versions of a later one.
+      const twoFaced = asLiar.filter((each) => run.falsehoodOf(each, asLiar) === "two-faced");
+      return run.storiesIn(twoFaced.length > 0 ? twoFaced : asLiar, t);
     },
 
     heardBy(replica: number) {

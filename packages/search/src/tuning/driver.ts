@@ -12,7 +12,7 @@ export const portfolio = {
   smallPlan: 0.75,
   /** Some flaws need an order of single messages that no view has. The few runs with slow links get as much. */
   singleSteps: 0.1,
-  /** Each kind of whole run: random plans, mixed plans and crash points. They only fill the gaps of fast plain nodes. */
+  /** Each kind of whole run: random plans, mixed plans and crash points. Beside plain nodes, they only fill gaps. */
   wholeRuns: { oneFile: 0.12, machines: 0.3 },
   /** A DAG has no complete search, and only whole runs reach its epochs. So mixed plans get this many shares. */
   mixedPlansWithLinks: 13,

@@ -4,7 +4,17 @@ import { Inventor, type Random } from "@bft/lies";
 import type { Tuning } from "../../tuning/table.js";
 import { ballotOf } from "./ballots.js";
 import { type Cluster, isPublic, NOBODY } from "./cluster.js";
-import { areEqual, Certificate, type Envelope, type Fields, isPlain, type Message, partsIn, textOf } from "./envelopes.js";
+import {
+  areEqual,
+  Certificate,
+  type Envelope,
+  type Fields,
+  isPlain,
+  type Message,
+  partsIn,
+  textOf,
+  votesIn,
+} from "./envelopes.js";
 import type { Setting } from "./setting.js";
 
 /**
@@ -249,20 +259,24 @@ export class Forger {
   #formed(tally: Tally, alike: readonly Envelope[]): Certificate | null {
     const random = this.#random;
     const { liars } = this.#cluster.roles;
-    // A replica can have voted more than once, and the liars choose among its votes.
+    // Often, the liars choose the votes that show the oldest certificates. A replica can have voted more than once.
+    const hides = random.pick([true, false]);
+    const latestIn = (vote: Envelope) => (hides ? Math.max(-1, ...votesIn(vote).map(({ view }) => view)) : 0);
+    const ranked = (votes: readonly Envelope[]) => random.sample(votes, votes.length).sort((a, b) => latestIn(a) - latestIn(b));
+    const choices = ranked(alike);
     const correct = new Map(
-      random
-        .sample(alike, alike.length)
+      choices
+        .toReversed()
         .filter(({ from }) => !liars.includes(from))
         .map((vote) => [vote.from, vote]),
     );
-    const model = random.pick(alike);
+    const [model] = choices;
     if (model === undefined || stakeIn(tally, [...correct.keys(), ...liars], Number) < tally.needed) return null;
     const lies = liars.map((liar) => this.#voteLike(tally, this.#setting.envelope(liar, model.message, model.view)));
     const votes = [...correct.values(), ...lies].filter((vote) => this.#cluster.isAccepted(vote));
     const voterOf = ({ from }: Envelope) => from;
     if (stakeIn(tally, votes, voterOf) < tally.needed) return null;
-    return new Certificate(tally, model.message, firstWith(tally, random.sample(votes, tally.needed), tally.needed, voterOf));
+    return new Certificate(tally, model.message, firstWith(tally, ranked(votes), tally.needed, voterOf));
   }
 
   /** In the fields in which votes can differ, the liar's own vote can claim anything. */

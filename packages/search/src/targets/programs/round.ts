@@ -20,7 +20,10 @@ export type Verdict = "passes" | (typeof REASONS)[number] | number;
 /** Who may see a quorum in the phase that locks, and in the one that decides. Null allows it to everybody. */
 type Witnesses = Readonly<Record<"lockers" | "deciders", Ids | null>>;
 
-/** A round whose two quorums have only the target in common. It restarts after its message in `phase`, and changes sides. */
+/**
+ * A round whose two quorums have only the target in common.
+ * It restarts after its message in `phase`, and changes sides.
+ */
 type Split = Readonly<{ sides: Sides; phase: number }>;
 
 /** Long enough for all phases of a round. */
