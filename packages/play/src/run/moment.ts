@@ -86,7 +86,8 @@ export function momentOf(run: Run, t: number): Moment {
       const told = inFocus.filter(({ from, to, phase }) => from === liar && to >= 0 && phase !== "proof");
       const asLiar = told.filter((each) => run.isSaidByLiar(each) && each.says !== null);
       // True votes of one phase must not hide the two versions of a later one.
-      const twoFaced = asLiar.filter((each) => run.falsehoodOf(each, asLiar) === "two-faced");
+      const inPhaseOf = ({ phase }: Message) => asLiar.filter((each) => each.phase === phase);
+      const twoFaced = asLiar.filter((each) => run.falsehoodOf(each, inPhaseOf(each)) === "two-faced");
       return run.storiesIn(twoFaced.length > 0 ? twoFaced : asLiar, t);
     },
 

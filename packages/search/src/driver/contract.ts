@@ -57,7 +57,7 @@ export interface Try<State> {
   tuning(style?: Changes): Tuning;
   /** Counts views. `depth` is the length of their run. */
   played(views: number, run: { readonly depth: number; readonly replicas: number }): void;
-  /** Call this when a fault has really happened. */
+  /** Call this when a fault has happened. A lie also counts if it was tried on the rules, and they refused it. */
   used(freedoms: Iterable<Freedom | false>): void;
   /** Offers a state to the archive. Returns whether no similar one was known. */
   reached(state: State, score: Score): boolean;

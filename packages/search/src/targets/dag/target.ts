@@ -109,6 +109,7 @@ export class DagTarget implements Target<Reached> {
       strategy = strategyAfter(strategy, attempt.random, tuning);
       const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
       const { round, gst } = cluster;
+      if (gst !== null && cluster.hasFork) return attempt.suspect("timely fork", () => timelyForkIn(snapshot, gst.at));
       if (!hasMoved || hasCommitted(snapshot)) return null;
       if (gst === null) continue;
       const length = round - gst.round;
@@ -172,4 +173,10 @@ function livelockIn(end: Snapshot, gstMs: number, rounds: number): Finding | nul
     hasExecuted ||= event.kind === "executed" && !end.liars.includes(event.replica);
   });
   return violation !== null && !hasExecuted && fruitlessViews >= rounds - 1 ? { plan, violation, cycle: null } : null;
+}
+
+/** The time limit ends with the script, so no replica has to answer within it. */
+function timelyForkIn(end: Snapshot, gstMs: number): Finding | null {
+  const plan = timelyScriptOf(end, gstMs);
+  return failing({ ...plan, without: [...(plan.without ?? []), "liveness"] });
 }

@@ -137,11 +137,11 @@ export class Forger {
     return this.#moved(this.#random.chance(this.#tuning.renumber) ? this.#renumbered(message) : message, view);
   }
 
-  /** An earlier message in place of `truth`. Other certificates can justify it in this view. */
+  /** An earlier message, or a rival of it, in place of `truth`. Other certificates can justify it in this view. */
   #replayFor({ message: truth, view }: Envelope): Message | null {
     const earlier = this.#earlier(truth.kind, view);
     if (earlier === null) return null;
-    const lie: Record<string, unknown> = { ...earlier };
+    const lie: Record<string, unknown> = { ...(this.#random.pick([true, false]) ? earlier : this.#aboutAnotherBatch(earlier)) };
     for (const [field, declared] of this.#setting.table.get(truth.kind)?.fields ?? []) {
       const type = withoutNull(declared);
       if (type.is !== "certificate" || this.#random.pick([true, false])) continue;
