@@ -96,7 +96,7 @@ function singleRequest(mistake: Mistake): Program {
 function harmIn(mistake: Mistake, runs: number, options: Partial<ProgramOptions> = {}, f = 1) {
   const program = protocolOf(mistake, () => singleRequest(mistake));
   const pins = { f, without: ["liveness", "equivocation"] };
-  const search = programSearchFor(program, pins, { seed: 1, lockstep: 1, lies: 0, restarts: 0, ...options });
+  const search = programSearchFor(program, pins, { seed: 1, lockstep: 1, splits: 0, lies: 0, restarts: 0, ...options });
   let found: Finding | null = null;
   while (found === null && search.target.runs < runs) found = search.next();
   expect(search.unconfirmed).to.equal(0);
