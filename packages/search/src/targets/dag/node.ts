@@ -116,6 +116,9 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
     Object.assign(state, VOLATILE, { heard: own, due: [...state.due, ...resent.values()] });
     this.timers.running.clear();
     this.#memory.length = 0;
+    // The rules can have written to their replica, and a real restart gives them a new one.
+    const { quorum, plan } = this.#setting;
+    Object.assign(this, { quorum, faults: plan.faults, timeout: plan.settings.viewChangeTimeoutMs, view: 0, leader: null });
     this.startRules(this.#setting.module, this as unknown as Replica);
   }
 
