@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW, RARE } from "./rates.js";
+import { ANY, HIGH, LOW } from "./rates.js";
 
 /** plain/target.ts: what the next try is. */
 export const tries = {
@@ -22,7 +22,7 @@ export const tries = {
   redraw: 0.2,
   /** That the liars try, from a new snapshot, to keep a view that one of them leads, or to end any other one early. */
   postpone: LOW,
-  hurry: RARE,
+  hurry: LOW,
   /** To check that the cluster recovers from a snapshot. A new one is far more likely to be a stall. */
   recovery: { ofNew: 0.25, ofKnown: 0.03 },
   /** That correct replicas stop for good at GST. A silent liar already has that effect. */
@@ -54,7 +54,7 @@ export const variants = {
   /** Only for protocols that accept stakes. With equal ones, it makes no difference if a rule counts heads. */
   unevenStakes: 1,
   /** f = 2, with liars that work together. */
-  twoLiars: 0.5,
+  twoLiars: 1,
   /** Only for a protocol that keeps something outside of `remember()`: replicas restart in every view. */
   restarting: 10,
 };
