@@ -15,6 +15,13 @@ describe("calls that share a request, while a replica is down @long", () => {
   before(async () => {
     lab = await Lab.open();
     await lab.upTuned({}, { reads: "fast" }, { viewChangeMs: PATIENCE_MS });
+    // A replica that is killed at once leaves no trace, and bft check then has no verdict.
+    await until("each replica has a trace", () =>
+      lab.ok("check").then(
+        () => true,
+        () => false,
+      ),
+    );
     await lab.kill(3);
     cluster = await connect({ dir: lab.cluster, timeoutMs: PATIENCE_MS });
   });

@@ -113,7 +113,8 @@ describe("the replay of a kept finding @long", () => {
         return { ask: (line) => change(engine.ask(line)), end() {} };
       });
     const slower = (factor: number) => (answer: string) => answer.replace(/(?<="ms":)\d+/g, (ms) => `${Number(ms) * factor}`);
-    const transcript = kept(firstOf(programSearchFor(install(false), { without: ["liveness"] }, { seed: 1 })));
+    // Not every finding shows all outcomes: that of seed 1 takes another course after the repair, and no longer applies.
+    const transcript = kept(firstOf(programSearchFor(install(false), { without: ["liveness"] }, { seed: 2 })));
     install(false, (answer) => answer.replaceAll('"body":{', '"body":{"version":2,'));
     expect(outcome(transcript)).to.equal("agreement");
     install(false, slower(5));
