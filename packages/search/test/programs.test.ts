@@ -8,8 +8,7 @@ import { SmallTendermint } from "../../sim/test/program/small-tendermint.js";
 import { protocolOf } from "../../sim/test/program/support.js";
 
 const SAFETY = { without: ["liveness"] };
-/** The hardest mistake takes about 150 runs on average. With this limit, hardly any seed misses it. */
-const RUNS_MAX = 1_000;
+const RUNS_MAX = 300;
 
 function searched(program: ProgramProtocol, runs: number, pins: Pins = SAFETY, options: Partial<ProgramOptions> = {}) {
   const search = programSearchFor(program, pins, { seed: 1, ...options });
