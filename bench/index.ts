@@ -50,7 +50,7 @@ ${Object.entries(BENCHMARKS)
   .join("\n")}
 
 Without a name, these run: ${Object.keys(USUAL).join(", ")}. The times are rough, and for two idle cores.
-For the speed of the search: npm run yardstick
+For the speed of the search: npm run bench:search
 
   --all               run all benchmarks
   --before <folder>   measure another built clone in turns, to judge a change (peers, protocols);

@@ -28,7 +28,7 @@ ${command}
 
 ${sentences.join("\n")}
 \`npm run bench -- --help\` lists all benchmarks, and [the profile](maintainers/performance-profile.md) says where the time goes.
-To measure your own cluster, use [\`bft bench\`](charts.md#measure-a-cluster) or an [experiment](experiments.md). [The yardstick](maintainers/yardstick.md) has the speed of the search.
+To measure your own cluster, use [\`bft bench\`](charts.md#measure-a-cluster) or an [experiment](experiments.md). [The search's benchmark](maintainers/search-benchmark.md) has the speed of the search.
 
 ${sections.map(sectionMarkdown).join("\n")}`;
 }

@@ -1,4 +1,4 @@
-// `npm run yardstick` measures the search of `bft sim explore` (docs/maintainers/yardstick.md).
+// `npm run bench:search` measures the search of `bft sim explore` (docs/maintainers/search-benchmark.md).
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";

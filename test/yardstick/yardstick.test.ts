@@ -7,7 +7,7 @@ import { MUTANTS } from "../mutants/catalogue/index.js";
 import { CASES, FLAWED, type Flawed, moduleOf, SAMPLE } from "./cases.js";
 import { cellOf, comparisonOf } from "./table.js";
 
-describe("the yardstick of the search", () => {
+describe("the search's benchmark", () => {
   it("has cases that exist and that bft accepts, and holds a third of them out", () => {
     const planted = CASES.filter(({ kind }) => kind === "planted").map(({ name }) => name);
     expect(MUTANTS.map(({ name }) => name)).to.include.members(planted);

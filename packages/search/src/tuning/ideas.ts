@@ -9,7 +9,7 @@ const NO_OTHERS = { machines: {}, dag: {}, programs: {} };
 const allOnes = (weights: object) => objectOf(Object.keys(weights), () => 1);
 
 /**
- * The ideas of the search. README.md says why each should help, and `npm run yardstick -- --without <idea>` measures
+ * The ideas of the search. README.md says why each should help, and `npm run bench:search -- --without <idea>` measures
  * whether it does.
  */
 export const IDEAS = {
