@@ -1,6 +1,6 @@
 import { ANY, HIGH, LOW } from "./rates.js";
 
-/** machines/: the search view by view on real machines. */
+/** machines/: the search view by view on whole replicas. */
 export const machines = {
   /** A machine can't be copied, so each try first repeats the earlier views. It then plays this many new ones. */
   viewsPerTry: 3,

@@ -34,7 +34,7 @@ export interface MachineRun {
 }
 
 /**
- * Plays one view on real machines before GST. Some replicas time out, hear each other until they have written their
+ * Plays one view on whole replicas before GST. Some replicas time out, hear each other until they have written their
  * disks a few times, and are cut off again.
  */
 export class AsynchronousMachineView {

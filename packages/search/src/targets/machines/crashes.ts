@@ -15,7 +15,7 @@ interface CrashPoint {
   readonly skipped: Map<MachineNode, number>;
 }
 
-/** Crashes, power failures and lost disks in one view on real machines. Replicas restart at once. */
+/** Crashes, power failures and lost disks in one view on whole replicas. Replicas restart at once. */
 export class Crashes {
   readonly #cluster: MachineCluster;
   readonly #strategy: Strategy;

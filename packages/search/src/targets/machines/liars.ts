@@ -4,7 +4,7 @@ import { signedBy } from "../../replicas/processes.js";
 import type { MachineCluster, MachineNode } from "./cluster.js";
 import type { PbftForger } from "./pbft-forger.js";
 
-/** What the liars do in one view on real machines, beyond running their twins. */
+/** What the liars do in one view on whole replicas, beyond running their twins. */
 export class MachineLiars {
   readonly #cluster: MachineCluster;
   readonly #strategy: Strategy;
