@@ -54,6 +54,13 @@ describe("bft grade @long", () => {
 
   const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);
 
+  it("lists each rule with the worlds that test it", async () => {
+    const rule = "Only the primary proposes.";
+    expect(await lab.ok("grade", "--rules")).to.include(`4.4  ${rule} (worlds 2, 6)\n`);
+    const { rules } = JSON.parse(await lab.ok("grade", "--rules", "--json"));
+    expect(rules).to.deep.include({ stage: 4, test: 4, rule, worlds: [2, 6] });
+  });
+
   for (const [language, { file, needs, changes }] of Object.entries(FIRST_STAGE)) {
     if (needs !== null && !isInstalled(needs)) continue;
     it(`a few more lines let the starter in ${language} pass the first stage`, async () => {

@@ -4,6 +4,7 @@ import { misuse } from "../command-line/errors.js";
 import { choiceFlag, durationFlag, fileFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { commandFor, directCommand } from "../grade/command.js";
 import { reportToClassroom } from "../grade/reports.js";
+import { courseRules, courseRuleText } from "../grade/rules.js";
 import { runGrade, type Subject } from "../grade/run.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
@@ -14,7 +15,7 @@ export default command({
     "Your program reads one line of JSON and answers with one line of JSON. The simulator runs it as every replica of a cluster, in test cases (worlds) with more and more faults. docs/course teaches how to write it, stage by stage.",
     "This is not a sandbox. If you don't trust the author of a program, grade it in a container without a network.",
     "If you name several programs, it prints one line for each.",
-    "With --json, for each program: {program, points, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because}}]}.",
+    "With --json, for each program: {program, points, unusable, tests: [{stage, test, title, points, maximum, failed: {world, because}}]}. With --rules: {rules: [{stage, test, rule, worlds}]}.",
     "Exit codes: 0 if the program passed all tests, or with --classroom; 1 if it did not; 2 for a usage error.",
   ],
   examples: [
@@ -44,12 +45,17 @@ export default command({
     gradescope: fileFlag("write the results for Gradescope"),
     classroom: switchFlag("report to GitHub Classroom, through $GITHUB_OUTPUT"),
     starter: choiceFlag(LANGUAGES, "print a program to begin with", { exclusive: ["run", "stage"] }),
+    rules: switchFlag("list the rules that the worlds test", { exclusive: ["run", "stage", "starter"] }),
   },
   async run({ argv, flags, output }) {
     if (flags.starter !== undefined) {
       const text = STARTERS[flags.starter];
       output.object({ language: flags.starter, text });
       return output.values([text.trimEnd()]);
+    }
+    if (flags.rules) {
+      const rules = courseRules();
+      return output.answer({ rules }, rules.map(courseRuleText));
     }
     const { stage = null, test = null, world = null, seed } = flags;
     const tests = stage === null ? [] : (STAGES[stage - 1]?.tests ?? []);

@@ -21,7 +21,6 @@ const WITHOUT_POINTS = [
  * The stages that students build, in order. Each stage can be graded by itself.
  * A stage without points runs only on request.
  * Add a new rule at the end of its test, because a world's seed follows from its position.
- * The unit tests then print the new row for docs/course/rules.md.
  */
 export const STAGES: readonly Readonly<{ title: string; tests: readonly StageTest[] }>[] = [
   { title: "One replica answers", tests: ONE_REPLICA },

@@ -26,7 +26,7 @@ export interface StageTest extends Conditions {
   readonly hasLiars?: true;
 }
 
-/** A world in which a program fails if it doesn't follow `rule`. docs/course/rules.md lists all rules. */
+/** A world in which a program fails if it doesn't follow `rule`. `bft grade --rules` lists all rules. */
 type World = Readonly<{ rule: string; write?: (world: Script) => void; search?: Freedoms }>;
 
 export function test(title: string, about: Omit<StageTest, "title" | "worlds">, all: readonly World[][]): StageTest {
