@@ -3,6 +3,17 @@ import { type Mutant, mutantsOf } from "../mutant.js";
 /**
  * Bugs that wait for a judgement, because no seed is known that catches them. docs/maintainers/negative-controls.md describes how to write one.
  * `npm test` checks that they can be applied, but does not yet ask whether the simulator catches them.
+ *
+ * Patterns for `breaks`:
+ * - Do nothing: `showPrePrepare: () => () => {}`.
+ * - Change the state afterwards: `installNewView: (install) => (r, signed) => { install(r, signed); … }`.
+ * - Use other names of the core: `isKnown: (_, { requestKey }) => (r, claim) => …`.
+ * - Replace a method or getter, whose first argument is the object: `Log: { high: (high) => (log) => high(log) + 1 }`.
+ * - Forget a record: replace `save` of `ReplicaState`. For what the next cluster inherits, replace `inheritedStateOf`.
+ * - Let one call see another value: `during(r, { system: { ...r.system, quorum: 1 } }, () => …)`, from ../tools.ts.
+ *
+ * Private members such as `#slots` are called `_slots` here, and ids are plain numbers. Don't replace functions in
+ * quorum.ts and pbft/describe.ts, because the simulator depends on them.
  */
 export const UNJUDGED: readonly Mutant[] = [
   ...mutantsOf("pbft", [
