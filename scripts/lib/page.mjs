@@ -58,6 +58,7 @@ const LEFT_OUT = {
   "lies/dist/clients.js": "export let CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, NO_OPS, THIEF, createClientBehaviour;",
   "lies/dist/one-file/links.js": "export const withLinkLies = (lies) => lies, LINK_LIES = [];",
   "sim/dist/plan/holds.js": "export class Holds { add() {} clear() {} }",
+  "sim/dist/run/invariants.js": "export const watchInvariants = () => {}, invariantsOf = () => [];",
   "sim/dist/run/fruitless-views.js": "export class FruitlessViews { watch() {} observe() {} judge(found) { return found; } }",
   "sim/dist/transcript/wording.js":
     "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",

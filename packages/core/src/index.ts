@@ -14,6 +14,7 @@ export { capital, idRanges, isWireText, jsonIn, listed, quoted, replicaList, rep
 export * from "./runtime/machine.js";
 export type { Link } from "./runtime/one-file/declared.js";
 export { adviceAbout, unknownFields, warningAbout } from "./runtime/one-file/fields.js";
+export type { ReplicaState } from "./runtime/one-file/interface.js";
 export { type AnyBlock, blockOf } from "./runtime/one-file/links/block.js";
 export { Dag } from "./runtime/one-file/links/dag.js";
 export { FETCH_TIMER } from "./runtime/one-file/links/messages.js";

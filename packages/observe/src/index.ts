@@ -11,7 +11,7 @@ export {
   type Violation,
 } from "./checkers/checker.js";
 export { sameDecisions, singleVotes } from "./checkers/decisions.js";
-export { type Harm, harmOf, isLead, riskOf } from "./checkers/harm.js";
+export { type Harm, harmOf, INVARIANT, invariantIn, isLead, riskOf } from "./checkers/harm.js";
 export { Knowledge } from "./checkers/knowledge.js";
 export { lagMsOf } from "./checkers/liveness.js";
 export { orderFrom } from "./checkers/pbft/new-view.js";

@@ -1,5 +1,5 @@
 import { Checks, harmOf, isLead, type Violation } from "@bft/observe";
-import { factsOf, type Pins, type Plan, simulate } from "@bft/sim";
+import { factsOf, invariantsOf, type Pins, type Plan, simulate } from "@bft/sim";
 import { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
 
 /** A finding that ends in harm, or at a limit. Its plan leaves out the checkers of the inner rules that it breaks. */
@@ -60,7 +60,8 @@ export class HarmSearch {
 
   #secondAfter({ plan }: Found): Portfolio {
     if (this.#second !== null) return this.#second;
-    const without = [...(this.#pins.without ?? []), ...new Checks(factsOf(plan)).names.filter(isLead)];
+    const invariants = invariantsOf({ protocol: plan.protocol }).map(({ checker }) => checker);
+    const without = [...(this.#pins.without ?? []), ...new Checks(factsOf(plan)).names.filter(isLead), ...invariants];
     const { seed, bound, aloneMs } = this.#options;
     const options = { ...this.#options, seed: seed + 1, bound: aloneMs === undefined ? null : bound };
     this.#second = new Portfolio({ ...this.#pins, without }, options, this.#now);

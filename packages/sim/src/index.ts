@@ -22,6 +22,7 @@ export { HEALED_WITHIN_MS } from "./random-plans/random-plan.js";
 export { Steering } from "./random-plans/steering.js";
 export { factsOf } from "./run/facts.js";
 export { viewIn } from "./run/fruitless-views.js";
+export { type Invariant, invariantsOf } from "./run/invariants.js";
 export { reasonIn, type SimulationReport, type SimulationStats, simulate, whyDifferent } from "./run/simulate.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
 export { PROBES, shrinkSteps } from "./shrink/shrink.js";

@@ -1,9 +1,9 @@
 import { listed, truthy, without } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { harmOf } from "@bft/observe";
+import { harmOf, invariantIn } from "@bft/observe";
 import { shellWord } from "@bft/replica";
 import { type Finding, FREEDOMS, type Freedom, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
-import type { Plan } from "@bft/sim";
+import { invariantsOf, type Plan } from "@bft/sim";
 import { isProgram, programNamed } from "../command-line/custom-code.js";
 import { outputWidth } from "../command-line/output.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
@@ -83,6 +83,7 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
   const unconfirmed = survey.complete.unconfirmed + (survey.viewByView?.unconfirmed ?? 0);
   const tried = triedTexts(searched);
   const program = programNamed(searched.plan.protocol);
+  const invariants = invariantsOf(searched.plan).flatMap(({ checker }) => invariantIn(checker) ?? []);
   const verdict =
     tried.length === 0 ? span("nothing was searched", "warn") : span("no violation found", isComplete ? "good" : "warn");
   const row = (name: string, text: string, tone: Tone = "plain") =>
@@ -90,6 +91,9 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
   return [
     truthy([isInterrupted && span("interrupted: ", "warn"), verdict, span(` in ${timeText(searched)}`)]),
     ...(tried.length === 0 ? [] : [...row("tried", tried.join("; ")), ...row("depth", depthText(searched))]),
+    ...(invariants.length === 0 || tried.length === 0
+      ? []
+      : row("invariants", `${listed(invariants)}: checked in samples, but not in each state of the complete search`)),
     ...(survey.program === undefined ? [] : row("lies", liesText(survey.program))),
     ...(neverRan === null || tried.length === 0
       ? []

@@ -1,6 +1,7 @@
 import type { ClientId, Digest, Principal, ReplicaId, SeqNum } from "../base/ids.js";
 import type { MessageBase, Signed, SignedOf } from "../base/messages.js";
 import type { Snapshot } from "../state/store/trie.js";
+import type { ReplicaState } from "./one-file/interface.js";
 import type { HeldStates } from "./replication/held-states.js";
 import type { DagBlock, ReportEffect, Retained } from "./trace/events.js";
 
@@ -75,6 +76,8 @@ export interface Machine<M extends MessageBase = MessageBase> {
   memory?(): unknown;
   /** What a protocol of one file remembers, by the names in its code. It leaves out the slots of executed numbers. */
   remembered?(): Readonly<Record<string, unknown>> | undefined;
+  /** What the invariants of a protocol of one file see. Undefined while the replica must not vote. */
+  forInvariants?(): Readonly<{ epoch: number; state: ReplicaState }> | undefined;
 }
 
 export interface MachineStatus {

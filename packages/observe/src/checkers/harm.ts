@@ -57,6 +57,14 @@ export function riskOf(checker: string): string | null {
   return Object.hasOwn(LEADS, checker) ? (LEADS[checker] ?? null) : null;
 }
 
+/** The checker of a user's invariant has this before the invariant's name. */
+export const INVARIANT = "invariant:";
+
+/** Null unless the checker is that of a user's invariant. */
+export function invariantIn(checker: string): string | null {
+  return checker.startsWith(INVARIANT) ? checker.slice(INVARIANT.length) : null;
+}
+
 export function isLead(checker: string): boolean {
-  return riskOf(checker) !== null;
+  return riskOf(checker) !== null || invariantIn(checker) !== null;
 }

@@ -74,13 +74,15 @@ export class UserModule {
       for (const name of RULES) if (typeof rules?.[name] === "function") located[name] = this.#method(rules, name);
       return Object.keys(located).length === 0 ? rules : located;
     };
-    const { replicas, certificates } = first as CustomProtocol;
+    const { replicas, certificates, invariants } = first as CustomProtocol;
     const counting = (rule: CertificateRule) => ({ ...rule, votes: this.#size(rule.votes) });
     const rules = () => mapFields(certificates ?? {}, (rule) => (typeof rule?.votes === "function" ? counting(rule) : rule));
+    const checking = (each: unknown, name: string) => (typeof each === "function" ? this.#method({ [name]: each }, name) : each);
     const replaced = {
       start,
       ...(typeof replicas === "function" && { replicas: this.#size(replicas) }),
       ...(isObject(certificates) && { certificates: rules() }),
+      ...(isObject(invariants) && { invariants: mapFields(invariants, checking) }),
     };
     return Object.create(first, { ...Object.getOwnPropertyDescriptors(first), ...Object.getOwnPropertyDescriptors(replaced) });
   }

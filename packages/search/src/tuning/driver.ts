@@ -36,6 +36,8 @@ export const archive = {
   patience: 100,
   /** That a run goes on with the rates that have brought it so far. Its next step might need others. */
   sameRates: 0.5,
+  /** The factor for the weight of a run that has broken a user's invariant: its author expects harm from there. */
+  brokenInvariant: 8,
 };
 
 /** stalls.ts: which timely run without a decision goes on. */

@@ -1,5 +1,5 @@
 import { distinct, type ExecutedRequest, isCodeOperation, sum, type TraceEvent } from "@bft/core";
-import { answered, Checks, checkHistory, ExecutedOrder, historyOf, type Violation } from "@bft/observe";
+import { answered, Checks, checkHistory, ExecutedOrder, historyOf, invariantIn, type Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import type { Tested } from "../protocols/sim-protocol.js";
@@ -11,6 +11,7 @@ import type { SimClient } from "../world/sim-client.js";
 import { type Flight, World } from "../world/world.js";
 import { factsOf } from "./facts.js";
 import { FruitlessViews } from "./fruitless-views.js";
+import { watchInvariants } from "./invariants.js";
 
 /** The result of one simulated run. */
 export interface SimulationReport {
@@ -88,6 +89,7 @@ export function simulate(
   world.onStep = watcher.onStep;
   watcher.onWorld?.(world);
   fruitless.watch(world);
+  watchInvariants(world);
   startGateways(world);
   world.run(() => recover(world));
   const { replicas, clients, delivered } = world;
@@ -125,7 +127,8 @@ export function simulate(
 }
 
 function requireCheckers({ protocol, without = [] }: Plan, known: readonly string[]): void {
-  const unknown = without.find((name) => !known.includes(name));
+  // A kept finding can leave out an invariant that the protocol has lost since.
+  const unknown = without.find((name) => !known.includes(name) && invariantIn(name) === null);
   if (unknown === undefined) return;
   const names = distinct(known).sort().join(", ");
   throw new RangeError(`${protocol} has no checker "${unknown.slice(0, 40)}"; its checkers are: ${names}`);

@@ -1,5 +1,5 @@
 import { distinct, groupBy } from "@bft/core";
-import { type Harm, harmOf, riskOf } from "@bft/observe";
+import { type Harm, harmOf, invariantIn, riskOf } from "@bft/observe";
 import { answerText, operationsName } from "@bft/observe/account";
 import { isSteered } from "../plan/plan.js";
 import type { Ending } from "./drafts.js";
@@ -18,6 +18,8 @@ export function headlineOf(plot: Plot, names: Names, ending: Pick<Ending, "loop"
   const { checker } = plot.violation;
   const [harm, risk] = [harmOf(checker), riskOf(checker)];
   if (harm !== null) return HEADLINES[harm](plot, names, ending);
+  if (invariantIn(checker) !== null)
+    return `Your invariant ${invariantIn(checker)} is broken. The run ends there, before any harm.`;
   if (risk === null) return `The run breaks the rule "${checker}".`;
   return `No harm is shown: the run ends at the inner rule "${checker}". If that is broken, ${risk}, and a fork could follow.`;
 }

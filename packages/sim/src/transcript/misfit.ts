@@ -1,5 +1,7 @@
 import { messageIdOf } from "@bft/core";
+import { invariantIn } from "@bft/observe";
 import type { UntimedAction } from "../plan/plan.js";
+import { invariantsOf } from "../run/invariants.js";
 import type { SimulationReport } from "../run/simulate.js";
 import { contentOf } from "../world/script/content.js";
 import { isHash, leavesIn } from "../world/script/names.js";
@@ -95,6 +97,8 @@ function doubtfulLie({ report, watcher, drops }: Observed): Misfit | null {
 }
 
 function unjudged({ violated }: Transcript, { plan, undecided }: SimulationReport): Misfit | null {
-  const isUnchecked = violated !== null && (plan.without?.includes(violated) || (undecided && violated === "linearizability"));
+  if (violated === null) return null;
+  const isGone = invariantIn(violated) !== null && invariantsOf(plan).every(({ checker }) => checker !== violated);
+  const isUnchecked = isGone || plan.without?.includes(violated) || (undecided && violated === "linearizability");
   return isUnchecked ? { action: 0, reason: `the finding is about ${violated}, which this run has not checked` } : null;
 }

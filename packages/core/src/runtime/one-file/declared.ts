@@ -1,4 +1,4 @@
-import type { Batch, CertificateRule, EarlierCalls, Protocol, Replica, Row } from "./interface.js";
+import type { Batch, CertificateRule, EarlierCalls, Invariants, Protocol, Replica, ReplicaState, Row } from "./interface.js";
 
 export type * from "./interface.js";
 
@@ -18,7 +18,7 @@ export interface Table {
 }
 
 /** The default export of a module that declares its messages in the table `T`. */
-export interface Declared<T extends Table> extends Omit<Protocol, keyof Table | "phases" | "start"> {
+export interface Declared<T extends Table> extends Omit<Protocol, keyof Table | "phases" | "invariants" | "start"> {
   readonly messages: Spelt<T, T["messages"]>;
   readonly records?: Spelt<T, T["records"]>;
   readonly certificates: {
@@ -28,9 +28,20 @@ export interface Declared<T extends Table> extends Omit<Protocol, keyof Table | 
     };
   };
   readonly phases?: readonly Kind<T>[];
+  /** What must be true after each step. The simulator and the search check it; a real cluster doesn't. */
+  readonly invariants?: Invariants<StateOf<T>>;
   /** Called each time a replica starts, and each time an epoch begins. */
   start(replica: ReplicaOf<T>): RulesOf<T>;
 }
+
+/** What an invariant sees of one correct replica: `StateOf<typeof table, Memory>`. */
+export interface StateOf<T extends Table, Memory = Untyped, Slot = Untyped> extends ReplicaState<Memory, Slot> {
+  /** Only with links. */
+  readonly dag: DagOf<T>;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: each invariant names the type of the memory itself.
+type Untyped = any;
 
 /** A message of the kind `K`, or of any kind: `MessageOf<typeof table, "vote">`. */
 export type MessageOf<T extends Table, K extends Kind<T> = Kind<T>> = K extends unknown

@@ -15,6 +15,7 @@ const FIELDS: Readonly<Record<keyof Protocol, true>> = {
   skipsLateVotes: true,
   phases: true,
   words: true,
+  invariants: true,
   start: true,
 };
 const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: true, same: true, votes: true, fewer: true };
@@ -31,6 +32,7 @@ export function unknownFields(name: string, own: Protocol): readonly string[] {
   if (isEarlierValue(own?.replicas)) ignored.push("replicas");
   if (own?.messages !== undefined && !declaresMessages(own)) ignored.push("messages");
   if (own?.records !== undefined && !declaresMessages(own)) ignored.push("records");
+  if (own?.invariants !== undefined && !declaresInvariants(name, own)) ignored.push("invariants");
   if (rules.some(([, rule]) => isEarlierValue(rule?.votes))) ignored.push("votes");
   for (const [rule, value] of rules) ignored.push(...unknownIn(`${name}: the certificate "${rule}"`, value, CERTIFICATE_FIELDS));
   return ignored;
@@ -56,6 +58,25 @@ export function adviceAbout(name: string, own: Protocol): string | null {
  */
 export function declaresMessages({ messages, certificates }: Protocol): boolean {
   return certificates !== undefined && looksLikeTable(messages);
+}
+
+/**
+ * Earlier versions of bft ignored a field `invariants`, so it counts only if it has a function.
+ * @throws RangeError if some of these functions would never be checked
+ */
+function declaresInvariants(name: string, { invariants, certificates }: Protocol): boolean {
+  const entries = Object.entries(invariants ?? {});
+  if (typeof invariants !== "function" && entries.every(([, each]) => typeof each !== "function")) return false;
+  if (!isObject(invariants) || entries.some(([, each]) => typeof each !== "function"))
+    throw new RangeError(`${name}: invariants must be named functions, such as: invariants: { oneLock(replicas) { … } }`);
+  const odd = Object.keys(invariants).find((each) => !/^[\w-]{1,60}$/.test(each));
+  if (odd !== undefined)
+    throw new RangeError(
+      `${name}: the invariant ${JSON.stringify(odd.slice(0, 60))} needs a name of up to 60 letters, digits, - and _`,
+    );
+  if (certificates === undefined)
+    throw new RangeError(`${name}: invariants see what is in remember(), so they need a protocol with a table of messages`);
+  return true;
 }
 
 function looksLikeTable(messages: unknown): boolean {

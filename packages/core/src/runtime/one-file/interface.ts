@@ -249,6 +249,18 @@ export interface CertificateRule {
   readonly fewer?: number;
 }
 
+/** What an invariant sees of one correct replica. */
+// biome-ignore lint/suspicious/noExplicitAny: the author of a protocol knows its memory.
+export interface ReplicaState<Memory = any, Slot = any> extends Readonly<Pick<Replica, "id" | "view" | "executed">> {
+  /** The fields of all calls of `remember`. */
+  readonly memory: Readonly<Memory>;
+  /** The objects of `rememberEach`, by their sequence numbers. */
+  readonly slots: ReadonlyMap<number, Readonly<Slot>>;
+}
+
+/** Rules over all correct replicas, by their names. Each returns true if it holds, and otherwise false or a reason. */
+export type Invariants<State = ReplicaState> = Readonly<Record<string, (replicas: readonly State[]) => boolean | string>>;
+
 /** The default export of your protocol's module. With a table of `messages`, `Declared` has exact types. */
 export interface Protocol {
   readonly title?: string;
@@ -308,6 +320,8 @@ export interface Protocol {
    * Messages have fields with these names.
    */
   readonly words?: { readonly view?: string; readonly seq?: string; readonly leader?: string };
+  /** What must be true after each step. The simulator and the search check it; a real cluster doesn't. */
+  readonly invariants?: Invariants;
   /** Called each time a replica starts. */
   start(replica: Replica): Rules;
 }

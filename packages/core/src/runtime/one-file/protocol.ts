@@ -25,7 +25,7 @@ type Tolerance = Pick<Protocol, keyof typeof CRASH_TOLERANT>;
 type Common = Tolerance & Pick<Protocol, "name" | "title" | "leaderOf" | "acknowledgesPrefix" | "acceptsStakes">;
 
 /** The default export of a module, whether its types are those of `Protocol` or of `Declared`. */
-export type ProtocolModule = CustomProtocol | (Omit<CustomProtocol, "start"> & { start(replica: never): unknown });
+export type ProtocolModule = CustomProtocol | (Omit<CustomProtocol, "start" | "invariants"> & { start(replica: never): unknown });
 
 const LIE_TOLERANT: Tolerance = {
   ...CRASH_TOLERANT,

@@ -1,5 +1,6 @@
 import { type AnyBlock, range, stakeOf } from "@bft/core";
 import type { Freedom } from "../../driver/freedoms.js";
+import { type Broken, brokenAfter } from "../../driver/invariants.js";
 import type { Message } from "../plain/envelopes.js";
 import { DagNode, type NodeSnapshot, newNode, type Sent } from "./node.js";
 import type { DagSetting } from "./setting.js";
@@ -32,12 +33,24 @@ export interface Snapshot {
   readonly outcast: number | null;
   /** The latest round in which a liar has made its links acceptable with another field, or 0 (liars.ts). */
   readonly excusedRound: number;
+  readonly brokenInvariants: Broken;
 }
 
 export function beginningOf(setting: DagSetting, liars: readonly number[]): Snapshot {
   const ids = range(setting.plan.replicas);
   const nodes = ids.map((id) => newNode(id, ids.length));
-  return { setting, liars, nodes, requests: ids.map(() => 0), steps: [], now: 0, gst: null, outcast: null, excusedRound: 0 };
+  return {
+    setting,
+    liars,
+    nodes,
+    requests: ids.map(() => 0),
+    steps: [],
+    now: 0,
+    gst: null,
+    outcast: null,
+    excusedRound: 0,
+    brokenInvariants: [],
+  };
 }
 
 /** Carries out the adversary's moves. Blocks wait and are fetched as in core/src/runtime/one-file/links. */
@@ -62,8 +75,10 @@ export class DagCluster {
   readonly #requests: number[];
   #earlier: Snapshot["steps"];
   #steps: Step[] = [];
+  #brokenInvariants: Broken;
+  readonly #states = () => this.correct.map((node) => node.forInvariants());
 
-  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast, excusedRound }: Snapshot) {
+  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast, excusedRound, brokenInvariants }: Snapshot) {
     this.setting = setting;
     this.liars = liars;
     this.nodes = nodes.map((each) => new DagNode(setting, each));
@@ -73,6 +88,7 @@ export class DagCluster {
     this.excusedRound = excusedRound;
     this.#requests = [...requests];
     this.#earlier = steps;
+    this.#brokenInvariants = brokenInvariants;
   }
 
   snapshot(): Snapshot {
@@ -89,6 +105,7 @@ export class DagCluster {
       gst,
       outcast,
       excusedRound,
+      brokenInvariants: this.#brokenInvariants,
     };
   }
 
@@ -214,6 +231,7 @@ export class DagCluster {
         const isCopied = this.liarsCopy && isCorrect && sent.block === null && sent.to !== node.id;
         if (isCopied) for (const from of this.liars) this.#send({ ...sent, from }, null);
       }
+      if (isCorrect) this.#brokenInvariants = brokenAfter(this.#brokenInvariants, this.setting.invariants, this.#states);
     } catch {
       this.isSuspicious ||= isCorrect;
     }

@@ -9,6 +9,7 @@ import {
   Interpreter,
   inOrder,
   leaderAt,
+  type ReplicaState,
   range,
   stakeOf,
   type Tally,
@@ -43,6 +44,8 @@ interface State {
   skipped: number;
   /** The round of its last block. */
   round: number;
+  /** What the rules have last given `replica.view`. */
+  view: number;
   /** The blocks that wait for their parents, each with the replica from which it has come. */
   waiting: readonly Readonly<{ block: AnyBlock; sender: number }>[];
   /** The messages that are on their way to it. */
@@ -57,7 +60,7 @@ const VOLATILE = { heard: [], timers: [], requests: [], waiting: [] };
 export const UNSIGNED = { payload: new Uint8Array(), signature: new Uint8Array() };
 
 export function newNode(id: number, replicas: number): NodeSnapshot {
-  const state = { ...VOLATILE, memory: [], told: [], executed: [], skipped: 0, round: 0, due: [] };
+  const state = { ...VOLATILE, memory: [], told: [], executed: [], skipped: 0, round: 0, view: 0, due: [] };
   return { id, state, dag: new Dag(replicas, ({ commands }) => commands.length > 0) };
 }
 
@@ -106,6 +109,11 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
     return { id: this.id, state: { ...this.state }, dag: this.dag.copy() };
   }
 
+  forInvariants(): ReplicaState & { readonly dag: Dag } {
+    const { id, state, executed, dag } = this;
+    return { id, view: state.view, executed, memory: Object.assign({}, ...this.#memory), slots: new Map(), dag };
+  }
+
   /** Keeps only what is on the disk. The others resend their latest messages. */
   restart(): void {
     const { id, state } = this;
@@ -138,6 +146,7 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
     this.inbox = [...news];
     this.runRules(null);
     this.timers.set();
+    this.state.view = this.view;
     return this.#outbox.splice(0);
   }
 

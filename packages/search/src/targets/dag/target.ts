@@ -4,6 +4,7 @@ import { type Pins, sampleLiars, sampleWithin, simulate } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
 import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { breaking, favouring, InvariantFindings } from "../../driver/invariants.js";
 import type { Allowed } from "../../driver/options.js";
 import { Strategy } from "../../driver/strategy.js";
 import { RESTARTING } from "../../tuning/styles.js";
@@ -46,6 +47,7 @@ export class DagTarget implements Target<Reached> {
   readonly pauseViews: number;
   readonly word = "round";
   readonly #allowed: Allowed;
+  readonly #invariants = new InvariantFindings();
   /** Whether the protocol seems to keep something outside of `remember()`. */
   #hasHiddenState = false;
 
@@ -93,8 +95,13 @@ export class DagTarget implements Target<Reached> {
       if (cluster.hasFork) return attempt.suspect(`fork ${attempt.variant}`, () => this.#confirm(snapshot));
       if (cluster.isSuspicious) return attempt.doubt(`contradiction ${attempt.variant}`, () => this.#confirm(snapshot));
       if (!hasMoved) return attempt.doubt("stuck", () => this.#checkRecovery(snapshot, attempt));
-      if (cluster.round >= tries.roundsMax) return null;
-      attempt.reached({ snapshot, strategy }, { ...forkScoreOf(cluster, score), cell: fingerprintOf(cluster) });
+      if (cluster.round >= tries.roundsMax) return this.#checkInvariants(attempt, snapshot);
+      attempt.reached(
+        { snapshot, strategy },
+        favouring(snapshot.brokenInvariants, { ...forkScoreOf(cluster, score), cell: fingerprintOf(cluster) }),
+      );
+      const broken = this.#checkInvariants(attempt, snapshot);
+      if (broken !== null) return broken;
     }
     return null;
   }
@@ -110,6 +117,8 @@ export class DagTarget implements Target<Reached> {
       const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
       const { round, gst } = cluster;
       if (gst !== null && cluster.hasFork) return attempt.suspect("timely fork", () => timelyForkIn(snapshot, gst.at));
+      const broken = this.#checkInvariants(attempt, snapshot);
+      if (broken !== null) return broken;
       if (!hasMoved || hasCommitted(snapshot)) return null;
       if (gst === null) continue;
       const length = round - gst.round;
@@ -118,6 +127,11 @@ export class DagTarget implements Target<Reached> {
       attempt.stalled({ snapshot, strategy }, length, fingerprintOf(cluster));
     }
     return null;
+  }
+
+  #checkInvariants(attempt: Try<Reached>, end: Snapshot): Finding | null {
+    const script = () => (end.gst === null ? scriptOf(end) : timelyScriptOf(end, end.gst.at));
+    return this.#invariants.first(end.brokenInvariants, attempt, (checker) => breaking(script(), checker));
   }
 
   #confirm(snapshot: Snapshot): Finding | null {

@@ -2,6 +2,7 @@ import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "@bft/lies";
 import type { Freedom } from "../../driver/freedoms.js";
+import { type Broken, brokenAfter } from "../../driver/invariants.js";
 import type { Strategy } from "../../driver/strategy.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";
 import { PlainNode } from "./node.js";
@@ -32,6 +33,7 @@ export interface Snapshot {
   readonly synchrony: Synchrony | null;
   /** The messages that a correct replica has sent only because it has forgotten something in a restart. */
   readonly brokenPromises: readonly Envelope[];
+  readonly brokenInvariants: Broken;
 }
 
 /** The inputs of the correct replicas in one view, and the views before it. */
@@ -55,7 +57,17 @@ export type Hurry = Readonly<{ lie: Envelope; ended: number }>;
 
 export function beginningOf(roles: Roles): Snapshot {
   const nodes = new Array(roles.setting.plan.replicas + roles.liars.length).fill(INITIAL_STATE);
-  return { roles, nodes, log: [], pending: [], history: null, view: 0, synchrony: null, brokenPromises: [] };
+  return {
+    roles,
+    nodes,
+    log: [],
+    pending: [],
+    history: null,
+    view: 0,
+    synchrony: null,
+    brokenPromises: [],
+    brokenInvariants: [],
+  };
 }
 
 export function leaderIn({ roles, nodes }: Snapshot): number {
@@ -89,6 +101,12 @@ export class Cluster {
   /** For each replica that has restarted in this view: the same replica, had its code kept all its variables. */
   readonly #unforgetting = new Map<number, PlainNode>();
   #brokenPromises: readonly Envelope[];
+  #brokenInvariants: Broken;
+  /** As in the simulator, invariants see a replica only once it has started. */
+  readonly #states = () =>
+    this.roles.correct
+      .filter((id) => this.#from.history !== null || this.steps.some(({ to }) => to === id))
+      .map((id) => this.node(id).forInvariants());
 
   /** @param hasTwins false if the liars say nothing of their own in this view */
   constructor(from: Snapshot, hasTwins: boolean) {
@@ -102,6 +120,7 @@ export class Cluster {
     this.leader = leaderIn(from);
     this.#from = from;
     this.#brokenPromises = from.brokenPromises;
+    this.#brokenInvariants = from.brokenInvariants;
   }
 
   /** The node of a correct replica. */
@@ -171,6 +190,7 @@ export class Cluster {
       this.#compare(step, posts);
       for (const post of posts) this.#note(post, isCorrect);
       if (node.executed > executed) this.#onExecuted(node, isCorrect);
+      if (isCorrect) this.#brokenInvariants = brokenAfter(this.#brokenInvariants, this.roles.setting.invariants, this.#states);
       return posts;
     } catch {
       if (!isCorrect) this.nodes[step.to] = null;
@@ -262,7 +282,17 @@ export class Cluster {
     const history = { steps: this.steps, depth: (before?.depth ?? 0) + 1, before };
     const states = nodes.map((state, index) => this.nodes[index]?.snapshot() ?? state);
     const { pending, view, synchrony } = next;
-    return { roles, nodes: states, log: this.log, history, pending, view, synchrony, brokenPromises: this.#brokenPromises };
+    return {
+      roles,
+      nodes: states,
+      log: this.log,
+      history,
+      pending,
+      view,
+      synchrony,
+      brokenPromises: this.#brokenPromises,
+      brokenInvariants: this.#brokenInvariants,
+    };
   }
 }
 

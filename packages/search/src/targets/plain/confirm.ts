@@ -1,6 +1,7 @@
 import { ascending } from "@bft/core";
 import { HEALED_WITHIN_MS, simulate } from "@bft/sim";
 import { type Finding, failing } from "../../driver/finding.js";
+import { breaking } from "../../driver/invariants.js";
 import { TIMERS_MAX } from "../../driver/plan.js";
 import { TUNING } from "../../tuning/table.js";
 import { type Ending, type History, type Snapshot, type Step, type Synchrony, stepsOf } from "./cluster.js";
@@ -85,6 +86,16 @@ export function confirmEnding(end: Snapshot, ending: Ending): Finding | null {
   if (!shows(whole)) return null;
   const short = shortened(whole, shows);
   return simulated(short, recoveryOf(short.end));
+}
+
+/** For a run that has broken a user's invariant. */
+export function confirmInvariant(end: Snapshot, checker: string): Finding | null {
+  const shows = (run: Replayed) => run.end.brokenInvariants.includes(checker);
+  const whole = replayedTo(end);
+  if (!shows(whole)) return null;
+  const short = shortened(whole, shows);
+  const confirm = (stepMs: number) => breaking(scriptOf(short, recoveryOf(short.end), stepMs), checker);
+  return confirm(1) ?? confirm(0);
 }
 
 /** For a snapshot from which the cluster doesn't decide, even if nobody disturbs it. */

@@ -5,6 +5,7 @@ import {
   type Filter,
   Interpreter,
   leaderAt,
+  type ReplicaState,
   serves,
   stakeOf,
   type Tally,
@@ -104,6 +105,17 @@ export class PlainNode
     for (const { key, saved } of this.#memory) memory.set(key, saved);
     this.state.memory = memory;
     return this.state;
+  }
+
+  forInvariants(): ReplicaState {
+    const memory = {};
+    const slots = new Map<number, Fields>();
+    for (const [key, fields] of this.snapshot().memory) {
+      const [, seq] = key.split(" ").map(Number);
+      if (seq === undefined) Object.assign(memory, fields);
+      else slots.set(seq, { ...slots.get(seq), ...fields });
+    }
+    return { id: this.id, view: this.view, executed: this.executed, memory, slots };
   }
 
   /** What these lies would make of this node, which stays as it is. Null if a real replica would ignore them. */

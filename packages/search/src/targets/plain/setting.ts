@@ -14,7 +14,7 @@ import {
 } from "@bft/core";
 import { Batch, claimOf, makeBatch } from "@bft/core/pbft";
 import type { CustomProtocol } from "@bft/core/protocols";
-import type { Pins, Plan } from "@bft/sim";
+import { type Invariant, invariantsOf, type Pins, type Plan } from "@bft/sim";
 import { planFor } from "../../driver/plan.js";
 import { processesOf } from "../../replicas/processes.js";
 import { Certificate, Envelope, type Message, textOf, withCertificates } from "./envelopes.js";
@@ -27,6 +27,7 @@ export class Setting {
   readonly plan: Plan;
   readonly protocol: Protocol;
   readonly module: CustomProtocol;
+  readonly invariants: readonly Invariant[];
   readonly quorum: number;
   readonly tallies: readonly Tally[];
   /** The kind of a proposal, and then the kinds of votes. */
@@ -62,6 +63,7 @@ export class Setting {
     this.decidedBefore = decidedBefore;
     this.protocol = protocol;
     this.module = module;
+    this.invariants = invariantsOf(plan);
     this.quorum = system.quorum;
     this.tallies = talliesOf(module, system);
     this.phases = module.phases ?? [];

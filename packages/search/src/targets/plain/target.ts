@@ -4,6 +4,7 @@ import type { Target, Try, Variant } from "../../driver/contract.js";
 import type { Finding } from "../../driver/finding.js";
 import type { Freedom } from "../../driver/freedoms.js";
 import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
+import { favouring, InvariantFindings } from "../../driver/invariants.js";
 import type { Allowed } from "../../driver/options.js";
 import { Strategy } from "../../driver/strategy.js";
 import { FOCUSED, RESTARTING, UNDISTURBED } from "../../tuning/styles.js";
@@ -13,6 +14,7 @@ import { ballotOf, countOf } from "./ballots.js";
 import { beginningOf, leaderIn, type Snapshot } from "./cluster.js";
 import {
   confirmEnding,
+  confirmInvariant,
   confirmLivelock,
   confirmStall,
   hasHiddenState,
@@ -56,6 +58,7 @@ export class PlainTarget implements Target<Snapshot> {
   readonly pauseViews: number;
   readonly burst: number;
   readonly #allowed: Allowed;
+  readonly #invariants = new InvariantFindings();
   #nextInspection: number;
   /** Whether the protocol has been seen to keep something outside of `remember()`. */
   #hasHiddenState = false;
@@ -114,13 +117,19 @@ export class PlainTarget implements Target<Snapshot> {
       return inspect(next);
     }
     const depth = next.history?.depth ?? 0;
-    if (depth > depthMax || next.roles.correct.every((id) => isDone(next, id))) return null;
+    if (depth > depthMax || next.roles.correct.every((id) => isDone(next, id))) return this.#checkInvariants(attempt, next);
     const score = scoreOf(next, attempt.tuning().score);
-    const isNew = attempt.reached(next, { ...score, depth, cell: cellOf(fingerprintOf(next)) });
+    const isNew = attempt.reached(next, favouring(next.brokenInvariants, { ...score, depth, cell: cellOf(fingerprintOf(next)) }));
+    const broken = this.#checkInvariants(attempt, next);
+    if (broken !== null) return broken;
     if (rollout > 1) return this.#playAsynchronous(attempt, next, rollout - 1);
     if (rollout === 0 && isNew && (view.hasCollision || score.isRipe) && random.chance(rollouts.rate))
       return this.#playAsynchronous(attempt, next, rollouts.views);
     return this.#lookForStall(attempt, next, isNew);
+  }
+
+  #checkInvariants(attempt: Try<Snapshot>, end: Snapshot): Finding | null {
+    return this.#invariants.first(end.brokenInvariants, attempt, (checker) => confirmInvariant(end, checker));
   }
 
   #noteBrokenPromises(from: Snapshot, { brokenPromises, roles }: Snapshot, strategy: Strategy): void {
@@ -151,6 +160,8 @@ export class PlainTarget implements Target<Snapshot> {
     count(attempt, next, view.used);
     attempt.used([attack === undefined ? "timely-order" : FREEDOM_OF[attack]]);
     if (ending === "fork" || ending === "broke") return this.#suspect(attempt, ending, next, () => confirmEnding(next, ending));
+    const broken = this.#checkInvariants(attempt, next);
+    if (broken !== null) return broken;
     if (ending === "stuck") return this.#checkRecovery(attempt, next, down);
     // Hurried views are so short that two fit into one that is played.
     const failedViews =

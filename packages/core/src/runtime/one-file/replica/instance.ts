@@ -9,7 +9,7 @@ import { Batch, EMPTY_DIGEST, makeBatch } from "../../replication/batch.js";
 import { SPARE_BATCHES } from "../../replication/memory-bounds.js";
 import { claimOf } from "../../replication/messages.js";
 import { requestKey } from "../../replication/request-pool.js";
-import type { Certificate, Batch as CustomBatch, Message, Proof, Replica } from "../interface.js";
+import type { Certificate, Batch as CustomBatch, Message, Proof, Replica, ReplicaState } from "../interface.js";
 import { type Fields, isDigest } from "../json.js";
 import type { AnyBlock } from "../links/block.js";
 import type { Dag } from "../links/dag.js";
@@ -181,6 +181,11 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
       timers: this.timers.running,
       ...(this.#blocks !== null && { blocks: [...this.dag.blocks.keys()] }),
     };
+  }
+
+  forInvariants(): ReplicaState {
+    const { id, view, executed } = this;
+    return { id, view, executed, ...this.remembered.objects(), ...(this.#blocks && { dag: this.dag }) };
   }
 
   /** Runs the rules once for blocks that have entered the DAG together. @throws as `react` does */

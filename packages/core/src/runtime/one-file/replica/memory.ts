@@ -1,4 +1,5 @@
-import { distinct } from "../../../base/collections.js";
+import { distinct, getOrCreate } from "../../../base/collections.js";
+import type { ReplicaState } from "../interface.js";
 import { frozen } from "./values.js";
 
 /** With `rememberEach`, a field's name starts with its sequence number, as in `7 digest`. */
@@ -28,6 +29,7 @@ export class Memory {
   readonly #accessors: PropertyDescriptor[] = [];
   #changes: { readonly cell: Cell; readonly before: unknown }[] = [];
   #forgotten = 0;
+  #initialSlot = {};
 
   constructor(saved: Readonly<Record<string, unknown>>) {
     this.#earlier = new Map(Object.entries(saved));
@@ -50,6 +52,20 @@ export class Memory {
   *values(): Iterable<unknown> {
     yield* this.#earlier.values();
     for (const cells of this.#cells.values()) for (const { value } of cells) yield value;
+  }
+
+  /** A copy of all current values, in the objects that the protocol's code knows. */
+  objects(): Pick<ReplicaState, "memory" | "slots"> {
+    const memory: Record<string, unknown> = {};
+    const slots = new Map<number, typeof memory>();
+    const inUse = [...this.#cells.values()].flat().map(({ name, value }) => [name, value] as const);
+    for (const [name, value] of [...this.#earlier, ...inUse]) {
+      const [, seq, field = name] = /^(\d+) (.*)$/.exec(name) ?? [];
+      const object: typeof memory =
+        seq === undefined ? memory : getOrCreate(slots, Number(seq), () => ({ ...this.#initialSlot }));
+      object[field] = value;
+    }
+    return { memory, slots };
   }
 
   remember<T extends object>(initial: T, seq: number | null = null): T {
@@ -90,6 +106,7 @@ export class Memory {
   }
 
   rememberEach<T extends object>(initial: T): (seq: number) => T {
+    Object.assign(this.#initialSlot, initial);
     const known = new Map<number, T>();
     let cleared = this.#forgotten;
     return (seq) => {
