@@ -31,6 +31,8 @@ export const network = {
   isolate: ANY,
   /** To cut off the replica that has executed a batch. In a fork, the others decide without it. */
   isolateAhead: HIGH,
+  /** That the liars don't show that decision to the others. In a chain, most messages of a twin would. */
+  keepSecret: HIGH,
   /** What is lost as soon as the first replica executes a batch, so that it stays the only one. */
   lostAfterDecision: ["nothing", "that kind", "that kind", "everything"] as readonly ("nothing" | "that kind" | "everything")[],
   /** That one replica gets each message first. The others then know as little as possible when it decides. */

@@ -41,7 +41,7 @@ export const IDEAS = {
     programs: { round: { voices: { split: 0 }, leaderVoices: { split: 0 } } },
   },
   "lone-decision": {
-    network: { isolateAhead: 0, lostAfterDecision: ["nothing"], firstReceiver: 0 },
+    network: { isolateAhead: 0, keepSecret: 0, lostAfterDecision: ["nothing"], firstReceiver: 0 },
     machines: { endsWithDecision: 0 },
     dag: { network: { loner: 0, isolation: 0 } },
     programs: { round: { muteDecider: 0 } },

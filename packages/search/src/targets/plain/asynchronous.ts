@@ -6,7 +6,7 @@ import type { Strategy } from "../../driver/strategy.js";
 import { Cluster, type Ending, type Snapshot, type Step } from "./cluster.js";
 import type { Envelope, Post } from "./envelopes.js";
 import { Liars, type Timing } from "./liars.js";
-import { Lookahead } from "./lookahead.js";
+import { Lookahead, spreadsDecision } from "./lookahead.js";
 import { NetworkFaults } from "./network-faults.js";
 import type { PlainNode } from "./node.js";
 
@@ -27,6 +27,8 @@ export class AsynchronousView {
   readonly #liars: Liars;
   readonly #restarts: Restarts;
   readonly #lookahead: Lookahead | null = null;
+  /** Whether the liars hold back what would show a lone decision to the other replicas. */
+  readonly #keepsSecret: boolean;
   readonly #queue: Step[] = [];
   readonly #pending: Step[] = [];
   /** For each node, what arrives just before and just after its next timer fires. */
@@ -54,6 +56,7 @@ export class AsynchronousView {
     this.#liars = new Liars(this.#cluster, options, (lie, to, timing) => this.#onLie(lie, to, timing));
     const { present } = this.#network;
     this.#restarts = new Restarts(strategy, present);
+    this.#keepsSecret = strategy.choice("secret").chance(strategy.tuning.network.keepSecret);
     const canHarm = from.roles.liars.length > 0 && present.length > 0;
     if (canHarm && strategy.choice("looks ahead").chance(strategy.tuning.lookahead.rate))
       this.#lookahead = new Lookahead(this.#cluster, strategy, present);
@@ -133,7 +136,11 @@ export class AsynchronousView {
       if (history === null) this.#post(post);
       else if (post.envelope.view === this.#view) this.#liars.overhear(post);
     }
-    for (const to of this.#network.restarting) this.#apply({ kind: "restart", to, at: 0 });
+    for (const to of this.#network.restarting) {
+      this.#apply({ kind: "restart", to, at: 0 });
+      // Its timers run only while a request waits.
+      if (this.#restarts.awaitsTimeout(to)) this.#apply({ kind: "requests", to, at: 0 });
+    }
     const { unaskedFirst } = this.#strategy.tuning.forgeries;
     if (this.#strategy.choice("first word").chance(unaskedFirst)) this.#liars.sendUnasked(this.#view);
   }
@@ -143,6 +150,7 @@ export class AsynchronousView {
     const { correct, liars } = cluster.roles;
     const executed = cluster.nodes[step.to]?.executed ?? 0;
     if (step.kind === "message" && this.#awaitsTimeout(step.to)) return void this.#after[step.to]?.push(step);
+    if (step.kind === "message" && this.#keepsSecret && spreadsDecision(cluster, step.envelope, step.to)) return;
     const posts = cluster.apply(step);
     for (const post of posts) this.#post(post);
     const isFirst = cluster.isCorrect(step.to) && cluster.node(step.to).executed > executed && cluster.ahead.length === 1;

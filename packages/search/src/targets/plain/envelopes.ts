@@ -36,6 +36,8 @@ export class Envelope {
   isAccepted: boolean | null = null;
   /** The result of `ballotOf`, once it is known. */
   ballot: Ballot | null | undefined;
+  /** The result of `votesIn`, once it is known. */
+  votes: readonly Envelope[] | undefined;
   #content: string | null = null;
 
   constructor(from: number, message: Message, sentIn: number, namedView: unknown, seq: unknown) {
@@ -113,6 +115,7 @@ export function partsIn(value: unknown, found: (Batch | Certificate)[] = []): re
 }
 
 /** The votes in the message's outermost certificates. */
-export function votesIn({ message }: Envelope): readonly Envelope[] {
-  return partsIn(message).flatMap((part) => (part instanceof Certificate ? part.votes : []));
+export function votesIn(envelope: Envelope): readonly Envelope[] {
+  envelope.votes ??= partsIn(envelope.message).flatMap((part) => (part instanceof Certificate ? part.votes : []));
+  return envelope.votes;
 }

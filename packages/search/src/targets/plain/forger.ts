@@ -138,16 +138,32 @@ export class Forger {
   }
 
   /** An earlier message, or a rival of it, in place of `truth`. Other certificates can justify it in this view. */
-  #replayFor({ message: truth, view }: Envelope): Message | null {
+  #replayFor({ from, message: truth, view }: Envelope): Message | null {
     const earlier = this.#earlier(truth.kind, view);
     if (earlier === null) return null;
-    const lie: Record<string, unknown> = { ...(this.#random.pick([true, false]) ? earlier : this.#aboutAnotherBatch(earlier)) };
+    const claim = this.#random.pick([true, false]) ? earlier : this.#aboutAnotherBatch(earlier);
+    const isAccepted = (lie: Message) => this.#cluster.isAccepted(this.#setting.envelope(from, lie, view));
+    const needsExcuse = !isAccepted(claim);
+    const lie: Record<string, unknown> = { ...claim };
     for (const [field, declared] of this.#setting.table.get(truth.kind)?.fields ?? []) {
       const type = withoutNull(declared);
-      if (type.is !== "certificate" || this.#random.pick([true, false])) continue;
-      lie[field] = this.#random.pick(this.certificatesNamed(type.name)) ?? truth[field];
+      if (type.is !== "certificate") continue;
+      const excuse = needsExcuse ? this.#leastInformed(type.name, view) : null;
+      const excused = excuse && this.#rehashed({ ...claim, [field]: excuse });
+      if (excused !== null && isAccepted(excused)) return excused;
+      if (this.#random.pick([true, false])) lie[field] = this.#random.pick(this.certificatesNamed(type.name)) ?? truth[field];
     }
     return this.#rehashed(lie as Message);
+  }
+
+  /** A certificate of the change to this view, from the votes that know the least. It justifies the oldest claims. */
+  #leastInformed(name: string, view: number): Certificate | null {
+    const tally = this.#setting.tallies.find((each) => each.name === name);
+    if (tally === undefined) return null;
+    const recent = this.#envelopesOf(tally.of).filter((vote) => vote.view === view || vote.view === view - 1);
+    const model = this.#random.pick(recent);
+    const alike = recent.filter((vote) => areAlike(tally.same, vote.message, model.message));
+    return this.#formed(tally, alike, true);
   }
 
   /** For a kind that nobody has sent yet: the latest message that has all its fields, such as a block for its copy. */
@@ -249,18 +265,17 @@ export class Forger {
     const votes = this.#envelopesOf(tally.of);
     for (const { message } of this.#random.sample(votes, this.#tuning.attempts)) {
       const alike = votes.filter((vote) => areAlike(tally.same, vote.message, message));
-      const certificate = this.#formed(tally, alike);
+      const certificate = this.#formed(tally, alike, this.#random.pick([true, false]));
       if (certificate !== null) return [certificate];
     }
     const parts = [...this.#known.values()].flat().flatMap(({ message }) => partsIn(message));
     return parts.filter((part): part is Certificate => part instanceof Certificate && Certificate.tallyOf(part) === tally);
   }
 
-  #formed(tally: Tally, alike: readonly Envelope[]): Certificate | null {
+  /** @param hides whether to choose the votes that show the oldest certificates. A replica can have voted twice. */
+  #formed(tally: Tally, alike: readonly Envelope[], hides: boolean): Certificate | null {
     const random = this.#random;
     const { liars } = this.#cluster.roles;
-    // Often, the liars choose the votes that show the oldest certificates. A replica can have voted more than once.
-    const hides = random.pick([true, false]);
     const latestIn = (vote: Envelope) => (hides ? Math.max(-1, ...votesIn(vote).map(({ view }) => view)) : 0);
     const ranked = (votes: readonly Envelope[]) => random.sample(votes, votes.length).sort((a, b) => latestIn(a) - latestIn(b));
     const choices = ranked(alike);

@@ -4,7 +4,7 @@ import type { Strategy } from "../../driver/strategy.js";
 import type { Tuning } from "../../tuning/table.js";
 import { ballotOf, countOf } from "./ballots.js";
 import type { Cluster } from "./cluster.js";
-import { areEqual, type Ballot, type Envelope } from "./envelopes.js";
+import { areEqual, type Ballot, type Envelope, votesIn } from "./envelopes.js";
 import { Forger } from "./forger.js";
 import type { PlainNode } from "./node.js";
 
@@ -137,4 +137,17 @@ export class Lookahead {
     const id = cluster.roles.correct.find((each) => cluster.node(each).executed >= seq);
     return id === undefined ? undefined : cluster.node(id).state.executed[seq - 1]?.digest;
   }
+}
+
+/** Whether a certificate in a liar's message would make a correct replica execute what only others have so far. */
+export function spreadsDecision(cluster: Cluster, envelope: Envelope, to: number): boolean {
+  if (cluster.isCorrect(envelope.from) || !cluster.isCorrect(to) || votesIn(envelope).length === 0) return false;
+  const node = cluster.node(to);
+  const [decider] = cluster.ahead;
+  const secret = decider === undefined ? undefined : cluster.node(decider).state.executed[node.executed];
+  if (secret === undefined) return false;
+  const after = node.tryOut([envelope], 0)?.node.state;
+  if (after === undefined) return false;
+  const fetchesIt = after.wanted.includes(secret.digest) && !node.state.wanted.includes(secret.digest);
+  return fetchesIt || after.executed[node.executed] === secret;
 }

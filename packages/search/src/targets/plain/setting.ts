@@ -17,10 +17,11 @@ import type { CustomProtocol } from "@bft/core/protocols";
 import { type Invariant, invariantsOf, type Pins, type Plan } from "@bft/sim";
 import { planFor } from "../../driver/plan.js";
 import { processesOf } from "../../replicas/processes.js";
-import { Certificate, Envelope, type Message, textOf, withCertificates } from "./envelopes.js";
+import { Certificate, Envelope, type Message, withCertificates } from "./envelopes.js";
+import { Memo } from "./memo.js";
 import { ObservedTable } from "./observed-table.js";
 
-const HASHES_MAX = 100_000;
+const HASHES_MAX = 20_000;
 
 /** Everything that all runs of one size of cluster share. */
 export class Setting {
@@ -47,7 +48,7 @@ export class Setting {
   readonly table: MessageTable;
   /** The value behind each result of `hash`. */
   readonly hashed = new Map<string, unknown>();
-  readonly #hashes = new Map<string, string>();
+  #hashes = new Memo<string>();
   readonly #sha256: (bytes: Uint8Array) => string;
   readonly #pins: Pins;
 
@@ -88,16 +89,19 @@ export class Setting {
 
   /** Gives the same digests as a real replica, so that scripts can contain them. */
   hash(value: unknown): string {
-    const text = textOf(value);
-    const known = this.#hashes.get(text);
-    if (known !== undefined) return known;
-    if (this.#hashes.size >= HASHES_MAX) for (const all of [this.#hashes, this.hashed]) all.clear();
+    return this.#hashes.get(value, () => this.#newHash(value));
+  }
+
+  #newHash(value: unknown): string {
+    if (this.hashed.size >= HASHES_MAX) {
+      this.hashed.clear();
+      this.#hashes = new Memo();
+    }
     const withoutVotes = (certificate: Certificate) => {
       const { name, same } = Certificate.tallyOf(certificate);
       return new Certified(name, same, certificate, []);
     };
     const digest = this.#sha256(encodeWire(canonical(withCertificates(value, withoutVotes))));
-    this.#hashes.set(text, digest);
     this.hashed.set(digest, value);
     return digest;
   }
