@@ -32,6 +32,8 @@ describe("the search's benchmark", () => {
     ["hotstuff-joins-two-timeouts", "two liars that end each view early", true],
     ["minimmit-any-block-cancels-timer", "a liar that cancels the timers of the others", true],
     ["hotstuff-timeout-certificate-unlocks", "a proposal that gets votes against a lock", false],
+    ["jolteon-volatile-timeout", "a vote after a timeout that a restart has erased", false],
+    ["sailfish-stale-novotes", "an old certificate in the block of a DAG", false],
   ] as const)
     it(`finds ${what} @long`, () => {
       const protocol = `./found-${name}.js`;

@@ -58,7 +58,7 @@ export const UNDISTURBED: Changes = {
 };
 
 /** The numbers for a protocol that keeps something outside of `remember()`. */
-export const RESTARTING: Changes = { ...FOCUSED, restarts: { within: HIGH } };
+export const RESTARTING: Changes = { ...FOCUSED, restarts: { within: HIGH, all: HIGH } };
 
 const onlyPartitions = { faultRates: [0], lateArrival: 0, retransmission: 0, restart: 0, crash: 0 };
 

@@ -119,7 +119,8 @@ export class DagTarget implements Target<Reached> {
       if (gst !== null && cluster.hasFork) return attempt.suspect("timely fork", () => timelyForkIn(snapshot, gst.at));
       const broken = this.#checkInvariants(attempt, snapshot);
       if (broken !== null) return broken;
-      if (!hasMoved || hasCommitted(snapshot)) return null;
+      if (hasCommitted(snapshot)) return null;
+      if (!hasMoved) return attempt.doubt("stuck after GST", () => this.#checkRecovery(snapshot, attempt));
       if (gst === null) continue;
       const length = round - gst.round;
       if (length >= tuning.dag.timely.turns * snapshot.setting.plan.replicas)

@@ -43,7 +43,6 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const isSuspicious = hasDoubleVote || isOverruled || undermining.some((ballot) => ballot === full.at(-1));
   const against = executed === undefined ? 0 : quorumsAgainst(full, decided + 1, executed);
   const undermined = Math.min(HISTORY_MAX, Math.max(against, Math.sign(undermining.length)));
-  const isLiarsTurn = executed !== undefined && roles.liars.includes(leaderIn(snapshot));
   const last = full.at(-1);
   const isRipe = executed !== undefined && last !== undefined && (batchAt(last, decided + 1) ?? executed) !== executed;
   const isContested = batches.length > 1;
@@ -68,6 +67,9 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   // A leader that alone knows of a quorum can build on it, while the others report that there was none.
   const holders = roles.correct.filter((id) => last !== undefined && canProve(nodes[id] as NodeState, last.batch, nothing));
   const isLeadersSecret = executed === undefined && holders.length === 1 && holders[0] === leaderIn(snapshot);
+  // A liar can propose a rival once a batch is executed. After a leader's secret, that is one view later.
+  const rivalsLeader = (leaderIn(snapshot) + Number(isLeadersSecret)) % roles.setting.plan.replicas;
+  const isLiarsTurn = (executed !== undefined || isLeadersSecret) && roles.liars.includes(rivalsLeader);
   const factors = [
     isContested ? weights.contested : 1,
     !isWeak && executed === undefined ? weights.undecided : 1,
