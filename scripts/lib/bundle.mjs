@@ -21,7 +21,14 @@ const external = ["sodium-native", "esbuild", "typescript", "ts-node", "tsx", "r
 const types = {
   "client.d.ts": "cli/dist/client.d.ts",
   "lie.d.ts": "lies/dist/lie-interface.d.ts",
+  "node.d.ts": "replica/dist/nodes/interface.d.ts",
   "service.d.ts": "replica/dist/user-service/interface.d.ts",
+};
+
+/** `bft new node` copies these. */
+const nodeFiles = {
+  "nodes/cometbft.ts": "replica/src/nodes/systems/cometbft.ts",
+  "nodes/etcd.ts": "replica/src/nodes/systems/etcd.ts",
 };
 
 /** The renderer for PNG images, and its font, which has the same widths as Helvetica. */
@@ -141,6 +148,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     "main.ts",
     "help.ts",
     "client.ts",
+    "supervisor-main.ts",
     "sim-worker.ts",
     "explore-worker.ts",
     "slowdown-worker.ts",
@@ -187,10 +195,10 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   ]);
   const modules = createRequire(path.join(cli, "package.json"));
   const copies = [
-    ...Object.entries(types).map(([name, source]) => ({ name, from: inRoot("packages", source) })),
+    ...Object.entries({ ...types, ...nodeFiles }).map(([name, source]) => ({ name, from: inRoot("packages", source) })),
     ...Object.entries(pngFiles).map(([name, source]) => ({ name, from: modules.resolve(source) })),
   ];
-  for (const folder of ["png", "protocols"]) mkdirSync(path.join(outdir, folder), { recursive: true });
+  for (const folder of ["png", "protocols", "nodes"]) mkdirSync(path.join(outdir, folder), { recursive: true });
   for (const { name, from } of copies) copyFileSync(from, path.join(outdir, name));
   const written = Object.entries({ ...protocolFiles(), "adapters.json": bundledAdapters() });
   for (const [name, text] of written) writeFileSync(path.join(outdir, name), text);

@@ -24,6 +24,9 @@ export type ClusterErrorCode =
   | "operation-too-large"
   | "bad-protocol"
   | "bad-service"
+  | "bad-node"
+  | "no-program"
+  | "not-for-nodes"
   | "too-few-hosts"
   | "refused";
 

@@ -101,7 +101,7 @@ export async function serveSocket(path: string, serve: (socket: Socket) => void)
   };
 }
 
-async function whyTaken(port: number): Promise<unknown> {
+export async function whyTaken(port: number): Promise<unknown> {
   const server = createServer();
   try {
     await listening(server.listen(port, LOOPBACK));

@@ -1,7 +1,18 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { ascending, distinct } from "@bft/core";
-import { accessTo, type ClusterConfig, ClusterPaths, dirFlag, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
+import { ascending, distinct, type QuorumSystem } from "@bft/core";
+import {
+  accessTo,
+  type ClusterConfig,
+  ClusterPaths,
+  dirFlag,
+  hasEnded,
+  isSpread,
+  loadCluster,
+  quorumsOf,
+  replicaProcess,
+} from "@bft/replica";
+import { areNodesRunning, type NodeCluster, quorumsOfNodes } from "@bft/replica/nodes";
 import { CliError, misuse } from "../command-line/errors.js";
 import { idsOf } from "../terminal/text.js";
 
@@ -11,8 +22,26 @@ export interface Cluster {
   readonly config: ClusterConfig;
 }
 
-export function isHere({ dir, config }: Cluster, id: number): boolean {
-  return accessTo(dir, config, id) === "here";
+/** A cluster of bft's own replicas, or of another program's nodes. */
+export type AnyCluster = Cluster | NodeCluster;
+
+/** The part of a configuration that says which ids exist. */
+export type Members = { readonly replicas: readonly { readonly id: number }[] };
+
+export function isNodes(cluster: AnyCluster): cluster is NodeCluster {
+  return "node" in cluster.config;
+}
+
+export function isOnSeveralHosts(cluster: AnyCluster): boolean {
+  return !isNodes(cluster) && isSpread(cluster.config);
+}
+
+export function quorumsOfAny(cluster: AnyCluster): QuorumSystem {
+  return isNodes(cluster) ? quorumsOfNodes(cluster.config) : quorumsOf(cluster.config);
+}
+
+export function isHere(cluster: AnyCluster, id: number): boolean {
+  return isNodes(cluster) || accessTo(cluster.dir, cluster.config, id) === "here";
 }
 
 /** Replicas on other hosts always count as running, because this function does not ask them. */
@@ -33,13 +62,13 @@ export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] 
   return idsOf(now.replicas.filter(({ id, publicKey }) => before.replicas[id]?.publicKey !== publicKey));
 }
 
-export function refuseIfStopped(cluster: Cluster): void {
-  if (runningReplicas(cluster).length > 0) return;
+export function refuseIfStopped(cluster: AnyCluster): void {
+  if (isNodes(cluster) ? areNodesRunning(cluster.dir) : runningReplicas(cluster).length > 0) return;
   const { dir } = cluster;
   throw new CliError("not-running", `the cluster in ${dir} is not running; start it with: bft up${dirFlag(dir)}`);
 }
 
-export function parseReplicaId(text: string, config: ClusterConfig): number {
+export function parseReplicaId(text: string, config: Members): number {
   const last = config.replicas.length - 1;
   if (!/^\d+$/.test(text)) throw misuse(`"${text}" is not a replica; this cluster has replicas 0 to ${last}`);
   const id = Number(text);
@@ -47,14 +76,14 @@ export function parseReplicaId(text: string, config: ClusterConfig): number {
   return id;
 }
 
-export function groupOf(text: string, config: ClusterConfig): number[] {
+export function groupOf(text: string, config: Members): number[] {
   const ids = text.split(",").map((id) => id.trim());
   if (ids.includes("")) throw misuse(`"${text}" is not a group of replicas; separate their ids with commas, such as 0,1`);
   return ascending(ids.map((id) => parseReplicaId(id, config)));
 }
 
 /** Reads arguments such as `0,1` or `0 1`. */
-export function idsIn(words: string | readonly string[], config: ClusterConfig): readonly number[] {
+export function idsIn(words: string | readonly string[], config: Members): readonly number[] {
   return distinct(groupOf([words].flat().join(), config));
 }
 

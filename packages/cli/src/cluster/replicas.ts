@@ -11,12 +11,13 @@ import {
   startReplica,
   stopReplica,
 } from "@bft/replica";
-import { REPLICA_COMMAND } from "../command-line/bundled.js";
+import { addressOf, askNodes, killNodes, type NodeCluster, startNodes, stopNodes } from "@bft/replica/nodes";
+import { REPLICA_COMMAND, SUPERVISOR_COMMAND } from "../command-line/bundled.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { prefixed } from "../terminal/text.js";
-import { type Cluster, newMembers } from "./cluster.js";
+import { type AnyCluster, type Cluster, isNodes, newMembers } from "./cluster.js";
 import { replayText } from "./model/absence.js";
 
 interface StartedReplica extends StartedProcess {
@@ -32,7 +33,8 @@ export interface StartOutcome {
 }
 
 /** `signal` stops the replicas that are still starting. Throws if no replica comes up. */
-export async function startAll(cluster: Cluster, report?: StartReport, signal?: AbortSignal): Promise<StartOutcome> {
+export async function startAll(cluster: AnyCluster, report?: StartReport, signal?: AbortSignal): Promise<StartOutcome> {
+  if (isNodes(cluster)) return startAllNodes(cluster, report, signal);
   const { dir, config } = cluster;
   await refuseIfRunningElsewhere(dir, config);
   let started: StartedReplica[] = [];
@@ -65,6 +67,29 @@ export async function startAll(cluster: Cluster, report?: StartReport, signal?: 
   if (started.length === 0 && first !== undefined) throw new CliError("start-failed", `no replica could start; ${first.why}`);
   const byId = (a: { id: number }, b: { id: number }) => a.id - b.id;
   return { started: started.sort(byId), failed: failed.sort(byId) };
+}
+
+/** Throws unless a quorum comes up. */
+async function startAllNodes(cluster: NodeCluster, report?: StartReport, signal?: AbortSignal): Promise<StartOutcome> {
+  const { dir } = cluster;
+  try {
+    await startNodes(dir, SUPERVISOR_COMMAND, signal);
+  } catch (error) {
+    if (signal?.aborted) return { started: [], failed: [] };
+    throw error;
+  }
+  const [{ nodes }, warnings] = await Promise.all([askNodes(dir, "look", null), askNodes(dir, "warnings", null)]);
+  const started: StartedReplica[] = [];
+  const failed: { id: number; why: string }[] = [];
+  for (const { replica: id, pid, process, failure, log } of nodes) {
+    const recovers = process === "running" ? null : "it takes no part yet";
+    if (pid !== null && failure === null)
+      started.push({ id, pid, address: addressOf(cluster.config, id), metrics: null, recovers });
+    else failed.push({ id, why: `replica ${id} did not start: ${failure ?? "it was killed"}; see ${log}` });
+  }
+  for (const replica of started) report?.onStarted(replica);
+  for (const text of [...failed.map(({ why }) => why), ...warnings]) report?.onFailed(text);
+  return { started, failed };
 }
 
 /** Tells the user how the start of the replicas is going, until `end` is called. */
@@ -125,9 +150,10 @@ export function replayNotes(output: Output): (id: number, progress: ReplayProgre
 export async function stopAll({ dir }: Pick<Cluster, "dir">): Promise<number[]> {
   const ids = replicasIn(dir);
   const ran = await Promise.all(ids.map((id) => stopReplica(dir, id, "stop-too")));
-  return ids.filter((_, index) => ran[index]);
+  return [...ids.filter((_, index) => ran[index]), ...(await stopNodes(dir))];
 }
 
 export async function killAll({ dir }: Pick<Cluster, "dir">): Promise<void> {
   await Promise.all(replicasIn(dir).map((id) => killReplica(dir, id)));
+  await killNodes(dir);
 }

@@ -3,21 +3,29 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { type CreateClusterOptions, createCluster, openLifeline } from "@bft/replica";
 import { CliError } from "../command-line/errors.js";
-import type { Cluster } from "./cluster.js";
+import type { AnyCluster, Cluster } from "./cluster.js";
 import { killAll, startAll } from "./replicas.js";
 
 /** A running cluster in a temporary folder. */
-export interface TemporaryCluster {
-  readonly cluster: Cluster;
+export interface TemporaryCluster<Kind = Cluster> {
+  readonly cluster: Kind;
   /** Kills the replicas, and deletes the folder unless `keep` is true. */
   close(keep: boolean): Promise<void>;
 }
 
 /** The cluster stops when this process ends, even after a crash. */
-export async function startTemporaryCluster(options: Omit<CreateClusterOptions, "dir" | "basePort">): Promise<TemporaryCluster> {
+export function startTemporaryCluster(options: Omit<CreateClusterOptions, "dir" | "basePort">): Promise<TemporaryCluster> {
+  return startTemporary(async (dir) => ({ dir, config: await createCluster({ ...options, dir, basePort: null }) }));
+}
+
+/** @param keepsLogs if true, a cluster that cannot start keeps its folder, because the error names its logs */
+export async function startTemporary<Kind extends AnyCluster>(
+  create: (dir: string) => Promise<Kind>,
+  keepsLogs = false,
+): Promise<TemporaryCluster<Kind>> {
   const home = await mkdtemp(path.join(tmpdir(), "bft-own-"));
   const dir = path.join(home, ".bft");
-  let cluster: Cluster | null = null;
+  let cluster: Kind | null = null;
   let lifeline: { close(): Promise<void> } | null = null;
   const close = async (keep: boolean) => {
     if (cluster !== null) await killAll(cluster);
@@ -25,13 +33,13 @@ export async function startTemporaryCluster(options: Omit<CreateClusterOptions, 
     if (!keep) await rm(home, { recursive: true, force: true });
   };
   try {
-    cluster = { dir, config: await createCluster({ ...options, dir, basePort: null }) };
+    cluster = await create(dir);
     lifeline = await openLifeline(dir);
     const { failed } = await startAll(cluster);
     if (failed[0] !== undefined) throw new CliError("start-failed", failed[0].why);
     return { cluster, close };
   } catch (error) {
-    await close(false);
+    await close(keepsLogs && cluster !== null);
     throw error;
   }
 }

@@ -7,3 +7,4 @@ export function bundled(name: string): string {
 
 /** The arguments that make `node` start a replica process. */
 export const REPLICA_COMMAND = [bundled("replica-main.cjs")];
+export const SUPERVISOR_COMMAND = [bundled("supervisor-main.js")];

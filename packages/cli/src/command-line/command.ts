@@ -1,7 +1,8 @@
 import { KeyFileError } from "@bft/net";
 import { ClusterError, hasEnded, loadCluster, refusalOf } from "@bft/replica";
+import { nodesIn } from "@bft/replica/nodes";
 import { Command, Flags, type Interfaces } from "@oclif/core";
-import { type Cluster, refuseIfEnded } from "../cluster/cluster.js";
+import { type AnyCluster, type Cluster, refuseIfEnded } from "../cluster/cluster.js";
 import { followed } from "../cluster/followed-cluster.js";
 import { catchSignals, type Signals } from "../terminal/signals.js";
 import { CliError, refuseIfUnrunnable } from "./errors.js";
@@ -90,8 +91,12 @@ const dir = Flags.string({
   helpGroup: "GLOBAL",
 });
 
-/** `open` throws if the cluster does not exist, cannot be read, or has ended. */
-type InFolder = { readonly flags: { readonly dir: string }; readonly open: () => Promise<Cluster> };
+/** `open` throws if the cluster does not exist, cannot be read, or has ended. Only `openAny` accepts nodes. */
+type InFolder = {
+  readonly flags: { readonly dir: string };
+  readonly open: () => Promise<Cluster>;
+  readonly openAny: () => Promise<AnyCluster>;
+};
 
 export function folderCommand<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, InFolder>) {
   function run(context: Context & InFolder) {
@@ -101,7 +106,7 @@ export function folderCommand<F extends FlagInput, A extends ArgInput>(definitio
       const config = await loadCluster(dir);
       return { dir, config: hasEnded(dir) ? config : await followed(dir, config) };
     }
-    return definition.run({ ...context, open } as never);
+    return definition.run({ ...context, open, openAny: async () => nodesIn(dir) ?? open() } as never);
   }
   return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });
 }
@@ -112,6 +117,16 @@ export function clusterCommand<F extends FlagInput, A extends ArgInput>(
   return folderCommand<F, A>({
     ...definition,
     run: async (context) => definition.run({ ...context, cluster: await context.open() }),
+  });
+}
+
+/** Like `clusterCommand`, for a command that also works with nodes. */
+export function anyClusterCommand<F extends FlagInput, A extends ArgInput>(
+  definition: Definition<F, A, { readonly cluster: AnyCluster }>,
+) {
+  return folderCommand<F, A>({
+    ...definition,
+    run: async (context) => definition.run({ ...context, cluster: await context.openAny() }),
   });
 }
 

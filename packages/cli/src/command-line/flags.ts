@@ -1,7 +1,9 @@
+import { statSync } from "node:fs";
 import { isCustomModule, viewNamed } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { parseDuration } from "@bft/observe";
-import { CLIENTS_MAX, FAULTS_MAX } from "@bft/replica";
+import { CLIENTS_MAX, FAULTS_MAX, orNull, shellWord } from "@bft/replica";
+import { NODE_NAMES } from "@bft/replica/nodes";
 import { Args, Flags, type Interfaces } from "@oclif/core";
 import { misuse } from "./errors.js";
 
@@ -137,18 +139,36 @@ export function tokenFlag(summary: string) {
   return Flags.string({ summary: `${summary}; it is safer to set BFT_TOKEN`, env: "BFT_TOKEN", helpValue: "<secret>" });
 }
 
+function isExecutable(file: string): boolean {
+  const found = /\.[cm]?[jt]sx?$/.test(file) ? null : orNull(() => statSync(file));
+  return found?.isFile() === true && (found.mode & 0o111) !== 0;
+}
+
 export function protocolFlag(summary: string) {
   return Flags.string({
     summary,
     helpValue: "<name|./file.js>",
     parse: async (name) => {
-      if (ALL_PROTOCOL_NAMES.includes(name) || isCustomModule(name)) return name;
+      if (ALL_PROTOCOL_NAMES.includes(name)) return name;
+      if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
+      if (isExecutable(name)) {
+        const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
+        throw misuse(
+          `${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft sim run --protocol ${shellWord(name)}`,
+        );
+      }
+      if (isCustomModule(name)) return name;
       if (/\s/.test(name))
         throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
       throw misuse(`unknown protocol "${name}"; use ${ALL_PROTOCOL_NAMES.join(", ")} or the path of your own module`);
     },
   });
 }
+
+export const nodeFlags = {
+  node: textFlag("run unchanged nodes of another system: cometbft, etcd or your own file (docs/nodes.md)", "<name|./file.ts>"),
+  app: textFlag("with --node: the nodes' application; for cometbft, noop (default), kvstore or a command", "<name|command>"),
+};
 
 export const settingFlags = {
   protocol: protocolFlag(

@@ -3,7 +3,7 @@ import { DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { clusterExists, dirFlag, shellWord } from "@bft/replica";
 import { UNFIT } from "@bft/sim/program";
-import { refuseIfStopped } from "../cluster/cluster.js";
+import { isNodes, refuseIfStopped } from "../cluster/cluster.js";
 import { excessOf, faultWarnings } from "../cluster/model/fault-count.js";
 import { currentPrimary, isLying } from "../cluster/model/model.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
@@ -28,6 +28,7 @@ import {
 import { runLyingClient } from "../faults/client-lies.js";
 import { behave } from "../faults/faults.js";
 import { replicasIn } from "../faults/roles.js";
+import { listNodeLies, makeNodesLie } from "../nodes/byzantine.js";
 import { explaining } from "../sim/subject.js";
 import { lookAt } from "../status/status.js";
 import { idsOf } from "../terminal/text.js";
@@ -36,6 +37,7 @@ export default folderCommand({
   summary: "turn replicas or a client into liars",
   description: [
     "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan. A restarted replica is honest again.",
+    "A node (bft up --node) gets a twin with the same key. The command waits until a block proves that it signed twice, and otherwise ends with exit code 1 (docs/nodes.md).",
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
     "With --json: {replica, replicas, behaviour, liars}, where liars lists all current liars. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
   ],
@@ -63,11 +65,12 @@ export default folderCommand({
     requests: numberFlag("number of requests that a lying client sends", 1, 10_000, { default: 20 }),
   },
   strict: false,
-  async run({ open, output, argv, ...typed }) {
+  async run({ open, openAny, output, argv, ...typed }) {
     refuseMoreWords(argv);
     const { args, flags } = withoutDashes(typed);
     if (flags.list) {
-      const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await open() : null;
+      const cluster = flags.protocol === undefined && clusterExists(flags.dir) ? await openAny() : null;
+      if (cluster !== null && isNodes(cluster)) return listNodeLies(output);
       const protocol = flags.protocol ?? cluster?.config.protocol ?? DEFAULT_PROTOCOL;
       allowCustomModules();
       const program = allowProgram(protocol);
@@ -101,7 +104,8 @@ export default folderCommand({
       );
     if (args.replica === undefined)
       throw misuse("name the replica that should lie, such as: bft byzantine 0; to see all lies: bft byzantine --list");
-    const cluster = await open();
+    const cluster = await openAny();
+    if (isNodes(cluster)) return makeNodesLie(cluster, args.replica, flags.off ? null : (args.behaviour ?? "equivocate"), output);
     const { protocol } = cluster.config;
     const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
     const replicas = await replicasIn(args.replica, cluster, flags.off ? isLying : ({ answers }) => answers);

@@ -1,17 +1,21 @@
 import { dirFlag } from "@bft/replica";
+import { askNodes } from "@bft/replica/nodes";
 import { checkCluster } from "../check/check.js";
 import { checkHistoryFile, historyLines } from "../check/history-file.js";
 import { checkExitCode, checkLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
+import { isNodes, quorumsOfAny } from "../cluster/cluster.js";
 import { authWarning } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
+import { judgeNodes, nodesCheckLines } from "../nodes/check.js";
 
 export default folderCommand({
   summary: "check whether the cluster has behaved correctly so far",
   description: [
     "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It changes nothing, and does not judge replicas that have lied.",
+    "With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. If they make blocks only for requests, it submits a few (docs/nodes.md).",
     'If the oldest records have been deleted to save space, the verdict is "unknown".',
     "It judges the time since the last change of the members. For the time before, use --dir .bft/earlier/1 (docs/members.md).",
     'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false. With --history, dir and auth are null, and readAs says how the file was understood.',
@@ -34,14 +38,21 @@ export default folderCommand({
   },
   givesVerdict: true,
   readsRecords: true,
-  async run({ flags, open, output }) {
+  async run({ flags, openAny, output }) {
     const width = outputWidth(120);
     if (flags.history !== undefined) {
       const report = await checkHistoryFile(flags.history, flags.initial);
       output.answer(report, historyLines(report, width));
       return checkExitCode(report);
     }
-    const report = await checkCluster(await open(), flags.within, output.progress);
+    const cluster = await openAny();
+    if (isNodes(cluster)) {
+      output.progress("reading the nodes");
+      const report = judgeNodes(await askNodes(cluster.dir, "examine", flags.within), quorumsOfAny(cluster));
+      output.answer({ dir: cluster.dir, auth: null, ...report }, nodesCheckLines(report, width));
+      return checkExitCode(report);
+    }
+    const report = await checkCluster(cluster, flags.within, output.progress);
     const { auth } = report;
     const more = flags.all ? null : `bft check --all${dirFlag(flags.dir)}`;
     const lines = flags.history === undefined ? verdictLines(report, width, more) : checkLines(report, width);

@@ -1,5 +1,5 @@
 import { shellWord } from "@bft/replica";
-import { parseReplicaId } from "../cluster/cluster.js";
+import { isNodes, parseReplicaId } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
@@ -45,7 +45,7 @@ export default folderCommand({
     watch: durationFlag("how long to watch before saving the picture (default: 3s)"),
     moving: switchFlag("save all frames that were watched, as a picture that moves", { dependsOn: ["svg"] }),
   },
-  async run({ args, flags, open, output, signals }) {
+  async run({ args, flags, openAny, output, signals }) {
     if (flags.svg === undefined && (flags.columns ?? flags.rows ?? flags.watch) !== undefined)
       throw misuse("--columns, --rows and --watch work only with --svg");
     if (args.transcript !== undefined) {
@@ -55,7 +55,9 @@ export default folderCommand({
       return showFinding(args.transcript, flags, size, output, () => signals().first);
     }
     if (flags.protocol !== undefined) throw misuse("--protocol works only with the file of a transcript");
-    const cluster = await open();
+    const cluster = await openAny();
+    if (isNodes(cluster) && (flags.page !== "overview" || flags.seq !== undefined))
+      throw misuse("nodes have only one page, because bft cannot read their messages; omit --page and --seq");
     const selected = parseReplicaId(String(flags.replica ?? 0), cluster.config);
     const view = { page: flags.page, selected, cursor: flags.seq ?? null };
     const until = signals().first;
@@ -67,7 +69,7 @@ export default folderCommand({
       return output.answer({ svg: file, page }, `${file}: ${page} page, ${columns}x${rows}`);
     }
     if (flags.json || !hasScreen()) {
-      noteUnauthenticated(output, cluster.config);
+      if (!isNodes(cluster)) noteUnauthenticated(output, cluster.config);
       return printFeed(cluster, output, until);
     }
     const { runDashboard } = await import("../dashboard/run-dashboard.js");

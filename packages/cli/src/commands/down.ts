@@ -1,12 +1,12 @@
-import { dirFlag, isSpread, replicaHere } from "@bft/replica";
-import { isHere } from "../cluster/cluster.js";
+import { dirFlag, replicaHere } from "@bft/replica";
+import { isHere, isOnSeveralHosts } from "../cluster/cluster.js";
 import { stopAll } from "../cluster/replicas.js";
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { CliError } from "../command-line/errors.js";
 import { replicasNamed } from "../terminal/text.js";
 import { requestDown, waitUntilUpEnds } from "../up/lock.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "stop all replicas but keep their data",
   description: [
     "If bft up is running in another terminal, it ends too. The next bft up continues with the data.",
@@ -22,7 +22,7 @@ export default clusterCommand({
     requestDown(dir);
     const stopped = await stopAll(cluster);
     await waitUntilUpEnds(dir);
-    const [what, start] = isSpread(config) ? ["the replica", "run"] : ["the cluster", "up"];
+    const [what, start] = isOnSeveralHosts(cluster) ? ["the replica", "run"] : ["the cluster", "up"];
     const up = `bft ${start}${dirFlag(dir)}`;
     const text =
       stopped.length === 0

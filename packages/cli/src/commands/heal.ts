@@ -1,7 +1,7 @@
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { concluded, heal, healLines } from "../faults/link-faults.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "remove all partitions and link faults",
   description: [
     "Messages that a link was holding back leave at once.",

@@ -1,8 +1,8 @@
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
 import { actingOn, kill } from "../faults/faults.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "kill a replica immediately, as if it had crashed (SIGKILL)",
   description: [
     "The others continue if enough of them are up. bft restart brings the replica back. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",

@@ -31,7 +31,7 @@ export default folderCommand({
     "one-way": switchFlag("affect only messages from the first replica to the second"),
     off: switchFlag("remove all faults from this link"),
   },
-  async run({ args, flags, open, output }) {
+  async run({ args, flags, openAny, output }) {
     const { delay: delayMs = 0, jitter: jitterMs = 0, drop = 0, duplicate = 0, reorder = 0, off } = flags;
     const hasFault = [flags.delay, flags.jitter, flags.drop, flags.duplicate, flags.reorder].some((value) => value !== undefined);
     if (off && hasFault) throw misuse("--off removes all faults from the link; omit the other flags");
@@ -39,7 +39,7 @@ export default folderCommand({
     for (const [flag, ms] of Object.entries({ delay: delayMs, jitter: jitterMs }))
       if (ms > LINK_DELAY_MS_MAX) throw misuse(`--${flag} can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
     const impairment = off ? null : { delayMs, jitterMs, drop, duplicate, reorder };
-    const cluster = await open();
+    const cluster = await openAny();
     const links = directionsOf(args.from, args.to, flags["one-way"], cluster.config);
     const result = await impair(cluster, links, impairment);
     output.object({ links, impairment, ...result });

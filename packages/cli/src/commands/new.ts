@@ -1,19 +1,22 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import { listed } from "@bft/core";
+import { distinct, listed } from "@bft/core";
 import { packageTypeIn } from "@bft/replica";
+import { NODE_NAMES } from "@bft/replica/nodes";
 import { Args } from "@oclif/core";
 import { bundled } from "../command-line/bundled.js";
 import { command } from "../command-line/command.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import { choiceFlag, requiredArg } from "../command-line/flags.js";
+import type { Output } from "../command-line/output.js";
 import { FLAW_NAMES } from "../flaws/catalogue.js";
 import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
+import { newNode } from "../new/node.js";
 import { type Kind, TEMPLATES } from "../new/templates.js";
 import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
 import { span } from "../terminal/line.js";
 
 export default command({
-  summary: "create a small example of a service, protocol, scenario, lie, experiment or adapter, for you to change",
+  summary: "create a small example of a service, protocol, scenario, lie, experiment, node or adapter, for you to change",
   description: [
     "The command writes the example, with a test if it is code, to the current folder, and shows how to try it.",
     "With --json: {files, next}.",
@@ -28,12 +31,13 @@ export default command({
     "bft new protocol mine.ts --like zyzzyva # copies a protocol of bft flaws, with its flaw and its repair",
     "bft new scenario crash",
     "bft new experiment geo",
+    "bft new node mine.ts --like cometbft # describes an unchanged program for bft up --node",
     "bft new adapter mine # runs your own BFT engine in Go in the simulator",
     "bft new adapter mine --language rust",
     "bft new adapter mine --like go-ibft # copies the adapter for a real engine",
   ],
   args: {
-    kind: Args.string({ required: true, options: ["adapter", ...Object.keys(TEMPLATES)], description: "what to write" }),
+    kind: Args.string({ required: true, options: ["adapter", "node", ...Object.keys(TEMPLATES)], description: "what to write" }),
     name: requiredArg("its name: letters, digits and hyphens; for a protocol in TypeScript, add .ts"),
   },
   flags: {
@@ -42,8 +46,19 @@ export default command({
       "for a protocol: the kind of fault to tolerate in up to f replicas (default: crashes)",
     ),
     like: choiceFlag(
-      ["pbft", "hotstuff", "tendermint", "minimmit", "simplex", "bullshark", "mysticeti", ...FLAW_NAMES, ...ENGINE_NAMES],
-      "for a protocol or an adapter: copy this one",
+      distinct([
+        "pbft",
+        "hotstuff",
+        "tendermint",
+        "minimmit",
+        "simplex",
+        "bullshark",
+        "mysticeti",
+        ...FLAW_NAMES,
+        ...ENGINE_NAMES,
+        ...NODE_NAMES,
+      ]),
+      "for a protocol, a node or an adapter: copy this one",
       {
         exclusive: ["tolerates"],
       },
@@ -55,11 +70,14 @@ export default command({
     const [, name = "", ending] = /^(.*?)(?:\.(ts|js))?$/s.exec(args.name) ?? [];
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
       throw misuse(`"${args.name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: bft new ${kind} mine`);
-    if (ending !== undefined && kind !== "protocol") throw misuse(`only a protocol has a choice of languages; omit .${ending}`);
+    if (ending !== undefined && kind !== "protocol" && args.kind !== "node")
+      throw misuse(`only a protocol has a choice of languages; omit .${ending}`);
     if (flags.tolerates !== undefined && kind !== "protocol") throw misuse("--tolerates is only for protocols");
+    if (flags.like === "etcd" && args.kind !== "node") throw misuse(`etcd is a node; try: bft new node ${name}.ts --like etcd`);
     if (args.kind === "adapter") return newAdapter(name, flags, output);
     if (flags.language !== undefined) throw misuse("--language is only for adapters");
-    if (flags.like !== undefined && kind !== "protocol") throw misuse("--like is only for protocols and adapters");
+    if (args.kind === "node") return write(newNode(name, ending, flags.like), output);
+    if (flags.like !== undefined && kind !== "protocol") throw misuse("--like is only for protocols, nodes and adapters");
     if (ENGINE_NAMES.some((engine) => engine === flags.like))
       throw misuse(`${flags.like} is an engine; copy its adapter with: bft new adapter ${name} --like ${flags.like}`);
     const isTypeScript = ending === "ts";
@@ -75,13 +93,17 @@ export default command({
       texts[`${name}.test.${code}`] = `import assert from "node:assert/strict";\nimport test from "node:test";\n${test}`;
       next.push(`${isTypeScript && !runsTypeScript() ? "npx tsx" : "node"} --test ${name}.test.${code}`);
     }
-    const files = Object.keys(texts);
-    const taken = files.find((file) => existsSync(file));
-    if (taken !== undefined) throw new CliError("file-exists", `${taken} exists; choose another name, or delete it first`);
-    for (const [file, text] of Object.entries(texts)) writeFileSync(file, text, { flag: "wx" });
-    output.answer({ files, next }, [
-      [span("wrote "), span(listed(files), "strong")],
-      ...next.map((command, index) => [span(index === 0 ? "try   " : "      ", "dim"), span(command)]),
-    ]);
+    write({ texts, next }, output);
   },
 });
+
+function write({ texts, next }: { texts: Record<string, string>; next: readonly string[] }, output: Output): void {
+  const files = Object.keys(texts);
+  const taken = files.find((file) => existsSync(file));
+  if (taken !== undefined) throw new CliError("file-exists", `${taken} exists; choose another name, or delete it first`);
+  for (const [file, text] of Object.entries(texts)) writeFileSync(file, text, { flag: "wx" });
+  output.answer({ files, next }, [
+    [span("wrote "), span(listed(files), "strong")],
+    ...next.map((command, index) => [span(index === 0 ? "try   " : "      ", "dim"), span(command)]),
+  ]);
+}

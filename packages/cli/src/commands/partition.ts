@@ -1,9 +1,9 @@
 import { dirFlag } from "@bft/replica";
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { listArg, switchFlag } from "../command-line/flags.js";
 import { concluded, partition, partitionLines, planPartition } from "../faults/link-faults.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "split the cluster into groups that cannot reach each other",
   description: [
     "Replicas that you do not name form one more group. A new partition replaces the old one, and bft heal removes it. Clients still reach every replica. If you restart a replica during a partition, run the command again.",

@@ -1,8 +1,8 @@
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
 import { actingOn, pause } from "../faults/faults.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "freeze a replica without killing it (SIGSTOP)",
   description: [
     "To the other replicas, a paused replica looks extremely slow. To let it continue, use bft resume.",

@@ -1,5 +1,5 @@
 import { replayNotes } from "../cluster/replicas.js";
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
 import { restart } from "../faults/faults.js";
 import { replicasIn } from "../faults/roles.js";
@@ -7,10 +7,10 @@ import { warnOfExcess } from "../faults/warning.js";
 import { span } from "../terminal/line.js";
 import { prefixed } from "../terminal/text.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "start a replica, or restart it if it is running",
   description: [
-    "The command returns when the replica answers. The replica continues with the data on its disk. If it was lying or had link faults, the restart ends them.",
+    "The command returns when the replica answers. The replica continues with the data on its disk. If it was lying or had link faults, the restart ends them. A node (bft up --node) keeps its link faults, and the command waits until it has caught up.",
     'With --json: {replica, did: "started" | "restarted", pid, recovers}. If the replica has to fetch its state from the others, the field "recovers" gives the reason; otherwise it is null.',
   ],
   examples: ["bft restart 0", "bft restart 0,1", "bft restart all # one after the other"],

@@ -1,9 +1,10 @@
-import { clusterCommand } from "../command-line/command.js";
+import { anyClusterCommand } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
+import { nodesStatusJson, nodesStatusLines } from "../nodes/lines.js";
 import { statusJson, statusLines } from "../status/report.js";
 import { lookUntilSure } from "../status/status.js";
 
-export default clusterCommand({
+export default anyClusterCommand({
   summary: "show the state of each replica, and whether the cluster is working",
   description: [
     'Each row shows a replica. h is its last stable checkpoint, and H the highest sequence number that it accepts. docs/dashboard.md describes each column. The last line says whether the cluster serves, or why not. It says "might serve" if nobody can know, for example because a liar\'s vote decides, or because requests wait and nothing is executed.',
@@ -12,6 +13,9 @@ export default clusterCommand({
   examples: ["bft status", "bft status --json"],
   async run({ cluster, output }) {
     const model = await lookUntilSure(cluster);
+    const { nodes } = model;
+    if (nodes !== undefined)
+      return output.answer(nodesStatusJson(model, nodes), nodesStatusLines(model, nodes, outputWidth(160)));
     output.answer(statusJson(model), statusLines(model, outputWidth(160)));
   },
 });

@@ -1,5 +1,5 @@
 import { crowdingOf, isSpread, NoQuorumError, type SubmitOutcome } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
+import { type Cluster, isNodes } from "../cluster/cluster.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { misuse } from "../command-line/errors.js";
@@ -7,6 +7,7 @@ import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { explainUnanswered } from "../explain/explain.js";
 import { shortLines } from "../explain/lines.js";
+import { submitToNodes } from "../nodes/submit.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
 import { insteadOf, refuseSlips } from "../submit/mistyped.js";
 import {
@@ -26,7 +27,7 @@ const TIMEOUT_MS = 10_000;
 export default folderCommand({
   summary: "submit operations to the cluster and print the results",
   description: [
-    "Several operations in one command form one request: the cluster executes them in order, with nothing in between.",
+    "Several operations in one command form one request: the cluster executes them in order, with nothing in between. Nodes (bft up --node) get them one by one.",
     "With -, the operations come from standard input, one per line, and each line is a separate request. The requests are executed in order. If one of them is not answered in time, the command stops and reports how many were executed.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader. If a replica lies, the command also says whom it deceived, and why the lie failed or worked.",
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
@@ -48,7 +49,7 @@ export default folderCommand({
     ),
     quiet: switchFlag("print only the results, one per line", { char: "q" }),
   },
-  async run({ args, flags, open, output }) {
+  async run({ args, flags, openAny, output }) {
     const operations = [args.operation].flat();
     const fromInput = operations.length === 1 && operations[0] === "-";
     if (!fromInput && operations.some((operation) => operation.trim() === ""))
@@ -56,13 +57,17 @@ export default folderCommand({
     // Node.js replaces bytes that are not UTF-8 by this character.
     if (operations.some((operation) => operation.includes("\ufffd")))
       throw misuse("the operation contains \ufffd, so a part of it was not UTF-8; to submit it as it is, use: bft submit -");
-    const cluster = await open();
+    const cluster = await openAny();
+    const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
+    if (isNodes(cluster)) {
+      const options = { ...flags, timeoutMs: flags.timeout ?? TIMEOUT_MS };
+      return submitToNodes(cluster, requestsUntil(new AbortController().signal), options, output);
+    }
     if (!fromInput) refuseSlips(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);
     // Show the warning only to people, who would otherwise wonder why the command waits.
     if (process.stderr.isTTY) output.warn(warning);
-    const requestsUntil = (stop: AbortSignal) => (fromInput ? requestsOf(process.stdin, stop) : [operations]);
     let first = true;
     let standing = ALL_WELL;
     const crowding = isSpread(cluster.config) ? 1 : crowdingOf(cluster.config.replicas.length);

@@ -1,7 +1,16 @@
 import { stakesFrom } from "../cluster/stakes.js";
 import { refuseIdleCrypto } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { authFlag, faultsFlag, portsFlag, serviceFlag, settingFlags, switchFlag, textFlag } from "../command-line/flags.js";
+import {
+  authFlag,
+  faultsFlag,
+  nodeFlags,
+  portsFlag,
+  serviceFlag,
+  settingFlags,
+  switchFlag,
+  textFlag,
+} from "../command-line/flags.js";
 import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
 const { protocol, ...rareSettings } = settingFlags;
@@ -19,6 +28,7 @@ export default folderCommand({
     "bft up --f 2 --detach # seven replicas in the background",
     "bft up --protocol raft # three replicas that trust their leader",
     "bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (docs/stakes.md)",
+    "bft up --node cometbft # four unchanged validators, with the program from the PATH (docs/nodes.md)",
     "bft up --service bank # replicate bank accounts instead of a key-value store",
     "bft up --service ./votes.js # replicate your own service (docs/services.md)",
     "bft up --regions us-west-2,eu-west-1,ap-southeast-2 # delay messages as if the replicas were on three continents",
@@ -30,6 +40,7 @@ export default folderCommand({
     protocol,
     stakes: textFlag("stake of each replica; less than a third of the total can be faulty", "<a,b,…>", { exclusive: ["f"] }),
     service: serviceFlag("kv"),
+    ...nodeFlags,
     fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
     regions: textFlag("delay messages as if the replicas were spread over these regions of AWS; off undoes that", "<a,b,…|off>"),

@@ -1,12 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
+import { askNodes } from "@bft/replica/nodes";
 import type { Fault } from "@bft/sim/faults";
-import type { Cluster } from "../cluster/cluster.js";
+import { type AnyCluster, type Cluster, isNodes } from "../cluster/cluster.js";
 import { faultWarnings } from "../cluster/model/fault-count.js";
 import { bundled } from "../command-line/bundled.js";
 import { reasonOf } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
 import { makeFault } from "../faults/faults.js";
+import { receiptText, submitToNode } from "../nodes/submit.js";
 import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { exampleOperations } from "../submit/mistyped.js";
 import { clientOnDemand, outcomeSentence } from "../submit/submit.js";
@@ -28,8 +30,30 @@ const DOING: Readonly<Record<Fault["kind"], string>> = {
   heal: "reconnecting",
 };
 
-export function commandRunner(cluster: Cluster, onAction: (action: DashboardAction) => void) {
+/** How the dashboard submits operations. `traffic` returns null if it knows no harmless one. */
+function submitterFor(cluster: AnyCluster) {
+  if (isNodes(cluster))
+    return {
+      async submit(operation: string) {
+        const outcome = await submitToNode(cluster, operation, SUBMIT_TIMEOUT_MS);
+        return { results: outcome.results, sentence: receiptText(outcome) };
+      },
+      traffic: () => askNodes(cluster.dir, "sample", null).catch(() => null),
+      close: async () => {},
+    };
   const { open, close } = clientOnDemand(cluster);
+  return {
+    async submit(operation: string) {
+      const outcome = await (await open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+      return { results: outcome.results, sentence: outcomeSentence(outcome, cluster.config.protocol) };
+    },
+    traffic: async (count: number) => trafficOperation(cluster, count),
+    close,
+  };
+}
+
+export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardAction) => void) {
+  const client = submitterFor(cluster);
   const note = (text: string, tone: Tone) => onAction({ kind: "note", atMs: Date.now(), text, tone });
 
   async function cause(replica: number, fault: Fault): Promise<void> {
@@ -46,20 +70,19 @@ export function commandRunner(cluster: Cluster, onAction: (action: DashboardActi
   }
 
   async function submit(operation: string): Promise<void> {
-    const client = await open();
     const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
-    const outcome = await client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS }).finally(() => clearTimeout(late));
+    const outcome = await client.submit(operation).finally(() => clearTimeout(late));
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
-    note(outcomeSentence(outcome, cluster.config.protocol), tone);
+    note(outcome.sentence, tone);
   }
 
   /** Submits one operation after the other, until `stop` is aborted. An unanswered one is no reason to stop. */
   async function keepSubmitting(stop: AbortSignal): Promise<void> {
     for (let count = 1; !stop.aborted; count++) {
-      const operation = trafficOperation(cluster, count);
-      await open()
-        .then((client) => client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS }))
-        .catch(() => null);
+      const operation = await client.traffic(count);
+      if (operation === null) return note("there is no operation to submit: the nodes are down, or have no sample()", "warn");
+      if (count === 1) note(`submitting operations such as "${operation}"; T stops that`, "plain");
+      await client.submit(operation).catch(() => null);
       await sleep(TRAFFIC_PAUSE_MS, null, { ref: false });
     }
   }
@@ -70,18 +93,14 @@ export function commandRunner(cluster: Cluster, onAction: (action: DashboardActi
       if (command.kind === "traffic") {
         traffic.abort();
         traffic = new AbortController();
-        note(
-          command.isOn ? `submitting operations such as "${trafficOperation(cluster, 1)}"; T stops that` : "stopped submitting",
-          "plain",
-        );
-        return command.isOn ? keepSubmitting(traffic.signal) : undefined;
+        return command.isOn ? keepSubmitting(traffic.signal) : note("stopped submitting", "plain");
       }
       const running = command.kind === "submit" ? submit(command.operation) : cause(command.replica, command.fault);
       await running.catch((error: unknown) => note(reasonOf(error), "bad"));
     },
     close(): Promise<void> {
       traffic.abort();
-      return close();
+      return client.close();
     },
   };
 }
@@ -102,7 +121,7 @@ const MEGABYTES_MAX = 1024;
 const IDLE_MS = 15_000;
 
 /** Call `draw` again only after the previous chart is ready. */
-export function chartDrawer({ dir }: Cluster) {
+export function chartDrawer({ dir }: AnyCluster) {
   let thread: Worker | null = null;
   let idle: NodeJS.Timeout | undefined;
 

@@ -3,7 +3,7 @@ import type { Account } from "@bft/observe/account";
 import { AdminClient, ClusterPaths, isSpread, traceNow } from "@bft/replica";
 import { followHistories, roundTripsAfter } from "../account/histories.js";
 import { LiveAccounts } from "../account/live-accounts.js";
-import type { Cluster } from "../cluster/cluster.js";
+import { type AnyCluster, type Cluster, isNodes } from "../cluster/cluster.js";
 import { collectFiles } from "../cluster/collect.js";
 import { lastExecutedBy } from "../cluster/model/model.js";
 import type { DashboardAction, DashboardState } from "./state.js";
@@ -19,7 +19,12 @@ const KEYS_MAX = 4;
 const DATA_FROM = 100;
 
 /** The returned function reads what is new for the figure. Call it on every tick. */
-export function followAccounts(cluster: Cluster, report: (action: DashboardAction) => void) {
+export function followAccounts(cluster: AnyCluster, report: (action: DashboardAction) => void) {
+  // Nodes write no traces.
+  return isNodes(cluster) ? async () => {} : followTraces(cluster, report);
+}
+
+function followTraces(cluster: Cluster, report: (action: DashboardAction) => void) {
   const begin = () => ({
     clusterId: cluster.config.clusterId,
     histories: followHistories(new ClusterPaths(cluster.dir).history),

@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { styledCharsFromTokens, tokenize } from "@alcalzone/ansi-tokenize";
 import { renderToString } from "ink";
 import type { ReactNode } from "react";
-import type { Cluster } from "../cluster/cluster.js";
+import type { AnyCluster } from "../cluster/cluster.js";
 import { factsOf } from "../cluster/model/model.js";
 import { newModel } from "../cluster/model/observe.js";
 import { type Line, merged, span, styles, type Tone } from "../terminal/line.js";
@@ -39,7 +39,7 @@ function charactersIn(row: string): readonly (readonly [text: string, codes: str
 const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charactersIn(colour("x"))[0]?.[1], tone as Tone]));
 
 /** Watches the cluster, and returns the dashboard as SVG. */
-export async function pictureOf(cluster: Cluster, { size, watchMs, isMoving, view }: PictureOptions, until: Promise<unknown>) {
+export async function pictureOf(cluster: AnyCluster, { size, watchMs, isMoving, view }: PictureOptions, until: Promise<unknown>) {
   const initial = initialState({ cluster: newModel(factsOf(cluster)), size, owned: false, behaviours: [], ...view });
   const store = dashboardStore(initial, () => {});
   const beganMs = Date.now();

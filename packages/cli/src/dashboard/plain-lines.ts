@@ -1,4 +1,4 @@
-import type { Cluster } from "../cluster/cluster.js";
+import type { AnyCluster } from "../cluster/cluster.js";
 import { emptyFeed, entryText } from "../cluster/model/feed.js";
 import { factsOf, hasNotReported } from "../cluster/model/model.js";
 import { newModel, observe } from "../cluster/model/observe.js";
@@ -17,7 +17,7 @@ export function hasScreen(): boolean {
   return stdout.isTTY && stdin.isTTY && !inCi && env["TERM"] !== "dumb" && env["INK_SCREEN_READER"] !== "true";
 }
 
-export async function printFeed(cluster: Cluster, output: Output, until: Promise<unknown>): Promise<void> {
+export async function printFeed(cluster: AnyCluster, output: Output, until: Promise<unknown>): Promise<void> {
   let model = newModel(factsOf(cluster));
   let printed = "";
   const print = () => {
@@ -28,7 +28,7 @@ export async function printFeed(cluster: Cluster, output: Output, until: Promise
       output.object({ event: "feed", atMs, replicas, text });
     }
     model = { ...model, feed: { ...emptyFeed, executedTo: model.feed.executedTo } };
-    if (model.replicas.some(hasNotReported)) return;
+    if (model.nodes === undefined && model.replicas.some(hasNotReported)) return;
     const verdict = verdictOf(model);
     const { kind, headline, why } = verdict;
     // The headline keeps changing while requests wait, so print only the first headline of each wait.

@@ -3,8 +3,8 @@ import { behavioursOf } from "@bft/lies";
 import type { Fault } from "@bft/sim/faults";
 import isEqual from "react-fast-compare";
 import { isDag } from "../cluster/model/dag.js";
-import { isIsolated } from "../cluster/model/links.js";
 import { throughput } from "../cluster/model/model.js";
+import { isCutOff, twinnedIn } from "../cluster/model/nodes.js";
 import { observe } from "../cluster/model/observe.js";
 import { verdictOf } from "../cluster/model/verdict.js";
 import { stateSpan } from "../status/replica-cells.js";
@@ -46,7 +46,13 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
 
 /** Keeps only the user's settings. Traffic that was meant for the earlier cluster stops. */
 function afresh({ cluster, size, owned, page, history, replay, hasTraffic, mode }: DashboardState): Transition {
-  const initial = initialState({ cluster, size, owned, page, behaviours: behavioursOf(cluster.facts.protocol) });
+  const initial = initialState({
+    cluster,
+    size,
+    owned,
+    page,
+    behaviours: cluster.facts.hasNodes ? [] : behavioursOf(cluster.facts.protocol),
+  });
   const kept = {
     history,
     replay: { ...initial.replay, speed: replay.speed },
@@ -120,7 +126,7 @@ function navigated(state: DashboardState, press: Press): DashboardState {
  * Elsewhere, it opens the overview.
  */
 function openPage(state: DashboardState, page: Page): DashboardState {
-  if (page === state.page) return state;
+  if (page === state.page || state.cluster.facts.hasNodes) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
   const cameFrom = isDetail(state.page) ? state.cameFrom : state.page;
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };
@@ -166,9 +172,10 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
   if (character === "K") return cause({ kind: "kill", replicas });
   if (character === "R") return cause({ kind: "restart", replicas });
   if (character === "P") return cause({ kind: isPaused ? "resume" : "pause", replicas });
-  if (character === "X")
-    return cause(isIsolated(replica, cluster.replicas) ? { kind: "heal" } : { kind: "partition", groups: [replicas] });
+  if (character === "X") return cause(isCutOff(replica, cluster) ? { kind: "heal" } : { kind: "partition", groups: [replicas] });
   if (character === "T") return next({ ...state, hasTraffic: !state.hasTraffic }, { kind: "traffic", isOn: !state.hasTraffic });
+  if (character === "L" && cluster.nodes !== undefined)
+    return cause({ kind: "byzantine", replicas, behaviour: twinnedIn(cluster.nodes).includes(replica) ? null : "equivocate" });
   if (character === "L") return next(openBehaviours(state, replica));
   if (character === "k") return next(select(state, replica - 1));
   if (character === "j") return next(select(state, replica + 1));
@@ -203,7 +210,19 @@ function newsIn({ cluster, ...others }: DashboardState) {
   // The other pages don't show the replay.
   const replay = others.page === "overview" ? others.replay : null;
   const blocks = replicas.map(({ status }) => status?.machine.dag?.blocks.at(-1)?.block);
-  return { ...others, replay, blocks, feed, executedTo, verdict, second, transfers, states, rate: throughput(replicas) };
+  return {
+    ...others,
+    nodes: cluster.nodes,
+    replay,
+    blocks,
+    feed,
+    executedTo,
+    verdict,
+    second,
+    transfers,
+    states,
+    rate: throughput(replicas),
+  };
 }
 
 export function dashboardStore(initial: DashboardState, run: (command: Command) => void): DashboardStore {

@@ -2,7 +2,7 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { behavioursOf } from "@bft/lies";
 import { type Key, render, useApp, useInput, usePaste } from "ink";
 import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
-import type { Cluster } from "../cluster/cluster.js";
+import { type AnyCluster, isNodes } from "../cluster/cluster.js";
 import { factsOf } from "../cluster/model/model.js";
 import { newModel } from "../cluster/model/observe.js";
 import { painter, wantsColour } from "../terminal/line.js";
@@ -116,10 +116,10 @@ export function renderScreen(screen: ReactNode, onRender: (ms: number) => void =
   });
 }
 
-export async function runDashboard(cluster: Cluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
+export async function runDashboard(cluster: AnyCluster, owned: boolean, until: Promise<unknown>, firstView: FirstView = {}) {
   const { stdout } = process;
   const size = () => ({ columns: stdout.columns || 80, rows: stdout.rows || 24 });
-  const behaviours = behavioursOf(cluster.config.protocol);
+  const behaviours = isNodes(cluster) ? [] : behavioursOf(cluster.config.protocol);
   const initial = initialState({ cluster: newModel(factsOf(cluster)), size: size(), owned, behaviours, ...firstView });
   const store = dashboardStore(initial, (command) => {
     if (command.kind === "quit") ink.unmount();

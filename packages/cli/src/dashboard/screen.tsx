@@ -1,13 +1,14 @@
-import { sum, truthy, viewName } from "@bft/core";
+import { stakeOf, sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { Box } from "ink";
 import { isDag } from "../cluster/model/dag.js";
 import { excessOf, faultsOf } from "../cluster/model/fault-count.js";
-import { isIsolated } from "../cluster/model/links.js";
 import { type ClusterModel, currentPrimary, currentView, rateOf, throughput } from "../cluster/model/model.js";
+import { isCutOff, nodeFaults, twinnedIn } from "../cluster/model/nodes.js";
 import { toneOf, verdictOf } from "../cluster/model/verdict.js";
 import { heldBy, sizeText } from "../cluster/stakes.js";
 import { authBanner } from "../cluster/unauthenticated.js";
+import { systemText } from "../nodes/lines.js";
 import { type Span, span } from "../terminal/line.js";
 import { compact, glyphs, prefixed } from "../terminal/text.js";
 import { BehaviourMenu } from "./behaviour-menu.js";
@@ -15,6 +16,7 @@ import { ChartPage } from "./chart-view.js";
 import { figureRows } from "./figure/figure.js";
 import { Help } from "./sections/help.js";
 import { LinksPage } from "./sections/links-page.js";
+import { NodesPage } from "./sections/nodes-page.js";
 import { Overview } from "./sections/overview.js";
 import { Fitting, Heading, type Height, Shown, section, Texts } from "./sections/parts.js";
 import { Pulse } from "./sections/pulse.js";
@@ -42,7 +44,7 @@ const Parts = section((state) => {
   const spare =
     rows - cluster.replicas.length - 5 - (page === "overview" ? figureRows(cluster.replicas.length, size.columns) : 0);
   const isNarrow = size.columns < 60;
-  const isBare = isNarrow || (mode.kind === "help" && rows < 29);
+  const isBare = isNarrow || cluster.facts.hasNodes || (mode.kind === "help" && rows < 29);
   const hasFooter = rows > 1;
   const hasTitle = rows > 3;
   const hasTabs = height > 15 && !isBare;
@@ -63,9 +65,10 @@ const Parts = section((state) => {
   );
 });
 
-const Body = section<Height>(({ mode, page, selected, cursor }, { rows }) => {
+const Body = section<Height>(({ cluster, mode, page, selected, cursor }, { rows }) => {
   if (mode.kind === "help") return <Help rows={rows} />;
   if (mode.kind === "behaviours") return <BehaviourMenu rows={rows} />;
+  if (cluster.facts.hasNodes) return <NodesPage rows={rows} />;
   if (page === "overview") return <Overview rows={rows} />;
   if (page === "slots") return <SlotsPage rows={rows} />;
   // A new React `key` resets the page's scroll position.
@@ -81,17 +84,19 @@ const Title = section(({ cluster }) => {
   const between = span(` ${glyphs.separator} `, "dim");
   const left = [
     span(" bft ", "strong"),
-    span(`${facts.protocol} ${facts.service}`),
+    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${facts.service}`),
     between,
     span(sizeText(facts, replicas.length)),
+  ];
+  const position = [
     between,
     span(`${words.view} ${view === null ? "–" : viewName(view)}`, "strong"),
     span(primary === null ? "" : `, ${words.primary} ${primary.id}`),
   ];
   const settings = truthy([facts.auth === "macs" && "with MACs", facts.crypto === "noble" && "crypto noble", `${facts.dir} `]);
-  const texts = [left, ...settings.map((text) => [span(text, "dim")])];
+  const texts = [facts.hasNodes ? left : [...left, ...position], ...settings.map((text) => [span(text, "dim")])];
   const faults = [faultsSpan(cluster), span(" ")];
-  if (faultsOf(cluster).size === 0) return <Fitting apart of={[...texts, faults]} />;
+  if (faultyStakeIn(cluster) === 0) return <Fitting apart of={[...texts, faults]} />;
   // In a narrow terminal, everything else makes way for a fault.
   return (
     <Box height={1} minHeight={1} columnGap={2}>
@@ -105,8 +110,13 @@ const Title = section(({ cluster }) => {
   );
 });
 
+function faultyStakeIn(cluster: ClusterModel): number {
+  const { nodes, facts } = cluster;
+  return nodes === undefined ? heldBy(facts, [...faultsOf(cluster).keys()]) : stakeOf(facts, nodeFaults(nodes, facts).keys());
+}
+
 function faultsSpan(cluster: ClusterModel): Span {
-  const size = heldBy(cluster.facts, [...faultsOf(cluster).keys()]);
+  const size = faultyStakeIn(cluster);
   const { faults, stakes } = cluster.facts;
   const what = stakes ? "faulty stake" : "faults";
   if (size > faults) return span(`${what} ${size} > f`, "badBar");
@@ -121,7 +131,10 @@ const VerdictLine = section<{ readonly rates: boolean }>(({ cluster }, { rates }
   const bar = kind === "waits" ? "warnBar" : (`${toneOf(verdict)}Bar` as const);
   const messages = sum(replicas, (replica) => rateOf(replica, "messages") ?? 0);
   const operations = rates && `${compact(throughput(replicas) ?? 0)} op/s`;
-  const load = truthy([`executed ${executedTo}`, operations, `${compact(messages)} msg/s`]).join(` ${glyphs.separator} `);
+  const counts = cluster.facts.hasNodes
+    ? [executedTo > 0 && `height ${executedTo}`]
+    : [`executed ${executedTo}`, operations, `${compact(messages)} msg/s`];
+  const load = truthy(counts).join(` ${glyphs.separator} `);
   return <Fitting apart of={[[span(` ${headline} `, bar), span(prefixed(" ", why))], [span(`${load} `, "dim")]]} />;
 });
 
@@ -168,6 +181,7 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
   const back = { Esc: pageTitle(cameFrom) };
   if (page === "overview") {
     const traffic = { T: hasTraffic ? "stop traffic" : "traffic" };
+    if (cluster.facts.hasNodes) return { s: "submit", ...actOnSelected, ...traffic };
     if (isDag(cluster.facts.protocol)) return { s: "submit", ...traffic, space: stillDag ? "go on" : "hold", ...actOnSelected };
     if (replay.account === null) return { s: "submit", ...actOnSelected, ...traffic, Enter: "details" };
     const playing = { space: replay.isPaused ? "play" : "pause", "←→": "step", "+-": "speed", "[]": "request" };
@@ -178,11 +192,12 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
   return { "↑↓": "replica", ...back, ...faults };
 }
 
-function faultHints({ replicas, facts }: ClusterModel, id: number): Hints {
-  const X = isIsolated(id, replicas) ? "heal" : "cut";
+function faultHints(cluster: ClusterModel, id: number): Hints {
+  const { replicas, facts, nodes } = cluster;
+  const X = isCutOff(id, cluster) ? "heal" : "cut";
   // On several hosts, only the host of a replica can restart or pause it.
   if (facts.isSpread) return { K: "kill", L: "lie", X };
   if (replicas[id]?.process === "down") return { R: "restart" };
-  const usual = { K: "kill", R: "restart", L: "lie", X };
+  const usual = { K: "kill", R: "restart", L: nodes && twinnedIn(nodes).includes(id) ? "end twin" : "lie", X };
   return replicas[id]?.process === "paused" ? { P: "resume", ...usual } : { ...usual, P: "pause" };
 }

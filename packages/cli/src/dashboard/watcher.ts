@@ -1,16 +1,21 @@
 import { AdminClient, accessTo } from "@bft/replica";
-import { type Cluster, newMembers } from "../cluster/cluster.js";
+import { type AnyCluster, type Cluster, isNodes, newMembers } from "../cluster/cluster.js";
 import { followedCluster } from "../cluster/followed-cluster.js";
 import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { factsOf } from "../cluster/model/model.js";
 import { SILENT_AFTER_MS, type WatchAction } from "../cluster/model/observe.js";
+import { watchNodes } from "../nodes/watcher.js";
 import { lookAtProcess, unreached, whyUnreached } from "../status/status.js";
 
 /** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
 export const TICK_MS = 500;
 const CONNECT_TIMEOUT_MS = 1000;
 
-export function watchCluster(given: Cluster, report: (action: WatchAction) => void) {
+export function watchCluster(cluster: AnyCluster, report: (action: WatchAction) => void) {
+  return isNodes(cluster) ? watchNodes(cluster, TICK_MS, report) : watchReplicas(cluster, report);
+}
+
+function watchReplicas(given: Cluster, report: (action: WatchAction) => void) {
   const cluster = followedCluster(given, "any");
   const { dir } = cluster;
   /** The connection to each replica, or null while it is being opened. */

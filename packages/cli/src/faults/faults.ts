@@ -16,13 +16,24 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
+import { askNodes, type NodeCluster } from "@bft/replica/nodes";
 import type { Fault } from "@bft/sim/faults";
 import { faultAt, type Selector } from "@bft/sim/perf";
-import { type Cluster, groupOf, isHere, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
+import {
+  type AnyCluster,
+  type Cluster,
+  groupOf,
+  isHere,
+  isNodes,
+  isOnSeveralHosts,
+  refuseIfStopped,
+  runningReplicas,
+} from "../cluster/cluster.js";
 import type { StartReport } from "../cluster/replicas.js";
 import { REPLICA_COMMAND } from "../command-line/bundled.js";
 import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
+import { signTwice } from "../nodes/faults.js";
 import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { replicasNamed } from "../terminal/text.js";
 import { heal, impair, linksBetween, partition, planPartition } from "./link-faults.js";
@@ -52,7 +63,7 @@ export async function whenPossible(
 }
 
 /** @param ignoresDown if true, a link fault skips replicas that are down instead of failing */
-export async function makeFault(cluster: Cluster, fault: Fault, ignoresDown = false): Promise<void> {
+export async function makeFault(cluster: AnyCluster, fault: Fault, ignoresDown = false): Promise<void> {
   const existing = (ids: readonly number[]) => groupOf(ids.join(), cluster.config);
   if (fault.kind === "byzantine") return behave(cluster, existing(fault.replicas), fault.behaviour);
   if ("replicas" in fault) {
@@ -65,7 +76,7 @@ export async function makeFault(cluster: Cluster, fault: Fault, ignoresDown = fa
   if (!done && missing.length > 0) throw new CliError("no-answer", `${replicasNamed(missing)} could not be reached`);
 }
 
-function changeLinks(cluster: Cluster, fault: Extract<Fault, { kind: "partition" | "link" | "heal" }>) {
+function changeLinks(cluster: AnyCluster, fault: Extract<Fault, { kind: "partition" | "link" | "heal" }>) {
   if (fault.kind === "heal") return heal(cluster);
   const { config } = cluster;
   const { oneWay = false } = fault;
@@ -74,13 +85,17 @@ function changeLinks(cluster: Cluster, fault: Extract<Fault, { kind: "partition"
   return impair(cluster, links, fault.impairment);
 }
 
-function notRunning(cluster: Cluster, id: number): CliError {
+function notRunning(cluster: AnyCluster, id: number): CliError {
   refuseIfStopped(cluster);
-  const start = isSpread(cluster.config) ? "run" : `restart ${id}`;
+  const start = isOnSeveralHosts(cluster) ? "run" : `restart ${id}`;
   return new CliError("not-running", `replica ${id} is not running; start it with: bft ${start}${dirFlag(cluster.dir)}`);
 }
 
-export async function kill(cluster: Cluster, id: number): Promise<void> {
+export async function kill(cluster: AnyCluster, id: number): Promise<void> {
+  if (isNodes(cluster)) {
+    await stateOf(cluster, id);
+    return askNodes(cluster.dir, "kill", id);
+  }
   if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
@@ -89,7 +104,8 @@ export async function kill(cluster: Cluster, id: number): Promise<void> {
  * `pause` and `resume` work only on the replica's machine. In a cluster on several hosts, `restart` works nowhere,
  * because only the terminal or tool that started `bft run` can start the replica again.
  */
-export function refuseElsewhere(cluster: Cluster, id: number, command: "restart" | "pause" | "resume"): void {
+export function refuseElsewhere(cluster: AnyCluster, id: number, command: "restart" | "pause" | "resume"): void {
+  if (isNodes(cluster)) return;
   const host = cluster.config.replicas[id]?.host;
   if (command === "restart" && isSpread(cluster.config)) {
     const how = "end it there and start it again, for example with: systemctl restart bft";
@@ -101,12 +117,17 @@ export function refuseElsewhere(cluster: Cluster, id: number, command: "restart"
 }
 
 /** @param isMeant chooses the replicas for which the word `all` stands */
-export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, did: string, undo: string | null, isMeant: Meant) {
-  return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: Cluster; output: Output }) => {
+export function actingOn(
+  act: (cluster: AnyCluster, id: number) => Promise<void>,
+  did: string,
+  undo: string | null,
+  isMeant: Meant,
+) {
+  return async ({ args, cluster, output }: { args: { replica: string | string[] }; cluster: AnyCluster; output: Output }) => {
     for (const replica of await replicasIn(args.replica, cluster, isMeant)) {
       await act(cluster, replica);
       const how =
-        undo === "restart" && isSpread(cluster.config)
+        undo === "restart" && isOnSeveralHosts(cluster)
           ? "its host starts it again if systemd, Docker or Kubernetes runs it"
           : `${undo} it with: bft ${undo} ${replica}${dirFlag(cluster.dir)}`;
       output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${how}`}`);
@@ -115,7 +136,8 @@ export function actingOn(act: (cluster: Cluster, id: number) => Promise<void>, d
   };
 }
 
-export async function restart(cluster: Cluster, id: number, onReplay?: StartReport["onReplay"]) {
+export async function restart(cluster: AnyCluster, id: number, onReplay?: StartReport["onReplay"]) {
+  if (isNodes(cluster)) return askNodes(cluster.dir, "restart", id);
   refuseElsewhere(cluster, id, "restart");
   const { dir, config } = cluster;
   if (runningReplicas(cluster).length === 0) await refuseIfRunningElsewhere(dir, config);
@@ -125,34 +147,50 @@ export async function restart(cluster: Cluster, id: number, onReplay?: StartRepo
   return { ...started, wasRunning };
 }
 
-export async function pause(cluster: Cluster, id: number): Promise<void> {
+export async function pause(cluster: AnyCluster, id: number): Promise<void> {
   refuseElsewhere(cluster, id, "pause");
-  if (isPaused(cluster, id)) throw paused(cluster, id, "already-paused", "is already paused");
+  if ((await stateOf(cluster, id)) === "paused") throw paused(cluster, id, "already-paused", "is already paused");
+  if (isNodes(cluster)) return askNodes(cluster.dir, "pause", { replica: id, isPaused: true });
   if (!signalReplica(cluster.dir, id, "SIGSTOP")) throw notRunning(cluster, id);
 }
 
-export async function resume(cluster: Cluster, id: number): Promise<void> {
+export async function resume(cluster: AnyCluster, id: number): Promise<void> {
   refuseElsewhere(cluster, id, "resume");
-  if (!isPaused(cluster, id)) throw new CliError("not-paused", `replica ${id} is not paused`);
+  if ((await stateOf(cluster, id)) !== "paused") throw new CliError("not-paused", `replica ${id} is not paused`);
+  if (isNodes(cluster)) return askNodes(cluster.dir, "pause", { replica: id, isPaused: false });
   if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
 }
 
-function isPaused(cluster: Cluster, id: number): boolean {
-  const running = replicaProcess(cluster.dir, id);
-  if (running === null) throw notRunning(cluster, id);
-  return running.state === "paused";
+/** Throws if the replica is down. */
+async function stateOf(cluster: AnyCluster, id: number): Promise<"starting" | "running" | "paused"> {
+  const { dir } = cluster;
+  const state = isNodes(cluster) ? (await askNodes(dir, "look", null)).nodes[id]?.process : replicaProcess(dir, id)?.state;
+  if (state === undefined || state === "down") throw notRunning(cluster, id);
+  return state;
 }
 
-function paused({ dir }: Cluster, id: number, code: string, what: string): CliError {
+async function refuseIfPaused(cluster: AnyCluster, ids: readonly number[]): Promise<void> {
+  for (const id of ids)
+    if (isHere(cluster, id) && (await stateOf(cluster, id)) === "paused")
+      throw paused(cluster, id, "paused", "is paused and cannot receive commands");
+}
+
+function paused({ dir }: AnyCluster, id: number, code: string, what: string): CliError {
   return new CliError(code, `replica ${id} ${what}; resume it with: bft resume ${id}${dirFlag(dir)}`);
 }
 
+/** Gives the replicas twins, and returns what they have achieved. A `behaviour` of null ends the twins. */
+export async function behaveAsNodes(cluster: NodeCluster, ids: readonly number[], behaviour: string | null) {
+  if (behaviour === null) return askNodes(cluster.dir, "endTwins", ids).then(() => null);
+  await refuseIfPaused(cluster, ids);
+  return signTwice(cluster, ids, behaviour);
+}
+
 /** If any of the replicas is down, paused or out of reach, none of them changes. */
-export async function behave(cluster: Cluster, ids: readonly number[], behaviour: string | null): Promise<void> {
+export async function behave(cluster: AnyCluster, ids: readonly number[], behaviour: string | null): Promise<void> {
+  if (isNodes(cluster)) return void (await behaveAsNodes(cluster, ids, behaviour));
   const { dir } = cluster;
-  for (const id of ids)
-    if (isHere(cluster, id) && isPaused(cluster, id))
-      throw paused(cluster, id, "paused", "is paused and cannot receive commands");
+  await refuseIfPaused(cluster, ids);
   const code = behaviour !== null && isCustomModule(behaviour) ? builtModule(behaviour) : null;
   if (behaviour !== null && code !== null) writeLie(new ClusterPaths(dir), behaviour, code);
   const connected = await Promise.allSettled(ids.map((id) => AdminClient.connect(dir, id)));

@@ -3,7 +3,6 @@ import type { LinkFault, LinkImpairment } from "@bft/net";
 import {
   AdminClient,
   accessTo,
-  type ClusterConfig,
   ClusterError,
   dirFlag,
   type LinkChange,
@@ -11,11 +10,13 @@ import {
   replicaProcess,
   UnreachableError,
 } from "@bft/replica";
+import { askNodes } from "@bft/replica/nodes";
 import { allGroups } from "@bft/sim/faults";
-import { type Cluster, groupOf, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
+import { type AnyCluster, groupOf, isNodes, type Members, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
 import { faultWords } from "../cluster/model/links.js";
 import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
+import { whyNoNodeLink } from "../nodes/faults.js";
 import { type Line, span } from "../terminal/line.js";
 import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
 import { warnOfExcess } from "./warning.js";
@@ -31,7 +32,7 @@ interface PartitionPlan {
   readonly cuts: Links;
 }
 
-export function planPartition(texts: readonly string[], oneWay: boolean, config: ClusterConfig): PartitionPlan {
+export function planPartition(texts: readonly string[], oneWay: boolean, config: Members): PartitionPlan {
   const named = texts.map((text) => groupOf(text, config));
   const all = named.flat();
   const twice = all.find((id, index) => all.indexOf(id) !== index);
@@ -50,7 +51,7 @@ export function planPartition(texts: readonly string[], oneWay: boolean, config:
   return { groups, notNamed, oneWay, cuts };
 }
 
-export function directionsOf(from: string, to: string, oneWay: boolean, config: ClusterConfig): Links {
+export function directionsOf(from: string, to: string, oneWay: boolean, config: Members): Links {
   const [a, b] = [parseReplicaId(from, config), parseReplicaId(to, config)];
   if (a === b) throw new CliError("no-link", `replica ${a} has no link to itself; name two replicas`, 2);
   return linksBetween([a], [b], oneWay);
@@ -62,13 +63,15 @@ export function linksBetween(from: readonly number[], to: readonly number[], one
 }
 
 /** Cuts exactly the links in the plan, and restores all others. */
-export async function partition(cluster: Cluster, { cuts }: PartitionPlan): Promise<LinkChangeResult> {
+export async function partition(cluster: AnyCluster, { cuts }: PartitionPlan): Promise<LinkChangeResult> {
   refuseIfStopped(cluster);
   return changeLinks(cluster, cuts, (towards) => ({ kind: "cut", towards }), idsOf(cluster.config.replicas));
 }
 
 /** Replaces earlier impairments of these links. A link that was cut stays cut, unless `impairment` is null. */
-export async function impair(cluster: Cluster, links: Links, impairment: LinkImpairment | null): Promise<LinkChangeResult> {
+export async function impair(cluster: AnyCluster, links: Links, impairment: LinkImpairment | null): Promise<LinkChangeResult> {
+  const why = isNodes(cluster) ? whyNoNodeLink(impairment) : null;
+  if (why !== null) throw misuse(why);
   if (impairment !== null) {
     refuseIfStopped(cluster);
     return changeLinks(cluster, links, (towards) => ({ kind: "impair", towards, impairment }));
@@ -78,7 +81,7 @@ export async function impair(cluster: Cluster, links: Links, impairment: LinkImp
   return { ...result, done: result.notTold.every(({ state }) => state === "down") };
 }
 
-export function heal(cluster: Cluster): Promise<LinkChangeResult> {
+export function heal(cluster: AnyCluster): Promise<LinkChangeResult> {
   const ids = idsOf(cluster.config.replicas);
   return impair(cluster, linksBetween(ids, ids, true), null);
 }
@@ -91,21 +94,27 @@ export interface LinkChangeResult {
   readonly done: boolean;
 }
 
-/** Each replica applies the faults of its own outgoing links. */
+/** Each replica applies the faults of its own outgoing links. For nodes, their relays do that. */
 async function changeLinks(
-  cluster: Cluster,
+  cluster: AnyCluster,
   links: Links,
   change: (towards: number[]) => LinkChange,
   senders: readonly number[] = ascending(new Set(links.map(({ from }) => from))),
 ): Promise<LinkChangeResult> {
+  const changeOf = (sender: number) => change(links.filter(({ from }) => from === sender).map(({ to }) => to));
+  if (isNodes(cluster)) {
+    await askNodes(
+      cluster.dir,
+      "links",
+      senders.map((from) => ({ from, change: changeOf(from) })),
+    );
+    return { told: senders, notTold: [], done: true };
+  }
   const { dir, config } = cluster;
   const foreign = senders.find((id) => accessTo(dir, config, id) === "none");
   if (foreign !== undefined) throw new NotOperatorError(foreign);
   const outcomes = await Promise.all(
-    senders.map(async (replica) => {
-      const towards = links.filter(({ from }) => from === replica).map(({ to }) => to);
-      return { replica, state: await applyChange(dir, replica, change(towards)) };
-    }),
+    senders.map(async (replica) => ({ replica, state: await applyChange(dir, replica, changeOf(replica)) })),
   );
   const told = idsOf(outcomes.filter(({ state }) => state === null));
   const isBack = (link: Links[number]) => links.some(({ from, to }) => from === link.to && to === link.from);
@@ -159,7 +168,12 @@ export function linkLines(links: Links, fault: LinkFault | null, flag: string): 
 }
 
 /** Returns the exit code. */
-export async function concluded(output: Output, result: LinkChangeResult, cluster: Cluster, isRepair: boolean): Promise<number> {
+export async function concluded(
+  output: Output,
+  result: LinkChangeResult,
+  cluster: AnyCluster,
+  isRepair: boolean,
+): Promise<number> {
   output.warn(...unreachedNotes(result, dirFlag(cluster.dir), isRepair));
   if (result.told.length > 0) await warnOfExcess(cluster, output);
   return result.done ? 0 : 1;

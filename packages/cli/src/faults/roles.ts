@@ -1,7 +1,8 @@
 import { wordsOf } from "@bft/core/protocols";
 import { dirFlag } from "@bft/replica";
-import { type Cluster, idsIn, refuseIfStopped } from "../cluster/cluster.js";
+import { type AnyCluster, idsIn, isNodes, refuseIfStopped } from "../cluster/cluster.js";
 import { currentPrimary, type Observation } from "../cluster/model/model.js";
+import { leaderIn } from "../cluster/model/nodes.js";
 import { CliError } from "../command-line/errors.js";
 import { lookAt } from "../status/status.js";
 import { idsOf } from "../terminal/text.js";
@@ -18,7 +19,7 @@ export type Meant = (replica: Observation) => boolean;
  */
 export async function replicasIn(
   words: string | readonly string[],
-  cluster: Cluster,
+  cluster: AnyCluster,
   isMeant?: Meant,
 ): Promise<readonly number[]> {
   const typed = [words].flat();
@@ -27,19 +28,20 @@ export async function replicasIn(
   const isLeader = (name: string) => LEADER.test(name.trim());
   if (!names.some(isLeader)) return idsIn(names, cluster.config);
   refuseIfStopped(cluster);
-  const leader = currentPrimary((await lookAt(cluster)).replicas);
+  const { nodes, replicas } = await lookAt(cluster);
+  const leader = nodes === undefined ? (currentPrimary(replicas)?.id ?? null) : leaderIn(nodes);
   if (leader === null) {
-    const { primary } = wordsOf(cluster.config.protocol);
+    const primary = isNodes(cluster) ? "known leader" : wordsOf(cluster.config.protocol).primary;
     throw new CliError("no-replica", `no replica is the ${primary} at the moment; see: bft status${dirFlag(cluster.dir)}`);
   }
   return idsIn(
-    names.map((name) => (isLeader(name) ? String(leader.id) : name)),
+    names.map((name) => (isLeader(name) ? String(leader) : name)),
     cluster.config,
   );
 }
 
 /** If the command has nothing to do for any replica, it gets all of them, and refuses the first in its own words. */
-async function allOf(cluster: Cluster, isMeant?: Meant): Promise<readonly number[]> {
+async function allOf(cluster: AnyCluster, isMeant?: Meant): Promise<readonly number[]> {
   const meant = isMeant === undefined ? [] : (await lookAt(cluster)).replicas.filter(isMeant);
   return idsOf(meant.length > 0 ? meant : cluster.config.replicas);
 }

@@ -2,20 +2,19 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { bundled } from "../command-line/bundled.js";
 
-const TYPES = "bft-protocol.d.ts";
-
 /**
- * The files of a protocol in TypeScript, by name.
- * If the project has not installed `bft-cli`, the compiler needs a copy of the types next to the protocol.
+ * The files of a protocol or a node in TypeScript, by name.
+ * If the project has not installed `bft-cli`, the compiler needs a copy of the types next to the file.
  */
-export function withTypes(file: string, source: string): Record<string, string> {
+export function withTypes(file: string, source: string, kind: "protocol" | "node" = "protocol"): Record<string, string> {
+  const copy = `bft-${kind}.d.ts`;
   if (isInstalledIn(process.cwd())) return { [file]: source };
-  const protocol = { [file]: `/// <reference path="./${TYPES}" />\n${source}` };
-  if (existsSync(TYPES)) return protocol;
-  const types = readFileSync(bundled("protocol.d.ts"), "utf8").replace(/^export \{\};\n/m, "");
+  const main = { [file]: `/// <reference path="./${copy}" />\n${source}` };
+  if (existsSync(copy)) return main;
+  const types = readFileSync(bundled(`${kind}.d.ts`), "utf8").replace(/^export \{\};\n/m, "");
   return {
-    ...protocol,
-    [TYPES]: `// The types of bft. A project that has installed bft-cli does not need this copy.\ndeclare module "bft-cli/protocol" {\n${types}}\n`,
+    ...main,
+    [copy]: `// The types of bft. A project that has installed bft-cli does not need this copy.\ndeclare module "bft-cli/${kind}" {\n${types}}\n`,
   };
 }
 

@@ -1,11 +1,13 @@
 import type { ProtocolName } from "@bft/core";
+import { createNodes, loadSystem } from "@bft/replica/nodes";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
-import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
+import { startTemporary, startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import type { Context } from "../command-line/command.js";
 import { allowCustomModules, allowProgram, allowService } from "../command-line/custom-code.js";
 import { misuse } from "../command-line/errors.js";
 import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
+import { nodeStage, whyNotOnNodes } from "../nodes/stage.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
 import { serviceToReplicate } from "../up/custom-service.js";
@@ -16,16 +18,31 @@ const COLUMNS = 110;
 
 export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
 
-type PlayFlags = Readonly<{ sim: boolean; honest: boolean; seed: number; keep?: boolean }>;
+type PlayFlags = Readonly<{
+  sim: boolean;
+  honest: boolean;
+  seed: number;
+  keep?: boolean;
+  node?: string | undefined;
+  app?: string | undefined;
+}>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, { output, signals }: Context, guest?: string) {
-  const { sim, seed, honest, keep = false } = flags;
+  const { sim, seed, honest, keep = false, node, app } = flags;
+  if (node === undefined && app !== undefined) throw misuse("--app works only with --node");
+  const nodes = node === undefined ? undefined : loadSystem(node);
   allowCustomModules();
   allowProgram(guest);
-  const scenario = await loadScenario(nameOrFile, (problem) => output.note(span(problem, "bad")), guest);
+  const scenario = await loadScenario(nameOrFile, (problem) => output.note(span(problem, "bad")), guest, nodes);
+  if (nodes !== undefined) refuseIfNotForNodes(scenario);
   const { faults, stakes, service } = scenario;
   async function stageFor(protocol: ProtocolName): Promise<Stage> {
+    if (node !== undefined) {
+      const started = await startTemporary((dir) => createNodes(dir, { node, app, faults, stakes }), true);
+      if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
+      return nodeStage(started, keep, (text) => output.warn(text));
+    }
     if (sim) {
       await allowService(service);
       return new SimStage({ protocol, faults, stakes, service, seed });
@@ -37,6 +54,13 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
     return realStage(own, keep);
   }
   return { scenario, stageFor, signals, withoutLies: honest, columns: scenarioColumns() };
+}
+
+function refuseIfNotForNodes({ name, plays }: Scenario): void {
+  for (const step of plays.flatMap(({ steps }) => steps)) {
+    const why = whyNotOnNodes(step);
+    if (why !== null) throw misuse(`step ${step.number} of the scenario ${name}: ${why}`);
+  }
 }
 
 export function interrupted(output: Output): number {

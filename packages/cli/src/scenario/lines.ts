@@ -57,12 +57,21 @@ export function entryLines({ at, step, kind, say, did, verdict, why }: Entry, co
 }
 
 export function outcomeLines(outcome: Outcome, columns: number): readonly Line[] {
-  const { protocol, agreement, linearizable, why, cost, liars, verdict } = outcome;
-  const { text, tone } = VERDICTS[verdict];
+  const { protocol, agreement, linearizable, why, cost, liars, verdict, nodes } = outcome;
+  const { tone } = VERDICTS[verdict];
+  const text = verdict === "unknown" && nodes?.unknown.length ? "gave no result" : VERDICTS[verdict].text;
   const fact = (label: string, value: string, look: Tone) =>
     paragraph(value, columns, look, span(`    ${fit(label, LABEL)}`, "dim"));
+  const head = [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : span(text, tone)];
+  if (nodes !== undefined)
+    return [
+      head,
+      ...outcome.violations.flatMap(({ checker, what }) => fact("violated", `${checker}: ${what}`, "warn")),
+      ...nodes.unknown.flatMap((check) => fact("unknown", `${check.checker}: ${check.why}`, "warn")),
+      ...fact("not seen", nodes.unseen.join("; "), "dim"),
+    ];
   return [
-    [span(`  ${titleOf(protocol)} `, "strong"), verdict === "held" && why !== null ? BROKE : span(text, tone)],
+    head,
     ...fact("agreement", agreementText(outcome), agreement === "held" ? "good" : "warn"),
     ...(why === null ? [] : fact("why", why, "warn")),
     ...fact("clients", clientsText(outcome), linearizable === false ? "warn" : "plain"),

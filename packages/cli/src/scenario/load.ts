@@ -10,6 +10,9 @@ import { counted, printable } from "../terminal/text.js";
 export const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;
 const SHIPPED = bundled("../scenarios");
+const FOR_NODES = path.join(SHIPPED, "nodes");
+
+type Nodes = Parameters<typeof parseScenario>[2];
 
 export type Report = (problem: string) => void;
 
@@ -17,26 +20,30 @@ export function shippedScenarios(): Promise<readonly Scenario[]> {
   return Promise.all(shippedNames().map((name) => loadScenario(name)));
 }
 
-function shippedNames(): readonly string[] {
-  const files = readdirSync(SHIPPED).filter((file) => file.endsWith(".yaml"));
+function shippedNames(folder = SHIPPED): readonly string[] {
+  const files = readdirSync(folder).filter((file) => file.endsWith(".yaml"));
   return files.map((file) => path.basename(file, ".yaml")).sort();
 }
 
-function fileOf(name: string): string {
+function fileOf(name: string, nodes: Nodes): string {
   if (/\.ya?ml$/i.test(name) || name.includes("/") || name.includes(path.sep)) return name;
   const names = shippedNames();
   if (names.includes(name)) return path.join(SHIPPED, `${name}.yaml`);
+  if (shippedNames(FOR_NODES).includes(name)) {
+    if (nodes !== undefined) return path.join(FOR_NODES, `${name}.yaml`);
+    throw misuse(`the scenario ${name} is made for nodes; try: bft scenario run ${name} --node cometbft`);
+  }
   const advice = "to see all scenarios: bft scenario list; to run your own file, include its extension, such as mine.yaml";
   throw new CliError("no-scenario", `there is no scenario "${printable(name)}"${didYouMean(name, names)}; ${advice}`, 2);
 }
 
-export async function loadScenario(nameOrFile: string, report?: Report, guest?: string): Promise<Scenario> {
-  const file = fileOf(nameOrFile);
+export async function loadScenario(nameOrFile: string, report?: Report, guest?: string, nodes?: Nodes): Promise<Scenario> {
+  const file = fileOf(nameOrFile, nodes);
   const bytes = await readFile(file).catch((error: Error) => {
     throw new CliError("no-scenario", `${file} cannot be read: ${whyUnreadable(error)}`, 2);
   });
   const text = textOf(file, bytes);
-  const usual = parseScenario(text);
+  const usual = parseScenario(text, null, nodes);
   if (guest !== undefined && usual.ok && usual.scenario.plays.length === 1)
     throw misuse(`the scenario ${usual.scenario.name} is made for ${usual.scenario.plays[0]?.protocol} alone; use another one`);
   const parsed = guest === undefined || !usual.ok ? usual : parseScenario(text, guest);

@@ -1,8 +1,10 @@
 import { setTimeout } from "node:timers/promises";
-import { AdminClient, accessTo, reasonOf, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
+import { AdminClient, accessTo, ClusterError, reasonOf, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
+import { askNodes, type NodeCluster } from "@bft/replica/nodes";
+import { type AnyCluster, type Cluster, isNodes } from "../cluster/cluster.js";
 import { ONLY_OPERATOR } from "../cluster/model/links.js";
 import { type ClusterModel, factsOf } from "../cluster/model/model.js";
+import { stoppedView } from "../cluster/model/nodes.js";
 import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../cluster/model/observe.js";
 import { verdictOf, WAITING_MS } from "../cluster/model/verdict.js";
 
@@ -11,12 +13,12 @@ export const BRIEFLY_MS = 800;
 const LOOK_AGAIN_MS = 50;
 
 /** @param patienceMs how long to wait for a busy replica on this host */
-export function lookAt(cluster: Cluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
+export function lookAt(cluster: AnyCluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
   return lookAgain(cluster, null, patienceMs);
 }
 
 /** One look can't tell whether waiting requests are on their way. So this looks until it sees progress or a delay. */
-export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
+export async function lookUntilSure(cluster: AnyCluster): Promise<ClusterModel> {
   const first = await lookAt(cluster);
   let model = first;
   while (model.waitingSinceMs !== null && model.executedTo <= first.executedTo && verdictOf(model).serves === true) {
@@ -28,9 +30,18 @@ export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
   return model;
 }
 
-async function lookAgain(cluster: Cluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
+async function lookAgain(cluster: AnyCluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
+  if (isNodes(cluster)) return observe(newModel(factsOf(cluster)), await lookAtNodes(cluster));
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
   return seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
+}
+
+export async function lookAtNodes({ dir, config }: NodeCluster): Promise<WatchAction> {
+  const view = await askNodes(dir, "look", null).catch((error: unknown) => {
+    if (error instanceof ClusterError && error.code === "not-running") return stoppedView(config.replicas.length);
+    throw error;
+  });
+  return { kind: "nodes", atMs: Date.now(), view };
 }
 
 async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: number): Promise<readonly WatchAction[]> {

@@ -32,7 +32,6 @@ import {
   isSpread,
   loadCluster,
   openLifeline,
-  quorumsOf,
   refuseIfRunningElsewhere,
   replicaProcess,
   replicasIn,
@@ -41,7 +40,7 @@ import {
   whyNotRead,
 } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
-import { type Cluster, refuseIfEnded } from "../cluster/cluster.js";
+import { type AnyCluster, isNodes, quorumsOfAny, refuseIfEnded } from "../cluster/cluster.js";
 import { killAll, type StartOutcome, type StartReport, startAll, startReport, stopAll } from "../cluster/replicas.js";
 import { boundText, heldBy, stakeNote } from "../cluster/stakes.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
@@ -50,6 +49,7 @@ import { CliError, misuse } from "../command-line/errors.js";
 import { numberFlag, switchFlag } from "../command-line/flags.js";
 import { fromHere, type Output } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
+import { type NodesRequest, prepareNodes } from "../nodes/up.js";
 import { submitToTry } from "../submit/mistyped.js";
 import { span } from "../terminal/line.js";
 import type { Signals } from "../terminal/signals.js";
@@ -62,7 +62,7 @@ import { lockCluster, watchDown } from "./lock.js";
 const MANY_LIARS = 5;
 
 interface Start {
-  readonly cluster: Cluster;
+  readonly cluster: AnyCluster;
   readonly created: boolean;
   readonly stopping: AbortController;
   readonly isDownAsked: () => boolean;
@@ -75,36 +75,55 @@ export const startFlags = {
   dashboard: switchFlag("show the dashboard when running in a terminal", { default: true, allowNo: true }),
 };
 
-type RunRequest = UpRequest & Record<"detach" | "dashboard", boolean>;
+type RunRequest = UpRequest & NodesRequest & Record<"detach" | "dashboard", boolean>;
 
 export async function runCluster(request: RunRequest, { output, signals }: Context): Promise<number> {
   const { dir, detach, dashboard } = request;
   refuseIfEnded(dir);
   using lock = lockCluster(dir);
-  const { config, created } = await prepareCluster(request, output);
-  if (protocolNamed(config.protocol).hasLinks && mostFaulty(config) >= MANY_LIARS)
-    output.note(
-      `in a DAG, ${MANY_LIARS} or more liars that flood it with rival blocks can delay requests for minutes, even within f`,
-    );
+  const { cluster, created } = await prepare(request, output);
   const stopping = new AbortController();
   using down = watchDown(dir, () => stopping.abort());
-  const start = { cluster: { dir, config }, created, stopping, isDownAsked: down.isAsked, output };
-  const macs = config.auth === "macs" ? ", with MACs" : "";
-  const settings = `${titleOf(config.protocol)}, ${boundText(config)}, service ${config.service}${macs}`;
-  const what = `${counted(config.replicas.length, "replica")} (${settings})`;
-  output.hint(`starting ${created ? "a new" : "the"} cluster in ${dir}: ${what} ...`);
-  noteUnauthenticated(output, config);
-  // A new cluster has just copied its protocol, so skip the slow comparison.
-  output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
+  const start = { cluster, created, stopping, isDownAsked: down.isAsked, output };
+  announce(start);
   if (detach) return (await leaveRunning(start)) ? 0 : 1;
   await keepRunning(start, dashboard && !output.json && hasScreen(), signals(), lock.release);
   return 0;
 }
 
+async function prepare(request: RunRequest, output: Output): Promise<Pick<Start, "cluster" | "created">> {
+  const { dir, backup } = request;
+  const refuseIfInUse = async () => {
+    refuseIfSpread(dir, await loadCluster(dir).catch(() => null));
+    refuseIfRunning(request);
+  };
+  const nodes = backup === undefined ? await prepareNodes(request, refuseIfInUse) : null;
+  if (nodes !== null) return nodes;
+  const { config, created } = await prepareCluster(request, output);
+  return { cluster: { dir, config }, created };
+}
+
+function announce({ cluster, created, output }: Start): void {
+  const say = (title: string, more: string) => {
+    const what = `${counted(cluster.config.replicas.length, "replica")} (${title}, ${boundText(cluster.config)}${more})`;
+    output.hint(`starting ${created ? "a new" : "the"} cluster in ${cluster.dir}: ${what} ...`);
+  };
+  if (isNodes(cluster)) return say(cluster.config.title, cluster.config.app && `, application ${cluster.config.app}`);
+  const { dir, config } = cluster;
+  if (protocolNamed(config.protocol).hasLinks && mostFaulty(config) >= MANY_LIARS)
+    output.note(
+      `in a DAG, ${MANY_LIARS} or more liars that flood it with rival blocks can delay requests for minutes, even within f`,
+    );
+  say(titleOf(config.protocol), `, service ${config.service}${config.auth === "macs" ? ", with MACs" : ""}`);
+  noteUnauthenticated(output, config);
+  // A new cluster has just copied its protocol, so skip the slow comparison.
+  output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
+}
+
 /** Returns whether a quorum can vote. */
 async function leaveRunning(start: Start): Promise<boolean> {
   const { cluster, output } = start;
-  const system = quorumsOf(cluster.config);
+  const system = quorumsOfAny(cluster);
   const { quorum } = system;
   const beganMs = performance.now();
   const outcome = await startReplicas(start, startReport(output, system, "all"));
@@ -140,7 +159,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
   const lifeline = await openLifeline(cluster.dir);
   void signals.first.then(() => stopping.abort());
   try {
-    const report = startReport(output, quorumsOf(cluster.config), showsDashboard ? "problems" : "all");
+    const report = startReport(output, quorumsOfAny(cluster), showsDashboard ? "problems" : "all");
     const starting = startReplicas(start, report).finally(unlock);
     // Open the dashboard as soon as a quorum is up, because it can show the replicas that are still starting.
     if (showsDashboard) await Promise.race([starting, report.quorumUp]);
@@ -161,7 +180,9 @@ async function stayWith({ cluster, output }: Start, showsDashboard: boolean, unt
     const { runDashboard } = await import("../dashboard/run-dashboard.js");
     return runDashboard(cluster, true, until);
   }
-  output.hint(`in another terminal, try: ${submitToTry(cluster)}; Ctrl-C stops the cluster`);
+  output.hint(
+    `in another terminal, try: ${isNodes(cluster) ? `bft status${dirFlag(cluster.dir)}` : submitToTry(cluster)}; Ctrl-C stops the cluster`,
+  );
   return printFeed(cluster, output, until);
 }
 
@@ -177,22 +198,14 @@ async function stop({ cluster, isDownAsked, output }: Start, signals: Signals): 
   output.object({ event: "down", stopped });
 }
 
-function upJson({ cluster: { dir, config }, created }: Start, { started, failed }: StartOutcome) {
-  const { clusterId, protocol, service, faults, auth, crypto } = config;
-  return {
-    event: "up",
-    dir,
-    clusterId,
-    protocol,
-    service,
-    faults,
-    ...stakesField(config),
-    auth,
-    crypto,
-    created,
-    replicas: started,
-    failed,
-  };
+function upJson({ cluster, created }: Start, { started, failed }: StartOutcome) {
+  const { dir, config } = cluster;
+  const { clusterId, faults } = config;
+  const kind =
+    "node" in config
+      ? { system: config.title, app: config.app }
+      : { protocol: config.protocol, service: config.service, auth: config.auth, crypto: config.crypto };
+  return { event: "up", dir, clusterId, ...kind, faults, ...stakesField(config), created, replicas: started, failed };
 }
 
 /** Options that the user did not give are undefined. */

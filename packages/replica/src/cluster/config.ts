@@ -50,6 +50,8 @@ export const CLUSTER_VERSION = 3;
  */
 export const VERSION_WITH_INITIAL_STATE = 4;
 export const VERSION_WITH_START = 5;
+/** A cluster of nodes has other settings (nodes/config.ts). */
+export const VERSION_WITH_NODES = 6;
 export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
 
 /** The rules of execution with which a new cluster begins. */

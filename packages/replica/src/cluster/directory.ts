@@ -8,7 +8,15 @@ import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../error
 import { freePorts, givenPorts } from "../ports.js";
 import { decodeText, jsonProblem, makeFolder, namesIn, numbersIn, readAs, replaceFile, TextError } from "../text.js";
 import { defaultExportOf } from "../user-module/load.js";
-import { CHANGED_RULES, CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, replicaConfigOf, VERSIONS } from "./config.js";
+import {
+  CHANGED_RULES,
+  CLUSTER_VERSION,
+  type ClusterConfig,
+  parseClusterConfig,
+  replicaConfigOf,
+  VERSION_WITH_NODES,
+  VERSIONS,
+} from "./config.js";
 import { readCode } from "./custom-module.js";
 import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
 import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
@@ -18,6 +26,11 @@ import { fittedTimeouts } from "./timeouts.js";
 export function clusterExists(dir: string): boolean {
   const { config, copyOf, converted } = new ClusterPaths(dir);
   return [config, copyOf(config), new ClusterPaths(converted).config].some((path) => existsSync(path));
+}
+
+/** True for the content of a `cluster.json` that `bft up --node` has written. */
+export function isOfNodes(json: unknown): boolean {
+  return v.is(v.object({ version: v.literal(VERSION_WITH_NODES), node: v.string() }), json);
 }
 
 export async function loadCluster(dir: string): Promise<ClusterConfig> {
@@ -38,6 +51,10 @@ export async function loadCluster(dir: string): Promise<ClusterConfig> {
     throw new ClusterError("cluster-damaged", `the cluster cannot be read; ${reasonOf(error)}`, { cause: error });
   }
   const json = jsonIn(text);
+  if (isOfNodes(json)) {
+    const why = `this needs replicas of bft itself, but the cluster in ${dir} runs nodes of another program`;
+    throw new ClusterError("not-for-nodes", `${why}; docs/nodes.md lists what works with them`);
+  }
   const version = readAs(v.object({ version: v.number() }), json)?.version ?? CLUSTER_VERSION;
   if (!VERSIONS.includes(version)) {
     const earlier = `an earlier release of bft; to convert it, start it with: bft up${dirFlag(dir)}`;
@@ -193,6 +210,7 @@ export async function removeCluster(dir: string): Promise<void> {
   const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
   for (const path of [...files, ...sockets, ...replicas.map(paths.collecting), ...replicas.map(paths.replica)])
     rmSync(path, { recursive: true, force: true });
+  rmSync(paths.supervisor, { recursive: true, force: true });
 }
 
 /** The replicas that have a folder. Works even if the configuration is damaged. */

@@ -40,6 +40,11 @@ export class ClusterPaths extends Folder {
   readonly sockets = join(this.dir, "sockets");
   /** The lock of the command that creates, starts or changes the cluster. */
   readonly start = join(this.dir, "start.json");
+  /** The files of the process that runs a cluster of nodes. */
+  readonly supervisor = join(this.dir, "node-supervisor");
+  readonly supervisorProcess = join(this.supervisor, "process.json");
+  readonly supervisorLog = join(this.supervisor, "supervisor.log");
+  readonly journal = join(this.supervisor, "journal.jsonl");
 
   readonly copyOf = (file: string): string => join(this.copies, basename(file));
   readonly lie = (name: string): string => join(this.lies, basename(name));
@@ -92,6 +97,10 @@ export class ClusterPaths extends Folder {
 
   get lifeline(): string {
     return this.#socketAt(join(this.#realDir, "up.sock"));
+  }
+
+  get supervisorSocket(): string {
+    return this.#socketAt(join(this.#realDir, "node-supervisor", "admin.sock"));
   }
 
   get #realDir(): string {

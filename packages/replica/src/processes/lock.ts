@@ -74,7 +74,7 @@ function containerOfSelf(): string | null {
 }
 
 /** A folder that is moved keeps its inode, and a copy gets another one. */
-function folderOf(path: string): string {
+export function folderOf(path: string): string {
   const found = statSync(dirname(path), { bigint: true, throwIfNoEntry: false });
   return found === undefined ? "" : `${found.dev}:${found.ino}`;
 }

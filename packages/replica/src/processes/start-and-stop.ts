@@ -61,10 +61,21 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   const { dir, id, command } = options;
   const paths = new ClusterPaths(dir);
   mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
-  const output = openSync(paths.textLog(id), "a", 0o600);
+  const args = [...command, "--dir", paths.dir, "--id", String(id)];
+  return spawnDetached(args, paths.textLog(id), (signal) => watchStart(options, signal), options.signal);
+}
+
+/** Starts `node` with `args`, and waits for its `reportStart`. Kills it if it reports a failure, or `watch` throws. */
+export async function spawnDetached(
+  args: readonly string[],
+  log: string,
+  watch: (signal: AbortSignal) => Promise<never>,
+  abort?: AbortSignal,
+): Promise<StartedProcess> {
+  const output = openSync(log, "a", 0o600);
   // Node.js would take 50 ms to read these certificates, which replicas don't need.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const child = spawn(process.execPath, [...command, "--dir", paths.dir, "--id", String(id)], {
+  const child = spawn(process.execPath, args, {
     // Ctrl-C must not reach the replicas, because `bft up` shuts them down cleanly.
     detached: true,
     stdio: ["ignore", output, output, "ipc"],
@@ -81,10 +92,10 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
     for (const end of ["disconnect", "error"]) child.once(end, () => resolve(null));
   });
   const watching = new AbortController();
-  const signal = AbortSignal.any(truthy([watching.signal, options.signal]));
+  const signal = AbortSignal.any(truthy([watching.signal, abort]));
   try {
-    const answer = await Promise.race([report, watchStart(options, signal)]);
-    if (answer === null) throw new Error(`its process ended (${await ended}); see ${paths.textLog(id)}`);
+    const answer = await Promise.race([report, watch(signal)]);
+    if (answer === null) throw new Error(`its process ended (${await ended}); see ${log}`);
     if ("failure" in answer) throw new Error(answer.failure);
     return { pid: child.pid ?? 0, recovers: answer.recovers };
   } catch (error) {

@@ -44,7 +44,7 @@ export class LinkControl extends LinkFaults {
   }
 }
 
-function changedFault(before: LinkFault, id: number, change: LinkChange): LinkFault | null {
+export function changedFault(before: LinkFault, id: number, change: LinkChange): LinkFault | null {
   const named = change.towards.includes(id);
   switch (change.kind) {
     case "cut":

@@ -33,14 +33,16 @@ const LINGER_MS = 1_000;
 /**
  * Ends the process if somebody deletes the cluster's folder, because no command could then find and stop the process.
  */
-function endWithFolder(dir: string): void {
+export function endWithFolder(dir: string, beforeEnd = () => {}): void {
   const folder = openSync(dir, "r");
   const isLinked = () => fstatSync(folder).nlink > 0;
   // Some file systems always report 0 links.
   if (!isLinked()) return;
   // A clean shutdown would write files, perhaps into a new cluster's folder at the same path.
   setInterval(() => {
-    if (!isLinked()) process.kill(process.pid, "SIGKILL");
+    if (isLinked()) return;
+    beforeEnd();
+    process.kill(process.pid, "SIGKILL");
   }, FOLDER_MS).unref();
 }
 

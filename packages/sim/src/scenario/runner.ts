@@ -15,7 +15,7 @@ import {
 } from "./play/observations.js";
 import { type Request, Situation } from "./play/situation.js";
 import { operationsText, replicasText, resultText, spanText, valueText } from "./play/words.js";
-import type { Divergence, Entry, Judgement, ScenarioStep, Stage } from "./scenario.js";
+import type { Divergence, Entry, Judgement, NodeFindings, ScenarioStep, Stage } from "./scenario.js";
 
 /**
  * Calls `onEntry` after each step, and at the end with the checkers' findings. The caller must close the stage.
@@ -62,12 +62,20 @@ export async function runScenario(
     linearizable: judgement.linearizable,
     cost: { ...judgement.cost, lies: judgement.lies },
     elapsedMs: stage.now,
+    ...(judgement.nodes && { nodes: judgement.nodes }),
   };
 }
 
-function verdictOf(isFinished: boolean, entries: readonly Entry[], liars: readonly number[], { lies }: Judgement) {
-  if (!isFinished) return "not-run";
+function verdictOf(
+  isFinished: boolean,
+  entries: readonly Entry[],
+  liars: readonly number[],
+  { lies, nodes, violations }: Judgement,
+) {
+  // Nodes that have failed can make the remaining steps impossible.
+  if (!isFinished) return nodes !== undefined && violations.length > 0 ? "failed" : "not-run";
   if (entries.some(({ verdict }) => verdict === "failed")) return "failed";
+  if (violations.length === 0 && nodes !== undefined && nodes.unknown.length > 0) return "unknown";
   // If the liars changed no message, the run proves nothing.
   return liars.length > 0 && lies === 0 ? "unknown" : "held";
 }
@@ -90,6 +98,7 @@ export interface Outcome {
   readonly linearizable: boolean | null;
   readonly cost: Judgement["cost"] & { readonly lies: number };
   readonly elapsedMs: number;
+  readonly nodes?: NodeFindings;
 }
 
 const START = { number: null, kind: "start", say: null } as const;
@@ -116,7 +125,12 @@ async function carryOut(steps: readonly ScenarioStep[], now: Situation, report: 
 function conclusion(liars: readonly number[], judgement: Judgement, { protocol, system }: Stage, canBreak: boolean): Result {
   const { is, what } = propertyOf("safety", judgement);
   const broken = new Set(judgement.violations.map(({ checker }) => checker));
-  const passed = is === "broken" ? `violated ${listed([...broken])}` : "passed all checks";
+  const passed =
+    is === "broken"
+      ? `violated ${listed([...broken])}`
+      : judgement.nodes?.unknown.length
+        ? "violated no check"
+        : "passed all checks";
   const judged = liars.length === 0 ? "all replicas are correct" : `not counting ${replicasText(liars)}, which lied`;
   const did = `${titleOf(protocol)} ${passed} (${judged})`;
   if (is !== "broken" || canBreak) return result("held", did);
@@ -139,6 +153,7 @@ function result(verdict: Entry["verdict"], did: string, why: string | null = nul
 
 const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Result>> = {
   async start(_, now) {
+    if (now.stage.hasNodes) return result("done", `${now.stage.system.replicas} replicas are up`);
     now.primaryBefore = await now.primary();
     return result("done", `${now.stage.system.replicas} replicas are up; ${now.primaryText(now.primaryBefore)}`);
   },
@@ -157,10 +172,12 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
     const asked = `${by ?? "the client"} submits ${operationsText(operations)}${as === null ? "" : ` (${as})`}`;
     const wanted = lieOmitted && expected === "none" ? "maybe" : expected;
     if (wanted === "later") return result("done", `${asked} and does not wait`);
-    const answer = await now.poll(withinMs, async () => request.answer);
+    const refusal = () => stage.refusal?.(id) ?? null;
+    await now.poll(withinMs, async () => request.answer ?? refusal());
+    const { answer } = request;
     const within = `within ${spanText(withinMs)}`;
     if (answer === null) {
-      const did = `${asked}: no answer ${within}`;
+      const did = `${asked}: ${refusal() ?? `no answer ${within}`}`;
       if (wanted === "now") return result("failed", did, `expected an answer ${within}, but there was none`);
       return result(wanted === "none" ? "held" : "done", did);
     }

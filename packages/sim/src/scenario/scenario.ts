@@ -66,21 +66,28 @@ export interface Divergence {
 export interface Stage {
   readonly protocol: ProtocolName;
   readonly system: QuorumSystem;
+  /** True for unchanged nodes of another system, which need not name a primary. `protocol` is then their title. */
+  readonly hasNodes?: boolean;
   /** Time since the stage was set up. In the simulator, it is virtual. */
   readonly now: number;
   /** Returns a number to pass to `answer`. Requests with the same `client`, even null, come from the same client. */
   submit(operations: readonly string[], client: string | null): Promise<number>;
   answer(request: number): Answer | null;
+  /** Why no answer will come, or null as long as one might. */
+  refusal?(request: number): string | null;
   /** If one fault makes several replicas lie, they can cooperate. @throws RangeError if there is no such behaviour */
   cause(fault: Fault): Promise<void>;
   /** Resolves once the cluster has its new members. @throws RangeError if it cannot change in this way */
   change(change: Change): Promise<void>;
   /** A replica that is down or paused has the status null. */
-  look(): Promise<readonly (MachineStatus | null)[]>;
+  look(): Promise<readonly (StageStatus | null)[]>;
   wait(ms: number): Promise<void>;
   judge(): Promise<Judgement>;
   close(): Promise<void>;
 }
+
+/** What a scenario needs to know about a running replica. */
+export type StageStatus = Pick<MachineStatus, "view" | "viewChange" | "primary" | "isPrimary" | "lastExecuted" | "slots">;
 
 export type Answer = { readonly results: readonly OperationResult[]; readonly seq: number; readonly latencyMs: number };
 
@@ -88,4 +95,13 @@ export interface Judgement extends Findings {
   readonly events: readonly TraceEvent[];
   readonly cost: { readonly messages: number; readonly operations: number };
   readonly lies: number;
+  readonly nodes?: NodeFindings;
+}
+
+/** What a stage of nodes reports in place of events. Its messages are not counted. */
+export interface NodeFindings {
+  readonly evidence: readonly { readonly accused: number; readonly text: string }[];
+  /** The checks that have no verdict. */
+  readonly unknown: readonly { readonly checker: string; readonly why: string }[];
+  readonly unseen: readonly string[];
 }

@@ -6,6 +6,7 @@ import { heldBy } from "../stakes.js";
 import { absences, being } from "./absence.js";
 import { isUnreached } from "./links.js";
 import { absenceOf, type ClusterModel, isHonest, type Observation, votes } from "./model.js";
+import { nodeWarnings } from "./nodes.js";
 import { uncutGroup } from "./quorum.js";
 import { divergence } from "./slots.js";
 
@@ -94,6 +95,7 @@ function remediesFor({ facts }: ClusterModel, faults: ReadonlyMap<Observation, F
 
 /** Returns what a user must know after changing the faults, one sentence for each line. */
 export function faultWarnings(model: ClusterModel): readonly string[] {
+  if (model.nodes !== undefined) return nodeWarnings(model.nodes, model.facts);
   const excess = excessOf(model);
   const fork = forkWarnings(model);
   if (excess === null) return fork;

@@ -1,9 +1,10 @@
 import { type MachineStatus, median, type SlotStatus, stakesField } from "@bft/core";
 import { trustsLeader } from "@bft/core/protocols";
 import { type ClusterConfig, isSpread, quorumOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
+import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/replica/nodes";
 import type { Tone } from "../../terminal/line.js";
 import { idsOf } from "../../terminal/text.js";
-import type { Cluster } from "../cluster.js";
+import { type AnyCluster, isNodes } from "../cluster.js";
 
 /** What screens show of a cluster's configuration. */
 export interface ClusterFacts
@@ -15,6 +16,8 @@ export interface ClusterFacts
   /** True if the replicas run on several hosts. */
   readonly isSpread: boolean;
   readonly isTraced: boolean;
+  /** Set if the replicas are nodes. `protocol` is then the title of their system, and `service` their application. */
+  readonly hasNodes?: true;
 }
 
 export interface ObservedProcess {
@@ -94,9 +97,22 @@ export interface ClusterModel {
   readonly changingSinceMs: number | null;
   readonly past: Past;
   readonly executedTo: number;
+  /** What was last read from a cluster of nodes. Their observations have no `status`. */
+  readonly nodes?: NodesView;
 }
 
-export function factsOf({ dir, config }: Cluster): ClusterFacts {
+function factsOfNodes({ dir, config }: NodeCluster): ClusterFacts {
+  const { clusterId, title, app, faults, replicas } = config;
+  const addresses = replicas.map(({ id }) => addressOf(config, id));
+  const size = { faults, ...stakesField(config), quorum: quorumsOfNodes(config).quorum, addresses };
+  // Screens mention these settings only if they have other values.
+  const usual = { auth: "signatures", crypto: "native", isSpread: false } as const;
+  return { dir, clusterId, protocol: title, service: app, ...size, ...usual, isTraced: false, hasNodes: true };
+}
+
+export function factsOf(cluster: AnyCluster): ClusterFacts {
+  if (isNodes(cluster)) return factsOfNodes(cluster);
+  const { dir, config } = cluster;
   const { clusterId, protocol, service, faults, replicas, auth, crypto } = config;
   const addresses = replicas.map(({ host, port }) => `${host}:${port}`);
   const quorum = quorumOf(config);

@@ -1,5 +1,6 @@
 import { type MachineStatus, median, type SlotStatus } from "@bft/core";
 import type { StatusAnswer } from "@bft/replica";
+import type { NodesView } from "@bft/replica/nodes";
 import type { Tone } from "../../terminal/line.js";
 import { counted, prefixed, replicasNamed } from "../../terminal/text.js";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
@@ -12,6 +13,7 @@ import {
   type Sample,
   throughput,
 } from "./model.js";
+import { withNodes } from "./nodes.js";
 import { viewChangeOf } from "./view-change.js";
 
 type Observed =
@@ -26,6 +28,7 @@ type Observed =
   | { kind: "members"; facts: ClusterModel["facts"]; seq: number; added: readonly number[] }
   /** Another cluster has taken the place of the one that was watched. */
   | { kind: "replaced"; facts: ClusterModel["facts"] }
+  | { kind: "nodes"; view: NodesView }
   | { kind: "note"; text: string; tone: Tone }
   | { kind: "tick" };
 
@@ -68,6 +71,7 @@ export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): Clus
 
 export function observe(model: ClusterModel, action: WatchAction): ClusterModel {
   if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone);
+  if (action.kind === "nodes") return withNodes(model, action.view, action.atMs);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "members") return onMembers(model, action);
   if (action.kind === "replaced")

@@ -18,6 +18,7 @@ import {
   type Reporter,
   votes,
 } from "./model.js";
+import { nodesJudgement } from "./nodes.js";
 import { PATIENCE_MS, type QuorumOutlook, quorumOutlook } from "./quorum.js";
 import { divergence } from "./slots.js";
 import { awaitedView } from "./view-change.js";
@@ -57,7 +58,9 @@ export const WAITING_MS = 3000;
 
 export function verdictOf(model: ClusterModel): Verdict {
   const up = model.replicas.filter(({ answers }) => answers).length;
-  return { up, of: model.replicas.length, quorum: model.facts.quorum, ...(distrust(model) ?? judged(model, up)) };
+  const { nodes, facts } = model;
+  const judgement = nodes === undefined ? (distrust(model) ?? judged(model, up)) : nodesJudgement(nodes, facts);
+  return { up, of: model.replicas.length, quorum: facts.quorum, ...judgement };
 }
 
 export function toneOf({ serves }: Pick<Verdict, "serves">): "good" | "warn" | "bad" {

@@ -1,7 +1,8 @@
 import path from "node:path";
 import { stakesField } from "@bft/core";
 import { command } from "../../command-line/command.js";
-import { fileFlag, protocolFlag, switchFlag } from "../../command-line/flags.js";
+import { misuse } from "../../command-line/errors.js";
+import { fileFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
@@ -18,11 +19,13 @@ export default command({
     "bft scenario run fail-stop-bound --protocol raft # run the scenario only on Raft",
     "bft scenario run ./mine.yaml --sim # run your own scenario in the simulator",
     "bft scenario run equivocating-primary --honest # the same steps without the lie, for comparison",
+    'bft scenario run double-sign --node cometbft --app "./my-app" # a real validator signs twice (docs/nodes.md)',
   ],
   args: { scenario: scenarioArg },
   flags: {
     protocol: protocolFlag("run only on this protocol"),
     ...playFlags,
+    ...nodeFlags,
     page: fileFlag("write a page that shows each run"),
     keep: switchFlag("keep the folders of the temporary clusters", { exclusive: ["sim"] }),
   },
@@ -30,6 +33,8 @@ export default command({
   async run({ args, flags, ...context }) {
     const { protocol = null, page = null } = flags;
     const { output } = context;
+    if (flags.node !== undefined && (flags.sim || protocol !== null || page !== null))
+      throw misuse("--sim, --protocol and --page work only for bft's own replicas; omit them, or --node");
     const request = await requestFor(args.scenario, flags, context);
     const { scenario, columns } = request;
     const isOne = protocol !== null || scenario.plays.length === 1;

@@ -7,26 +7,34 @@ import { type Height, Rows, remarks, section } from "./parts.js";
 import { legend } from "./slots-page.js";
 
 export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) => {
+  const { hasNodes, protocol } = cluster.facts;
+  const ofPage = page === "overview" && isDag(protocol) ? DAG_KEYS : pageKeys[page];
   const keys = {
-    ...(page === "overview" && isDag(cluster.facts.protocol) ? DAG_KEYS : pageKeys[page]),
+    ...(hasNodes ? NODE_KEYS : ofPage),
     ...(cluster.facts.isSpread
       ? { K: "kill the replica" }
       : { "K  R  P": "kill the replica, restart it, or pause and resume it" }),
     L: "make the replica lie, or make it honest again",
     X: "cut the replica off from the others, or reconnect it",
     "s or /": "type an operation; Enter sends it, Esc cancels",
-    "Tab, o g i n c": "change the page: overview, grid, replica, links, chart",
+    ...(!hasNodes && { "Tab, o g i n c": "change the page: overview, grid, replica, links, chart" }),
     "Ctrl-Z": "return to the shell; fg brings the dashboard back",
     "q or Ctrl-C": owned ? "stop the whole cluster, and keep its data" : "leave; the cluster keeps running",
   };
   const keyLines = Object.entries(keys).map(([key, does]) => [span(`  ${fit(key, 17)}`, "strong"), span(does)]);
-  const texts = remarks(meanings[page](cluster.facts.protocol), size.columns);
+  const texts = remarks(hasNodes ? NODE_MEANINGS : meanings[page](protocol), size.columns);
   const spare = rows - keyLines.length - texts.length;
   const gap = spare > 0 ? [[]] : [];
   return <Rows of={[...(spare > 1 ? gap : []), ...keyLines, ...gap, ...texts]} />;
 });
 
 const OVERVIEW_KEYS = { "↑ ↓ j k 0-9": "select a replica; Enter shows its page", T: "keep submitting operations, or stop that" };
+const NODE_KEYS = { ...OVERVIEW_KEYS, "↑ ↓ j k 0-9": "select a replica" };
+const NODE_MEANINGS = [
+  "Each row is what one node answers, twice a second. height is its latest block. The round, the step and the votes are about the next one; previous has the votes for the latest.",
+  `Votes have one sign for each replica: a letter names a block, - is a vote for no block, and ${glyphs.off} has not arrived.`,
+  `1' is the twin of replica 1: a second process with the same key. ${glyphs.convicted}: a block has evidence that this replica signed twice.`,
+];
 const DAG_KEYS = { space: "hold the picture, or let it go on", ...OVERVIEW_KEYS };
 const DAG_MEANINGS = [
   "Each column is a round, and each row has the blocks of one replica. The digits name the blocks of the round before to which a block links. These links are the votes.",

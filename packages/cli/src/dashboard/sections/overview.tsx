@@ -88,7 +88,7 @@ function replicaStrip(state: DashboardState): readonly Line[] {
   return runsOf(shown, (row, item) => fits([...row, item])).map((row) => row.flat());
 }
 
-const Events = section<Height>(({ cluster: { feed, facts }, size }, { rows }) => {
+export const Events = section<Height>(({ cluster: { feed, facts }, size }, { rows }) => {
   const none = [span(" none yet; try bft kill 0 or bft byzantine 0 in a second terminal", "dim")];
   // The list of numbers shows the executions.
   const newest = feed.entries

@@ -39,6 +39,8 @@ type ParsedScenario =
   | { readonly ok: true; readonly scenario: Scenario }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
+type Nodes = Readonly<{ title: string; tolerates: "lies" | "crashes" }>;
+
 const STEPS_MAX = 100;
 const FAULTS_MAX = 5;
 
@@ -61,8 +63,9 @@ const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field
 
 /**
  * Reads an untrusted scenario. `guest` is one more protocol to play; if it tolerates lies, it gets the steps for PBFT.
+ * With `nodes`, only they play: the steps for PBFT if they tolerate lies, and otherwise those for Raft.
  */
-export function parseScenario(source: string, guest: ProtocolName | null = null): ParsedScenario {
+export function parseScenario(source: string, guest: ProtocolName | null = null, nodes?: Nodes): ParsedScenario {
   const file = new YamlFile(source, "a scenario needs name, about and steps");
   const head = file.problems.length > 0 ? null : file.read([], SCENARIO);
   if (head === null) return { ok: false, problems: file.problems };
@@ -72,12 +75,13 @@ export function parseScenario(source: string, guest: ProtocolName | null = null)
   if (stakes && f !== undefined) file.report(["f"], "f follows from the stakes; omit it");
   const faults = stakes ? faultyStake(stakes) : (f ?? 1);
   const { protocols = stakes ? ALL_PROTOCOL_NAMES.filter((each) => protocolNamed(each).acceptsStakes) : PROTOCOL_NAMES } = head;
-  const plays = distinct(guest === null ? protocols : [...protocols, guest]).map((protocol) => {
-    const refusal = stakes && whyNoStakes(protocolNamed(protocol));
+  const players = nodes ? [nodes.tolerates === "lies" ? DEFAULT_PROTOCOL : "raft"] : distinct(truthy([...protocols, guest]));
+  const plays = players.map((protocol) => {
+    const refusal = stakes && !nodes && whyNoStakes(protocolNamed(protocol));
     if (refusal) file.report(["stakes"], refusal);
     const like = !protocols.includes(protocol) && protocolNamed(protocol).toleratesLies ? DEFAULT_PROTOCOL : protocol;
     const readStep = stepReader(file.forProtocol(protocol, like), protocol, like, faults, stakes);
-    return { protocol, steps: truthy<ScenarioStep>(range(steps).map(readStep)) };
+    return { protocol: nodes?.title ?? protocol, steps: truthy<ScenarioStep>(range(steps).map(readStep)) };
   });
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
   return { ok: true, scenario: { name, about, question, faults, ...stakesField({ stakes }), service, plays } };

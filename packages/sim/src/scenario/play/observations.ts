@@ -1,6 +1,6 @@
-import { groupBy, listed, type MachineStatus, type SlotStatus, type TraceEvent, truthy } from "@bft/core";
+import { groupBy, listed, type SlotStatus, type TraceEvent, truthy } from "@bft/core";
 import { type Conditions, PHASES, type Phase, type Property } from "../parse/conditions.js";
-import type { Answer, Divergence, Judgement } from "../scenario.js";
+import type { Answer, Divergence, Judgement, StageStatus } from "../scenario.js";
 import type { Selector } from "../selector.js";
 import type { Situation } from "./situation.js";
 import { executedText, replicasText } from "./words.js";
@@ -64,7 +64,7 @@ async function observePhase(wanted: Phase, isWaiting: boolean, on: Selector, sit
   };
 }
 
-export function newestSlot(statuses: readonly (MachineStatus | null)[]): number {
+export function newestSlot(statuses: readonly (StageStatus | null)[]): number {
   return Math.max(0, ...statuses.flatMap((status) => status?.slots.map(({ seq }) => seq) ?? []));
 }
 
@@ -117,13 +117,20 @@ export function propertyOf(property: Property, judgement: Judgement) {
   }
   if (property === "linearizability" && linearizable === null)
     return { is: "unknown", saw: "unknown, because the search reached its limit", what: null } as const;
+  const open = judgement.nodes?.unknown.find(
+    ({ checker }) => checker === property || (property === "safety" && checker !== "liveness"),
+  );
+  if (open !== undefined) return { is: "unknown", saw: `unknown: ${open.why}`, what: null } as const;
   return { is: "held", saw: "held", what: null } as const;
 }
 
-export function judgeEvidence(accused: readonly number[], { events }: Judgement): Verdict {
+export function judgeEvidence(accused: readonly number[], { events, nodes }: Judgement): Verdict {
   const evidence = events.filter((event) => event.kind === "evidence").filter((event) => accused.includes(event.accused));
-  const missing = accused.filter((id) => !evidence.some((each) => each.accused === id));
+  const inBlocks = accused.flatMap((id) => nodes?.evidence.find((each) => each.accused === id) ?? []);
+  const missing = accused.filter((id) => ![...evidence, ...inBlocks].some((each) => each.accused === id));
   const expected = `evidence against ${replicasText(accused)}`;
+  if (inBlocks.length > 0 && missing.length === 0)
+    return { holds: true, saw: inBlocks.map(({ text }) => text).join("; "), expected, what: null, isFinal: true };
   const [event] = evidence;
   if (event === undefined || missing.length > 0) {
     const saw =

@@ -1,5 +1,5 @@
 import { type Protocol, viewName } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import type { Fault } from "../../base/faults.js";
 import type { Change } from "../../plan/plan.js";
 import type { Answer, Stage } from "../scenario.js";
@@ -40,7 +40,7 @@ export class Situation {
 
   constructor(stage: Stage, withoutLies: boolean) {
     this.stage = stage;
-    this.words = protocolNamed(stage.protocol).words;
+    this.words = protocolNamed(stage.hasNodes ? DEFAULT_PROTOCOL : stage.protocol).words;
     this.withoutLies = withoutLies;
     this.deadline = stage.now + TOTAL_MS;
   }

@@ -1,0 +1,145 @@
+import { listed, range, type Staked, stakeOf, truthy, without } from "@bft/core";
+import { dirFlag } from "@bft/replica";
+import { forkText, mainGroup, type NodesView, type NodeView } from "@bft/replica/nodes";
+import { idsOf, replicasThat, timeSpan } from "../../terminal/text.js";
+import { stakeNote } from "../stakes.js";
+import { withNote } from "./feed.js";
+import { isIsolated } from "./links.js";
+import type { ClusterFacts, ClusterModel } from "./model.js";
+
+// The model of a cluster of nodes. It has only what their supervisor has read from them.
+
+/** A system that makes blocks all the time counts as stuck after this long without one. */
+const QUIET_MS = 8_000;
+
+/** The view of a cluster whose supervisor doesn't run. */
+export function stoppedView(replicas: number): NodesView {
+  const down = { isTwin: false, process: "down", pid: null, height: null, position: null, failure: null, problem: null } as const;
+  const nodes = range(replicas).map((replica) => ({ ...down, replica, log: "" }));
+  return {
+    isRunning: false,
+    nodes,
+    links: [],
+    isArranging: false,
+    liars: [],
+    blocks: [],
+    fork: null,
+    evidence: [],
+    quietMs: null,
+    events: [],
+  };
+}
+
+export function withNodes(model: ClusterModel, view: NodesView, atMs: number): ClusterModel {
+  const told = model.nodes?.events.at(-1)?.number ?? 0;
+  const news = view.events.filter(({ number }) => number > told);
+  const feed = news.reduce((before, event) => withNote(before, event.atMs, event.text, event.tone), model.feed);
+  const replicas = model.replicas.map((replica) => {
+    const { process = "down", pid = null, height = null } = view.nodes[replica.id] ?? {};
+    return { ...replica, process, pid, answers: height !== null, busy: height === null, heardAtMs: atMs };
+  });
+  return { ...model, nodes: view, feed, replicas, nowMs: atMs, executedTo: view.blocks.at(-1)?.height ?? 0 };
+}
+
+export function replicasOf({ nodes }: NodesView): readonly NodeView[] {
+  return nodes.filter(({ isTwin }) => !isTwin);
+}
+
+/** The replicas whose twins are running. */
+export function twinnedIn({ nodes }: NodesView): number[] {
+  return idsOf(nodes.filter(({ isTwin }) => isTwin));
+}
+
+/** Whether all links of a node, or of one of bft's own replicas, are cut. */
+export function isCutOff(id: number, { nodes, replicas }: ClusterModel): boolean {
+  if (nodes === undefined) return isIsolated(id, replicas);
+  return nodes.links.filter(({ from, cut }) => from === id && cut).length === replicas.length - 1;
+}
+
+/** The leader that the replica with the greatest height and round names. */
+export function leaderIn(view: NodesView): number | null {
+  const positions = replicasOf(view).flatMap(({ position }) => (position?.leader == null ? [] : position));
+  return positions.sort((a, b) => b.height - a.height || b.round - a.round)[0]?.leader ?? null;
+}
+
+/** The ways in which a replica counts against f: the words for one and for several, and the command that ends it. */
+const FAULTS = {
+  failed: ["has failed", "have failed", (ids: string) => `restart ${ids}`],
+  down: ["is down", "are down", (ids: string) => `restart ${ids}`],
+  paused: ["is paused", "are paused", (ids: string) => `resume ${ids}`],
+  "cut off": ["is cut off", "are cut off", () => "heal"],
+  twin: ["has a twin", "have twins", (ids: string) => `byzantine ${ids} --off`],
+} as const;
+
+type Fault = keyof typeof FAULTS;
+
+export function nodeFaults(view: NodesView, facts: Staked): ReadonlyMap<number, Fault> {
+  const together = mainGroup(view, facts);
+  const faults = new Map<number, Fault>(twinnedIn(view).map((id) => [id, "twin"]));
+  for (const { replica, process, failure } of replicasOf(view)) {
+    if (failure !== null) faults.set(replica, "failed");
+    else if (process === "down" || process === "paused") faults.set(replica, process);
+    else if (!together.includes(replica)) faults.set(replica, "cut off");
+  }
+  return faults;
+}
+
+function byKind(faults: ReadonlyMap<number, Fault>) {
+  return Object.entries(FAULTS).flatMap(([kind, [one, many, remedy]]) => {
+    const ids = [...faults.keys()].filter((id) => faults.get(id) === kind);
+    return ids.length === 0 ? [] : { text: replicasThat(ids, one, many), remedy: remedy(ids.join()) };
+  });
+}
+
+export function nodeFaultsText(faults: ReadonlyMap<number, Fault>): string {
+  return listed(byKind(faults).map(({ text }) => text));
+}
+
+export function nodesJudgement(view: NodesView, facts: ClusterFacts) {
+  const judged = <const Kind>(kind: Kind, serves: boolean | null, headline: string, why: string | null) => ({
+    kind,
+    serves,
+    headline,
+    why,
+  });
+  const replicas = replicasOf(view);
+  const faults = nodeFaults(view, facts);
+  const able = replicas.filter(({ replica }) => (faults.get(replica) ?? "twin") === "twin");
+  const voters = able.filter(({ process, height }) => process === "running" && height !== null);
+  const silent = without(able, ...voters);
+  const late = silent.length > 0 && replicasThat(silent, "is starting or silent", "are starting or silent");
+  const why = truthy([faults.size > 0 && nodeFaultsText(faults), late]).join("; ") || null;
+  const held = stakeOf(facts, idsOf(voters));
+  const share = `${voters.length} of ${replicas.length}${stakeNote(facts, held)}`;
+  if (view.fork !== null) return judged("diverged", false, "FORK", forkText(view.fork));
+  if (!view.isRunning) return judged("stalled", false, "STOPPED", `start it with: bft up${dirFlag(facts.dir)}`);
+  if (stakeOf(facts, idsOf(able)) < facts.quorum) return judged("stalled", false, `STALLED: ${share} can vote`, why);
+  if (stakeOf(facts, twinnedIn(view)) > facts.faults) return judged("beyond", null, "CAN FORK", why);
+  if (held < facts.quorum) return judged("unknown", null, `WAITS: ${share} take part`, why);
+  if (view.isArranging) return judged("waits", true, "SIGNING TWICE", "bft byzantine holds back messages");
+  if (view.quietMs !== null && view.quietMs > QUIET_MS)
+    return judged("waits", null, `NO NEW BLOCK for ${timeSpan(Math.floor(view.quietMs / 1000) * 1000)}`, why);
+  if (why !== null) return judged("serves", true, `SERVES with ${share}`, why);
+  const unread = replicas.filter(({ problem }) => problem !== null);
+  if (unread.length > 0) return judged("unknown", null, `${share} up`, replicasThat(unread, "cannot be read", "cannot be read"));
+  return judged("agrees", true, `AGREES · ${voters.length}/${replicas.length} up`, null);
+}
+
+/** What a user must know after changing the faults, one sentence for each line. */
+export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly string[] {
+  if (!view.isRunning) return [];
+  const at = dirFlag(facts.dir);
+  const faults = nodeFaults(view, facts);
+  const size = stakeOf(facts, faults.keys());
+  const count = facts.stakes ? `faulty stake ${size}` : `${size} faults`;
+  const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${nodeFaultsText(faults)}`;
+  if (view.fork !== null) return truthy([excess, `honest replicas disagree for good; see: bft check${at}`]);
+  const failed = replicasOf(view).find(({ failure }) => failure !== null);
+  if (failed !== undefined)
+    return truthy([excess, `replica ${failed.replica} has failed: ${failed.failure}; see: bft check${at}`]);
+  if (!excess) return [];
+  const canFork = stakeOf(facts, twinnedIn(view)) > facts.faults;
+  const remedies = byKind(faults).map(({ remedy }) => `bft ${remedy}${at}`);
+  const lost = canFork ? "safety can break: honest replicas might disagree" : "requests might get no answer";
+  return [excess, lost, `to get back: ${remedies.join(", then ")}`];
+}

@@ -1,0 +1,38 @@
+import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../nodes/lines.js";
+import { type Line, paragraph, span } from "../../terminal/line.js";
+import { glyphs } from "../../terminal/text.js";
+import { Events } from "./overview.js";
+import { firstShown, Heading, type Height, Rows, section } from "./parts.js";
+
+/** The heading of the events, and the newest one, which answers the user's keys. */
+const EVENT_ROWS = 3;
+const FINDING_ROWS = 4;
+
+/** The only page for nodes. The table gets its rows first, then the findings, the blocks and the events. */
+export const NodesPage = section<Height>(({ cluster: { nodes: view, facts }, selected, size }, { rows }) => {
+  if (view === undefined) return null;
+  const width = size.columns - 2;
+  const indented = (line: Line): Line => [span("  "), ...line];
+  const chosen = nodeRows(view).findIndex(({ replica }) => replica === selected);
+  const [head = [], ...all] = nodeTable(view, facts, width);
+  const marked = all.map((line, row) => (row === chosen ? [span(`${glyphs.chosen} `, "strong"), ...line] : indented(line)));
+  const count = Math.min(all.length, Math.max(1, rows - 1 - EVENT_ROWS));
+  const first = firstShown(all.length, count, chosen);
+  const findings = nodeFindings(view).flatMap(({ text, tone }) => paragraph(text, width, tone).map(indented));
+  const room = Math.max(0, Math.min(FINDING_ROWS, rows - 1 - count - EVENT_ROWS));
+  const more = indented([span("bft status shows more", "dim")]);
+  const shown = findings.length > room ? [...findings.slice(0, room - 1), more].slice(0, room) : findings;
+  const top = [indented(head), ...marked.slice(first, first + count), ...shown];
+  const blocks = blockLines(view, width).map(indented);
+  const hasBlocks = view.blocks.length > 0 && top.length + 1 + blocks.length + EVENT_ROWS <= rows;
+  return (
+    <>
+      <Rows of={top} />
+      {hasBlocks && (
+        <Heading left={[span("── blocks ", "dim")]} right={` ${glyphs.convicted} evidence  ${glyphs.unequal} they differ ──`} />
+      )}
+      {hasBlocks && <Rows of={blocks} />}
+      <Events rows={Math.max(1, rows - top.length - (hasBlocks ? 1 + blocks.length : 0))} />
+    </>
+  );
+});

@@ -1,0 +1,143 @@
+import { distinct, type QuorumSystem, stakeOf, truthy } from "@bft/core";
+import { evidenceText, forkText, mainGroup, type NodesReading, type NodeView } from "@bft/replica/nodes";
+import {
+  type CheckLine,
+  type CheckReport,
+  checkLines,
+  line,
+  orUnknown,
+  reportOf,
+  unlessEmpty,
+  violated,
+} from "../check/lines.js";
+import { titleOf } from "../check/rules.js";
+import { nodeFaults, nodeFaultsText, replicasOf } from "../cluster/model/nodes.js";
+import { fromHere } from "../command-line/output.js";
+import { type Line, paragraph } from "../terminal/line.js";
+import { counted, idsOf, replicasNamed, replicasThat, timeSpan } from "../terminal/text.js";
+
+/** The verdict on a cluster of nodes. */
+export interface NodesReport extends CheckReport {
+  readonly evidence: NodesReading["view"]["evidence"];
+  /** What the verdict doesn't cover. */
+  readonly unseen: readonly string[];
+}
+
+/** A pure function of what was read. */
+export function judgeNodes(reading: NodesReading, system: QuorumSystem): NodesReport {
+  const { view } = reading;
+  const honest = replicasOf(view).filter(({ replica }) => !view.liars.includes(replica));
+  const checks = [
+    agreement(reading, honest),
+    durability(reading, honest),
+    failures(reading, honest),
+    liveness(reading, honest, system),
+    accusations(reading),
+  ];
+  const report = reportOf(checks, view.liars);
+  const summary = report.summary.replace("broke", titleOf("broke"));
+  return { ...report, summary, evidence: view.evidence, unseen: unseenIn(reading, honest) };
+}
+
+type Honest = readonly NodeView[];
+
+function agreement({ view, compared }: NodesReading, honest: Honest): CheckLine {
+  const read = honest.flatMap((node) => compared.filter((_, id) => id === node.replica).map((range) => ({ ...node, ...range })));
+  const [, shared = 0] = read.map(({ to }) => to).sort((a, b) => b - a);
+  const checked = line("agreement", `the hashes of ${replicasNamed(honest)}, up to height ${shared}`);
+  if (view.fork !== null)
+    return violated(checked, forkText(view.fork), { replicas: distinct(idsOf(view.fork.sides)), seq: view.fork.height });
+  const late = read.find(({ to, wanted }) => to < wanted);
+  if (late === undefined) return orUnknown(checked, shared > 0 ? null : "no two honest replicas have a block to compare");
+  const why = late.problem ?? "try again";
+  return orUnknown(checked, `the blocks of replica ${late.replica} were read only up to ${late.to} of ${late.wanted}; ${why}`);
+}
+
+function durability({ requests }: NodesReading, honest: Honest): CheckLine {
+  const checked = unlessEmpty(line("durability", counted(requests.length, "acknowledged request")), requests.length);
+  let doubt: string | null = null;
+  for (const { operation, replica, height, found } of requests) {
+    const those = (...kinds: typeof found) => idsOf(honest).filter((id) => kinds.includes(found[id] ?? "unread"));
+    const promise = `replica ${replica} acknowledged "${operation}" in block ${height}`;
+    const replicas = those("absent");
+    if (replicas.length > 0)
+      return violated(checked, `${promise}, but that block lacks it at ${replicasNamed(replicas)}`, { replicas, seq: height });
+    if (found.every((each) => each === "behind") && honest.every(({ process }) => process === "running"))
+      return violated(checked, `${promise}, but no replica has that block`, { replicas: idsOf(honest), seq: height });
+    if (those("present", "unlisted").length === 0) doubt ??= `${promise}, but no honest replica delivers that block now`;
+  }
+  return orUnknown(checked, doubt);
+}
+
+function liveness({ view, progress }: NodesReading, honest: Honest, system: QuorumSystem): CheckLine {
+  if (progress === null)
+    return orUnknown(line("liveness", "nothing"), "the node's file needs submit() and sample() to cause a block");
+  const { before, goal, withinMs } = progress;
+  const together = mainGroup(view, system);
+  const due = honest.filter(({ replica, failure }) => together.includes(replica) || failure !== null);
+  const checked = line("liveness", `new blocks up to height ${goal}`);
+  const late = due.filter(({ height }) => (height ?? 0) < goal);
+  if (due.length === 0) return orUnknown(checked, "no honest replica is running with the others");
+  if (late.length === 0) return checked;
+  const within = late.every(({ failure }) => failure !== null) ? "" : ` within ${timeSpan(withinMs)}`;
+  const what = `${replicasThat(late, "has", "have")} not reached height ${goal}${within}`;
+  // A failure is the system's own fault, so it excuses nothing.
+  const faults = new Map([...nodeFaults(view, system)].filter(([, fault]) => fault !== "failed"));
+  const excused = (why: string) => orUnknown(checked, `${what}, but ${why}`);
+  if (stakeOf(system, faults.keys()) > system.faults) return excused(`there are more than f faults: ${nodeFaultsText(faults)}`);
+  if (stakeOf(system, [...faults.keys(), ...view.liars]) > system.faults)
+    return excused(`${replicasNamed(view.liars)} might have lost the right to vote, which makes more than f faults`);
+  if (view.isArranging) return excused("bft byzantine holds back messages");
+  if (view.links.some(({ from, to }) => together.includes(from) && together.includes(to))) return excused("links have faults");
+  const isOnItsWay = ({ replica, height, process, failure }: NodeView) =>
+    failure === null && (process === "starting" || (height ?? 0) > (before[replica] ?? 0));
+  if (late.every(isOnItsWay)) return excused("might only be slow; allow more time with --within");
+  return violated(checked, what, { replicas: idsOf(late) });
+}
+
+function failures({ failures, view, readsLogs }: NodesReading, honest: Honest): CheckLine {
+  const checked = line("broke", `the ${readsLogs ? "logs and " : ""}processes of ${replicasNamed(honest)}`);
+  const [first, ...others] = failures;
+  if (first === undefined) return checked;
+  const log = fromHere(view.nodes[first.replica]?.log ?? "");
+  const more =
+    others.length === 0
+      ? ""
+      : `; ${replicasThat(
+          others.toSorted((a, b) => a.replica - b.replica),
+          "has",
+          "have",
+        )} failed too`;
+  return violated(checked, `replica ${first.replica} has failed: ${first.why}; see ${log}${more}`, { replicas: idsOf(failures) });
+}
+
+/** A replica that signs twice without a twin has forgotten its vote, for example in a crash. */
+function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
+  const [first] = evidence;
+  const looked = first
+    ? `against ${replicasNamed(distinct(idsOf(evidence)))}, first in block ${first.block}`
+    : "no block accuses anybody";
+  const checked = unlessEmpty(line("evidence", looked), evidence.length);
+  const wrong = evidence.find(({ replica }) => !liars.includes(replica));
+  if (wrong === undefined) return checked;
+  return violated(checked, `${evidenceText(wrong)}, but it never had a twin`, { replicas: [wrong.replica], seq: wrong.block });
+}
+
+function unseenIn({ compared, requests, olderRequests, readsLogs }: NodesReading, honest: Honest): readonly string[] {
+  const silent = honest.filter(({ height }) => height === null);
+  const first = Math.max(1, ...honest.map(({ replica }) => compared[replica]?.from ?? 1));
+  return truthy([
+    "messages",
+    "whether the application's results are right",
+    "requests that did not come from bft",
+    silent.length > 0 && `the present blocks of ${replicasNamed(silent)}`,
+    first > 1 && `blocks before height ${first}`,
+    olderRequests > 0 && counted(olderRequests, "older request"),
+    requests.some(({ found }) => found.includes("unlisted")) && "which operations a block contains",
+    !readsLogs && "panics in the logs",
+  ]);
+}
+
+export function nodesCheckLines(report: NodesReport, width: number): readonly Line[] {
+  return checkLines(report, width).toSpliced(-1, 0, ...paragraph(`not seen: ${report.unseen.join("; ")}`, width, "dim"));
+}

@@ -1,0 +1,128 @@
+import { setTimeout } from "node:timers/promises";
+import { ClusterError } from "@bft/replica";
+import { askNodes, evidenceText, type NodeCluster, quorumsOfNodes } from "@bft/replica/nodes";
+import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
+import { titleOf } from "../check/rules.js";
+import { replicasOf } from "../cluster/model/nodes.js";
+import type { TemporaryCluster } from "../cluster/temporary-cluster.js";
+import { CliError, reasonOf } from "../command-line/errors.js";
+import { behaveAsNodes, makeFault } from "../faults/faults.js";
+import { judgeNodes } from "./check.js";
+import { twinsSentences, whyNoNodeLie, whyNoNodeLink } from "./faults.js";
+import { submitToNode } from "./submit.js";
+
+/** No step of a scenario waits longer. */
+const ANSWER_MS = 60_000;
+const PROGRESS_MS = 20_000;
+const FIXED_MEMBERS = "the members of a cluster of nodes cannot change";
+
+/** Null if nodes can carry out the step. */
+export function whyNotOnNodes(step: ScenarioStep): string | null {
+  switch (step.kind) {
+    case "replace":
+    case "grow":
+    case "shrink":
+      return FIXED_MEMBERS;
+    case "byzantine":
+      return whyNoNodeLie(step.behaviour);
+    case "link":
+      return whyNoNodeLink(step.impairment);
+    case "submit":
+      return step.operations.length === 1 ? null : "a request to nodes has one operation; use one step for each";
+    case "expect":
+    case "wait-until": {
+      const wanted = step.kind === "expect" ? step.expectations : step.conditions;
+      const unseen =
+        wanted.primary === "changed"
+          ? "primary: changed"
+          : ["phase", "validity", "linearizability"].find((name) => name in wanted);
+      return unseen === undefined ? null : `bft cannot see "${unseen}" in nodes; remove that condition`;
+    }
+    default:
+      return null;
+  }
+}
+
+/** @param warn gets the reason why a lie has come to nothing */
+export function nodeStage({ cluster, close }: TemporaryCluster<NodeCluster>, keep: boolean, warn: (text: string) => void): Stage {
+  const { dir, config } = cluster;
+  const system = quorumsOfNodes(config);
+  const answers: (Answer | null)[] = [];
+  const beganMs = performance.now();
+  const refusals = new Map<number, string>();
+  let namesLogs = false;
+
+  async function cause(fault: Parameters<Stage["cause"]>[0]): Promise<void> {
+    if (fault.kind !== "byzantine") return makeFault(cluster, fault);
+    // If no evidence comes, the scenario goes on, because its checks might show why.
+    const outcome = await behaveAsNodes(cluster, fault.replicas, fault.behaviour);
+    if (outcome?.whyNot) for (const { text } of twinsSentences(fault.replicas, outcome)) warn(text);
+  }
+
+  return {
+    protocol: config.title,
+    system,
+    hasNodes: true,
+    get now() {
+      return performance.now() - beganMs;
+    },
+    async submit([operation = ""]) {
+      const request = answers.push(null) - 1;
+      const onAnswer = ({ results, seq, latencyMs }: Answer) => {
+        answers[request] = { results, seq, latencyMs };
+      };
+      submitToNode(cluster, operation, ANSWER_MS).then(onAnswer, (error) => refusals.set(request, reasonOf(error)));
+      return request;
+    },
+    answer: (request) => answers[request] ?? null,
+    refusal: (request) => refusals.get(request) ?? null,
+    // The runner shows a RangeError to the scenario's author.
+    cause: (fault) =>
+      cause(fault).catch((error: unknown) => {
+        throw error instanceof ClusterError || error instanceof CliError ? new RangeError(error.message) : error;
+      }),
+    change: () => Promise.reject(new RangeError(FIXED_MEMBERS)),
+    async look() {
+      return replicasOf(await askNodes(dir, "look", null)).map(({ replica, process, height, position }) => {
+        if (process === "down" || process === "paused") return null;
+        return {
+          view: position?.round ?? 0,
+          primary: position?.leader ?? null,
+          isPrimary: position?.leader === replica,
+          viewChange: null,
+          lastExecuted: height ?? 0,
+          slots: [],
+        };
+      });
+    },
+    wait: (ms) => setTimeout(ms),
+    async judge() {
+      const examine = () => askNodes(dir, "examine", PROGRESS_MS);
+      const first = await examine();
+      // A chain that has stopped during the first look seems merely slow.
+      const reading = judgeNodes(first, system).verdict === "unknown" ? await examine() : first;
+      const { checks, evidence, unseen } = judgeNodes(reading, system);
+      namesLogs = reading.failures.length > 0;
+      const named = (verdict: string) => checks.filter((check) => check.verdict === verdict);
+      return {
+        violations: named("violated").map(({ name, why, replicas }) => ({
+          checker: titleOf(name),
+          at: this.now,
+          what: why ?? "",
+          replicas,
+          seq: null,
+        })),
+        linearizable: null,
+        events: [],
+        cost: { messages: 0, operations: answers.filter(Boolean).length },
+        lies: evidence.length + (reading.view.fork === null ? 0 : 1),
+        nodes: {
+          evidence: evidence.map((each) => ({ accused: each.replica, text: evidenceText(each) })),
+          unknown: named("unknown").map(({ name, why }) => ({ checker: name, why: why ?? "" })),
+          unseen,
+        },
+      };
+    },
+    close: () => close(keep || namesLogs),
+  };
+}

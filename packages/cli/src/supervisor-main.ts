@@ -1,0 +1,7 @@
+import { parseArgs } from "node:util";
+import { runSupervisor } from "@bft/replica/supervisor";
+
+// `bft up --node` runs this program, which runs the nodes and their relays.
+const { values } = parseArgs({ options: { dir: { type: "string" } } });
+
+await runSupervisor(values.dir ?? ".bft");

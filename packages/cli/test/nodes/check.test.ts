@@ -1,0 +1,76 @@
+import { byzantineQuorums, range } from "@bft/core";
+import { SOUND_LINK } from "@bft/net";
+import type { NodesReading } from "@bft/replica/nodes";
+import { expect } from "chai";
+import { judgeNodes } from "../../src/nodes/check.js";
+import { cutsBetween, DOWN, EVIDENCE, FORK, viewOf } from "./views.js";
+
+const readUpTo = (to: number) => range(4).map(() => ({ from: 1, to, wanted: 12 }));
+const WELL: NodesReading = {
+  view: viewOf(),
+  failures: [],
+  readsLogs: true,
+  compared: readUpTo(12),
+  requests: [],
+  olderRequests: 0,
+  progress: { before: [10, 10, 10, 10], goal: 12, withinMs: 10_000 },
+};
+const STUCK = { height: 10 };
+const ALL_STUCK = [STUCK, STUCK, STUCK, STUCK];
+const SLOW = [{ ...SOUND_LINK, delayMs: 9000, from: 0, to: 1 }];
+
+const seen = (...view: Parameters<typeof viewOf>) => ({ view: viewOf(...view) });
+const request = (...found: NodesReading["requests"][number]["found"]) => ({
+  requests: [{ kind: "acknowledged", replica: 0, height: 5, operation: "x=1", digest: "", found } as const],
+});
+
+/** A history, and the checks that must not hold for it. */
+const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
+  ["a healthy cluster", request("present", "present", "behind", "unread"), ""],
+  ["a fork", seen([], { fork: FORK }), "agreement violated"],
+  ["blocks that could not be read", { compared: readUpTo(3) }, "agreement unknown"],
+  ["a single honest replica", seen([], { liars: [0, 1, 2] }), "agreement unknown"],
+  ["a request that one replica lacks", request("present", "absent", "present", "present"), "durability violated"],
+  ["a request that only a liar lacks", { ...request("present", "absent"), ...seen([], { liars: [1] }) }, ""],
+  ["a request whose block nobody delivers", request("unread", "behind", "behind", "behind"), "durability unknown"],
+  ["a request whose block all have lost", request("behind", "behind", "behind", "behind"), "durability violated"],
+  ["a panic of a node that goes on", { failures: [{ kind: "failure", replica: 2, why: "panic" }] }, "broke violated"],
+  ["a halt without faults", seen(ALL_STUCK), "liveness violated"],
+  ["a halt with f faults", seen([DOWN, STUCK, STUCK, STUCK]), "liveness violated"],
+  ["a halt after one liar", seen(ALL_STUCK, { liars: [1] }), "liveness violated"],
+  ["a halt because all have crashed", seen(range(4).map(() => ({ ...DOWN, failure: "panic" }))), "liveness violated"],
+  ["one replica that stays behind", seen([STUCK]), "liveness violated"],
+  ["one replica that is cut off", seen([STUCK], { links: cutsBetween([0], [1, 2, 3]) }), ""],
+  ["one replica that is catching up", seen([{ height: 11 }]), "liveness unknown"],
+  ["a halt with f+1 faults", seen([DOWN, DOWN, STUCK, STUCK]), "liveness unknown"],
+  ["a halt in two halves", seen(ALL_STUCK, { links: cutsBetween([0, 1], [2, 3]) }), "liveness unknown"],
+  ["a halt with a slow link", seen(ALL_STUCK, { links: SLOW }), "liveness unknown"],
+  ["a halt with one down and one perhaps jailed", seen([DOWN, STUCK, STUCK, STUCK], { liars: [1] }), "liveness unknown"],
+  ["an idle system that takes no requests", { progress: null }, "liveness unknown"],
+  ["evidence against a liar", seen([], { evidence: [EVIDENCE], liars: [1] }), ""],
+  ["evidence against an honest replica", seen([], { evidence: [EVIDENCE] }), "evidence violated"],
+];
+
+describe("the verdict on nodes", () => {
+  const judge = (reading: Partial<NodesReading>) => judgeNodes({ ...WELL, ...reading }, byzantineQuorums(4, 1));
+
+  for (const [history, reading, wanted] of CASES)
+    it(`is "${wanted || "holds"}" for ${history}`, () => {
+      const others = judge(reading).checks.filter(({ verdict }) => verdict !== "holds");
+      expect(others.map(({ name, verdict }) => `${name} ${verdict}`).join()).to.equal(wanted);
+    });
+
+  it("counts faults by stake", () => {
+    const reading = { ...WELL, ...seen([DOWN, STUCK, STUCK, STUCK]) };
+    expect(judgeNodes(reading, byzantineQuorums(4, 3, [4, 3, 2, 1])).verdict).to.equal("unknown");
+  });
+
+  it("says what it has not seen", () => {
+    const { unseen } = judge({ ...seen([DOWN]), ...request("unread", "unlisted"), readsLogs: false });
+    expect(unseen).to.include.members([
+      "the present blocks of replica 0",
+      "which operations a block contains",
+      "panics in the logs",
+    ]);
+  });
+});

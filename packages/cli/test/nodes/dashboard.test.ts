@@ -1,0 +1,58 @@
+import type { NodesView } from "@bft/replica/nodes";
+import { expect } from "chai";
+import type { ClusterFacts } from "../../src/cluster/model/model.js";
+import { newModel, observe } from "../../src/cluster/model/observe.js";
+import { frameOf } from "../../src/dashboard/picture.js";
+import { reduce } from "../../src/dashboard/reducer.js";
+import { initialState } from "../../src/dashboard/state.js";
+import { lineText } from "../../src/terminal/line.js";
+import { DOWN, EVIDENCE, FORK, viewOf } from "./views.js";
+
+const FACTS: ClusterFacts = {
+  ...{ dir: ".bft", clusterId: "", protocol: "CometBFT", service: "noop", faults: 1, quorum: 3, addresses: ["", "", "", ""] },
+  ...{ auth: "signatures", crypto: "native", isSpread: false, isTraced: false, hasNodes: true },
+};
+
+function stateOf(view: NodesView) {
+  const cluster = observe(newModel(FACTS), { kind: "nodes", atMs: 0, view });
+  return initialState({ cluster, size: { columns: 80, rows: 24 }, owned: false, behaviours: [], selected: 1 });
+}
+
+const screenOf = (view: NodesView) => frameOf(stateOf(view)).map(lineText).join("\n");
+const voting = (...prevotes: (string | null)[]) => ({
+  position: { height: 13, round: 2, step: "prevote", leader: 0, votes: { prevotes } },
+});
+
+describe("the dashboard of nodes", () => {
+  const twin = { replica: 1, ...voting(null, "nil", null, null) };
+  const twinned = viewOf([{}, voting("aaaa", "aaaa", null, "bbbb"), {}, {}, twin], { evidence: [EVIDENCE] });
+
+  it("shows the different votes of a replica and its twin, and the evidence", () => {
+    expect(screenOf(twinned))
+      .to.match(/1✗ +▲ has twin +12 +2 +prevote +AA·B.*\n +1' +▲ twin +12 +2 +prevote +·-··/)
+      .and.contain("replica 1 signed twice at height 7; the evidence is in block 9")
+      .and.contain("faults 1 of 1")
+      .and.not.contain("msg/s");
+  });
+
+  it("shows a fork", () => {
+    const screen = screenOf(viewOf([], { fork: FORK, blocks: [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }] }));
+    expect(screen)
+      .to.contain("FORK  at height 9")
+      .and.match(/replica 2 +aaaa\n +replica 3 +bbbb\n +≠/);
+  });
+
+  it("does not say that nodes agree just because they answer", () => {
+    expect(screenOf(viewOf())).to.contain("AGREES");
+    expect(screenOf(viewOf([], { quietMs: 20_000 }))).to.contain("NO NEW BLOCK");
+    expect(screenOf(viewOf([{ failure: "panic" }, DOWN])))
+      .to.contain("STALLED")
+      .and.contain("replica 0 has failed: panic");
+  });
+
+  it("starts and ends a twin with L", () => {
+    const pressed = (view: NodesView) => reduce(stateOf(view), { kind: "key", press: { input: "L" }, atMs: 0 }).commands[0];
+    expect(pressed(viewOf())).to.have.nested.property("fault.behaviour", "equivocate");
+    expect(pressed(twinned)).to.have.nested.property("fault.behaviour", null);
+  });
+});

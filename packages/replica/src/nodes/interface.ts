@@ -1,0 +1,126 @@
+/** How `bft up --node` runs the unchanged nodes of one system, and reads them (docs/node-files.md). */
+export interface NodeSystem {
+  /** The name on screens, such as "CometBFT". */
+  readonly title: string;
+  /** With `lies`, a cluster has 3f+1 replicas. With `crashes`, it has 2f+1. */
+  readonly tolerates: "lies" | "crashes";
+  /**
+   * How the links get through the relays of bft.
+   * - `per-peer`: each node has its own list of peers, and dials `cluster.portTo(node, peer)`.
+   * - `shared`: all nodes know a peer by the same address, `cluster.portTo(peer, peer)`. Needs Linux.
+   * - `joined`: nodes dial nobody. A relay dials both ends, so the handshake must be the same on both sides.
+   */
+  readonly wiring: "per-peer" | "shared" | "joined";
+  readonly program?: Program;
+  /** True if `setUp` gives each node its `stake`. */
+  readonly acceptsStakes?: boolean;
+  /** The value of `cluster.app` if the user gives no `--app`. Without this field, bft refuses that flag. */
+  readonly defaultApp?: string;
+  /** True if the height grows only when there are requests. */
+  readonly idles?: boolean;
+  /** Matches a line of a node's output which says that the node has failed, such as a panic. */
+  readonly failure?: RegExp;
+
+  /** Writes keys and configuration into the folders of `cluster.replicas`. Runs once, for a new cluster. */
+  setUp?(cluster: Cluster): void | Promise<void>;
+  /** The programs of one node, in the order in which they start. They must stay in the foreground. */
+  commands(node: Node, cluster: Cluster): readonly Command[];
+  /** The height of the node's latest block, or 0 before the first. Throws while the node doesn't answer. */
+  height(node: Node, cluster: Cluster): Promise<number>;
+  /** The node's own copy of a block, from height 1 on. */
+  blockAt(node: Node, height: number, cluster: Cluster): Promise<Block>;
+
+  /** False while a node that has just started doesn't take part yet. */
+  isReady?(node: Node, cluster: Cluster): Promise<boolean>;
+  /** Resolves when the operation is in a block. Throws if the node refuses it. */
+  submit?(node: Node, operation: string, cluster: Cluster): Promise<Receipt>;
+  /** A harmless operation that contains `word`. bft submits it to make progress, or to make two blocks differ. */
+  sample?(word: string): string;
+  position?(node: Node, cluster: Cluster): Promise<Position>;
+  /** Allows `bft byzantine`. The twin's folder is a copy of its replica's; give it another identity on the network. */
+  setUpTwin?(twin: Node, cluster: Cluster): void | Promise<void>;
+}
+
+/** The program that the user must have installed. */
+export interface Program {
+  /** A command that prints its version, such as `["etcd", "--version"]`. */
+  readonly version: readonly string[];
+  /** What that command must print. */
+  readonly accepts: RegExp;
+  /** Ends the error message, such as "install version 3.5 with: …". */
+  readonly advice: string;
+}
+
+/** A replica or its twin. It must listen only on 127.0.0.1, and its ports never change. */
+export interface Node {
+  /** Replicas have the ids 0 to n-1. The twin of replica i has the id n+i. */
+  readonly id: number;
+  /** The replica whose key it signs with. */
+  readonly replica: number;
+  readonly stake: number;
+  /** An existing folder for all its files. */
+  readonly dir: string;
+  readonly peerPort: number;
+  readonly clientPort: number;
+  readonly sparePorts: readonly [number, number, number];
+  /** Asks `clientPort` over HTTP, and parses the answer as JSON. With a `body`, this is a POST of that JSON. */
+  http<Answer>(path: string, body?: unknown): Promise<Answer>;
+}
+
+/** The nodes of one cluster, and its settings. */
+export interface Cluster {
+  readonly replicas: readonly Node[];
+  /** One for each replica, whether it runs or not. Empty if the system has no `setUpTwin`. */
+  readonly twins: readonly Node[];
+  /** The value of `--app`, or "" if the system has none. */
+  readonly app: string;
+  /** The folder in which the user created the cluster. */
+  readonly cwd: string;
+  /** The port of the relay on 127.0.0.1 through which `from` reaches the `peerPort` of `to`. */
+  portTo(from: Node, to: Node): number;
+  /** Runs a program to its end, and returns what it has printed. Throws if it fails. */
+  run(...words: readonly string[]): Promise<string>;
+}
+
+/** One process of a node. */
+export interface Command {
+  /** The program and its arguments. */
+  readonly words: readonly string[];
+  /** Added to the environment of `bft up`. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** By default, the node's folder. */
+  readonly cwd?: string;
+  /** The next command starts only when this port is open. */
+  readonly opens?: number;
+}
+
+/** What a node has decided at one height. */
+export interface Block {
+  /** Equal at two nodes exactly if they have decided the same. At most 200 characters. */
+  readonly hash: string;
+  /** The operations in the block, as they were submitted. `bft check` looks for acknowledged ones here. */
+  readonly operations?: readonly string[];
+  /** Proofs in the block that `replica` signed twice at `height`. */
+  readonly evidence?: readonly { readonly replica: number; readonly height: number }[];
+}
+
+/** A node's acknowledgement of an operation. */
+export interface Receipt {
+  /** The block that contains it. */
+  readonly height: number;
+  /** False if the application has refused it in that block. */
+  readonly ok?: boolean;
+  readonly result?: string;
+}
+
+/** How far a node is with its next block. */
+export interface Position {
+  readonly height: number;
+  /** The round, view or term. */
+  readonly round: number;
+  readonly step: string;
+  /** The replica that proposes. */
+  readonly leader?: number | null;
+  /** By phase, the vote that the node has from each replica: a hash, "nil", or null for none. At most 4 phases. */
+  readonly votes?: Readonly<Record<string, readonly (string | null)[]>>;
+}

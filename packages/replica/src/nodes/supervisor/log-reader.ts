@@ -1,0 +1,39 @@
+import { readSync } from "node:fs";
+import { openFile, sizeOfFile } from "../../text.js";
+import { oneLine } from "../answers.js";
+
+const PIECE_BYTES = 4 << 20;
+/** The rest of a longer line is ignored. */
+const LINE_MAX = 4096;
+
+/** Follows what a node prints from now on. */
+export class LogReader {
+  /** The latest line that is not indented like a stack trace. */
+  lastLine = "";
+  readonly #file: string;
+  #offset: number;
+  #unfinished = "";
+
+  constructor(file: string) {
+    this.#file = file;
+    this.#offset = sizeOfFile(file);
+  }
+
+  /** Reads on, and returns the text from the first match of `pattern` to the end of its line. */
+  find(pattern: RegExp | undefined): string | null {
+    const size = sizeOfFile(this.#file);
+    // Somebody has emptied the log.
+    if (size < this.#offset) this.#offset = 0;
+    if (size === this.#offset) return null;
+    using file = openFile(this.#file);
+    const piece = Buffer.alloc(Math.min(size - this.#offset, PIECE_BYTES));
+    this.#offset += readSync(file.fd, piece, { position: this.#offset });
+    const lines = `${this.#unfinished}${piece}`.split("\n").map((line) => line.slice(0, LINE_MAX));
+    this.#unfinished = lines.at(-1) ?? "";
+    this.lastLine = oneLine(lines.findLast((line) => /^\S/.test(line)) ?? this.lastLine);
+    if (pattern === undefined) return null;
+    const found = lines.find((line) => line.search(pattern) >= 0);
+    // Go's loggers put the whole stack trace into the line.
+    return found === undefined ? null : oneLine(found.slice(found.search(pattern)).replace(/ stack=.*/, ""));
+  }
+}

@@ -1,0 +1,196 @@
+import { cp, lstat, rm } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
+import { reasonOf } from "../../errors.js";
+import { connected, LOOPBACK, portBusy, whyTaken } from "../../ports.js";
+import { lookUpProcess } from "../../processes/lock.js";
+import type { Answers } from "../answers.js";
+import type { Cluster, Command, Node, NodeSystem } from "../interface.js";
+import { logOf } from "../layout.js";
+import { type ProcessGroup, startGroup } from "../process-groups.js";
+import type { NodeView } from "../view.js";
+import { LogReader } from "./log-reader.js";
+import { NodeReader } from "./node-reader.js";
+import { until } from "./until.js";
+
+const OPENS_WITHIN_MS = 30_000;
+const LAST_ANSWER_MS = 1_000;
+const SIGNAL_MS = 4_000;
+
+/** What a node needs from its supervisor. */
+export interface Owner {
+  readonly dir: string;
+  readonly system: NodeSystem;
+  readonly layout: Cluster;
+  onFailure(node: NodeProcess, why: string): void;
+  onEnd(node: NodeProcess): void;
+}
+
+/** The programs of one replica or twin, through all its restarts. */
+export class NodeProcess {
+  readonly node: Node;
+  readonly reader: NodeReader;
+  /** Why it has failed since it last started. */
+  failure: string | null = null;
+  readonly #owner: Owner;
+  /** Null while the node is down. */
+  #run: { readonly groups: ProcessGroup[]; readonly log: LogReader } | null = null;
+  #isPaused = false;
+  #ending = Promise.resolve();
+
+  constructor(node: Node, owner: Owner) {
+    this.node = node;
+    this.reader = new NodeReader(node, owner.system, owner.layout);
+    this.#owner = owner;
+  }
+
+  get isTwin(): boolean {
+    return this.node.id !== this.node.replica;
+  }
+
+  get name(): string {
+    return `${this.isTwin ? "the twin of " : ""}replica ${this.node.replica}`;
+  }
+
+  get pids(): readonly number[] {
+    return this.#run?.groups.map(({ pid }) => pid) ?? [];
+  }
+
+  get process(): NodeView["process"] {
+    if (this.#run === null) return "down";
+    if (this.#isPaused) return "paused";
+    return this.reader.isReady ? "running" : "starting";
+  }
+
+  /** False until a program has started, because until then the ports might be another program's. */
+  get isUp(): boolean {
+    return this.pids.length > 0 && !this.#isPaused;
+  }
+
+  get height(): number | null {
+    return this.isUp ? this.reader.height : null;
+  }
+
+  get view(): NodeView {
+    const { node, isTwin, process, height, failure, reader } = this;
+    const position = height === null ? null : reader.position;
+    const problem = this.isUp ? reader.problem : null;
+    const pid = this.pids.at(-1) ?? null;
+    return { replica: node.replica, isTwin, process, pid, height, position, failure, problem, log: logOf(node) };
+  }
+
+  /** If that is impossible, `failure` says why. */
+  async start(): Promise<void> {
+    await this.#ending;
+    if (this.#run !== null) return;
+    const { node } = this;
+    const run = { groups: [] as ProcessGroup[], log: new LogReader(logOf(node)) };
+    const isOver = () => this.#run !== run;
+    this.#run = run;
+    this.failure = null;
+    this.reader.restarted();
+    try {
+      await requireFreePorts(node);
+      for (const command of await this.reader.call("commands")) {
+        if (isOver()) return;
+        const group = await startGroup(this.#owner.dir, { cwd: node.dir, ...command }, logOf(node));
+        run.groups.push(group);
+        void group.ended.then((how) => (isOver() ? undefined : this.#endedAlone(command, how)));
+        if (!(await until(() => isOver() || hasOpened(command), OPENS_WITHIN_MS)))
+          throw new Error(`${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`);
+      }
+    } catch (error) {
+      this.failure = reasonOf(error);
+      await this.end("SIGKILL");
+    }
+  }
+
+  /** What a node prints while it is being stopped is no failure. */
+  end(signal: "SIGKILL" | "SIGTERM"): Promise<void> {
+    if (this.#run === null) return this.#ending;
+    this.readLog();
+    this.#ending = endAll(this.#run.groups, signal === "SIGTERM" && !this.#isPaused);
+    this.#run = null;
+    this.#isPaused = false;
+    this.#owner.onEnd(this);
+    return this.#ending;
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused && this.#run !== null;
+    this.#signal(isPaused ? "SIGSTOP" : "SIGCONT");
+  }
+
+  /** The node stands still meanwhile, so the copy is what a crash would have left. */
+  async copyTo(dir: string): Promise<void> {
+    await rm(dir, { recursive: true, force: true });
+    this.#signal("SIGSTOP");
+    try {
+      await until(() => this.pids.every((pid) => lookUpProcess(pid)?.paused !== false), SIGNAL_MS);
+      const filter = async (path: string) => !(await lstat(path)).isSocket();
+      await cp(this.node.dir, dir, { recursive: true, verbatimSymlinks: true, filter });
+    } finally {
+      if (!this.#isPaused) this.#signal("SIGCONT");
+    }
+  }
+
+  /** A node that has panicked can keep a request waiting for ever, so this gives up soon after a failure. */
+  async submit(operation: string, withinMs: number): Promise<Answers["submit"]> {
+    const answered = new AbortController();
+    const failed = until(() => this.failure !== null, Number.POSITIVE_INFINITY, answered.signal).then(async () => {
+      await setTimeout(LAST_ANSWER_MS);
+      throw new Error("it has failed");
+    });
+    return Promise.race([this.reader.call("submit", [operation], withinMs), failed]).finally(() => answered.abort());
+  }
+
+  readLog(): void {
+    const line = this.#run?.log.find(this.#owner.system.failure) ?? null;
+    if (line !== null) this.#fail(line);
+  }
+
+  #signal(name: NodeJS.Signals): void {
+    for (const group of this.#run?.groups ?? []) group.signal(name);
+  }
+
+  #endedAlone(command: Command, how: string): Promise<void> {
+    this.readLog();
+    const lastLine = this.#run?.log.lastLine;
+    // Somebody else has sent these signals. That is a fault like `bft kill`, and not the node's failure.
+    if (how !== "SIGKILL" && how !== "SIGTERM")
+      this.#fail(`${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`);
+    return this.end("SIGKILL");
+  }
+
+  #fail(why: string): void {
+    if (this.failure !== null) return;
+    this.failure = why;
+    this.#owner.onFailure(this, why);
+  }
+}
+
+/** The program that started last ends first, so that a node doesn't lose its application. */
+async function endAll(groups: readonly ProcessGroup[], isOrderly: boolean): Promise<void> {
+  for (const group of groups.toReversed()) {
+    if (isOrderly) {
+      group.signal("SIGTERM");
+      await Promise.race([group.ended, setTimeout(SIGNAL_MS)]);
+    }
+    group.signal("SIGKILL");
+  }
+  await Promise.all(groups.map(({ ended }) => ended));
+}
+
+async function requireFreePorts({ clientPort, peerPort }: Node): Promise<void> {
+  for (const port of [clientPort, peerPort]) {
+    const why = await whyTaken(port);
+    if (why !== null) throw portBusy(String(port), why, "stop that program");
+  }
+}
+
+async function hasOpened({ opens }: Command): Promise<boolean> {
+  return opens === undefined || (await connected({ host: LOOPBACK, port: opens }))?.destroy() !== undefined;
+}
+
+function programOf({ words }: Command): string {
+  return words[0] === "sh" && words[1] === "-c" ? `"${words[2]}"` : String(words[0]);
+}

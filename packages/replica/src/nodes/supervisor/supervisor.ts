@@ -1,0 +1,198 @@
+import { randomBytes } from "node:crypto";
+import { appendFileSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import { type QuorumSystem, range, stakeIn } from "@bft/core";
+import { sha256 } from "@bft/net";
+import { ClusterPaths } from "../../cluster/paths.js";
+import { ClusterError, reasonOf } from "../../errors.js";
+import { readJson, textIfThere } from "../../text.js";
+import { oneLine } from "../answers.js";
+import { type NodeCluster, quorumsOfNodes } from "../config.js";
+import { evidenceText, type Fact, factSchema, forkText, History } from "../history.js";
+import type { Cluster, NodeSystem } from "../interface.js";
+import { layoutOf } from "../layout.js";
+import { mainGroup, type NodeEvent, type NodesView } from "../view.js";
+import { NodeProcess, type Owner } from "./node-process.js";
+import { Relays } from "./relays.js";
+import { until } from "./until.js";
+
+const READ_EVERY_MS = 500;
+/** A look at all nodes waits only this long for a slow one. */
+const LOOK_MS = 1_000;
+const START_MS = 60_000;
+const EVENTS_MAX = 100;
+const SHOWN_HEIGHTS = 40;
+
+/** Runs the nodes of one cluster and their relays, and keeps reading them. */
+export class Supervisor implements Owner {
+  readonly dir: string;
+  readonly system: NodeSystem;
+  readonly layout: Cluster;
+  readonly quorums: QuorumSystem;
+  /** By id: the replicas, and then their twins. */
+  readonly nodes: readonly NodeProcess[];
+  readonly replicas: readonly NodeProcess[];
+  readonly relays: Relays;
+  readonly history: History;
+  isArranging = false;
+  readonly #journal: string;
+  #events: readonly NodeEvent[] = [];
+  #newest = { height: 0, atMs: performance.now() };
+  #phase: "starting" | "running" | "stopping" = "starting";
+
+  constructor(cluster: NodeCluster, system: NodeSystem) {
+    this.dir = cluster.dir;
+    this.system = system;
+    this.layout = layoutOf(cluster, system);
+    this.quorums = quorumsOfNodes(cluster.config);
+    this.nodes = [...this.layout.replicas, ...this.layout.twins].map((node) => new NodeProcess(node, this));
+    this.replicas = this.nodes.filter(({ isTwin }) => !isTwin);
+    this.relays = new Relays(this.nodes, this.layout);
+    this.history = new History(this.replicas.length);
+    this.#journal = new ClusterPaths(this.dir).journal;
+    for (const line of textIfThere(this.#journal)?.split("\n") ?? []) {
+      const fact = readJson(factSchema, line);
+      if (fact !== null) this.history.add(fact);
+    }
+  }
+
+  /** Throws unless a quorum takes part. */
+  async start(): Promise<void> {
+    const { replicas, system } = this;
+    await this.relays.open(system.wiring, this.layout);
+    setInterval(() => void this.read(), READ_EVERY_MS);
+    await Promise.all(replicas.map((node) => node.start()));
+    const isIn = ({ process, height }: NodeProcess) => process === "running" && (system.idles || (height ?? 0) > 0);
+    const alive = () => replicas.filter(({ process, failure }) => process !== "down" && failure === null);
+    await until(() => !this.isQuorum(alive()) || alive().every(isIn), START_MS);
+    const missing = replicas.find(({ failure }) => failure !== null) ?? replicas.find((node) => !isIn(node));
+    if (missing !== undefined && !this.isQuorum(replicas.filter(isIn))) {
+      const { failure, problem, log } = missing.view;
+      const late = `it takes no part after ${START_MS / 1000} s${problem === null ? "" : `, and ${problem}`}`;
+      throw new Error(`${missing.name}: ${failure ?? late}; see ${log}`);
+    }
+    this.#phase = "running";
+    for (const node of replicas) if (node.failure !== null && node.isUp) this.onFailure(node, node.failure);
+  }
+
+  async stop(): Promise<void> {
+    this.#phase = "stopping";
+    await Promise.all(this.nodes.map((node) => node.end("SIGTERM")));
+  }
+
+  isQuorum(nodes: readonly NodeProcess[]): boolean {
+    return stakeIn(this.quorums, nodes, ({ node }) => node.replica) >= this.quorums.quorum;
+  }
+
+  /** A replica and its twin. */
+  copiesOf(replica: number): readonly NodeProcess[] {
+    return this.nodes.filter(({ node }) => node.replica === replica);
+  }
+
+  /** The replicas in the main group. */
+  get connected(): readonly NodeProcess[] {
+    const group = mainGroup({ nodes: this.replicas.map(({ view }) => view), links: this.relays.links }, this.quorums);
+    return this.replicas.filter(({ node }) => group.includes(node.id));
+  }
+
+  readonly isHonest = ({ node }: NodeProcess): boolean => !this.history.liars.includes(node.replica);
+
+  /** The greatest height that an honest replica reports. */
+  get top(): number {
+    return Math.max(0, ...this.replicas.filter(this.isHonest).map(({ height }) => height ?? 0));
+  }
+
+  async read(withPositions = false): Promise<void> {
+    const reads = this.nodes.map(async (each) => {
+      if (!each.isUp) return;
+      each.readLog();
+      await Promise.all([each.reader.readHeight(), withPositions && each.reader.readPosition()]);
+      if (each.isTwin) return;
+      await each.reader.readBlocks((height, block) => {
+        if (height > this.#newest.height) this.#newest = { height, atMs: performance.now() };
+        for (const fact of this.history.read(each.node.id, height, block)) this.record(fact);
+      });
+    });
+    await Promise.race([Promise.all(reads), setTimeout(LOOK_MS)]);
+  }
+
+  /** Keeps reading the nodes until `isDone` returns true. */
+  readUntil(isDone: () => boolean, withinMs: number, signal: AbortSignal, withPositions = false): Promise<boolean> {
+    return until(() => this.read(withPositions).then(isDone), withinMs, signal);
+  }
+
+  get view(): NodesView {
+    const { history } = this;
+    const { height, atMs } = this.#newest;
+    const heights = range(SHOWN_HEIGHTS, height - SHOWN_HEIGHTS + 1).filter((each) => each > 0);
+    return {
+      isRunning: true,
+      nodes: this.nodes.filter(({ isTwin, process }) => !isTwin || process !== "down").map(({ view }) => view),
+      links: this.relays.links,
+      isArranging: this.isArranging,
+      liars: history.liars,
+      blocks: heights.map((each) => ({ height: each, hashes: history.hashesAt(each) })),
+      fork: history.fork,
+      evidence: history.evidence,
+      quietMs: this.system.idles ? null : performance.now() - atMs,
+      events: this.#events,
+    };
+  }
+
+  /** Asks only one replica, because a second attempt could execute the operation twice. */
+  async submit(operation: string, withinMs: number) {
+    if (this.system.submit === undefined)
+      throw new ClusterError("refused", `the file for ${this.system.title} has no submit(); see docs/node-files.md`);
+    const usable = this.connected.filter(({ process, height, failure }) => process === "running" && height !== null && !failure);
+    const newestFirst = usable.sort((a, b) => (b.height ?? 0) - (a.height ?? 0));
+    const chosen = newestFirst.find(this.isHonest) ?? newestFirst[0];
+    if (chosen === undefined) throw new ClusterError("no-answer", "no replica can take a request");
+    const receipt = await chosen.submit(operation, withinMs).catch((error: unknown) => {
+      throw new ClusterError("no-answer", `${chosen.name} has not acknowledged "${oneLine(operation)}": ${reasonOf(error)}`);
+    });
+    const { replica } = chosen.node;
+    const digest = sha256(Buffer.from(operation));
+    this.record({ kind: "acknowledged", replica, height: receipt.height, operation: oneLine(operation), digest });
+    return { ...receipt, replica };
+  }
+
+  /** A new operation each time, or null if the node's file has none. */
+  sample(): string | null {
+    return (this.system.submit && this.system.sample?.(randomBytes(4).toString("hex"))) ?? null;
+  }
+
+  /** Gives each of these nodes another request, and doesn't wait for the answers. */
+  nudge(nodes: readonly NodeProcess[]): void {
+    for (const { reader } of nodes) {
+      const operation = this.sample();
+      if (operation !== null) reader.call("submit", [operation]).catch(() => undefined);
+    }
+  }
+
+  record(fact: Fact): void {
+    if (!this.history.add(fact)) return;
+    // The line break comes first, so that a line that a crash has torn doesn't spoil the next one.
+    appendFileSync(this.#journal, `\n${JSON.stringify(fact)}`, { mode: 0o600 });
+    if (fact.kind === "evidence") this.tell(evidenceText(fact), "lying");
+    if (fact.kind === "conflict") this.tell(`fork: ${forkText(fact)}`, "bad");
+  }
+
+  tell(text: string, tone: NodeEvent["tone"] = "plain"): void {
+    const atMs = Date.now();
+    // Numbers follow the clock, so that they keep growing when the supervisor restarts.
+    const number = Math.max(atMs, (this.#events.at(-1)?.number ?? 0) + 1);
+    this.#events = [...this.#events, { number, atMs, text, tone }].slice(-EVENTS_MAX);
+  }
+
+  /** `bft up` itself reports a node that cannot start. */
+  onFailure({ node, name }: NodeProcess, why: string): void {
+    if (this.#phase === "starting") return;
+    this.tell(`${name} has failed: ${why}`, "bad");
+    this.record({ kind: "failure", replica: node.replica, why });
+  }
+
+  onEnd(node: NodeProcess): void {
+    this.relays.disconnect(node);
+    if (this.#phase === "running") this.tell(`${node.name} is down`, "warn");
+  }
+}

@@ -1,0 +1,73 @@
+import { type Staked, stakeOf } from "@bft/core";
+import type { LinkFault } from "@bft/net";
+import type { Answers } from "./answers.js";
+import type { Fact } from "./history.js";
+
+/** What was last read from a replica or a twin. */
+export interface NodeView {
+  readonly replica: number;
+  readonly isTwin: boolean;
+  readonly process: "starting" | "running" | "paused" | "down";
+  readonly pid: number | null;
+  /** Null if the node doesn't answer. */
+  readonly height: number | null;
+  readonly position: Answers["position"] | null;
+  /** The line of its output, or the end of its process, by which it has failed since it last started. */
+  readonly failure: string | null;
+  /** Why something could not be read. */
+  readonly problem: string | null;
+  readonly log: string;
+}
+
+/** Something that has happened to the cluster, for people. Events are numbered in their order. */
+export type NodeEvent = Readonly<{ number: number; atMs: number; text: string; tone: "plain" | "warn" | "bad" | "lying" }>;
+
+/** Everything that the supervisor knows about a cluster of nodes at one moment. */
+export interface NodesView {
+  /** False in the view that commands make up for a cluster without a supervisor. */
+  readonly isRunning: boolean;
+  /** The replicas by id, and then the twins. */
+  readonly nodes: readonly NodeView[];
+  readonly links: readonly (LinkFault & Readonly<Record<"from" | "to", number>>)[];
+  /** True while `bft byzantine` holds back messages. */
+  readonly isArranging: boolean;
+  /** The replicas that have, or once had, a twin. */
+  readonly liars: readonly number[];
+  /** The hashes of the latest heights, by replica. Null if it has not been read. */
+  readonly blocks: readonly { readonly height: number; readonly hashes: readonly (string | null)[] }[];
+  /** The lowest height at which replicas that never had a twin disagree. */
+  readonly fork: Fact<"conflict"> | null;
+  readonly evidence: readonly Fact<"evidence">[];
+  /** The time since the last new block. Null if the system makes blocks only for requests. */
+  readonly quietMs: number | null;
+  readonly events: readonly NodeEvent[];
+}
+
+/** What `bft check` judges. */
+export interface NodesReading {
+  readonly view: NodesView;
+  readonly failures: readonly Fact<"failure">[];
+  readonly readsLogs: boolean;
+  /** For each replica, the heights whose hashes were read, and the height up to which they should have been. */
+  readonly compared: readonly Readonly<Record<"from" | "to" | "wanted", number>>[];
+  /** The latest acknowledged requests, and what each replica has at that height now. */
+  readonly requests: readonly (Fact<"acknowledged"> & { readonly found: readonly Presence[] })[];
+  readonly olderRequests: number;
+  /** Each replica's height before the wait, and the height to reach. Null if nothing can cause a block. */
+  readonly progress: Readonly<{ before: readonly (number | null)[]; goal: number; withinMs: number }> | null;
+}
+
+/** `behind`: the node has no block at that height. `unlisted`: the node's file doesn't list a block's operations. */
+export type Presence = "present" | "absent" | "behind" | "unread" | "unlisted";
+
+/** The running replicas with the most stake that reach each other, perhaps through others. */
+export function mainGroup({ nodes, links }: Pick<NodesView, "nodes" | "links">, system: Staked): readonly number[] {
+  const up = nodes.filter(({ isTwin, process }) => !isTwin && (process === "running" || process === "starting"));
+  const isCut = (a: number, b: number) => links.some(({ from, to, cut }) => cut && from === a && to === b);
+  const groups = up.map((first) => {
+    const group = new Set([first.replica]);
+    for (const id of group) for (const { replica } of up) if (!isCut(id, replica) && !isCut(replica, id)) group.add(replica);
+    return [...group];
+  });
+  return groups.sort((a, b) => stakeOf(system, b) - stakeOf(system, a))[0] ?? [];
+}

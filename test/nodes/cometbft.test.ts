@@ -1,0 +1,63 @@
+import { execFile } from "node:child_process";
+import { existsSync, readFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { promisify } from "node:util";
+import { expect } from "chai";
+import { Lab } from "../support/lab.js";
+import { inProject } from "../support/project.js";
+import { doubleSignWith } from "./support.js";
+
+const VERSION = "v0.38.27";
+const FOLDER = inProject("build", "tools", `cometbft-${VERSION}`);
+
+/** With BFT_NO_INSTALL=1, the program must be in the PATH. */
+async function install(): Promise<void> {
+  if (existsSync(join(FOLDER, "cometbft")) || !["", "0"].includes(process.env["BFT_NO_INSTALL"] ?? "")) return;
+  const words = ["install", "-ldflags=-s -w", `github.com/cometbft/cometbft/cmd/cometbft@${VERSION}`];
+  await promisify(execFile)("go", words, { env: { ...process.env, GOBIN: FOLDER } });
+}
+
+describe("the published CometBFT @long", function () {
+  this.timeout(900_000);
+  let lab: Lab;
+
+  before(install);
+  beforeEach(async () => {
+    lab = await Lab.open();
+    lab.env["PATH"] = `${FOLDER}${delimiter}${process.env["PATH"]}`;
+    lab.reusesProcesses = false;
+  });
+  afterEach(async () => {
+    await lab.run("down");
+    await lab.close();
+  });
+
+  it("runs the first block of docs/nodes.md, continues with its data, and forks under two liars", async () => {
+    const block = /```sh\n(.*?)\n```/s.exec(readFileSync(inProject("docs", "nodes.md"), "utf8"))?.[1] ?? "";
+    const patience: Record<string, string[]> = { submit: ["--timeout", "45s"], check: ["--within", "45s"] };
+    let printed = "";
+    for (const line of block.split("\n")) {
+      const [, command = "", ...words] = line.replace(/ *#.*|"/g, "").split(" ");
+      printed += await lab.ok(command, ...words, ...(patience[command] ?? []));
+    }
+    expect(printed).to.match(/replica 1 signed twice at height \d+; the evidence is in block \d+/);
+    expect(printed).to.contain("holds: all 5 checks");
+    await lab.ok("up", "--detach");
+    expect(await lab.ok("byzantine", "0,1", "collude")).to.contain("fork: at height");
+    const { stdout } = await lab.run("check", "--within", "1s");
+    expect(stdout)
+      .to.match(/^agreement +violated/m)
+      .and.match(/^durability +holds +1 acknowledged request/m);
+  });
+
+  it("passes the scenario double-sign with a correct application", async () => {
+    const { code, stdout, stderr } = await doubleSignWith(lab, "none");
+    expect(code, stdout + stderr).to.equal(0);
+  });
+
+  it("fails the scenario with an application that mishandles evidence", async () => {
+    const { code, stdout, stderr } = await doubleSignWith(lab, "names a validator by its address");
+    expect(code, stdout + stderr).to.equal(1);
+    expect(stdout).to.match(/CONSENSUS\s+FAILURE/);
+  });
+});

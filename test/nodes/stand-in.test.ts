@@ -1,0 +1,125 @@
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect } from "chai";
+import { finished, isAlive, Lab, until } from "../support/lab.js";
+import { inProject } from "../support/project.js";
+import { statusOf } from "./support.js";
+
+const FILE = inProject("test", "nodes", "stand-in.ts");
+const TOY = ["--node", FILE, "--app", fileURLToPath(new URL("toy-node.js", import.meta.url))];
+
+describe("bft up --node, with a stand-in", function () {
+  this.timeout(240_000);
+  let lab: Lab;
+  const up = () => lab.ok("up", "--detach", ...TOY);
+  const submit = (operation: string) => lab.ok("submit", operation, "--timeout", "45s");
+  const check = () => lab.run("check", "--within", "45s");
+  const refusal = async (...args: string[]) => (await lab.run(...args)).stderr;
+  const supervisor = (): number => JSON.parse(readFileSync(join(lab.cluster, "node-supervisor", "process.json"), "utf8")).pid;
+  const pids = async () => [supervisor(), ...(await statusOf(lab)).replicas.flatMap(({ pid }) => pid ?? [])];
+  const write = (fields: string) => {
+    writeFileSync(join(lab.dir, "mine.js"), `import toy from ${JSON.stringify(FILE)}; export default { ...toy, ${fields} };`);
+    return ["--node", "./mine.js"];
+  };
+
+  beforeEach(async () => {
+    lab = await Lab.open();
+  });
+  afterEach(async () => {
+    await lab.run("down");
+    await lab.close();
+  });
+
+  it("serves through a crash, makes a replica sign twice, and passes its checks", async () => {
+    await up();
+    await lab.ok("kill", "3");
+    const block = Number(/in block (\d+)/.exec(await submit("x=1"))?.[1]);
+    await lab.ok("restart", "3");
+    expect((await statusOf(lab)).replicas[3]?.height).to.be.at.least(block);
+    expect(await lab.ok("byzantine", "1")).to.match(/^replica 1 signed twice at height \d+; the evidence is in block \d+/);
+    expect(await lab.ok("status")).to.match(/^1' +. twin/m);
+    expect((await check()).stdout)
+      .to.contain("1 acknowledged request")
+      .and.contain("holds: all 5 checks");
+    const [twin] = (await statusOf(lab)).twins;
+    await lab.ok("byzantine", "1", "--off");
+    expect(twin && isAlive(twin.pid)).to.equal(false);
+
+    expect(await refusal("trace")).to.contain("runs nodes of another program");
+    expect(await refusal("link", "0", "1", "--drop", "0.5")).to.contain("--drop would corrupt the stream");
+    expect(await refusal("byzantine", "1", "silent")).to.contain("its lies are equivocate and collude");
+    expect(await refusal("byzantine", "all")).to.contain("one replica must never have a twin");
+    expect(await refusal("up", "--detach", "--fresh")).to.contain("is already running");
+  });
+
+  it("says what is wrong with a file or a program, and creates no cluster", async () => {
+    const program = (name: string) => `program: { version: [${name}, "--version"], accepts: /^v1\\./, advice: "get version 1" }`;
+    const cases = [
+      [program('"no-such-node"'), "there is no program no-such-node in the PATH; get version 1"],
+      [program("process.execPath"), `has the wrong version (${process.version}); get version 1`],
+      ["blockAt: undefined", "blockAt is missing"],
+      ["hashAt() {}", "there is no field hashAt"],
+      ['setUp() { throw new Error("no keys"); }', "the nodes could not be set up: no keys"],
+    ];
+    for (const [fields = "", said = ""] of cases) expect(await refusal("up", "--detach", ...write(fields))).to.contain(said);
+    expect(await refusal("up", "--detach", ...TOY, "--stakes", "1,2,3,4")).to.contain("nodes of Toy have no stakes");
+    expect(await refusal("up", "--detach", "--protocol", process.execPath)).to.contain("describe it for bft up --node");
+    expect(existsSync(join(lab.cluster, "cluster.json"))).to.equal(false);
+  });
+
+  it("writes a file that it can load", async () => {
+    expect(await lab.ok("new", "node", "mine.ts", "--like", "cometbft")).to.contain("wrote mine.ts and bft-node.d.ts");
+    expect(await refusal("up", "--detach", "--node", "./mine.ts", "--f", "6")).to.contain("this cluster needs 19");
+  });
+
+  it("shows the fork that two liars cause, with the warning about f @long", async () => {
+    await up();
+    const { stdout, stderr } = await lab.run("byzantine", "0,1", "collude");
+    expect(stdout).to.match(/fork: at height \d+, replica 2 has block \w+, but replica 3 has \w+/);
+    expect(stderr).to.contain("2 faults, but f = 1");
+    expect((await lab.run("check", "--within", "1s")).stdout).to.match(/^agreement +violated/m);
+  });
+
+  it("cuts a replica off, and remembers a panic of a node that still answers @long", async () => {
+    if (process.platform === "linux") lab.env["TOY_WIRING"] = "shared";
+    await up();
+    await lab.ok("partition", "2");
+    const block = Number(/in block (\d+)/.exec(await submit("panic 2"))?.[1]);
+    expect((await check()).code).to.equal(0);
+    expect((await statusOf(lab)).replicas[2]?.height).to.be.below(block);
+    expect(await refusal("byzantine", "2")).to.contain("no twin can sign now, because replica 2 is cut off");
+    await lab.ok("heal");
+    await until("the panic shows", async () => (await lab.ok("status")).includes("replica 2 has failed"));
+    await lab.ok("down");
+    await lab.ok("up", "--detach");
+    expect((await check()).stdout).to.contain("replica 2 has failed: PANIC: as ordered");
+  });
+
+  it("leaves no process and loses no data after Ctrl+C, or kill -9 of bft up or of the supervisor @long", async () => {
+    for (const end of ["SIGINT", "SIGKILL", "supervisor"] as const) {
+      const command = lab.spawn("up", ...TOY);
+      const ended = finished(command);
+      await until("all are up", async () => (await statusOf(lab)).verdict.headline.startsWith("AGREES"));
+      await submit(end);
+      await lab.ok("pause", "3");
+      const running = await pids();
+      if (end === "supervisor") process.kill(supervisor(), "SIGKILL");
+      else command.kill(end);
+      if (end !== "SIGINT") await lab.ok("down");
+      await ended;
+      expect(running.filter(isAlive), end).to.deep.equal([]);
+    }
+    await up();
+    expect((await check()).stdout).to.match(/^durability +holds +3 acknowledged requests/m);
+  });
+
+  it("stops the other nodes if too few start @long", async () => {
+    const wait = "until [ -s ../../replica-0/node/pid ]; do sleep 0.1; done";
+    const script = `id < 2 ? "sleep 600 & echo $! > pid; wait" : "${wait}; echo no luck; exit 3"`;
+    const said = await refusal("up", "--detach", ...write(`commands: ({ id }) => [{ words: ["/bin/sh", "-c", ${script}] }]`));
+    expect(said).to.contain('replica 2: /bin/sh has ended with exit code 3, after the line "no luck"');
+    const child = Number(readFileSync(join(lab.cluster, "replica-0", "node", "pid"), "utf8"));
+    await until("the node's child and the supervisor have ended", () => ![child, supervisor()].some(isAlive));
+  });
+});
