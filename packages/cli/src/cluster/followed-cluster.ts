@@ -26,7 +26,7 @@ export function followedCluster({ dir, config }: Cluster, follows: "successors" 
       return present;
     },
     async refresh(): Promise<ClusterConfig | null> {
-      const now = configVersion(dir);
+      const now = configVersion(new ClusterPaths(dir));
       if (now === null || now === version) return null;
       const before = present;
       // Ignore an unreadable file. The next command reports it.

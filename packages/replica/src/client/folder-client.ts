@@ -43,6 +43,7 @@ export function mightTakeEffect(error: unknown): boolean {
  */
 export class FolderClient {
   readonly #dir: string;
+  readonly #paths: ClusterPaths;
   #client: ClusterClient;
   #version: string | null;
   #following: Promise<void> | null = null;
@@ -51,12 +52,13 @@ export class FolderClient {
   readonly #looking: NodeJS.Timeout;
 
   static async open(dir: string): Promise<FolderClient> {
-    const version = configVersion(dir);
+    const version = configVersion(new ClusterPaths(dir));
     return new FolderClient(dir, await ClusterClient.open(dir), version);
   }
 
   private constructor(dir: string, client: ClusterClient, version: string | null) {
     this.#dir = dir;
+    this.#paths = new ClusterPaths(dir);
     this.#client = client;
     this.#version = version;
     this.#looking = setInterval(() => {
@@ -95,7 +97,7 @@ export class FolderClient {
   /** Looks which cluster the folder has, and then waits at most `timeoutMs` until `current` can submit. */
   async untilReady(timeoutMs: number): Promise<void> {
     await this.#follow();
-    await this.unlessReplaced(this.#client.untilReady(timeoutMs));
+    if (!this.#client.canSubmit) await this.unlessReplaced(this.#client.untilReady(timeoutMs));
   }
 
   /** Makes `work` count as an open call. */
@@ -118,7 +120,7 @@ export class FolderClient {
   readonly [Symbol.asyncDispose] = this.close;
 
   #follow(): Promise<void> | null {
-    const version = configVersion(this.#dir);
+    const version = configVersion(this.#paths);
     // If the folder has no cluster, keep the client, because the old cluster might come back.
     if (version !== null && version !== this.#version)
       this.#following ??= this.#read(version).finally(() => {
@@ -148,7 +150,7 @@ export class FolderClient {
 }
 
 /** Changes whenever `cluster.json` is replaced. */
-export function configVersion(dir: string): string | null {
-  const found = statSync(new ClusterPaths(dir).config, { throwIfNoEntry: false });
+export function configVersion({ config }: ClusterPaths): string | null {
+  const found = statSync(config, { throwIfNoEntry: false });
   return found === undefined ? null : `${found.ino} ${found.mtimeMs}`;
 }
