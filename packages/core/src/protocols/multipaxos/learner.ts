@@ -12,6 +12,7 @@ export function executeNext(r: PaxosState): boolean {
   const requests = executeRequests(r, seq, chosen.value.commands, (command, executed) => {
     if (r.leading !== null) reply(r, r.leading.ballot, command, executed);
   });
+  for (const each of [chosen, instance.accepted]) each?.value.pack();
   r.lastExecuted = seq;
   r.emit({ kind: "executed", seq, view: chosen.ballot, digest: chosen.value.digest, requests });
   return true;

@@ -259,6 +259,7 @@ export function execute(r: RaftState): boolean {
     const requests = executeRequests(r, index, value.commands, (command, executed) => {
       if (r.isLeader) reply(r, r.term, command, executed);
     });
+    value.pack();
     r.lastExecuted = index;
     r.emit({ kind: "executed", seq: index, view: term, digest: value.digest, requests });
     takeSnapshot(r);

@@ -30,7 +30,6 @@ export function takeSnapshot(r: RaftState): void {
   const lastOf = ({ snapshot, matchIndex }: Progress) => snapshot?.index ?? matchIndex;
   const bytesAt = (index: number) => r.log.entry(index)?.value.bytes.length ?? 0;
   const discardable = r.lastDiscardable(followers.map(lastOf), bytesAt, fetching.map(lastOf));
-  for (let index = r.log.base.index + 1; index <= r.keptForFetching; index++) r.log.entry(index)?.value.pack();
   r.log.compact(Math.min(r.snapshot.seq - checkpointInterval, discardable) as Index);
 }
 

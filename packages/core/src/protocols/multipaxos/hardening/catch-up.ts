@@ -125,10 +125,6 @@ export function finishSnapshot(r: PaxosState, most = r.config.digestsPerStep ?? 
   r.low = Math.max(r.low, r.lastDiscardable(fetching.map(before), bytesAt, fetched.map(before))) as SeqNum;
   r.snapshot = { seq, stateDigest: rootDigest(root, r.ports.hash), root };
   r.instances.forgetUpTo(r.low);
-  for (let seq = r.low + 1; seq <= r.keptForFetching; seq++) {
-    const instance = r.instances.get(seq as SeqNum);
-    for (const each of [instance?.chosen, instance?.accepted]) each?.value.pack();
-  }
   return true;
 }
 
