@@ -87,9 +87,8 @@ describe("a cluster that rests", () => {
       });
 
       for (const repair of ["heal", "restart"] as const)
-        it(`lets a replica catch up after ${repair} as soon as a cluster that never rests`, () => {
-          const restlessMs = new Rested(protocol, false).catchUpAfter(repair);
-          expect(new Rested(protocol, true).catchUpAfter(repair)).to.be.at.most(restlessMs + INTERVAL_MS);
+        it(`lets a replica catch up after ${repair} within one status interval`, () => {
+          expect(new Rested(protocol, true).catchUpAfter(repair)).to.be.at.most(INTERVAL_MS + 2 * STEP_MS);
         });
     });
 

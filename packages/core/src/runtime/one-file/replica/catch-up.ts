@@ -1,3 +1,4 @@
+import { without } from "../../../base/collections.js";
 import { type Digest, type ReplicaId, replicaPrincipal, type SeqNum } from "../../../base/ids.js";
 import type { Signed } from "../../../base/messages.js";
 import { moreThanFaulty } from "../../../base/quorum.js";
@@ -5,7 +6,7 @@ import { firstWith, stakeOfOne } from "../../../base/stakes.js";
 import { PAYLOAD_BYTES_MAX } from "../../../base/wire/link-limits.js";
 import { due } from "../../crash-tolerant/state.js";
 import { notUpgraded } from "../../earlier-releases/upgrade.js";
-import { intervalsToWait, measureDelays, noteAnswer } from "../../recovery/asking.js";
+import { intervalsToWait, measureDelays, noteAnswer, quickestFirst } from "../../recovery/asking.js";
 import { spendOnBytes } from "../../recovery/budget.js";
 import {
   ANSWER_SLOTS_MAX,
@@ -125,10 +126,14 @@ export function onExecutedBatch(r: RuntimeState, { message }: Signed<ExecutedBat
   witnesses.add(from, seq, batch, kind === "executed-block" ? message.position : undefined);
   if (seq !== next || witnesses.askedFor === next || witnesses.agreedAt(next, r.system) !== null) return;
   witnesses.askedFor = next;
-  const others = [...r.heard].filter(([id, { lastExecuted }]) => lastExecuted >= next && !witnesses.has(id, next));
+  const ahead = [...r.heard].flatMap(([id, { lastExecuted }]) => (lastExecuted >= next ? id : []));
+  // After a partition or a restart, the statuses of the other replicas are still to come.
+  // Without `rests`, a replica waits for them, because the transcripts of releases up to 0.6.0 depend on that.
+  const perhapsAhead = r.config.rests ? without(quickestFirst(r), ...ahead) : [];
+  const others = [...ahead, ...perhapsAhead].filter((id) => !witnesses.has(id, next));
   const missing = moreThanFaulty(r.config) - stakeOfOne(r.system, from);
   // If these don't all answer, `driveCatchUp` asks the other replicas in turn.
-  for (const [id] of firstWith(r.system, others, missing, ([other]) => other)) r.rules.ask(id);
+  for (const id of firstWith(r.system, others, missing)) r.rules.ask(id);
 }
 
 /** Sends the protocol's new questions for batches (fetching.ts). */
