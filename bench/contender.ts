@@ -1,5 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
+import { orNull } from "@bft/replica";
 import type { Servers } from "./servers.js";
 
 /** A closed loop: each answer is followed by the next call. */
@@ -26,6 +27,12 @@ export type TurnRequest = Pick<Servers, "address" | "pids"> & Readonly<{ load: L
 
 const TURN_MS_MAX = 120_000;
 
+/** A paused process ignores Ctrl+C, so it must be killed if the benchmark ends early. */
+const unclosed = new Set<number>();
+process.on("exit", () => {
+  for (const pid of unclosed) orNull(() => process.kill(pid, "SIGKILL"));
+});
+
 /** A cluster and the process of its clients. Both are paused between their turns, so they take no time from others. */
 export class Contender {
   readonly title: string;
@@ -39,6 +46,7 @@ export class Contender {
     this.title = title;
     this.warmsUpSlowly = servers.address.system === "bft";
     this.#servers = servers;
+    for (const pid of this.#pids) unclosed.add(pid);
   }
 
   async turn(load: Load, durationMs: number): Promise<Turn> {
@@ -56,6 +64,11 @@ export class Contender {
     this.#clients.kill("SIGKILL");
     await this.#ended;
     await this.#servers.close();
+    for (const pid of this.#pids) unclosed.delete(pid);
+  }
+
+  get #pids(): readonly number[] {
+    return this.#servers.pids.concat(this.#clients.pid ?? []);
   }
 
   #signal(signal: NodeJS.Signals): void {

@@ -1,4 +1,4 @@
-import { truthy } from "@bft/core";
+import { ascending, sum, truthy } from "@bft/core";
 
 /** One measured figure. */
 export interface Row {
@@ -77,7 +77,9 @@ export function rangeText(ratios: readonly number[]): string {
 }
 
 export function median(values: readonly number[]): number {
-  return percentile(values, 50);
+  const sorted = ascending(values);
+  const middle = (sorted.length - 1) / 2;
+  return sum([Math.floor(middle), Math.ceil(middle)], (index) => sorted[index] ?? Number.NaN) / 2;
 }
 
 export function percentile(values: readonly number[], percent: number): number {

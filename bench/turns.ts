@@ -4,6 +4,7 @@ import { figure, median, rangeText } from "./report.js";
 
 export interface Schedule {
   readonly warmUpMs: number;
+  /** Should be even, so that each contender comes as often before another one as after it. */
   readonly rounds: number;
   readonly turnMs: number;
 }

@@ -20,8 +20,8 @@ export interface Comparison extends Load {
 }
 
 const ONE = { clients: 1, outstanding: 1, writesPerCall: 1 };
-const LATENCY = { shows: "medianMs", unit: "ms", schedule: { warmUpMs: 7_000, rounds: 5, turnMs: 600 } } as const;
-const THROUGHPUT = { shows: "perSecond", unit: "writes/s", schedule: { warmUpMs: 3_000, rounds: 3, turnMs: 1_200 } } as const;
+const LATENCY = { shows: "medianMs", unit: "ms", schedule: { warmUpMs: 7_000, rounds: 8, turnMs: 600 } } as const;
+const THROUGHPUT = { shows: "perSecond", unit: "writes/s", schedule: { warmUpMs: 3_000, rounds: 6, turnMs: 1_200 } } as const;
 
 export const LONE: Comparison = { ...ONE, ...LATENCY, title: "a lone write" };
 const SEPARATE: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} clients`, clients: CALLS };

@@ -7,7 +7,7 @@ import { type Row, row, type Section } from "../report.js";
 import type { Settings } from "../settings.js";
 import { changeText, inTurns, medianOf } from "../turns.js";
 
-const SCHEDULE = { warmUpMs: 1_500, rounds: 5, turnMs: 350 };
+const SCHEDULE = { warmUpMs: 1_500, rounds: 6, turnMs: 350 };
 const QUICK = { warmUpMs: 300, rounds: 3, turnMs: 200 };
 
 /** The file in this clone, and in those of releases up to 0.4.0. */
