@@ -18,6 +18,8 @@ export const FEATURES = [
   "new code",
   "an upgrade",
   "a state transfer",
+  "shared requests",
+  "a rest",
 ] as const;
 
 /** The name of one of the `FEATURES`. */

@@ -21,6 +21,8 @@ const CHANCES = {
   stakes: 0.9,
   /** That a plan has a feature. Each plan draws one of these, so that some have few features, and some nearly all. */
   feature: [0.3, 0.5, 0.7],
+  /** That a plan has one of the `LOADS`. They make a run longer. */
+  load: 0.2,
   /** That links fail as in other random plans. Good links let a run get through more changes. */
   badLinks: 0.25,
   /** That a client lies beside the replicas. */
@@ -44,6 +46,13 @@ const MILESTONES_OF: Readonly<Partial<Record<Feature, readonly Milestone[]>>> = 
 
 const CHANGES: readonly Feature[] = ["a lost disk", "changed members", "new code", "an upgrade", "a state transfer"];
 
+/** These features come from the times at which clients make their calls: many at once, or none for a while. */
+const LOADS: readonly Feature[] = ["shared requests", "a rest"];
+/** Long enough for replicas to finish their work, and to count the idle intervals after which they rest. */
+const LULL_MS = 4_000;
+/** In Raft and Multi-Paxos, the timeout that elections have doubled must shrink first. */
+const LULL_AFTER_ELECTIONS_MS = 15_000;
+
 /** Programs, and protocols without certificates, have no epochs. */
 export function canMix(protocol = DEFAULT_PROTOCOL): boolean {
   return !isOfUser(protocol) || protocolNamed(protocol).usesRuntime === true;
@@ -62,7 +71,9 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
   const isBrief = random.chance(CHANCES.oneChange);
   const features = drawFeatures(random, pins, isBrief);
   const brief = isBrief && !features.includes("a state transfer") && { requests: 2, checkpoint: 32, trials: 0 };
-  const plan = randomPlan(seed, { ...optionsFor(random, features, pins), ...brief, ...pins, mode: "mixed" });
+  const loads = drawLoads(seed, pins);
+  const options = { ...optionsFor(random, features, pins), ...brief, ...optionsForLoads(loads, pins) };
+  const plan = randomPlan(seed, { ...options, ...pins, mode: "mixed" });
   const orders = { seed, clients: plan.clients, trouble: plan.heal.at };
   const actions = [
     ...plan.actions,
@@ -72,7 +83,34 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
     ...(features.includes("an upgrade") ? upgrades(random, plan) : []),
     ...(pins["keep-up"] === true ? [] : strikes(random, plan, features)),
   ];
-  return { ...plan, actions: actions.toSorted((a, b) => a.at - b.at) };
+  const mixed = { ...plan, actions: actions.toSorted((a, b) => a.at - b.at) };
+  return loads.includes("a rest") ? withLull(random, mixed) : mixed;
+}
+
+function drawLoads(seed: number, { calls, rests, trouble }: Pins): readonly Feature[] {
+  const excluded = truthy<Feature>([
+    calls === "alone" && "shared requests",
+    (rests === false || trouble !== undefined) && "a rest",
+  ]);
+  return without(LOADS, ...excluded).filter((load) => new Random(seed, load).chance(CHANCES.load));
+}
+
+function optionsForLoads(loads: readonly Feature[], { protocol = DEFAULT_PROTOCOL }: Pins): Pins {
+  const { toleratesLies, hasSecretViews } = protocolNamed(protocol);
+  return {
+    ...(loads.includes("shared requests") && { calls: "shared", requests: 16, bursts: 3, batch: 16 }),
+    ...(loads.includes("a rest") && { rests: !hasSecretViews }),
+    // A leader of Raft or Multi-Paxos rests only if six heartbeats fit into a timeout.
+    ...(loads.includes("a rest") && !toleratesLies && { "timeout-ms": 1_200 }),
+  };
+}
+
+/** From some moment on, everything happens later. So the next request or fault can meet replicas that rest. */
+function withLull(random: Random, plan: Plan): Plan {
+  const since = random.below(plan.heal.at);
+  const lullMs = protocolNamed(plan.protocol).toleratesLies ? LULL_MS : LULL_AFTER_ELECTIONS_MS;
+  const actions = plan.actions.map((action) => (action.at > since ? { ...action, at: action.at + lullMs } : action));
+  return { ...plan, actions, heal: { ...plan.heal, at: plan.heal.at + lullMs } };
 }
 
 /** From the start, some replicas lie and others are down, in any positions, and as many as f allows. */
@@ -108,7 +146,7 @@ function drawFeatures(random: Random, pins: Pins, hasOneChange: boolean): readon
     excluded.push(...CHANGES, "a new epoch", "more replicas");
   }
   const chance = random.pick(CHANCES.feature);
-  for (const feature of random.sample(without(FEATURES, ...features, ...excluded), FEATURES.length))
+  for (const feature of random.sample(without(FEATURES, ...LOADS, ...features, ...excluded), FEATURES.length))
     if (random.chance(chance) && canCombine(protocol, [...features, feature])) features.push(feature);
   return features;
 }

@@ -5,10 +5,23 @@ import { canCombine, FEATURES, type Feature } from "../../src/plan/features.js";
 import { forgetful, MILESTONES, type Plan } from "../../src/plan/plan.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
 import { simulate } from "../../src/run/simulate.js";
+import type { Step } from "../../src/world/environment.js";
 import type { World } from "../../src/world/world.js";
 import { fromRelease060 } from "../releases/releases.js";
 
 const SEEDS_MAX = 1_500;
+
+/** True if a status timer slows down, or if a leader that has just got an answer skips its heartbeats. */
+function showsRest({ input, honest, machine }: Step, previous: Step | undefined, { settings }: Plan): boolean {
+  if (input.kind !== "timer-fired" || settings.rests !== true) return false;
+  if (input.timer === "status")
+    return honest.some(
+      (each) => each.kind === "start-timer" && each.timer === "status" && each.delayMs > settings.statusIntervalMs,
+    );
+  const isAnswered = previous?.input.kind === "message" && previous.input.via.role === "replica";
+  const isSilent = honest.every(({ kind }) => kind === "start-timer");
+  return ["heartbeat", "tick"].includes(input.timer) && isAnswered && isSilent && machine.inspect().isPrimary;
+}
 
 /** Plays the plan, and returns what has really happened, not what was planned. */
 function played(drawn: Plan) {
@@ -18,10 +31,16 @@ function played(drawn: Plan) {
   const events: TraceEvent[] = [];
   let world!: World;
   let hasMacs = false;
+  let hasRested = false;
+  const lastSteps = new Map<number, Step>();
   const { violation, stats } = simulate(plan, (event) => events.push(event), [], {
     onWorld(created) {
       world = created;
       world.isWatched = false;
+    },
+    onStep(step) {
+      hasRested ||= showsRest(step, lastSteps.get(step.process), plan);
+      lastSteps.set(step.process, step);
     },
     onFlight({ signed }) {
       hasMacs ||= signed.kind === "reply" && plan.settings.auth === "macs";
@@ -50,6 +69,8 @@ function played(drawn: Plan) {
     reached.has("change of code") && "new code",
     hasStopped("this release") && (plan.settings.began === undefined || reached.has("change of rules")) && "an upgrade",
     stats.transfers > 0 && "a state transfer",
+    events.some((each) => each.kind === "executed" && each.requests.some(({ shared }) => shared)) && "shared requests",
+    hasRested && "a rest",
   ]);
   const struck = MILESTONES.filter((milestone) => faults.some(({ what }) => what.includes(`just after the ${milestone} `)));
   return { features, struck };
@@ -81,7 +102,7 @@ describe("mixed plans", () => {
   }
 
   it("raise no false alarm if a migration counts the keys of a lying client @long", () => {
-    const plan = drawPlan(128, { protocol: "bullshark", mode: "mixed" });
+    const plan = drawPlan(128, { protocol: "bullshark", mode: "mixed", calls: "alone" });
     expect([plan.lyingClients.length, simulate(plan).violation]).to.deep.equal([1, null]);
   });
 
