@@ -47,7 +47,7 @@ const MILESTONES_OF: Readonly<Partial<Record<Feature, readonly Milestone[]>>> = 
 const CHANGES: readonly Feature[] = ["a lost disk", "changed members", "new code", "an upgrade", "a state transfer"];
 
 /** These features come from the times at which clients make their calls: many at once, or none for a while. */
-const LOADS: readonly Feature[] = ["shared requests", "a rest"];
+export const LOADS: readonly Feature[] = ["shared requests", "a rest"];
 /** Long enough for replicas to finish their work, and to count the idle intervals after which they rest. */
 const LULL_MS = 4_000;
 /** In Raft and Multi-Paxos, the timeout that elections have doubled must shrink first. */
@@ -87,7 +87,7 @@ export function mixedPlan(seed: number, pins: Pins): Plan {
   return loads.includes("a rest") ? withLull(random, mixed) : mixed;
 }
 
-function drawLoads(seed: number, { calls, rests, trouble }: Pins): readonly Feature[] {
+export function drawLoads(seed: number, { calls, rests, trouble }: Pins): readonly Feature[] {
   const excluded = truthy<Feature>([
     calls === "alone" && "shared requests",
     (rests === false || trouble !== undefined) && "a rest",

@@ -4,6 +4,7 @@ import { expect } from "chai";
 import { canCombine, FEATURES, type Feature } from "../../src/plan/features.js";
 import { forgetful, MILESTONES, type Plan } from "../../src/plan/plan.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
+import { drawLoads, LOADS } from "../../src/random-plans/mixed.js";
 import { simulate } from "../../src/run/simulate.js";
 import type { Step } from "../../src/world/environment.js";
 import type { World } from "../../src/world/world.js";
@@ -86,6 +87,9 @@ describe("mixed plans", () => {
       this.timeout(0);
       const missing = new Set([...possible.map(String), ...MILESTONES]);
       for (let seed = 1; seed <= SEEDS_MAX && missing.size > 0; seed++) {
+        const absent = without(LOADS, ...drawLoads(seed, {}));
+        const canAddPair = [...missing].some((pair) => !absent.some((load) => pair.includes(load)));
+        if (!canAddPair) continue;
         const { features, struck } = played(drawPlan(seed, { protocol, mode: "mixed" }));
         for (const each of [...pairsOf(features), ...struck]) missing.delete(String(each));
       }
