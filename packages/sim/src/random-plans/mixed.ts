@@ -98,7 +98,8 @@ export function drawLoads(seed: number, { calls, rests, trouble }: Pins): readon
 function optionsForLoads(loads: readonly Feature[], { protocol = DEFAULT_PROTOCOL }: Pins): Pins {
   const { toleratesLies, hasSecretViews } = protocolNamed(protocol);
   return {
-    ...(loads.includes("shared requests") && { calls: "shared", requests: 16, bursts: 3, batch: 16 }),
+    ...(loads.length > 0 && { requests: 16 }),
+    ...(loads.includes("shared requests") && { calls: "shared", bursts: 3, batch: 16 }),
     ...(loads.includes("a rest") && { rests: !hasSecretViews }),
     // A leader of Raft or Multi-Paxos rests only if six heartbeats fit into a timeout.
     ...(loads.includes("a rest") && !toleratesLies && { "timeout-ms": 1_200 }),
