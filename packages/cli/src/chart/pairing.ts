@@ -1,5 +1,5 @@
-import { getOrCreate, operationsText, type Statement, type TraceEvent } from "@bft/core";
-import { resultsText } from "@bft/observe/account";
+import { getOrCreate, operationsText, type Statement, type TraceEvent, truthy } from "@bft/core";
+import { Arrivals, resultsText } from "@bft/observe/account";
 import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/observe/chart";
 import type { Arranged } from "./arrange.js";
 import { phaseName } from "./chart.js";
@@ -29,6 +29,11 @@ export function pairMessages(
   const snapshots = [...first];
   /** What was in the way of a copy when it was sent. */
   const obstacles = new Map<Transmission, "cut" | "down">();
+  let currentRow = 0;
+  const arrivals = new Arrivals((id, event) => {
+    const from = event.kind === "took" ? lanes.get(event.via) : undefined;
+    return truthy([nextCopy(id, `replica ${event.replica}`, currentRow, from)]);
+  });
 
   const handlers: { readonly [Kind in TraceEvent["kind"]]?: (event: EventOf<Kind>, row: number) => void } = {
     invoked: (event, row) => invokedRows.set(requestKey(event), row),
@@ -60,38 +65,17 @@ export function pairMessages(
     },
 
     took(event, row) {
-      const { id, replica, via, signer, message, view, seq } = event;
-      const to = `replica ${replica}`;
-      const from = lanes.get(via);
-      // `dropped` has to guess which sender's copy was dropped.
-      // If it chose the copy that arrives now, that copy was taken after all.
-      const guessed = () => copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
-      const sent = nextCopy(id, to, row, from) ?? guessed();
-      if (sent !== undefined) return arrive(sent, row, "taken");
-      const request = requestIn(event);
-      if (request !== null && via === signer) return arrive(addRequest(id, request, via, to, row), row, "taken");
-      // No sent copy matches this arrival. Either the message arrives a second time, or the sender's trace lacks it.
-      const before = arrived.get(`${id} ${lanes.get(to)}`);
-      const phase = before?.phase ?? (request === null ? phaseOf(message) : "request");
-      if (phase === null) return;
-      const detail = before === undefined ? "not in the sender's trace" : "repeated";
-      const about = { id, phase, view, seq, detail, digest: before?.digest ?? null };
-      const earlier = before?.from === from ? before?.sentRow : undefined;
-      arrive(add(via, to, earlier ?? Math.max(0, row - 1), about), row, "taken");
+      for (const copy of arrivals.took(event, () => truthy([unannounced(event, row)]))) arrive(copy, row, "taken");
     },
 
-    dropped({ id, replica, from, message, reason }, row) {
-      if (id === null) return;
-      const to = `replica ${replica}`;
-      const next = nextCopy(id, to, row);
-      if (next !== undefined) return arrive(next, row, "dropped", reason);
-      // No copy is under way. So the replica may have dropped a copy that it had taken, after checking the signature.
-      const taken = arrived.get(`${id} ${lanes.get(to)}`);
-      if (taken?.fate === "taken") Object.assign(taken, { fate: "dropped", because: reason });
-      else if (message === "request") {
-        const known = messages.find((each) => each.id === id && each.request !== undefined && each.phase === "request");
-        if (known?.request) arrive(addRequest(id, known.request, from, to, row), row, "dropped", reason);
-      }
+    dropped(event, row) {
+      const { id, replica, from, message, reason } = event;
+      const match = arrivals.dropped(event);
+      const copy = match.copies.find(({ fate }) => fate !== "dropped");
+      if (copy !== undefined) return arrive(copy, copy.arrivedRow ?? row, "dropped", reason);
+      if (id === null || message !== "request") return;
+      const known = messages.find((each) => each.id === id && each.request !== undefined && each.phase === "request");
+      if (known?.request) arrive(addRequest(id, known.request, from, `replica ${replica}`, row), row, "dropped", reason);
     },
 
     lost({ id, to, because }, row) {
@@ -108,9 +92,29 @@ export function pairMessages(
   };
   for (const { event, row } of placed) {
     if ("replica" in event) snapshots[event.replica] = snapshotAfter(snapshots[event.replica] ?? UNKNOWN, event);
+    currentRow = row;
     handlers[event.kind]?.(event as never, row);
   }
   return messages;
+
+  /** The arrow for an arrival of which no copy is under way. */
+  function unannounced(event: EventOf<"took">, row: number): Transmission | undefined {
+    const { id, replica, via, signer, message, view, seq } = event;
+    const [from, to] = [lanes.get(via), `replica ${replica}`];
+    // `dropped` has to guess which sender's copy was dropped.
+    // If it chose the copy that arrives now, that copy was taken after all.
+    const guessed = copiesBefore(row, id, to).find((each) => each.from === from && each.fate === "dropped");
+    if (guessed !== undefined) return guessed;
+    const request = requestIn(event);
+    if (request !== null && via === signer) return addRequest(id, request, via, to, row);
+    // Either the message arrives a second time, or the sender's trace lacks it.
+    const before = arrived.get(`${id} ${lanes.get(to)}`);
+    const phase = before?.phase ?? (request === null ? phaseOf(message) : "request");
+    if (phase === null) return undefined;
+    const detail = before === undefined ? "not in the sender's trace" : "repeated";
+    const earlier = before?.from === from ? before?.sentRow : undefined;
+    return add(via, to, earlier ?? Math.max(0, row - 1), { id, phase, view, seq, detail, digest: before?.digest ?? null });
+  }
 
   /**
    * A client does not record where it sends a request. So the chart adds the message only when a replica receives it.

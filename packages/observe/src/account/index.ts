@@ -1,4 +1,5 @@
 export * from "./account.js";
+export { Arrivals } from "./arrivals.js";
 export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
 export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
 export type * from "./grid.js";

@@ -1,5 +1,5 @@
 import { LatestMap, type Protocol, replicaIn, type Statement, shortDigest, type TraceEvent } from "@bft/core";
-import type { Delivery } from "./account.js";
+import { Arrivals } from "./arrivals.js";
 import type { Attempt, Entry, Exchange } from "./entry.js";
 import { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 import type { Rules } from "./rules.js";
@@ -40,8 +40,7 @@ export class Post {
   readonly #cut = new Set<string>();
   /** The replicas whose latest input is a timer. */
   readonly #timedOut = new Set<number>();
-  /** For each replica: its latest input, and the messages that this has made it count. */
-  readonly #taken = new Map<number, { readonly id: string; readonly messages: readonly Delivery[] }>();
+  readonly #arrivals = new Arrivals((id, { replica }) => this.#underWay(id, replica));
 
   constructor(rules: Rules, protocol: Protocol, entries: Entries) {
     this.#rules = rules;
@@ -57,7 +56,7 @@ export class Post {
   observe(event: TraceEvent): void {
     switch (event.kind) {
       case "sent":
-        if (event.statement.kind !== "other") this.#taken.delete(event.replica);
+        if (event.statement.kind !== "other") this.#arrivals.settle(event.replica);
         return this.#onSent(event);
       case "took":
         this.#timedOut.delete(event.replica);
@@ -180,6 +179,11 @@ export class Post {
   }
 
   #onTook(event: EventOf<"took">): void {
+    for (const { exchange, message } of this.#arrivals.took(event, () => this.#unannounced(event))) exchange.arrive(message);
+  }
+
+  /** Files a message of which no `sent` event has told for this receiver. */
+  #unannounced(event: EventOf<"took">) {
     const { id, replica, via, signer } = event;
     if (!this.#claims.has(id)) this.#recover(event);
     for (const claim of this.#claims.get(id) ?? []) {
@@ -188,9 +192,7 @@ export class Post {
       const isNews = via === signer || exchange.find(from, replica) === undefined;
       if (isNews && from !== replica && !attempt.entry.absent.has(replica)) exchange.send(from, replica, says);
     }
-    const fresh = this.#copies(id, replica).filter(({ message }) => message.fate === "sent" || message.fate === "lost");
-    for (const { exchange, message } of fresh) exchange.arrive(message);
-    this.#taken.set(replica, { id, messages: fresh.map(({ message }) => message) });
+    return this.#underWay(id, replica);
   }
 
   /** A killed replica loses the end of its trace, so the receiver's event must do. */
@@ -204,15 +206,13 @@ export class Post {
     this.#claims.set(id, claims);
   }
 
-  #onDropped({ id, replica, reason }: EventOf<"dropped">): void {
-    if (id === null) return;
+  #onDropped(event: EventOf<"dropped">): void {
+    const { reason } = event;
     const { reasons } = this.#protocol.explanations;
     const { kind, words } = (Object.hasOwn(reasons, reason) ? reasons[reason] : undefined) ?? { kind: "fault", words: reason };
-    const taken = this.#taken.get(replica);
-    for (const { message } of this.#copies(id, replica)) {
-      // A machine can drop a message after it has taken it.
-      const isUndone = (kind === "fault" || kind === "bound") && taken?.id === id && taken.messages.includes(message);
-      if (!isUndone && message.fate !== "sent" && message.fate !== "lost") continue;
+    const { copies, wereTaken } = this.#arrivals.dropped(event);
+    if (wereTaken && kind !== "fault" && kind !== "bound") return;
+    for (const { message } of copies) {
       if (kind === "fault") Object.assign(message, { fate: "refused", because: words });
       // Otherwise, the message came too early, and its sender will repeat it.
       else message.fate = isTooLate(reason) ? "late" : "sent";
@@ -228,6 +228,10 @@ export class Post {
 
   #reconnected(replica: number): void {
     for (const entry of this.#entries.open()) if (entry.isDecided && !entry.hasExecuted(replica)) entry.absent.add(replica);
+  }
+
+  #underWay(id: string, to: number) {
+    return this.#copies(id, to).filter(({ message }) => message.fate === "sent" || message.fate === "lost");
   }
 
   #copies(id: string, to: number | null) {
