@@ -201,7 +201,7 @@ describe("bft grade @long", () => {
     const before = await lab.run("sim", "replay", "findings", "--protocol", wrong);
     const after = await lab.run("sim", "replay", "findings", "--protocol", fixed);
     expect([search.code, before.code, after.code]).to.deep.equal([1, 1, 0]);
-    expect(after.stdout).to.include("1 of 1 transcript passed");
+    expect(after.stdout).to.include("1 of 1 transcript passed").and.include("not tested");
   });
 
   it("random runs end with their budget, and give no verdict if no seed has ended", async () => {

@@ -126,7 +126,7 @@ describe("bft sim @long", () => {
     for (const part of parts) expect(replayed.stdout).to.include(part);
     expect(replayed.stdout).to.not.match(DIGEST);
     expect(replayed.stdout).to.match(/^PBFT, sequence number \d+: \d+ replicas/m);
-    expect(replayed.stdout.split("\n").length).to.be.below(80);
+    expect(replayed.stdout.trimEnd().split("\n").length).to.be.at.most(40);
     const fromFile = await lab.run("sim", "replay", found.transcript);
     expect(fromFile).to.deep.equal(replayed);
 

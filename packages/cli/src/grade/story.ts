@@ -42,7 +42,7 @@ export function storyOf({ protocol, programs, choice }: Grading, result: TestRes
     ...(prints.length === 0 ? [] : printed),
   ];
   const chart = chartOfWorld(plan, events, failure === null ? "What happened" : "The smallest world that was found");
-  return { lines, chart, failure, picture: story === null ? [] : [[], ...storyLines(story, columns)] };
+  return { lines, chart, failure, picture: story === null ? [] : [[], ...storyLines(story, columns, Number.POSITIVE_INFINITY)] };
 }
 
 /** Shrinking tries only a few runs, because each run starts several programs. */

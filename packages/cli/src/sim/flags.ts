@@ -1,5 +1,5 @@
 import { distinct, truthy } from "@bft/core";
-import { listFlag, numberFlag, optionalArg, textFlag } from "../command-line/flags.js";
+import { listFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 
 const GROUP = { helpGroup: "SIMULATION" };
 
@@ -47,3 +47,5 @@ export const SEED_MAX = 4_294_967_295;
 export const seedFlag = numberFlag("seed to run; repeat the simulation flags of the search that found it", 0, SEED_MAX, {
   helpValue: "<seed>",
 });
+
+export const allFlag = switchFlag("tell a violation in full, with every view and quoted line, instead of in 40 lines");

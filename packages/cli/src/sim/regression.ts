@@ -1,14 +1,17 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
-import { mapFields, truthy } from "@bft/core";
+import { distinct, mapFields, truthy } from "@bft/core";
 import { orNull, shellWord } from "@bft/replica";
-import type { Transcript } from "@bft/sim";
+import type { Plan, Transcript } from "@bft/sim";
+import { programNamed } from "../command-line/custom-code.js";
 import type { Output } from "../command-line/output.js";
+import { notTestedField, notTestedLines } from "../explore/program-lines.js";
 import { span } from "../terminal/line.js";
 import { counted, printable } from "../terminal/text.js";
 import { verdictLine } from "./lines.js";
 import { outcomeFields, outcomeOf, replayed, STALE_HINT, staleLine } from "./outcome.js";
+import { storyWidth } from "./story.js";
 import { subjectOf } from "./subject.js";
 
 export function isFolder(name: string): boolean {
@@ -30,10 +33,13 @@ type Flags = Parameters<typeof subjectOf>[1] & { readonly strict: boolean };
 export async function replayFolder(folder: string, flags: Flags, output: Output): Promise<number> {
   const files = transcriptsIn(folder).toSorted();
   const outcomes: Record<ReturnType<typeof outcomeOf>, string[]> = { passed: [], failed: [], stale: [] };
+  const plans: Plan[] = [];
   for (const file of files) {
     const { transcript, scriptLines } = await subjectOf(file, flags);
     const replay = replayed(file, transcript as Transcript, scriptLines);
-    const { violation, undecided } = replay.report;
+    const { violation, undecided, plan } = replay.report;
+    const program = programNamed(plan.protocol);
+    if (violation === null) plans.push(plan);
     outcomes[outcomeOf(replay)].push(file);
     output.object({
       kind: "verdict",
@@ -42,6 +48,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
       violation,
       undecided,
       ...outcomeFields(replay),
+      ...(program && notTestedField(program)),
       // Scripts expect one line for each file, so the counts get no line of their own.
       ...(file === files.at(-1) && { counts: mapFields(outcomes, ({ length }) => length) }),
     });
@@ -60,6 +67,8 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     stale.length > 0 && `${stale.length} no longer ${stale.length === 1 ? "applies" : "apply"}`,
   ]);
   const unharmed = stale.length === 0 ? "good" : "warn";
+  const programs = truthy(distinct(plans.map(({ protocol }) => protocol)).map((name) => programNamed(name)));
+  output.lines(programs.flatMap((each) => notTestedLines(each, storyWidth())));
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
   if (stale.length > 0) output.hint(STALE_HINT);

@@ -3,8 +3,10 @@ import { type Beat, type Plan, rowsOf, type Scene, STORY_SIZE, type Story, story
 import { tracerFor } from "../command-line/custom-code.js";
 import { outputWidth } from "../command-line/output.js";
 import { type Line, lineText, lineWidth, paragraph, span } from "../terminal/line.js";
-import { fit, printable, timeSpan, widthOf } from "../terminal/text.js";
+import { fit, printable, shorten, timeSpan, widthOf } from "../terminal/text.js";
+import { abridged } from "./abridged.js";
 import { gridLines, legendLines, TONES } from "./grid.js";
+import { panicLines } from "./lines.js";
 
 const COLUMNS_MIN = 30;
 /** Without a terminal. */
@@ -32,12 +34,23 @@ export function storyVerdictLine(story: Story): Line {
   return [span(checker === "broke" ? "failed" : `${checker} violated`, "bad"), span(time + what)];
 }
 
-/**
- * The headline, the picture, and the cause with its lines of code.
- * @param tellsViews whether each view also gets its sentences, which say more than the picture
- */
-export function storyLines(story: Story, width = storyWidth(), tellsViews = false): readonly Line[] {
-  return [...headlineLines(story, width), ...bodyLines(story, width, tellsViews)];
+/** A finding takes at most 40 lines by default. Commands add up to six to its story, such as the next steps. */
+const STORY_LINES = 34;
+
+/** The headline, the cause with its lines of code, and as much of the picture as fits into `room` lines. */
+export function storyLines(story: Story, width = storyWidth(), room = STORY_LINES): readonly Line[] {
+  const linesOf = (part: Story) => [...headlineLines(part, width), ...bodyLines(part, width, false)];
+  if (linesOf(story).length <= room) return linesOf(story);
+  const lines = linesOf(abridged(story, (part) => linesOf(part).length < room));
+  return [
+    ...lines.slice(0, room - 1),
+    [span(shorten("This is the short form; bft sim replay --all shows every view and line.", width), "dim")],
+  ];
+}
+
+/** Each view also gets its sentences, which say more than the picture. */
+function wholeStoryLines(story: Story, width = storyWidth()): readonly Line[] {
+  return [...headlineLines(story, width), ...bodyLines(story, width, true)];
 }
 
 export function headlineLines({ headline, harm }: Story, width: number): readonly Line[] {
@@ -46,36 +59,42 @@ export function headlineLines({ headline, harm }: Story, width: number): readonl
 
 export function bodyLines({ grid, scenes }: Story, width: number, tellsViews: boolean): readonly Line[] {
   const [opening, ...others] = scenes;
-  const views = others.filter((scene) => !isCause(scene));
+  const views = others.filter(({ kind }) => kind === "views");
   const parts = [
     sentenceLines(opening?.beats ?? [], width),
     grid.rows.length === 0 ? [] : [...gridLines(grid, width).flat(), ...legendLines(grid, width)],
     tellsViews || grid.rows.length === 0 ? viewLines(views, width) : [],
     ...others
-      .filter(isCause)
-      .map(({ label, beats }) =>
-        label === "lines" ? quoteLines(beats, width) : beats.flatMap((beat) => sentenceLines([beat], width)),
+      .filter(({ kind }) => kind !== "views")
+      .map(({ kind, beats }) =>
+        kind === "lines" ? quoteLines(beats, width) : beats.flatMap((beat) => sentenceLines([beat], width)),
       ),
   ];
   return parts.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : [[], ...lines]));
 }
 
 /** The verdict follows only if it says more than the headline. */
-export function storyAndVerdict(story: Story): readonly Line[] {
-  return [...storyLines(story), ...(story.needsVerdict ? [[], ...verdictRows(story)] : [])];
+export function storyAndVerdict(story: Story, showsAll = false): readonly Line[] {
+  const verdict = story.needsVerdict ? verdictRows(story) : [];
+  return [...storyAbove(story, verdict.length, showsAll), ...verdict];
+}
+
+/** A story keeps so many lines, however long its verdict is. */
+const STORY_LINES_MIN = 12;
+
+/** Leaves room for so many `more` lines, and for the last output of a program that has crashed. */
+export function storyAbove(story: Story, more: number, showsAll: boolean): readonly Line[] {
+  const room = STORY_LINES - more - panicLines(story.violation).length;
+  return showsAll ? wholeStoryLines(story) : storyLines(story, storyWidth(), Math.max(STORY_LINES_MIN, room));
 }
 
 function verdictRows(story: Story): readonly Line[] {
   return paragraph(lineText(storyVerdictLine(story)), storyWidth());
 }
 
-function isCause({ label }: Scene): boolean {
-  return label === "fatal" || label === "stuck" || label === "lines";
-}
-
 /** The sentences about the cause, without the lines of code. */
 export function causeLines({ scenes }: Story, width: number): readonly Line[] {
-  const { beats = [] } = scenes.find(isCause) ?? {};
+  const { beats = [] } = scenes.find(({ kind }) => kind === "cause") ?? {};
   return beats.flatMap((beat) => sentenceLines([beat], width));
 }
 
@@ -107,6 +126,6 @@ function quoteLines(beats: readonly Beat[], width: number): readonly Line[] {
     if (lineWidth(last) + widthOf(value) + 2 <= width) return [...code.slice(0, -1), [...last, span(`  ${printable(value)}`)]];
     return [...code, ...paragraph(value, width, "plain", span(" ".repeat(widthOf(place.text) + 2)))];
   });
-  const limit = `These are the nearest lines of ${files.join(" and ")} on which these steps depend, with their values. The flaw can also be elsewhere, or in a rule that is missing.`;
+  const limit = `Lines of ${files.join(" and ")}; the flaw can also be elsewhere, or a missing rule.`;
   return [...lines, ...paragraph(limit, width, "dim")];
 }

@@ -1,12 +1,13 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { getOrCreate, truthy } from "@bft/core";
+import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { orNull, type Statement } from "@bft/replica";
 import type { Evaluation, RuleCall } from "@bft/sim";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
-type Running = Omit<Evaluation, "value" | "inputs" | "writers"> & {
+type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields"> & {
+  readonly fields: Map<string, unknown>;
   value: unknown;
   inputs: Running[];
   writers: Running[];
@@ -21,22 +22,34 @@ export class Slicer {
   readonly calls: RuleCall[] = [];
   readonly #statements: readonly Statement[];
   readonly #files = new Map<string, readonly string[] | null>();
+  readonly #sources = new Map<Statement, ReturnType<Evaluation["source"]>>();
   /** The statements that have begun, the outermost first. */
   readonly #stack: Running[] = [];
   /** The latest evaluation of each statement by the replica that is running. */
   #latest: (Running | undefined)[] = [];
   #returned: Running | undefined;
+  /** The statements that have ended since a rule was last called. */
+  #ended: Running[] = [];
 
   constructor(statements: readonly Statement[]) {
     this.#statements = statements;
   }
 
-  begin(index: number): number {
+  begin(index: number, subject: unknown): number {
     const statement = this.#statements[index] as Statement;
     const latest = (indexes: readonly number[]) => truthy(indexes.map((each) => this.#latest[each]));
     const { role, readers, reads, conditions, guards } = statement;
     const used = { inputs: [...latest(reads)], writers: [], conditions: latest(conditions), guards: latest(guards) };
-    return this.#stack.push({ statement, role, readers, value: undefined, ...used, source: () => this.#sourceOf(statement) });
+    return this.#stack.push({
+      statement,
+      role,
+      readers,
+      subject,
+      fields: new Map(),
+      value: undefined,
+      ...used,
+      source: () => getOrCreate(this.#sources, statement, () => this.#sourceOf(statement)),
+    });
   }
 
   end<T>(depth: number, value: T): T {
@@ -44,7 +57,9 @@ export class Slicer {
     const [running] = this.#stack.splice(depth - 1);
     if (running === undefined) return value;
     const { sets, isReturn, skips } = running.statement;
-    running.value = value;
+    // The rules can add to a list later.
+    running.value = Array.isArray(value) && value.length > 0 ? [...value] : value;
+    this.#ended.push(running);
     this.#latest[sets] = running;
     if (isReturn) this.#onReturn(running);
     for (const name of skips[value ? "true" : "false"]) this.calls.push({ did: "skip", name, stack: [running] });
@@ -71,6 +86,7 @@ export class Slicer {
     const enter = () => {
       this.#latest = own;
       this.#stack.length = 0;
+      this.#ended = [];
     };
     enter();
     const copy = load();
@@ -102,6 +118,13 @@ export class Slicer {
       execute(batch, because);
       note("execute", "");
     };
+    const { commit } = replica as Replica & { commit?(leader: Link): void };
+    Object.assign(replica, {
+      commit: (leader: Link) => {
+        commit?.call(replica, leader);
+        this.calls.push({ did: "commit", name: String(leader.round), stack: this.#stack.toReversed(), before: [...this.#ended] });
+      },
+    });
     replica.certificate = (name, ...rest) => {
       // The runtime has asked the original module for the size. This makes that line an input of the statement.
       const votes = copy.certificates?.[name]?.votes;
@@ -109,8 +132,9 @@ export class Slicer {
       return certificate(name, ...rest);
     };
     const rememberEach = replica.rememberEach.bind(replica);
+    const place = ["view", "seq", ...Object.values(copy.words ?? {})];
     const proxies = new Map<object, object>();
-    const watched = <M extends object>(memory: M) => getOrCreate(proxies, memory, () => this.#watched(memory, note)) as M;
+    const watched = <M extends object>(memory: M) => getOrCreate(proxies, memory, () => this.#watched(memory, place, note)) as M;
     replica.remember = (initial) => watched(remember(initial));
     replica.rememberEach = (initial) => {
       const slotAt = rememberEach(initial);
@@ -119,13 +143,15 @@ export class Slicer {
   }
 
   /** A statement that reads a field of the memory depends on the one that has written it, perhaps many steps before. */
-  #watched<M extends object>(memory: M, note: (did: "write", name: string) => void): M {
+  #watched<M extends object>(memory: M, place: readonly string[], note: (did: "write", name: string) => void): M {
     const writers = new Map<string | symbol, Running | undefined>();
     return new Proxy(memory, {
       get: (target, field) => {
         const [value, writer, known] = [Reflect.get(target, field), writers.get(field), this.#stack.at(-1)?.writers];
         // Views, heights and flags are read everywhere.
-        if (writer !== undefined && typeof value === "object" && known?.includes(writer) === false) known.push(writer);
+        const isTelling = typeof value === "object" || (typeof value === "number" && !place.includes(String(field)));
+        if (writer !== undefined && isTelling && known?.includes(writer) === false) known.push(writer);
+        if (!place.includes(String(field))) this.#stack.at(-1)?.fields.set(String(field), value);
         return value;
       },
       set: (target, field, value) => {

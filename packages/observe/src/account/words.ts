@@ -46,8 +46,10 @@ export function operationsName(operations: readonly string[], count: number, mar
   return first === second ? `two copies of ${mark(first)}` : `${mark(first)} then ${mark(second)}`;
 }
 
+const unknownName = (batch?: Batch) => (batch?.isProposed === false ? "made-up batch" : "batch of unknown content");
+
 function contentOf({ batches, rules }: Account, batch: Batch | undefined, mark: (text: string) => string): string {
-  if (batch?.operations == null) return batch?.isProposed === false ? "a made-up batch" : "a batch of unknown content";
+  if (batch?.operations == null) return `a ${unknownName(batch)}`;
   if (batch.count > 0) return operationsName(batch.operations, batch.count, mark);
   // Beside another batch, it is no mere filler.
   return batches.length > 1 ? "an empty batch" : `a ${rules.words.noOp}`;
@@ -61,7 +63,7 @@ function nameWith(account: Account, digest: string | null, mark: (text: string) 
   const quoted = contentOf(account, batch, inQuotes);
   const alike = account.batches.slice(0, Math.max(0, place)).filter((each) => contentOf(account, each, inQuotes) === quoted);
   if (alike.length === 0) return name;
-  return `another ${batch?.operations == null ? name.replace(/^a /, "") : name}${alike.length > 1 ? ` (${alike.length + 1})` : ""}`;
+  return `another ${batch?.operations == null ? unknownName(batch) : name}${alike.length > 1 ? ` (${alike.length + 1})` : ""}`;
 }
 
 /** Names a batch by its operations, for tables. */

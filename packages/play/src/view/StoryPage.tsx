@@ -11,16 +11,16 @@ const COLOURS = 6;
 const SIZE = { w: 900, h: 470 };
 const CENTRE = { x: SIZE.w / 2, y: SIZE.h / 2 };
 
-const HEADINGS: Readonly<Record<string, string>> = { fatal: "the cause", stuck: "the cause", lines: "the lines behind it" };
+const HEADINGS: Readonly<Record<string, string>> = { cause: "the cause", lines: "the lines behind it" };
 
 type Point = Readonly<Record<"x" | "y", number>>;
 
 /** Plays the story of a violation, one sentence at a time. */
 export function StoryPage({ story }: { readonly story: Story }) {
-  const beats = story.scenes.flatMap(({ label, beats }) =>
+  const beats = story.scenes.flatMap(({ kind, label, beats }) =>
     beats.map((beat) => ({
       ...beat,
-      label: HEADINGS[label] ?? label,
+      label: HEADINGS[kind] ?? label,
       text: beat.text.replace(/"[^"]{0,40}"| =/g, (part) => part.replaceAll(" ", "\u00a0")),
     })),
   );

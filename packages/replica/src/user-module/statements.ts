@@ -28,7 +28,7 @@ export interface Statement extends SourceLine {
   readonly skips: Readonly<Record<"true" | "false", readonly string[]>>;
 }
 
-/** A module in which statement `i` runs as `bftWatch.slicer.end(bftWatch.slicer.begin(i), value)`. */
+/** A module in which statement `i` runs as `bftWatch.slicer.end(bftWatch.slicer.begin(i, subject), value)`. */
 export interface Probed {
   readonly built: string;
   readonly statements: readonly Statement[];
@@ -52,8 +52,8 @@ export function probed(built: string): Probed {
   });
   const text = new MagicString(code);
   // The inner statements come first, so the added text nests correctly.
-  for (const [index, { node, expression }] of found.entries()) {
-    const opening = `bftWatch.slicer.end(bftWatch.slicer.begin(${index}), (`;
+  for (const [index, { node, path, expression }] of found.entries()) {
+    const opening = `bftWatch.slicer.end(bftWatch.slicer.begin(${index}, ${subjectOf(path)}), (`;
     if (expression === null) text.appendLeft(node.start + "return".length, ` ${opening}void 0))`);
     else text.prependRight(expression.start, opening).appendLeft(expression.end, "))");
   }
@@ -82,6 +82,19 @@ export function probed(built: string): Probed {
     built: withOrigin(text.toString(), { ...origin, maps: [] }),
     statements: all.map((each, index) => ({ ...each, readers: readersOf(index) })),
   };
+}
+
+/** What a statement is about: the variable of the innermost loop around it, or its function's first parameter. */
+function subjectOf(path: readonly AnyNode[]): string {
+  for (const [index, node] of [...path.entries()].reverse()) {
+    const loop = node.type === "ForStatement" ? node.init : node.type === "ForOfStatement" ? node.left : null;
+    const isInLoop = loop?.type === "VariableDeclaration" && "body" in node && node.body === path[index + 1];
+    if (!isInLoop && !isFunction(node)) continue;
+    const variable = isFunction(node) ? node.params[0] : loop?.type === "VariableDeclaration" && loop.declarations[0]?.id;
+    // The bundler renames variables that hide others, so this name is always in scope.
+    return variable && variable.type === "Identifier" ? variable.name : "void 0";
+  }
+  return "void 0";
 }
 
 /** Undefined if the node is no statement of its own. */
@@ -177,11 +190,11 @@ class Syntax {
     return distinct(texts.filter((each) => typeof each === "string"));
   }
 
-  /** Whether the node is an early return that does nothing else. */
+  /** Whether the node is an early `return` or `continue` that does nothing else. */
   isGuard(node: AnyNode): boolean {
     if (node.type !== "IfStatement" || node.alternate) return false;
     const last = node.consequent.type === "BlockStatement" ? node.consequent.body.at(-1) : node.consequent;
-    return last?.type === "ReturnStatement" && !this.#acts(node.consequent);
+    return (last?.type === "ReturnStatement" || last?.type === "ContinueStatement") && !this.#acts(node.consequent);
   }
 
   skipsOf(node: AnyNode, inFunction: readonly AnyNode[]): Statement["skips"] {

@@ -1,9 +1,13 @@
-import { type DagBlock, type DagLeader, groupBy, listed, range, replicaList, stakeOf, truthy, viewName } from "@bft/core";
+import { type DagBlock, type DagLeader, groupBy, listed, replicaList, stakeOf, truthy, viewName } from "@bft/core";
 import { harmOf } from "@bft/observe";
-import { DagPicture, type HeldDag, type LeaderVerdict } from "@bft/observe/account";
+import { DagPicture, type HeldDag } from "@bft/observe/account";
+import { disputeIn, namesOf, votesText } from "./dispute.js";
+import { type Cause, type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import { ids, type Names } from "./names.js";
-import type { Plot } from "./plot.js";
-import type { Beat, Story } from "./story.js";
+import type { Message, Plot } from "./plot.js";
+import { whySent } from "./quotes.js";
+import { isRepeatOf, restartBehind } from "./restarts.js";
+import type { Grid } from "./story.js";
 
 // A DAG has no view that fails, and no lock. So its story is the picture of a few rounds, and the leader about which
 // the replicas disagree, or which they never decide. The sentences state links, and assume no rule of a protocol.
@@ -13,34 +17,51 @@ const WIDTH = 80;
 const GAPS_MAX = 4;
 
 /** The round around which the picture is drawn, and why. */
-type Cause = Readonly<{ round: number; texts: readonly (string | false | null)[] }>;
+type Focus = Readonly<{ round: number; texts: readonly (string | false | null)[] }>;
 
 /** The picture and the sentences about a run of a protocol with links. */
-export function dagScenesOf(plot: Plot, names: Names): Pick<Story, "grid" | "scenes"> {
+export function dagScenesOf(plot: Plot, names: Names): Readonly<{ grid: Grid; opening: readonly Draft[]; ending: Ending }> {
   const { plan, protocol, replicas, liars, quorum } = plot;
   const picture = new DagPicture(
     replicas,
     plot.correct.map((id) => heldBy(id, plot.events)),
   );
   const isStall = harmOf(plot.violation.checker) === "stall";
-  const { round, texts } = disputeIn(plot, picture) ?? (isStall ? stallIn(plot, picture) : executionsIn(plot, names, picture));
+  const dispute = disputeIn(plot, picture);
+  const { round, texts } = dispute ?? (isStall ? stallIn(plot, picture) : executionsIn(plot, names, picture));
   // Later rounds decide a leader, so they matter more than earlier ones.
   const wanted = [...picture.rounds.filter((each) => each >= round), ...picture.rounds.filter((each) => each < round).reverse()];
   const { rounds, ...grid } = picture.grid(wanted, liars, WIDTH);
-  const cards = range(replicas).map((id) => ({ view: null, remembers: [], executed: null, isDown: plot.isDown(id, plot.end) }));
-  const beats = (tone: Beat["tone"], all: Cause["texts"]) => truthy(all).map((text): Beat => ({ text, tone, arrows: [], cards }));
+  const sizes = plot.certificates.map(({ name, votes }) => `, "${name}" takes ${votes} votes`).join("");
   const opening = [
-    `${protocol.title}: ${replicas} replicas${plan.stakes ? ` with stakes ${plan.stakes}` : ""}, a quorum is ${quorum}.`,
+    `${protocol.title}: ${replicas} replicas${plan.stakes ? ` with stakes ${plan.stakes}` : ""}, a quorum is ${quorum}${sizes}.`,
     liars.length === 0 ? "Nobody lies." : `The ${liars.length > 1 ? "liars are" : "liar is"} ${replicaList(liars)}.`,
-    rounds.length > 0 && "These blocks have reached a correct replica:",
+    "2@5 is the block of replica 2 in round 5.",
   ];
+  const causes = truthy([isStall ? null : (restartBehind(plot, names, undefined) ?? repeatIn(plot, names)), dispute]);
+  const waiting = (isStall ? plot.violation.replicas : []).map((replica) => {
+    return { why: `replica ${replica} waits`, replica, tick: plot.end, did: "skip", name: "" } as const;
+  });
   return {
     grid: rounds.length > 0 ? grid : { ...grid, rows: [] },
-    scenes: [
-      { label: "", beats: beats("plain", opening) },
-      { label: isStall ? "stuck" : "fatal", beats: beats("fatal", texts) },
-    ],
+    opening: opening.map((text) => draft(text, "plain", WEIGHTS.vital, 0)),
+    ending: {
+      label: isStall ? "stuck" : "fatal",
+      drafts: [...truthy(texts).map((text) => draft(text, "fatal", WEIGHTS.vital, 0)), ...causes.flatMap(({ drafts }) => drafts)],
+      views: [],
+      questions: [...causes.flatMap(({ questions }) => questions), ...waiting],
+    },
   };
+}
+
+/** A correct replica has made two blocks for a round, or has signed two of one author. */
+function repeatIn(plot: Plot, names: Names): Cause | null {
+  const isSecond = (one: Message) =>
+    (one.to.size === 1 || "batch" in one.details) && plot.sentBy(one.from).some((each) => isRepeatOf(one, each));
+  const message = plot.messages.find((each) => !plot.lies(each.from) && isSecond(each));
+  if (message === undefined) return null;
+  const text = `Replica ${message.from} sends a second, different ${message.kind} for ${names.view(message.view)} to ${ids(message.to)}.`;
+  return { drafts: [draft(text, "fatal", WEIGHTS.vital, message.tick)], views: [], questions: [whySent(names, message)] };
 }
 
 function heldBy(replica: number, events: Plot["events"]): HeldDag {
@@ -57,41 +78,7 @@ function heldBy(replica: number, events: Plot["events"]): HeldDag {
   return { replica, blocks, leaders: [...leaders.values()] };
 }
 
-function disputeIn(plot: Plot, picture: DagPicture): Cause | null {
-  const round = picture.rounds.find((each) => picture.sidesAt(each).length > 1);
-  if (round === undefined) return null;
-  const grounds = picture.sidesAt(round).map(([verdict]) => groundsOf(plot, picture, verdict));
-  return { round, texts: [picture.disputeText(round), ...grounds] };
-}
-
-/** What a replica had at the moment of its decision. */
-function groundsOf({ events }: Plot, picture: DagPicture, { replica, round, leader, block }: LeaderVerdict): string {
-  const moment = events.findLastIndex(
-    (each) => each.kind === "leader-decided" && each.replica === replica && each.round === round,
-  );
-  const { blocks } = heldBy(replica, events.slice(0, moment));
-  const targets = block === null ? picture.blocksAt(round, leader).map((each) => each.block) : [block];
-  const next = picture.blocksAt(round + 1).filter((each) => blocks.some((own) => own.block === each.block));
-  const top = blocks.reduce((most, each) => Math.max(most, each.round), round);
-  const had = `When replica ${replica} ${block === null ? "skipped" : "committed"}, it had blocks up to round ${viewName(top)}.`;
-  return next.length === 0 ? had : `${had} Of those in round ${viewName(round + 1)}, ${votesText(picture, next, targets)}.`;
-}
-
-function votesText(picture: DagPicture, blocks: readonly DagBlock[], targets: readonly string[]): string {
-  const votes = blocks.filter(({ links }) => targets.some((id) => links.includes(id)));
-  const others = blocks.filter((block) => !votes.includes(block));
-  const letter = targets.length === 1 ? picture.letterOf(targets[0] ?? null) : "";
-  const linking = `${namesOf(picture, votes)} ${votes.length > 1 ? "link" : "links"} to ${letter ? `block ${letter}` : "the leader"}`;
-  return others.length === 0 ? linking : `${linking}; ${namesOf(picture, others)} ${others.length > 1 ? "don't" : "doesn't"}`;
-}
-
-/** Such as `0, 1a and 3`. */
-function namesOf(picture: DagPicture, blocks: readonly DagBlock[]): string {
-  const inOrder = blocks.toSorted((a, b) => a.author - b.author);
-  return listed(inOrder.map(({ author, block }) => `${author}${picture.letterOf(block)}`)) || "none";
-}
-
-function stallIn({ plan, correct, quorum }: Plot, picture: DagPicture): Cause {
+function stallIn({ plan, correct, quorum }: Plot, picture: DagPicture): Focus {
   const { rounds } = picture;
   const top = rounds.at(-1);
   if (top === undefined) return { round: 0, texts: ["No correct replica has a block."] };
@@ -124,7 +111,7 @@ function jumpsOf(picture: DagPicture, id: number, rounds: readonly number[]): st
 }
 
 /** If the replicas disagree about no leader, the picture shows where the executed batches come from. */
-function executionsIn({ executions }: Plot, names: Names, picture: DagPicture): Cause {
+function executionsIn({ executions }: Plot, names: Names, picture: DagPicture): Focus {
   const sides = [...groupBy(executions, ({ digest }) => digest).values()].map(([first]) => first);
   const blocks = picture.rounds.flatMap((round) => picture.blocksAt(round)).filter(({ requests }) => requests > 0);
   const sources = sides.map(({ digest }) => blocks.find((block) => block.digest === digest));

@@ -1,5 +1,6 @@
-import type { Names } from "./names.js";
+import type { Claim, Names } from "./names.js";
 import type { Message, Plot } from "./plot.js";
+import type { Saying } from "./reading.js";
 import type { Arrow, Quote, Tone, Words } from "./story.js";
 
 /** If a story is too long, it first loses the beats and views with the least weight. */
@@ -22,8 +23,19 @@ export interface Draft {
   readonly stopped?: readonly number[];
 }
 
-/** A line in a replica's cell of the grid. Only changes of locks, starts and executions have `ticks`. */
-export type Mark = Words & Readonly<{ replica: number; ticks?: readonly number[] }>;
+/** A line in a replica's cell of the grid. */
+export interface Mark extends Words {
+  readonly replica: number;
+  /** When the replica has done this. What it hears has no tick. */
+  readonly tick?: number | undefined;
+  /** Only for faults: whether the replica starts again. */
+  readonly isStart?: boolean;
+  /** The legend explains the rest: the batch of a vote or an execution, the claims, the phase of the verb, a term. */
+  readonly about?: Pick<Saying, "digest" | "view" | "seq">;
+  readonly claims?: readonly Claim[];
+  readonly phase?: number | null;
+  readonly term?: "hears" | "signed" | "leftOut";
+}
 
 export type Placed = Draft & { readonly view: number };
 
@@ -64,14 +76,20 @@ export interface Loop {
 
 /** Asks for the lines of code behind a replica's latest such action up to `tick`. */
 export interface Question {
-  readonly did: "tell" | "execute" | "write" | "accept" | "skip";
-  /** The kind of the message, or the name of the field. Empty for `execute`, and for a replica that only waits. */
+  readonly did: "tell" | "execute" | "write" | "accept" | "skip" | "commit";
+  /** The kind of the message, the field, or the committed round. Empty for `execute`, and for a replica that waits. */
   readonly name: string;
   /** Completes the heading "Why …". */
   readonly why: string;
   readonly replica: number;
   readonly tick: number;
   readonly isAfterRestart?: boolean;
+  /** The lines that mention these fields matter most. */
+  readonly fields?: readonly string[];
+  /** For `accept`: the message. */
+  readonly signed?: Message["signed"];
+  /** For `commit`: the leader that replicas have decided differently. */
+  readonly disputed?: Readonly<{ round: number; from: number }>;
 }
 
 export function draft(text: string, tone: Tone, weight: number, tick: number, arrows: readonly Arrow[] = []): Draft {

@@ -1,6 +1,7 @@
 import { capital, distinct, groupBy, listed, sameResults, stakeIn, stakeOf, truthy, viewInEpoch, without } from "@bft/core";
 import { answerText, operationsName } from "@bft/observe/account";
-import { arrowsOf, type Cause, type Draft, draft, type Ending, type Question, WEIGHTS } from "./drafts.js";
+import { needsSteps } from "./counterfactual.js";
+import { arrowsOf, type Cause, type Draft, draft, type Ending, type Pointer, type Question, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { ids, type Names, sendersOf, type Votes, votesWithin } from "./names.js";
 import type { Execution, Reaction } from "./notes.js";
@@ -14,6 +15,13 @@ import { groundsOf } from "./views.js";
 /** The last scene of a story about a broken rule of safety. */
 export function fatalOf(plot: Plot, names: Names, locks: Locks): Ending {
   return forkOf(plot, names, locks) ?? lastStepOf(plot, names);
+}
+
+/** The steps, if the violation goes away without them. Several replicas often vote alike where fewer would do. */
+function needed(plot: Plot, steps: readonly Pointer[] = []): readonly Pointer[] {
+  if (steps.length === 0 || needsSteps(plot, steps)) return steps;
+  const alike = steps.flatMap((each) => ("kind" in each ? plot.alike(each) : [])).filter(({ from }) => !plot.lies(from));
+  return alike.length > steps.length && needsSteps(plot, alike) ? alike : [];
 }
 
 function causeText(plot: Plot, names: Names, reaction: Reaction | null): string | false {
@@ -85,24 +93,44 @@ function forkOf(plot: Plot, names: Names, locks: Locks): Ending | null {
   const inOrder = [...causes.flatMap(({ drafts }) => drafts), ...firsts.map((each) => executionDraft(plot, names, each))];
   const asked = causes.flatMap(({ questions }) => questions);
   // The decision that is overruled can be as wrong as the step that overrules it.
-  const decided = firsts
-    .map((each) => whyDecided(plot, names, each))
-    .filter(({ did }, i) => i === 0 || did === "accept" || step === null);
+  const decided = firsts.flatMap((each) => whyDecided(plot, names, each));
   const overlap = (small === null || step !== small) && overlapOf(plot, names, firsts);
   return {
     label: "fatal",
-    drafts: truthy([...inOrder.sort((a, b) => a.tick - b.tick), overlap, ...quorums]),
+    drafts: truthy([...inOrder.sort((a, b) => a.tick - b.tick), overlap, ...quorums, chainsOf(plot, names, [one, other])]),
     views: causes.flatMap(({ views }) => views),
-    causes: causes[0]?.causes,
+    causes: restart?.causes ?? needed(plot, step?.causes),
     questions: [...asked.slice(0, 1), ...decided, ...asked.slice(1)],
   };
 }
 
+/** A chain's sentence names so many blocks. */
+const BLOCKS_MAX = 5;
+
+/** In a chain, the rules for locks and commits depend on the views of the blocks. */
+function chainsOf(plot: Plot, names: Names, rivals: readonly string[]): Draft | null {
+  const isEnough = (vote: Message) => stakeOf(plot.plan, [...sendersOf(plot.alike(vote)), ...plot.liars]) >= plot.quorum;
+  const votes = plot.messages.filter((each) => each.phase === 1 && isEnough(each));
+  if (votes.every(({ seq }) => seq === null || seq === plot.seq)) return null;
+  const blockText = ({ digest, seq, view }: Message) =>
+    `${names.sign({ digest: digest ?? NIL, seq, view })} in ${names.view(view)}`;
+  const chains = rivals.map((rival) =>
+    distinct(votes.filter((each) => names.root(each) === rival).map(blockText))
+      .slice(0, BLOCKS_MAX)
+      .join(", "),
+  );
+  const [first = ""] = rivals;
+  const key = `${names.letter(first)}+1 is a child of ${names.batches.get(first)}`;
+  return draft(`Blocks with enough votes (${key}): ${truthy(chains).join("; against ")}.`, "plain", WEIGHTS.vital, plot.end);
+}
+
 /** If a replica executes a batch because another one sends it the proof, it is the check of that proof that decides. */
-function whyDecided(plot: Plot, names: Names, execution: Execution): Question {
+function whyDecided(plot: Plot, names: Names, execution: Execution): readonly Question[] {
   const last = plot.causeOf(execution.reaction);
   const isProof = last?.phase === null && plot.lies(last.from) && groundsOf(plot, execution).length === 1;
-  return isProof ? whyAccepted(last, execution.replica, execution.tick) : whyExecuted(names, execution);
+  if (!isProof) return [whyExecuted(names, execution)];
+  // A message about no number, such as a timeout, has only brought a certificate.
+  return truthy([last.seq === null && whyExecuted(names, execution), whyAccepted(last, execution.replica, execution.tick)]);
 }
 
 function executionDraft(plot: Plot, names: Names, execution: Execution): Draft {
@@ -171,14 +199,17 @@ function causeOfTurn(plot: Plot, names: Names, locks: Locks, turn: Turn): Cause 
     grounds ? draft(grounds, "plain", evidence || claims.length > 0 ? WEIGHTS.vital : WEIGHTS.usual, tick) : null,
   ]);
   // A replica that only follows a lying leader has let its message in.
-  const lie = [plot.causeOf(reaction)].find((each) => each !== undefined && plot.lies(each.from) && each.phase === 0);
+  const lie = plot.messages.find(
+    (each) =>
+      plot.lies(each.from) && each.phase === 0 && each.view === view && each.digest === message.digest && each.taken.has(from),
+  );
   const drop = forgetting?.isDropped ? forgetting.question : undefined;
   const leader = leaderBehind(plot, names, turn);
   const steps = [whySent(names, message), ...truthy([leader && whySent(names, leader.proposal)])];
   const questions = truthy([
     drop,
     ...(leader?.hasKnown ? steps.reverse() : steps),
-    lie && whyAccepted(lie, from, tick),
+    lie && whyAccepted(lie, from, lie.taken.get(from) ?? tick),
     forgetting?.question,
   ]);
   const first = leader?.hasKnown ? leader.proposal : message;
@@ -297,14 +328,20 @@ function lastStepOf(plot: Plot, names: Names): Ending {
   const claims = reaction === null ? [] : names.claims(names.memory(reaction.replica, reaction.tick - 1));
   const step = `${truthy([`Replica ${reaction?.replica} ${listed(did)}`, causeText(plot, names, reaction)]).join(", ")}.`;
   const short = execution !== undefined || message?.phase === 2 ? shortQuorumOf(plot, names) : null;
-  if (short !== null) return { ...short, label: "fatal" };
+  if (short !== null) return { ...short, label: "fatal", causes: needed(plot, short.causes) };
   const drafts = truthy([
     did.length > 0 && draft(step, "fatal", WEIGHTS.vital, plot.end, arrowsOf(plot, names, truthy([message]))),
     did.length > 0 && claims.length > 0 && draft(`It remembers ${listed(claims)}.`, "plain", WEIGHTS.telling, plot.end),
     falseAnswerOf(plot),
   ]);
   const questions = truthy([execution ? whyExecuted(names, execution) : message && whySent(names, message)]);
-  return { label: "fatal", drafts, views: truthy([message]).map(({ view }) => view), causes: truthy([message]), questions };
+  return {
+    label: "fatal",
+    drafts,
+    views: truthy([message]).map(({ view }) => view),
+    causes: needed(plot, truthy([message])),
+    questions,
+  };
 }
 
 /** The first answer that a client has accepted although only liars gave it. */

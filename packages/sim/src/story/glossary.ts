@@ -1,13 +1,19 @@
 import { distinct, getOrCreate, groupBy, listed, truthy } from "@bft/core";
-import { countText, type Names, votesWithin } from "./names.js";
+import type { Draft } from "./drafts.js";
+import { BARE, countText, type Names, votesWithin } from "./names.js";
 import type { Plot } from "./plot.js";
 
 // A story uses the protocol's own names for fields. Only the run can tell what they mean.
 
-/** Returns a function that explains the fields which a text mentions, in one sentence. It is empty if none is known. */
-export function glossaryOf(plot: Plot, names: Names): (told: string) => string {
+/** Returns a function that explains the fields behind these sentences. Its result is empty if none is known. */
+export function glossaryOf(plot: Plot, names: Names): (told: readonly Draft[]) => string {
   const all = [...plot.messages.map(({ details }) => details), ...plot.correct.map((id) => names.memory(id, plot.end))];
-  const flags = plot.correct.flatMap((id) => Object.entries(names.memory(id, plot.end)).filter(([, value]) => value === true));
+  const memories = plot.correct.map((id) => names.memory(id, plot.end));
+  // Only the story of a stall tells the flags.
+  const flags =
+    plot.violation.checker === "liveness"
+      ? memories.flatMap((each) => Object.keys(each).filter((name) => each[name] === true))
+      : [];
   const meanings = new Map<string, string | null>();
   const meaningOf = (field: string) =>
     getOrCreate(meanings, field, () => {
@@ -24,11 +30,9 @@ export function glossaryOf(plot: Plot, names: Names): (told: string) => string {
       return always === undefined ? null : `set when a replica sends ${always.kind}`;
     });
   return (told) => {
-    const isTold = (name: string) => told.split(/\W+/).includes(name);
-    const fields = distinct([
-      ...(told.match(/\w+(?= = )|(?<= with )\w+(?= of )/g) ?? []),
-      ...flags.map(([name]) => name).filter(isTold),
-    ]);
+    const carried = told.flatMap(({ sent = [] }) => sent.map(({ details }) => details));
+    const claimed = [...carried, ...memories].flatMap((each) => names.claimsIn(each).map(({ name }) => name));
+    const fields = distinct([...claimed, ...flags]).filter((name) => !BARE.includes(name));
     const known = groupBy(fields.filter(meaningOf), meaningOf);
     const parts = [...known].map(([meaning, some]) => `${listed(some)} ${some.length > 1 ? "are" : "is"} ${meaning}`);
     return parts.length === 0 ? "" : `Fields: ${parts.join("; ")}.`;

@@ -4,7 +4,9 @@ import type { Locks } from "./locks.js";
 import { likenessText } from "./loop.js";
 import { claimSigns, idsText, isReport, TERMS, VERBS } from "./marks.js";
 import type { Names } from "./names.js";
+import { inTrueOrder } from "./order.js";
 import type { Plot } from "./plot.js";
+import { NIL } from "./reading.js";
 import type { Grid, Row, Words } from "./story.js";
 import { absenceOf } from "./turn.js";
 import { type Chapter, summaryOf } from "./views.js";
@@ -26,8 +28,8 @@ export function gridOf(plot: Plot, names: Names, locks: Locks, chapters: readonl
   const before = chapters.filter(({ view }) => (loop === undefined ? view <= last : view < loop.next - loop.views.length));
   const turn = chapters.filter(({ view }) => loop?.views.includes(view)).flatMap(stepsIn);
   const steps: readonly Step[] = [
-    ...shortened(plot, names, before, stepsIn, LINES_MAX - heightOf(turn)),
-    ...(loop === undefined ? [] : aroundLoop(plot, names, locks, loop, turn)),
+    ...inTrueOrder(shortened(plot, names, before, stepsIn, LINES_MAX - heightOf(turn)), plot.correct),
+    ...(loop === undefined ? [] : aroundLoop(plot, names, locks, loop, inTrueOrder(turn, plot.correct))),
     ...ending.drafts.flatMap(({ text, tone, marks }) => (marks ? { label: "the end", text, tone, marks } : [])),
   ];
   const { columns, hidden } = columnsOf(plot, steps, ending);
@@ -67,11 +69,13 @@ function stepsOf(
     const here = causes.filter((cause) =>
       "kind" in cause
         ? sent?.includes(cause)
-        : marks?.some(({ replica, ticks }) => replica === cause.from && ticks?.includes(cause.tick)),
+        : marks?.some(
+            ({ replica, tick, isStart = true }) => sent === undefined && isStart && replica === cause.from && tick === cause.tick,
+          ),
     );
     if (marks === undefined) return tone === "fault" && end === "stuck" ? [{ label, view, text, tone, marks: null }] : [];
     if (isBare(each) && hasMore && here.length === 0 && each !== lastTalk) return [];
-    const pointers = here.map(({ from }): Mark => ({ replica: from, text: "^ the cause", tone: "fatal" }));
+    const pointers = here.map(({ from, tick }): Mark => ({ replica: from, tick, text: "^ the cause", tone: "fatal" }));
     const [done, heard] = [marks.filter((one) => one.tone !== "aside"), marks.filter((one) => one.tone === "aside")];
     const leader = plot.leaderOf(view);
     const isIdle = each === lastTalk && leader !== null && end === "stuck";
@@ -82,7 +86,7 @@ function stepsOf(
         view,
         text,
         tone,
-        marks: [...done, ...pointers, ...heard, ...idle],
+        marks: [...[...done, ...pointers].sort((a, b) => (a.tick ?? 0) - (b.tick ?? 0)), ...heard, ...idle],
         kind: sent?.find((one) => isReport(plot, names, one))?.kind,
       },
     ];
@@ -124,8 +128,12 @@ function shortened(
 function aroundLoop(plot: Plot, names: Names, locks: Locks, loop: Loop, turn: readonly Step[]): readonly Step[] {
   const { core, views, next } = loop;
   const held = (label: string, view: number): Step => {
-    const signs = core.map((replica) => ({ replica, texts: claimSigns(names, locks.before(replica, view), " = ") }));
-    const marks = signs.flatMap(({ replica, texts }) => texts.map((text): Mark => ({ replica, text: text, tone: "rule" })));
+    const marks = core.flatMap((replica) => {
+      const fields = locks.before(replica, view);
+      return claimSigns(names, fields, " = ").map(
+        (text): Mark => ({ replica, text, claims: names.claimsIn(fields), tone: "rule" }),
+      );
+    });
     return { label, text: `The locks with which the replicas enter ${names.view(view)}.`, tone: "plain", marks };
   };
   const likeness = likenessText(plot, names, locks, loop);
@@ -159,24 +167,27 @@ function columnsOf(plot: Plot, steps: readonly Step[], { causes = [] }: Ending) 
 
 function legendOf(plot: Plot, names: Names, steps: readonly Step[], hidden: readonly number[]): readonly string[] {
   const cells = steps.flatMap(({ marks }) => marks ?? []);
-  const words = distinct(cells.flatMap(({ text }) => text.split(" ")));
-  const signs = words.flatMap((word) => word.split(/[+@]/));
-  const batches = [...names.letters].filter(([, letter]) => signs.includes(letter));
+  const claims = cells.flatMap((each) => each.claims ?? []);
+  const mentions = [...claims, ...cells.flatMap(({ about }) => (about?.digest && about.digest !== NIL ? about : []))];
+  const batches = [...names.letters].filter(([digest]) => mentions.some((each) => names.root(each) === digest));
+  const later = mentions.filter(({ seq }) => seq !== null && seq !== plot.seq);
   const kinds = VERBS.map((verb, phase) => ({ verb, kind: plot.messages.find((each) => each.phase === phase)?.kind }));
   const [[, letter = "a"] = []] = batches;
   const reports = distinct(steps.flatMap(({ marks, kind }) => (marks?.length && kind) || []));
-  const uses = (sign: string) => cells.some(({ text }) => text.includes(sign));
+  const uses = (term: Mark["term"]) => cells.some((each) => each.term === term);
   return truthy([
     ...batches.map(([digest, sign]) => `${sign} = ${names.content(digest)}`).sort(),
-    uses("@") && `${letter}@2 = ${letter} of ${names.view(2)}`,
-    uses("+") && `${letter}+1 = a block on top of ${letter}`,
-    uses("#") && `#5 = a block at ${names.seq(5)}`,
-    ...kinds.map(({ verb, kind }) => words.includes(verb) && kind !== undefined && `${verb} = sends ${kind}`),
+    claims.some(({ view }) => view !== null) && `${letter}@2 = ${letter} of ${names.view(2)}`,
+    later.some((each) => names.root(each) !== null) && `${letter}+1 = a block on top of ${letter}`,
+    later.some((each) => names.root(each) === null) && `#5 = a block at ${names.seq(5)}`,
+    ...kinds.map(
+      ({ verb, kind }, phase) => cells.some((each) => each.phase === phase) && kind !== undefined && `${verb} = sends ${kind}`,
+    ),
     reports.length > 0 && `shows = sends ${reports.join(" or ")}`,
-    uses(TERMS.hears) && `${TERMS.hears} 1,2 = gets those of 1 and 2 in time`,
-    uses(TERMS.signed) && `${TERMS.signed} 1,2 = a certificate of their votes, sent or not`,
-    uses(TERMS.leftOut) && `${TERMS.leftOut} = the liar sends it no proposal`,
-    uses(TERMS.hears) && plot.isProposalVote && "a proposal counts as a vote",
+    uses("hears") && `${TERMS.hears} 1,2 = gets those of 1 and 2 in time`,
+    uses("signed") && `${TERMS.signed} 1,2 = a certificate of their votes, sent or not`,
+    uses("leftOut") && `${TERMS.leftOut} = the liar sends it no proposal`,
+    uses("hears") && plot.isProposalVote && "a proposal counts as a vote",
     hidden.length > 0 && `not shown: replica${hidden.length > 1 ? "s" : ""} ${idsText(hidden)}`,
   ]);
 }

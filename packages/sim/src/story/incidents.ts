@@ -1,4 +1,4 @@
-import { distinct, range, runsOf, truthy } from "@bft/core";
+import { distinct, groupBy, range, runsOf, truthy } from "@bft/core";
 import { type Draft, draft, type Placed, WEIGHTS } from "./drafts.js";
 import { ids, idsDo } from "./names.js";
 import type { Noted } from "./notes.js";
@@ -13,10 +13,12 @@ const VERBS: Partial<Record<Noted["kind"], readonly [one: string, many: string]>
   started: ["starts again", "start again"],
 };
 
+/** An incident comes after the step with its tick, and after the execution in that step. */
+export const BETWEEN_STEPS = 0.75;
+
 export function incidentsOf(plot: Plot): readonly Placed[] {
   const place = (text: string, weight: number, { tick }: Noted): Placed => ({
-    // An incident comes after the step with its tick, and after the execution in that step.
-    ...draft(text, "fault", weight, tick + 0.75),
+    ...draft(text, "fault", weight, tick + BETWEEN_STEPS),
     view: plot.viewAt(tick + 1),
   });
   const events = plot.events.filter(({ tick }) => tick >= plot.beginning);
@@ -35,7 +37,8 @@ export function incidentsOf(plot: Plot): readonly Placed[] {
       view: plot.viewAt(run[0].tick + 1, replicas),
       marks: replicas.map((replica) => ({
         replica,
-        ticks: kind === "started" ? run.map(({ tick }) => tick) : [],
+        tick: (run.find((each) => each.replica === replica)?.tick ?? 0) + BETWEEN_STEPS,
+        isStart: kind === "started",
         text: one,
         tone: "fault" as const,
       })),
@@ -72,15 +75,15 @@ export function merged(drafts: readonly Draft[]): readonly Draft[] {
   const stopped = distinct(stops.flatMap((each) => each.stopped ?? []));
   const last = stops.at(-1);
   if (last === undefined || stops.length <= STOPS_MAX || stopped.length === 0) return drafts;
-  const marks = stopped.map((replica) => {
-    const own = stops.flatMap((each) => each.marks ?? []).filter((each) => each.replica === replica);
-    return {
-      replica,
-      ticks: own.flatMap(({ ticks = [] }) => ticks),
-      text: own.length > 1 ? "restarts" : "stops",
-      tone: "fault" as const,
-    };
-  });
+  const marks = [
+    ...groupBy(
+      stops.flatMap((each) => each.marks ?? []),
+      ({ replica }) => replica,
+    ).values(),
+  ].flatMap((own) => [
+    ...own.filter(({ isStart }) => isStart).map((each) => ({ ...each, text: "restarts" })),
+    ...own.slice(-1).filter(({ isStart }) => !isStart),
+  ]);
   const all = { ...last, text: `Meanwhile, ${idsDo(stopped, "stop")} at least once.`, stopped, marks };
   return drafts.flatMap((each) => (each === last ? all : stops.includes(each) ? [] : each));
 }

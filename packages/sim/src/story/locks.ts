@@ -61,8 +61,8 @@ export class Locks {
       const parts = [...groupBy(all, ({ now }) => now)].map(
         ([now, some]) => `${ids(some.map(({ replica }) => replica))}: ${now}`,
       );
-      const marks = all.flatMap(({ replica, tick, texts }) =>
-        texts.map((text) => ({ replica, ticks: [tick], text, tone: "rule" as const })),
+      const marks = all.flatMap(({ replica, tick, texts, claims }) =>
+        texts.map((text) => ({ replica, tick, text, claims, tone: "rule" as const })),
       );
       // A replica changes its memory before it sends the messages of the same step.
       const tick = Math.min(...all.map((each) => each.tick)) - 0.1;
@@ -83,7 +83,15 @@ export class Locks {
       if (tick >= end || texts.length === 0) return [];
       const vote = plot.sentBy(replica).findLast((each) => each.tick === tick && each.phase !== null);
       const now = listed(names.claims(after)) || "none";
-      return { replica, tick, view: vote?.view ?? plot.viewAt(tick, [replica]), texts, now, isDrop: dropped !== undefined };
+      return {
+        replica,
+        tick,
+        view: vote?.view ?? plot.viewAt(tick, [replica]),
+        texts,
+        claims: names.claimsIn(after),
+        now,
+        isDrop: dropped !== undefined,
+      };
     });
   }
 }

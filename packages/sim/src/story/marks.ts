@@ -33,13 +33,13 @@ export function marksOfTalk(
   const talk = { plot, names, first, messages, inView, collector: collectorOf(plot, messages) };
   const areReports = isReport(plot, names, first);
   const said = [...groupBy(messages, ({ from }) => from)].flatMap(([replica, own]) => {
-    const texts = areReports ? reportedBy(talk, own) : saidBy(talk, own);
-    return texts.map((text): Mark => ({ replica, text, tone: lying.includes(replica) ? "lie" : "plain" }));
+    const lines = areReports ? reportedBy(talk, own) : saidBy(talk, own);
+    return lines.map((line): Mark => ({ replica, ...line, tone: lying.includes(replica) ? "lie" : "plain" }));
   });
   const hearing = areReports ? reportsHeard : first.phase === 0 ? proposalHeard : first.phase === null ? () => null : votesHeard;
   const heard = plot.correct.flatMap((replica): Mark[] => {
-    const text = plot.isDown(replica, first.tick) ? null : hearing(talk, replica);
-    return text === null ? [] : [{ replica, text, tone: "aside" }];
+    const line = plot.isDown(replica, first.tick) ? null : hearing(talk, replica);
+    return line === null ? [] : [{ replica, ...line, tone: "aside" }];
   });
   return [...said, ...heard];
 }
@@ -54,6 +54,8 @@ interface Talk {
   /** Set if the correct replicas send them all to one replica. */
   readonly collector: number | undefined;
 }
+
+type Line = Omit<Mark, "replica" | "tone">;
 
 function collectorOf(plot: Plot, messages: readonly Message[]): number | undefined {
   const [only, other] = new Set(messages.flatMap(({ from, to }) => (plot.lies(from) ? [] : [...to])));
@@ -80,7 +82,7 @@ export function claimSigns(names: Names, fields: Fields, between = " "): readonl
   return [...groupBy(claims, (each) => names.datedSign(each))].map(([sign, all]) => `${all.at(-1)?.name}${between}${sign}`);
 }
 
-function saidBy({ plot, names, collector }: Talk, own: readonly Message[]): readonly string[] {
+function saidBy({ plot, names, collector }: Talk, own: readonly Message[]): readonly Line[] {
   const linesOf = (message: Message) => {
     const { kind, phase, digest, details } = message;
     const verb = VERBS[phase ?? -1] ?? kind;
@@ -89,13 +91,18 @@ function saidBy({ plot, names, collector }: Talk, own: readonly Message[]): read
   };
   const versions = [...groupBy(own, (each) => linesOf(each).join()).values()];
   return versions.slice(0, VERSIONS_MAX).flatMap((all) => {
-    const [{ from, phase, view }] = all;
+    const [{ from, phase, view, tick }] = all;
     const [what = "", ...flags] = linesOf(all[0]);
     const to = distinct(all.flatMap((each) => [...each.to])).filter((id) => id !== from && id < plot.replicas);
     // Whom a liar's only vote reaches shows in what the others hear.
     const isTwoFaced = to.length > 0 && to.length < plot.replicas - 1 && (versions.length > 1 || phase === 0);
     const isPassedOn = collector !== undefined && collector !== plot.leaderOf(view) && !plot.lies(from);
-    return [isPassedOn ? `${what} to ${collector}` : isTwoFaced ? `${what} to ${idsText(to)}` : what, ...flags];
+    return [isPassedOn ? `${what} to ${collector}` : isTwoFaced ? `${what} to ${idsText(to)}` : what, ...flags].map((text) => ({
+      text,
+      tick,
+      phase,
+      about: all[0],
+    }));
   });
 }
 
@@ -104,7 +111,7 @@ function proposalOf({ inView }: Talk, replica: number | null): Message | undefin
 }
 
 /** A liar can report many things. The one that counts is the last one that the leader has got before it proposes. */
-function reportedBy(talk: Talk, own: readonly Message[]): readonly string[] {
+function reportedBy(talk: Talk, own: readonly Message[]): readonly Line[] {
   const { plot, names, first } = talk;
   const leader = plot.leaderOf(first.view);
   const arrivalOf = (each: Message) => plot.arrival(each, leader ?? -1) ?? Number.POSITIVE_INFINITY;
@@ -113,37 +120,39 @@ function reportedBy(talk: Talk, own: readonly Message[]): readonly string[] {
   const [sign = "nothing", ...more] = claimSigns(names, counted?.details ?? {});
   // The rows above show how a correct replica has got its certificate. A liar can have kept its own vote to itself.
   const signed = counted !== undefined && plot.lies(counted.from) ? signersIn(names, counted, more.length > 0) : [];
-  return [`shows ${sign}`, ...more.map((each) => `and ${each}`), ...signed];
+  const facts = { tick: counted?.tick, claims: names.claimsIn(counted?.details ?? {}) };
+  const shown = [`shows ${sign}`, ...more.map((each) => `and ${each}`)].map((text) => ({ text }));
+  return [...shown, ...signed].map((line) => ({ ...line, ...facts }));
 }
 
 /** Returns `signed by 0,1,3` for each certificate in the message, or with `isNamed`, `a@0 signed by 0,1,3`. */
-export function signersIn(names: Names, { details }: Message, isNamed: boolean): readonly string[] {
+export function signersIn(names: Names, { details }: Message, isNamed: boolean): readonly Line[] {
   const texts = names.claimsIn(details).flatMap((claim) => {
     const votes = votesWithin(details[claim.name]);
     return votes === null ? [] : `${isNamed ? `${names.datedSign(claim)} ` : ""}${TERMS.signed} ${idsText(votes.signers)}`;
   });
-  return distinct(texts);
+  return distinct(texts).map((text) => ({ text, term: "signed" }));
 }
 
 /** What the leader has heard about the past determines what it proposes. */
-function reportsHeard(talk: Talk, replica: number): string | null {
+function reportsHeard(talk: Talk, replica: number): Line | null {
   const until = proposalOf(talk, replica)?.tick ?? 0;
   const had = talk.messages.filter((each) => (talk.plot.arrival(each, replica) ?? Number.POSITIVE_INFINITY) <= until);
-  return had.length > 1 ? `${TERMS.hears} ${idsText(sendersOf(had))}` : null;
+  return had.length > 1 ? { text: `${TERMS.hears} ${idsText(sendersOf(had))}`, term: "hears" } : null;
 }
 
-function proposalHeard({ plot, first, messages, inView }: Talk, replica: number): string | null {
+function proposalHeard({ plot, first, messages, inView }: Talk, replica: number): Line | null {
   const isMissed = messages.every((each) => each.from !== replica && !plot.isInTime(each, replica));
   if (!isMissed || plot.leaving(replica, first.view - 1) === undefined || first.tick >= plot.end) return null;
   const isLeftOut = inView.every(({ phase, from, to }) => phase !== 0 || (plot.lies(from) && !to.has(replica)));
-  return isLeftOut ? TERMS.leftOut : "misses it";
+  return isLeftOut ? { text: TERMS.leftOut, term: "leftOut" } : { text: "misses it" };
 }
 
-function votesHeard({ plot, names, first, messages, inView, collector }: Talk, replica: number): string | null {
+function votesHeard({ plot, names, first, messages, inView, collector }: Talk, replica: number): Line | null {
   const own = messages.find(({ from }) => from === replica);
   const hasLeft = plot.leaving(replica, first.view) !== undefined;
   const isAsked = inView.some((each) => each.phase === 0 && each.from !== replica && plot.isInTime(each, replica));
-  if (first.phase === 1 && isAsked && own === undefined && hasLeft) return "doesn't vote";
+  if (first.phase === 1 && isAsked && own === undefined && hasLeft) return { text: "doesn't vote" };
   const got = messages.filter((each) => each.digest !== NIL && plot.isInTime(each, replica));
   const [best] = [...groupBy(got, ({ digest }) => digest).values()].sort((a, b) => plot.stakeBehind(b) - plot.stakeBehind(a));
   if (best === undefined || (collector ?? replica) !== replica) return null;
@@ -151,7 +160,7 @@ function votesHeard({ plot, names, first, messages, inView, collector }: Talk, r
   const enough = plot.quorum - (first.phase === 1 && plot.isProposalVote ? 1 : 0);
   const isOther = own?.digest !== digest && digest !== null && messages.some((each) => each.digest !== digest);
   const what = isOther && `${names.sign({ ...best[0], digest })} from`;
-  if (plot.stakeBehind(best) >= enough) return truthy([TERMS.hears, what, idsText(senders)]).join(" ");
+  if (plot.stakeBehind(best) >= enough) return { text: truthy([TERMS.hears, what, idsText(senders)]).join(" "), term: "hears" };
   // A run can end while the votes are on their way.
-  return (hasLeft && own !== undefined) || plot.stakeBehind(plot.alike(best[0])) >= enough ? "no quorum" : null;
+  return (hasLeft && own !== undefined) || plot.stakeBehind(plot.alike(best[0])) >= enough ? { text: "no quorum" } : null;
 }

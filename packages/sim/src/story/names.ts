@@ -1,6 +1,9 @@
 import { ascending, capital, distinct, groupBy, idRanges, isObject, listed, truthy, viewInEpoch, viewName } from "@bft/core";
+import { short } from "@bft/observe";
 import { operationsName } from "@bft/observe/account";
+import { valueText } from "../base/value-text.js";
 import type { Fields } from "./notes.js";
+import { isLink } from "./odd/traits.js";
 import type { Message, Plot } from "./plot.js";
 import { NIL, operationsOf, type Saying, UNKNOWN } from "./reading.js";
 
@@ -113,6 +116,24 @@ export class Names {
     return operations.length === 0 ? `a ${this.#plot.protocol.words.noOp}` : operationsName(operations, operations.length);
   }
 
+  /** Replaces the short digests in a checker's text. */
+  withNames(what: string): string {
+    const digests = distinct([...this.batches.keys(), ...this.#plot.reader.batches.keys()]).filter(
+      (each) => short(each) !== each,
+    );
+    return digests.reduce((text, digest) => text.replaceAll(short(digest), () => this.value(digest)), what);
+  }
+
+  /** Any value of the protocol's code. `2@5` is the block of replica 2 in round 5. */
+  value(value: unknown): string {
+    return valueText(value, (part) => {
+      if (isLink(part)) return `${part.from}@${part.round}`;
+      if (typeof part !== "string") return null;
+      const isDigest = this.#plot.reader.batches.has(part) || /^[0-9a-f]{32,}$/.test(part);
+      return this.batches.get(part) ?? (isDigest ? this.content(part) : null);
+    });
+  }
+
   view(view: number): string {
     return `${this.#plot.protocol.words.view} ${viewName(view)}`;
   }
@@ -178,8 +199,12 @@ export class Names {
   }
 
   /** Returns text such as `prepare for "set x 1"`. */
-  kindFor({ kind, digest, view, seq }: Saying): string {
-    return digest === null ? kind : `${kind} for ${this.batch({ digest, view, seq })}`;
+  kindFor(saying: Saying): string {
+    return saying.kind + this.forBatch(saying);
+  }
+
+  forBatch({ digest, view, seq }: Saying): string {
+    return digest === null ? "" : ` for ${this.batch({ digest, view, seq })}`;
   }
 
   /** The batches that a value names, itself or in its items. */
@@ -232,9 +257,9 @@ export class Names {
   }
 
   /** Returns texts such as `locked = prepared = "set x 1" of round 0`. */
-  claimTexts(claims: readonly Claim[]): readonly string[] {
+  claimTexts(claims: readonly Claim[], namesMax = claims.length): readonly string[] {
     return [...groupBy(claims, (each) => this.claimText(each))].map(([text, all]) => {
-      const telling = all.filter(({ name }) => !BARE.includes(name));
+      const telling = all.filter(({ name }) => !BARE.includes(name)).slice(0, namesMax);
       return [...(telling.length > 0 ? telling : [all[0]]).map(({ name }) => name), text].join(" = ");
     });
   }

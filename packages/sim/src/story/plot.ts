@@ -38,6 +38,9 @@ export class Plot {
   readonly end: number;
   readonly events: readonly Noted[];
   readonly reactions: readonly Reaction[];
+  /** The messages about all numbers. */
+  readonly letters: readonly Letter[];
+  readonly lastSteps: ReadonlyMap<number, Reaction>;
   /** The executions of `seq` by correct replicas. */
   readonly executions: readonly Execution[];
   /** In the order in which they were sent. In a chain, they include those about later blocks. */
@@ -89,13 +92,16 @@ export class Plot {
     const [usual] = [...groupBy(this.certificates, ({ votes }) => votes)].sort(
       ([a, some], [b, others]) => others.length - some.length || a - b,
     );
-    this.quorum = usual?.[0] ?? quorum;
+    this.quorum = protocol.hasLinks ? quorum : (usual?.[0] ?? quorum);
     this.correct = without(range(replicas), ...this.liars);
     const here = this.reactions.filter(({ place, replica }) => place?.seq === this.seq && !this.lies(replica));
     this.#places = groupBy(here, ({ place }) => place?.view);
     this.reader = new Reader(this.protocol, replicas);
     const before = executions.find(({ seq }) => seq === this.seq - 1)?.tick ?? 0;
-    this.messages = this.#select(until(recording.letters), before);
+    this.letters = until(recording.letters);
+    this.lastSteps = recording.lastSteps;
+    // Any block of a DAG can have a part in any later decision.
+    this.messages = this.#select(this.letters, protocol.hasLinks ? 0 : before);
     for (const { digest, requests } of executions)
       if (!this.reader.batches.has(digest)) this.reader.batches.set(digest, operationsOf(requests));
     for (const message of this.messages) this.#byLetter.set(message.signed, message);

@@ -21,6 +21,8 @@ export class Recording implements Watcher {
   readonly reactions: Reaction[] = [];
   readonly executions: Execution[] = [];
   readonly events: Noted[] = [];
+  /** The latest step of each replica. */
+  readonly lastSteps = new Map<number, Reaction>();
   readonly reports = new Reports();
   readonly #byId = new Map<string, Letter>();
   readonly #honest = new Set<string>();
@@ -72,6 +74,7 @@ export class Recording implements Watcher {
     const place = isKept && this.#world?.protocol.placeOf === undefined ? placeOf(machine) : undefined;
     const reaction = { ...this.#now, replica, isCopy: process !== replica, cause, honest: news, remembered, place };
     this.#latest = reaction;
+    this.lastSteps.set(replica, reaction);
     this.reports.noteDecisions(reaction, effects);
     if (isKept) this.reactions.push(reaction);
     for (const effect of effects) if (effect.kind === "executed") this.#executing.set(effect.requests, reaction);
@@ -122,6 +125,6 @@ function placeOf(machine: Step["machine"]): Reaction["place"] {
   return { seq: lastExecuted + 1, view, leader: primary };
 }
 
-function keyOf(signed: Signed): string {
+export function keyOf(signed: Signed): string {
   return `${signed.signer.id} ${messageIdOf(signed)}`;
 }

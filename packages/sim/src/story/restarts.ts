@@ -1,7 +1,8 @@
 import { distinct, groupBy, listed, messageIdOf, type Signed } from "@bft/core";
-import type { Plan } from "../plan/plan.js";
-import { simulate } from "../run/simulate.js";
+import { hasRandomNetwork } from "../shrink/scripted.js";
+import { isHarmless } from "./counterfactual.js";
 import { arrowsOf, type Cause, draft, WEIGHTS } from "./drafts.js";
+import { BETWEEN_STEPS } from "./incidents.js";
 import { isReport } from "./marks.js";
 import { type Claim, ids, type Names } from "./names.js";
 import type { Message, Plot } from "./plot.js";
@@ -16,21 +17,21 @@ const RESTARTING: readonly string[] = ["crash", "power-cut", "restart", "wipe"];
  * A random network would differ in any case. There, the story only says that the replica which sends `turn` restarted.
  */
 export function restartBehind(plot: Plot, names: Names, turn: Message | undefined): Cause | null {
-  const isScripted = plot.plan.actions.some(({ kind }) => kind === "deliver");
-  if (!isScripted) {
+  if (hasRandomNetwork(plot.plan)) {
     const tick = turn && restartBefore(plot, turn);
     if (turn === undefined || tick === undefined) return null;
     const text = restartText(plot, turn.from, lostFromMemory(names, turn.from, tick));
-    return { drafts: [draft(text, "fault", WEIGHTS.vital, tick)], views: [], causes: [turn], questions: [] };
+    return { drafts: [draft(text, "fault", WEIGHTS.vital, tick)], views: [], questions: [] };
   }
   const all = plot.correct.flatMap((replica) => lossOf(plot, names, replica) ?? []);
   const [first, ...others] = all;
   if (first === undefined) return null;
   const { message, tick, lost } = first;
   const carried = names.claims(message.details);
-  const carries = carried.length > 0 || isReport(plot, names, message) ? ` with ${listed(carried) || "nothing"}` : "";
+  const isTelling = !plot.protocol.hasLinks && (carried.length > 0 || isReport(plot, names, message));
+  const carries = isTelling ? ` with ${listed(carried) || "nothing"}` : "";
   const what = `${names.kindFor(message)}${carries} in ${names.view(message.view)}`;
-  const text = `${restartText(plot, message.from, lost)} Then it sends ${what}. Without its restart, the same script leads neither to this message nor to a violation.`;
+  const text = `${restartText(plot, message.from, lost)} Then it sends ${what}${earlierText(plot, names, message, tick)}. Without its restart, the same script leads neither to this message nor to a violation.`;
   const further = [...groupBy(others, (each) => listed(each.lost))].map(([also, some]) => {
     const who = some.map((each) => each.message.from);
     const loses = also && `, which ${who.length > 1 ? "lose" : "loses"} ${also}`;
@@ -39,13 +40,32 @@ export function restartBehind(plot: Plot, names: Names, turn: Message | undefine
   return {
     drafts: [draft([text, ...further].join(" "), "fatal", WEIGHTS.vital, tick, arrowsOf(plot, names, [message]))],
     views: [...first.views, plot.viewAt(tick, [message.from]), message.view],
-    causes: all.map((each) => ({ from: each.message.from, tick: each.tick })),
+    causes: all.map((each) => ({ from: each.message.from, tick: each.tick + BETWEEN_STEPS })),
     questions: [{ ...whySent(names, message), isAfterRestart: true }],
   };
 }
 
 function restartBefore(plot: Plot, { from, tick }: Message): number | undefined {
   return plot.restartOf(from, (plot.sentBy(from)[0]?.tick ?? 0) + 1, tick);
+}
+
+/** What the sender has said before its restart about the view of this message, or a later one. */
+function spokenBefore(plot: Plot, { from, view }: Message, restart: number): readonly Message[] {
+  return plot.sentBy(from).filter((each) => each.tick <= restart && each.view >= view);
+}
+
+function earlierText(plot: Plot, names: Names, message: Message, restart: number): string {
+  const spoken = spokenBefore(plot, message, restart);
+  const twin = spoken.findLast((each) => isRepeatOf(message, each));
+  const texts = distinct(spoken.map((each) => `${names.kindFor(each)} in ${names.view(each.view)}`)).slice(-2);
+  const earlier = twin === undefined ? listed(texts) : `a different ${names.kindFor(twin)} in that ${plot.protocol.words.view}`;
+  return earlier && `, although it has sent ${earlier} before the restart`;
+}
+
+/** Whether the sender has already sent a different message of this kind and view to one of the same replicas. */
+export function isRepeatOf(message: Message, earlier: Message): boolean {
+  const isAlike = earlier.kind === message.kind && earlier.view === message.view && earlier.seq === message.seq;
+  return isAlike && earlier.tick < message.tick && [...earlier.to].some((id) => message.to.has(id));
 }
 
 function restartText({ protocol }: Plot, replica: number, lost: readonly string[]): string {
@@ -55,16 +75,25 @@ function restartText({ protocol }: Plot, replica: number, lost: readonly string[
 }
 
 function lostFromMemory(names: Names, replica: number, tick: number): readonly string[] {
-  const kept = names.claims(names.memory(replica, tick));
-  return names.claims(names.memory(replica, tick - 1)).filter((claim) => !kept.includes(claim));
+  // A start is noted with the tick before its step.
+  const [before, after] = [names.memory(replica, tick), names.memory(replica, tick + 1)];
+  const kept = names.claims(after);
+  const lowered = Object.entries(before).filter(([name, value]) => typeof value === "number" && Number(after[name]) < value);
+  return [
+    ...names.claims(before).filter((claim) => !kept.includes(claim)),
+    ...lowered.map(([name, value]) => `${name} = ${value}`),
+  ];
 }
 
 /** The replica's first message that it sends only because of a restart, if the violation needs that restart. */
 function lossOf(plot: Plot, names: Names, replica: number) {
   const sent = plot.sentBy(replica);
   const candidates = sent.filter((each) => restartBefore(plot, each) !== undefined && [...each.to].some((id) => id !== replica));
-  const otherwise = candidates.length > 0 ? sentWithoutRestarts(plot.plan, replica) : null;
-  const message = candidates.find((each) => otherwise?.has(messageIdOf(each.signed)) === false);
+  const otherwise = candidates.length > 0 ? sentWithoutRestarts(plot, replica) : null;
+  const news = candidates.filter((each) => otherwise?.has(messageIdOf(each.signed)) === false);
+  // A vote for a view in which the replica has spoken before its restart is most likely the broken promise.
+  const goesBack = (each: Message) => spokenBefore(plot, each, restartBefore(plot, each) ?? 0).length > 0;
+  const message = news.find((each) => (each.phase !== null || plot.protocol.hasLinks) && goesBack(each)) ?? news[0];
   const tick = message && restartBefore(plot, message);
   if (otherwise === null || message === undefined || tick === undefined) return null;
   // No memory shows a variable outside remember(). It is lost if the replica had it, and would otherwise report it.
@@ -85,15 +114,20 @@ function includes(all: readonly Pick<Saying, "digest" | "view">[], { digest, vie
 }
 
 /** The replica's messages in that run, by their ids. Null if it has a violation, too. */
-function sentWithoutRestarts(plan: Plan, replica: number): ReadonlyMap<string, Signed> | null {
+function sentWithoutRestarts(plot: Plot, replica: number): ReadonlyMap<string, Signed> | null {
+  const { plan } = plot;
   const actions = plan.actions.filter(
     (each) => !(RESTARTING.includes(each.kind) && "replica" in each && each.replica === replica),
   );
   const sent = new Map<string, Signed>();
-  const { violation } = simulate({ ...plan, actions }, null, [], {
-    onFlight({ signed }) {
-      if (signed.signer.role === "replica" && signed.signer.id === replica) sent.set(messageIdOf(signed), signed);
+  const isGone = isHarmless(
+    plot,
+    { ...plan, actions },
+    {
+      onFlight({ signed }) {
+        if (signed.signer.role === "replica" && signed.signer.id === replica) sent.set(messageIdOf(signed), signed);
+      },
     },
-  });
-  return violation === null ? sent : null;
+  );
+  return isGone ? sent : null;
 }

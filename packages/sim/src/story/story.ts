@@ -20,6 +20,8 @@ export interface Story {
   /** True if `verdict` says more than the headline and the grid. */
   readonly needsVerdict: boolean;
   readonly grid: Grid;
+  /** The views that the cause refers to, the most important first. */
+  readonly keyViews: readonly number[];
   /** The opening, the views, and last the cause. */
   readonly scenes: readonly Scene[];
   readonly violation: Violation;
@@ -28,6 +30,7 @@ export interface Story {
 }
 
 export interface Scene {
+  readonly kind: "opening" | "views" | "cause" | "lines";
   /** For example `view 2`, `rounds 3 to 9` or `fatal`. */
   readonly label: string;
   readonly beats: readonly Beat[];
@@ -69,4 +72,6 @@ export interface Quote {
   readonly code: string;
   /** What its condition or its expression gave, in the story's words. Null if people can't read that. */
   readonly value: string | null;
+  /** 0 for the line that is nearest to its step. A short story leaves out the highest ranks. */
+  readonly rank: number;
 }

@@ -23,7 +23,7 @@ export function talkOf(plot: Plot, names: Names, inView: readonly Message[]): re
     const said = saidText(plot, names, versions);
     const told = versions.length === 1 && isProposal ? said + basisText(plot, first, inView) : said;
     const heard = isProposal ? reachText(plot, messages) : tallyText(plot, names, messages);
-    const text = `${truthy([told, programLiesText(messages), heard, refusalText(plot, messages)]).join("; ")}.`;
+    const text = `${truthy([told, restartedText(plot, messages), programLiesText(messages), heard, refusalText(plot, messages)]).join("; ")}.`;
     const lying = sendersOf(messages).filter((sender) => hasLied(plot, sender, versions));
     const isLie = lying.length > 0;
     const hasClaims = messages.some(({ details }) => names.claims(details).length > 0);
@@ -135,6 +135,14 @@ function omittedVote(plot: Plot, names: Names, message: Message, others: readonl
   return isHidden && others.some((each) => !plot.lies(each.from) && reports(each)) ? vote : undefined;
 }
 
+/** The sentence stands where the first of its messages is sent, which can be before another sender restarts. */
+function restartedText(plot: Plot, messages: readonly Message[]): string {
+  const late = messages.filter(
+    ({ from, tick }) => plot.restartOf(from, Math.max(messages[0]?.tick ?? 0, plot.replicas), tick - 1) !== undefined,
+  );
+  return late.length === 0 ? "" : `${idsDo(sendersOf(late), "send")} it after a restart`;
+}
+
 function programLiesText(messages: readonly Message[]): string {
   const lies = groupBy(
     messages.filter(({ program }) => program?.lie),
@@ -166,7 +174,7 @@ function saidText(plot: Plot, names: Names, versions: readonly Version[]): strin
     `${some.every((id) => plot.lies(id)) ? `liar${some.length > 1 ? "s" : ""} ` : ""}${ids(some)}`;
   const parts = versions.slice(0, VERSIONS_MAX).map((version) => {
     const [first] = version.all;
-    const batch = isSameBatch ? "" : names.kindFor(first).slice(kind.length);
+    const batch = isSameBatch ? "" : names.forBatch(first);
     const content = `${batch}${extrasOf(plot, names, first)}` || " with nothing";
     const isCopy = version.all.length === 1 && first.reaction?.isCopy === true;
     const who = isCopy ? ` the second copy of ${first.from}` : senders.length > 1 ? ` ${whoIn(sendersOf(version.all))}` : "";
@@ -231,7 +239,7 @@ function tallyText(plot: Plot, names: Names, messages: readonly Message[]): stri
     const countAt = (id: number) => plot.stakeBehind(votes.filter((each) => plot.isInTime(each, id)));
     if (sent < enough || receivers.every((id) => countAt(id) === sent)) return "";
     const few = receivers.filter((id) => countAt(id) < enough);
-    const which = `${ballots.length > 1 ? names.kindFor(first).slice(first.kind.length) : ""}${inTime(plot, votes, receivers)}`;
+    const which = `${ballots.length > 1 ? names.forBatch(first) : ""}${inTime(plot, votes, receivers)}`;
     if (few.length === receivers.length) return `${idsDo(few, "get")} no quorum of them${which}`;
     if (first.digest === null || receivers.length === 1) return "";
     const total = totalStake({ ...plot.plan, replicas: plot.replicas });

@@ -1,9 +1,10 @@
 import { capital, distinct, getOrCreate, listed, range, runsOf, sum, truthy, viewName } from "@bft/core";
-import { harmOf, short, type Violation } from "@bft/observe";
+import { harmOf, type Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
 import { dagScenesOf } from "./dag.js";
 import { type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
+import { completed } from "./ending.js";
 import { fatalOf } from "./fatal.js";
 import { glossaryOf } from "./glossary.js";
 import { gridOf } from "./grid.js";
@@ -14,7 +15,7 @@ import { Plot } from "./plot.js";
 import { quotesOf, type Tracer } from "./quotes.js";
 import { Recording } from "./record.js";
 import { rowsOf } from "./rows.js";
-import type { Beat, Card, Story } from "./story.js";
+import type { Beat, Card, Scene, Story } from "./story.js";
 import { stuckOf } from "./stuck.js";
 import { type Chapter, chaptersOf, summaryOf } from "./views.js";
 
@@ -33,9 +34,10 @@ export function storyFrom(plan: Plan, recording: Recording, violation: Violation
   const plot = new Plot(plan, recording, violation);
   const names = new Names(plot);
   const { replicas, liars, protocol } = plot;
-  const { headline, grid, scenes } = protocol.hasLinks
-    ? { headline: headlineOf(plot, names, {}), ...dagScenesOf(plot, names) }
-    : viewScenesOf(plot, names, tracer);
+  const { ending, grid, told } = protocol.hasLinks ? aboutDag(plot, names) : aboutViews(plot, names);
+  const quotes = tracer === undefined ? [] : quotesOf(plot, names, ending.questions, tracer);
+  const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
+  const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : plot.viewAt(each.tick + 1, [each.from])));
   return {
     title: protocol.title,
     seq: plot.seq,
@@ -43,23 +45,44 @@ export function storyFrom(plan: Plan, recording: Recording, violation: Violation
     liars,
     batches: [...names.batches.values()],
     harm: harmOf(violation.checker),
-    headline,
+    headline: headlineOf(plot, names, ending),
     needsVerdict: needsVerdict(plot),
     grid,
-    scenes,
+    keyViews: distinct([...marked, ...ending.views, ...(ending.loop?.views ?? [])]),
+    scenes: scenesOf(plot, names, [...told, ...lines]),
     violation,
-    verdict: verdictOf(plot, names),
+    verdict: names.withNames(violation.what),
   };
 }
 
-function viewScenesOf(plot: Plot, names: Names, tracer?: Tracer): Pick<Story, "headline" | "grid" | "scenes"> {
+type Drafted = Omit<Scene, "beats"> & { readonly drafts: readonly Draft[] };
+type Outline = Readonly<{ ending: Ending; grid: Story["grid"]; told: readonly Drafted[] }>;
+
+function aboutDag(plot: Plot, names: Names): Outline {
+  const dag = dagScenesOf(plot, names);
+  const ending = completed(plot, names, dag.ending);
+  return {
+    ending,
+    grid: dag.grid,
+    told: [
+      { kind: "opening", label: "", drafts: dag.opening },
+      { kind: "cause", ...ending },
+    ],
+  };
+}
+
+function aboutViews(plot: Plot, names: Names): Outline {
   const locks = new Locks(plot, names);
-  const ending = harmOf(plot.violation.checker) === "stall" ? stuckOf(plot, names, locks) : fatalOf(plot, names, locks);
+  const endingOf = harmOf(plot.violation.checker) === "stall" ? stuckOf : fatalOf;
+  const ending = completed(plot, names, endingOf(plot, names, locks));
   const chapters = chaptersOf(plot, names, ending.views);
-  const quotes = tracer === undefined ? [] : quotesOf(plot, names, ending.questions, tracer);
-  const told = shortened(plot, names, chapters, ending);
+  return { ending, told: shortened(plot, names, chapters, ending), grid: gridOf(plot, names, locks, chapters, ending) };
+}
+
+function scenesOf(plot: Plot, names: Names, told: readonly Drafted[]): readonly Scene[] {
   let moments: readonly Moment[] = range(plot.replicas).map(() => ({ tick: 0, view: -1 }));
-  const scenes = [...told, ...(quotes.length > 0 ? [{ label: "lines", drafts: quotes }] : [])].map(({ label, drafts }) => ({
+  return told.map(({ kind, label, drafts }) => ({
+    kind,
     label,
     beats: drafts.map((each): Beat => {
       moments = moments.map((before, id) => momentOf(plot, each, id, before));
@@ -67,19 +90,16 @@ function viewScenesOf(plot: Plot, names: Names, tracer?: Tracer): Pick<Story, "h
       return { text, tone, arrows, ...(quote && { quote }), cards: moments.map((moment, id) => cardOf(plot, names, id, moment)) };
     }),
   }));
-  return { headline: headlineOf(plot, names, ending), grid: gridOf(plot, names, locks, chapters, ending), scenes };
 }
 
-function verdictOf({ violation, reader }: Plot, names: Names): string {
-  const digests = distinct([...names.batches.keys(), ...reader.batches.keys()]).filter((digest) => short(digest) !== digest);
-  const nameOf = (digest: string) => names.batches.get(digest) ?? names.content(digest);
-  return digests.reduce((text, digest) => text.replaceAll(short(digest), () => nameOf(digest)), violation.what);
-}
-
-type Drafted = Readonly<{ label: string; drafts: readonly Draft[] }>;
+/** A long cause takes only so many rows from the views. */
+const CAUSE_ROWS = 9;
 
 function heightOf(scenes: readonly Drafted[]): number {
-  return sum(scenes, ({ drafts }) => rowsOf(drafts, STORY_SIZE.columns).length);
+  return sum(scenes, ({ kind, drafts }) => {
+    const { length } = rowsOf(drafts, STORY_SIZE.columns);
+    return kind === "cause" ? Math.min(CAUSE_ROWS, length) : length;
+  });
 }
 
 /** More views than this never fit, so the others are summarized without trying. */
@@ -109,15 +129,18 @@ function shortened(plot: Plot, names: Names, chapters: readonly Chapter[], endin
     const [first, last = first] = [run[0], run.at(-1)];
     const label =
       first === last ? names.view(first.view) : `${plot.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
-    if (!folded.has(first)) return { label, drafts: first.drafts };
+    if (!folded.has(first)) return { kind: "views", label, drafts: first.drafts };
     const drafts = getOrCreate(summaries, label, () => summaryOf(plot, names, run));
-    return { label, drafts: drafts.filter(({ weight }) => weight >= lightestSummary) };
+    return { kind: "views", label, drafts: drafts.filter(({ weight }) => weight >= lightestSummary) };
   };
-  const scenes = () => {
-    const all = [...runsOf(chapters, ([first], each) => folded.has(first) && folded.has(each)).map(sceneOf), ending];
-    const kept = all.map(({ label, drafts }) => ({ label, drafts: drafts.filter((each) => !omitted.has(each)) }));
+  const scenes = (): readonly Drafted[] => {
+    const all = [
+      ...runsOf(chapters, ([first], each) => folded.has(first) && folded.has(each)).map(sceneOf),
+      { kind: "cause" as const, ...ending },
+    ];
+    const kept = all.map(({ kind, label, drafts }) => ({ kind, label, drafts: drafts.filter((each) => !omitted.has(each)) }));
     const body = kept.filter(({ drafts }) => drafts.length > 0);
-    return [{ label: "", drafts: opening(plot, names, body, glossary) }, ...body];
+    return [{ kind: "opening", label: "", drafts: opening(plot, names, body, glossary) }, ...body];
   };
   const light = [routine, usual].flatMap((weight) => [...omit(weight), ...fold(weight), skip]);
   for (const cut of [...light, ...fold(telling), skip, ...omit(telling)]) {
@@ -127,8 +150,16 @@ function shortened(plot: Plot, names: Names, chapters: readonly Chapter[], endin
   return scenes();
 }
 
+/** The opening names all batches if there are only so many. */
+const FEW_BATCHES = 6;
+
 /** The cluster, its liars, and the batches and fields that `scenes` mention. */
-function opening(plot: Plot, names: Names, scenes: readonly Drafted[], glossary: (told: string) => string): readonly Draft[] {
+function opening(
+  plot: Plot,
+  names: Names,
+  scenes: readonly Drafted[],
+  glossary: (told: readonly Draft[]) => string,
+): readonly Draft[] {
   const { protocol, replicas, quorum, violation } = plot;
   const others = plot.certificates.filter(({ votes }) => votes !== quorum).map(({ name, votes }) => `"${name}" takes ${votes}`);
   const sizes = others.length === 0 ? "" : `, but the certificate ${listed(others)}`;
@@ -136,9 +167,11 @@ function opening(plot: Plot, names: Names, scenes: readonly Drafted[], glossary:
   const cluster = `${protocol.title}, ${names.seq()}: ${replicas} replicas${stakes}, a quorum is ${quorum}${sizes}.`;
   const tick = plot.beginning - 1;
   const down = range(replicas).filter((id) => plot.isDown(id, tick));
-  const told = scenes.flatMap(({ drafts }) => drafts.map(({ text }) => text.replace(/"[^"]*"/g, ""))).join(" ");
+  const told = scenes.flatMap(({ drafts }) => drafts);
+  const drawn = told.flatMap(({ arrows }) => arrows.map(({ batch }) => batch));
+  const rivals = [...(violation.rivals ?? []), ...plot.executions.map(({ digest }) => digest)];
   const isTold = (digest: string, name: string) =>
-    violation.rivals?.includes(digest) === true || new RegExp(`\\b${name}\\b`).test(told);
+    names.batches.size <= FEW_BATCHES || rivals.includes(digest) || drawn.includes(name);
   const legend = [...names.batches].flatMap(([digest, name]) =>
     names.hasLetters && isTold(digest, name) ? `${name} is ${names.content(digest)}` : [],
   );
@@ -148,7 +181,7 @@ function opening(plot: Plot, names: Names, scenes: readonly Drafted[], glossary:
     draft(liarsText(plot), plot.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
     down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
     legend.length > 0 && draft(`${capital(legend.join(", "))}.`, "plain", WEIGHTS.vital, 0),
-    fields !== "" && draft(fields, "plain", WEIGHTS.vital, 0),
+    fields !== "" && draft(fields, "aside", WEIGHTS.vital, 0),
   ]);
 }
 
@@ -191,7 +224,7 @@ function cardOf(plot: Plot, names: Names, replica: number, { tick, view }: Momen
   return {
     view: view < 0 ? null : truthy([names.view(view), plot.leaderOf(view) === replica && plot.protocol.words.primary]).join(", "),
     // A card has room for only one of several fields with the same value.
-    remembers: isShown ? names.claims(names.memory(replica, tick)).map((claim) => claim.replace(/^(\w+ = )(\w+ = )+/, "$1")) : [],
+    remembers: isShown ? names.claimTexts(names.claimsIn(names.memory(replica, tick)), 1) : [],
     executed: names.batches.get(execution?.digest ?? "") ?? null,
     isDown: plot.isDown(replica, tick),
   };

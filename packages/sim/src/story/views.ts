@@ -89,8 +89,16 @@ function executionsOf(plot: Plot, names: Names): readonly Placed[] {
     const followers = distinct(later.map(({ execution }) => execution.replica)).filter((id) => id !== replica);
     const last = later.at(-1);
     const marksOf = (replicas: readonly number[]) =>
-      replicas.map((id): Mark => ({ replica: id, ticks: [tick], text: `EXECUTES ${names.letter(digest)}`, tone: "decision" }));
-    const marks = [...proofMarks(names, replica, first.grounds), ...marksOf([replica])];
+      replicas.map(
+        (id): Mark => ({
+          replica: id,
+          tick: plot.executions.find((each) => each.replica === id)?.tick,
+          about: { digest, view: null, seq: null },
+          text: `EXECUTES ${names.letter(digest)}`,
+          tone: "decision",
+        }),
+      );
+    const marks = [...proofMarks(names, replica, first.grounds).map((each) => ({ ...each, tick })), ...marksOf([replica])];
     return truthy([
       { ...draft(text, "decision", WEIGHTS.vital, tick + 0.5, arrows), view: first.view, marks },
       last !== undefined &&
@@ -107,8 +115,11 @@ function executionsOf(plot: Plot, names: Names): readonly Placed[] {
 function proofMarks(names: Names, replica: number, grounds: readonly Message[]): readonly Mark[] {
   const [proof] = grounds;
   if (proof?.phase !== null || proof.from === replica) return [];
-  const texts = [`gets ${proof.kind} from ${idsText(sendersOf(grounds))}`, ...signersIn(names, proof, false).slice(0, 1)];
-  return texts.map((text) => ({ replica, text, tone: "plain" }));
+  const lines = [
+    { text: `gets ${proof.kind} from ${idsText(sendersOf(grounds))}` },
+    ...signersIn(names, proof, false).slice(0, 1),
+  ];
+  return lines.map((line) => ({ replica, ...line, tone: "plain" }));
 }
 
 /** What the correct replicas take into a later view, unless `told` has it, or their next message says it anyway. */

@@ -20,6 +20,8 @@ export interface Environment {
   /** The highest sequence number that a correct replica has executed. */
   readonly executed: number;
   readonly onStep: ((step: Step) => void) | undefined;
+  /** A story uses this to see how the run ends if a replica never gets an input. */
+  readonly withholds: ((replica: number, input: Input) => boolean) | undefined;
   /** Ends the run with a violation. */
   violated(replica: number, breach: Breach): void;
   portsOf(self: Principal, cluster: Cluster): Ports;

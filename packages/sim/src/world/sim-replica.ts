@@ -270,7 +270,7 @@ export abstract class SimReplica {
 
   #step(input: Input, cluster: Cluster): void {
     const machine = this.machine;
-    if (machine === null) return;
+    if (machine === null || this.world.withholds?.(this.id, input)) return;
     if (cluster === this.cluster) return this.guard(() => this.#handle(machine, input));
     const { process, principal, isLying, world } = this;
     world.clusters.noteHeard(process, input, cluster);

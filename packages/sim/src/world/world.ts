@@ -83,6 +83,7 @@ export class World implements Environment {
   breach: Violation | null = null;
   /** Set this before the run begins. */
   onStep: ((step: Step) => void) | undefined;
+  withholds: Environment["withholds"];
   readonly #onEvent: (event: TraceEvent) => void;
   readonly #onFlight: ((flight: Flight) => void) | undefined;
   readonly #carriesMac: MacRule;

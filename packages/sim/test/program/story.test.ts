@@ -3,6 +3,7 @@ import { storyOf } from "@bft/sim";
 import { type Program, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { ask, at } from "../../src/plan/actions.js";
+import { ProgramError } from "../../src/program/program.js";
 import { liesIn } from "../../src/program-runs/judge.js";
 import { drawPlan } from "../../src/random-plans/draw.js";
 import { SmallTendermint } from "./small-tendermint.js";
@@ -54,6 +55,32 @@ describe("the story of an engine's fork @long", () => {
       .to.include("a proposal counts as a vote")
       .and.not.match(/too (small|few)/);
   }).timeout(600_000);
+});
+
+describe("the story of an engine's crash", () => {
+  it("has the lie, the field that it has changed, and the panic", () => {
+    const fragile = (engine: Program): Program => ({
+      ask(text) {
+        const { type, to, body } = JSON.parse(text);
+        if (type === "lie") return JSON.stringify([{ do: "send", to, body: { ...body, index: -1 } }]);
+        if (body?.index === -1) throw new ProgramError("ended instead of answering\npanic: index out of range [-1]");
+        return engine.ask(text);
+      },
+      end() {},
+    });
+    const { core } = protocolOf("fragile", () => fragile(new SmallTendermint()));
+    const cue = { kind: "cue", replica: 3, behaviour: "false-round", message: "prevote", height: 1, round: 0 } as const;
+    const plan = worldOf(core.name, 1, { happens: [...at(0, cue), ...at(100, ask(0, "set x 1"))] });
+    const story = storyOf({ ...plan, liars: [{ replica: 3, behaviour: "on-cue" }] });
+    const cause = story?.scenes.find(({ kind }) => kind === "cause")?.beats.map(({ text }) => text);
+    expect(cause).to.include.members([
+      'It is the lie "false-round".',
+      "- index is -1; in the true message, it is missing.",
+      "Without this lie, the run has no crash.",
+    ]);
+    expect(cause?.at(-1)).to.match(/^The last input of replica \d is prevote for height 1, round 0, from liar 3\.$/);
+    expect(story?.verdict).to.include("panic: index out of range");
+  });
 });
 
 describe("the story of an engine's stall", () => {

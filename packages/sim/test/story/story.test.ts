@@ -153,11 +153,17 @@ describe("the story of a violation", () => {
     const { story } = told(toTheEnd("zyzzyva"));
     expect(columnOf(story, 1)).to.include.members(["view 1: votes b", "view 1: hears 0,1,2,3", "view 1: EXECUTES b"]);
     expect(columnOf(story, 2)).to.include.members(["view 0: misses it", "view 1: hears 0,1,2", "view 1: no quorum"]);
-    const third = ["view 0: certified = a@0", "view 2: proposes a", "view 2: ^ the cause", "view 2: EXECUTES a"];
+    const third = ["view 0: certified = a@0", "view 2: proposes a", "view 2: EXECUTES a"];
     expect(columnOf(story, 3).filter((each) => third.includes(each))).to.deep.equal(third);
   });
 
-  it("names the two quorums that have shared only a liar, and points at the step that relies on the second", () => {
+  it("marks no cause if the next leader would make the same fork without that step", () => {
+    const { story } = told(toTheEnd("zyzzyva"));
+    expect(sentencesOf(story).join("\n")).to.include('fatal: In view 2, primary 3 sends order-request for "set x a"');
+    expect(JSON.stringify(story.grid)).not.to.include("^ the cause");
+  });
+
+  it("names the two quorums that have shared only a liar, and the step that relies on the second", () => {
     const { story } = told(toTheEnd("ibft-quorum"));
     const [, replica = "", second = "", first = ""] =
       /^fatal: In round 0, replica (\d) sends commit once it has prepare .* from (.*)\. But .* rests on commit from (.*) in round 0\. The two groups share only the liar 1:/m.exec(
@@ -165,7 +171,8 @@ describe("the story of a violation", () => {
       ) ?? [];
     expect([first, second].sort()).to.deep.equal(["0, 1 and 2", "1, 3 and 4"]);
     expect(second).to.include(replica);
-    expect(columnOf(story, Number(replica))).to.include("round 0: ^ the cause");
+    // Without this step, the two groups still part in the next round.
+    expect(columnOf(story, Number(replica))).not.to.include("round 0: ^ the cause");
   });
 
   it("points at the step in which a replica drops its lock, not at its later vote", () => {

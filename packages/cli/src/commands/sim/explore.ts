@@ -11,7 +11,7 @@ import { durationFlag, numberFlag, textFlag } from "../../command-line/flags.js"
 import { cycleText, foundText, harmFields, hasSearched, nextSteps, notTriedIn, subjectText } from "../../explore/lines.js";
 import { notTestedField, phaseFields, phaseLines } from "../../explore/program-lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
-import { outFlag, pinFlags, withoutFlag } from "../../sim/flags.js";
+import { allFlag, outFlag, pinFlags, withoutFlag } from "../../sim/flags.js";
 import { ProgressLine, panicLines, verdictLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { storyAndVerdict, storyFor } from "../../sim/story.js";
@@ -65,6 +65,7 @@ export default command({
     behaviour: textFlag("for a program: the only lie that its liars tell, or twin for none", "<name>"),
     f: pinFlags.f,
     stakes: pinFlags.stakes,
+    all: allFlag,
     out: outFlag,
   },
   async run({ flags, output, signals }) {
@@ -100,7 +101,7 @@ export default command({
       ...(program && notTestedField(program)),
       transcript: file,
     });
-    output.lines(file === null ? result.closing : findingLines(result, shellWord(file), !output.json));
+    output.lines(file === null ? result.closing : findingLines(result, shellWord(file), !output.json, flags.all));
     output.warn(result.survey.program?.different ?? null);
     if (found !== null) return 1;
     if (result.isInterrupted) return 130;
@@ -132,13 +133,13 @@ function summaryOf({ survey, plan, neverRan, found, isComplete, isInterrupted, e
   };
 }
 
-function findingLines(result: SearchResult, file: string, hasStory: boolean): readonly (Line | string)[] {
+function findingLines(result: SearchResult, file: string, hasStory: boolean, showsAll: boolean): readonly (Line | string)[] {
   const { found } = result;
   if (found === null) return [];
   const isShortest = found.by === "complete";
   const story = hasStory ? storyFor(found.plan) : null;
   return truthy([
-    ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story), []]),
+    ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),
     ...(isProgram(found.plan.protocol) ? panicLines(found.violation) : []),
     story === null && cycleText(found),
     foundText(result, found),

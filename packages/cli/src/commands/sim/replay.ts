@@ -3,17 +3,18 @@ import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, Recording, simulate, storyFrom, tracedRun, whyDifferent } from "@bft/sim";
 import { command } from "../../command-line/command.js";
-import { isProgram, listenToPrograms, tracerFor } from "../../command-line/custom-code.js";
+import { isProgram, listenToPrograms, programNamed, tracerFor } from "../../command-line/custom-code.js";
 import { misuse } from "../../command-line/errors.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
 import { LineWriter, saveFile } from "../../command-line/output.js";
+import { notTestedField, notTestedLines } from "../../explore/program-lines.js";
 import { programRunPage } from "../../grade/chart.js";
 import { writeRunPage, writeStoryPage } from "../../play/page.js";
-import { pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
+import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
-import { storyLines, storyVerdictLine, storyWidth } from "../../sim/story.js";
+import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
 import { counted } from "../../terminal/text.js";
@@ -21,10 +22,10 @@ import { counted } from "../../terminal/text.js";
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",
   description: [
-    "The command tells a violation with a picture of its views, the story of each view, and its cause. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
+    "The command tells a violation in 40 lines: the harm, what was odd, and the lines of code behind it. With --all, it adds the whole picture and the story of each view. With --events, it prints every event. The same seed and flags, or the same transcript, always give exactly the same output.",
     "A transcript has one of three outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; or it is stale, because its script no longer applies from some line on. A repair can make a transcript stale, but so can a change that leaves the bug in.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
-    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted. The last verdict of a folder has counts: {passed, failed, stale}.',
+    'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}.',
     "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
@@ -39,7 +40,8 @@ export default command({
   args: { transcript: transcriptArg },
   flags: {
     seed: seedFlag,
-    events: switchFlag("print every event before the story"),
+    all: allFlag,
+    events: switchFlag("print every event before the whole story"),
     strict: switchFlag("also fail if a transcript no longer applies"),
     out: fileFlag("write the events to this file"),
     trace: fileFlag("write the events to this file in the format of bft trace --file"),
@@ -64,7 +66,7 @@ export default command({
       events += 1;
       writer?.write(line);
     };
-    const { run, story } = explaining(name, () => replay(plan, output.json, write, trace));
+    const { run, story, different } = explaining(name, () => replay(plan, output.json, write, trace));
     writer?.flush();
     // If a user's code doesn't always do the same, a violation in either run counts.
     const report = run.report.violation === null && first !== null ? first.report : run.report;
@@ -76,13 +78,14 @@ export default command({
       else writeRunPage(page, plan, null, (observe) => void simulate(plan, observe));
       output.hint(`written to ${page}; open it in a browser`);
     }
-    const different = whyDifferent(plan);
+    const program = programNamed(plan.protocol);
     const missing = violation === null ? neverHappened(pins, stats) : null;
     const judged = {
       violated: violation?.checker ?? null,
       violation,
       undecided,
       missing,
+      ...(program && notTestedField(program)),
       ...(first && outcomeFields({ ...first, report, stale })),
     };
     output.object({ kind: "verdict", ...judged, ...(different && { different }), stats, story });
@@ -91,11 +94,12 @@ export default command({
     const plain = stale === null ? verdictLine(violation, undecided, missing) : staleLine(stale);
     const verdict = [span("verdict: ", "strong"), ...(isAlone ? storyVerdictLine(story) : plain)];
     const unchecked = plan.without === undefined ? [] : [[span(`not checked: ${plan.without.join(", ")}`, "warn")]];
-    if (story !== null) output.lines([...storyLines(story, storyWidth(), true), []]);
+    if (story !== null) output.lines([...storyAbove(story, 0, flags.all || flags.events), []]);
     output.lines([
       verdict,
       ...panicLines(violation),
       ...unchecked,
+      ...(program === null || violation !== null ? [] : notTestedLines(program, storyWidth())),
       statsLine(stats, isProgram(plan.protocol), tellsViews(plan.protocol)),
     ]);
     if (violation !== null && isLead(violation.checker))
@@ -133,5 +137,7 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
   listenToPrograms(null);
   events?.flush();
   const { violation } = run.report;
-  return { run, story: violation && storyFrom(plan, recording, violation, tracerFor(plan.protocol)) };
+  // This compares with the latest run, so it must come before the runs of the story.
+  const different = whyDifferent(plan);
+  return { run, different, story: violation && storyFrom(plan, recording, violation, tracerFor(plan.protocol)) };
 }

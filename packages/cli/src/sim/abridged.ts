@@ -1,0 +1,44 @@
+import { distinct } from "@bft/core";
+import type { Beat, Story } from "@bft/sim";
+
+/** The lines of code up to this rank matter more than the picture. */
+const NEAR_RANK = 4;
+
+/**
+ * The part of a story that `fits`. It always has the sentences about the cause. Then come the nearest lines of code,
+ * the picture of the views that the cause refers to or else their sentences, and the rest.
+ */
+export function abridged(story: Story, fits: (part: Story) => boolean): Story {
+  const { grid, scenes, keyViews } = story;
+  const quoted = scenes.flatMap(({ beats }) => beats.filter(({ quote }) => quote !== undefined));
+  const rankOf = ({ quote }: Beat) => quote?.rank ?? 0;
+  const lines = quoted.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const keyRows = keyViews.flatMap((view) => grid.rows.filter((row) => row.view === view));
+  const views = scenes.filter(({ kind }) => kind === "views");
+  const keyScenes = keyRows.flatMap((row) => views.filter(({ label }) => label === row.label));
+  const kept = new Set<object>();
+  const part = (): Story => ({
+    ...story,
+    grid: { ...grid, rows: grid.rows.filter((row) => kept.has(row)) },
+    scenes: scenes.flatMap((scene) => {
+      if (scene.kind === "views") return kept.has(scene) ? scene : [];
+      if (scene.kind !== "lines")
+        return { ...scene, beats: scene.beats.filter((beat) => beat.tone !== "aside" || kept.has(beat)) };
+      const beats = scene.beats.filter((beat) => beat.quote === undefined || kept.has(beat));
+      const withLines = beats.filter((beat, index) => (beat.quote ?? beats[index + 1]?.quote) !== undefined);
+      return withLines.length === 0 ? [] : { ...scene, beats: withLines };
+    }),
+  });
+  const add = (items: readonly object[]) => {
+    for (const item of items) kept.add(item);
+    if (fits(part())) return true;
+    for (const item of items) kept.delete(item);
+    return false;
+  };
+  for (const line of lines) if (rankOf(line) <= NEAR_RANK) add([line]);
+  const isDrawn = add(grid.rows) || (keyRows.length > 0 && add(keyRows));
+  for (const line of lines) if (rankOf(line) > NEAR_RANK) add([line]);
+  if ((!isDrawn || grid.rows.length === 0) && !add(views)) distinct(keyScenes).every((scene) => add([scene]));
+  add(scenes[0]?.beats ?? []);
+  return part();
+}

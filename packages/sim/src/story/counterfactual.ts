@@ -1,0 +1,79 @@
+import { bytesEqual, distinct, type Input } from "@bft/core";
+import { Checks, harmOf, isLead } from "@bft/observe";
+import type { Plan } from "../plan/plan.js";
+import { factsOf } from "../run/facts.js";
+import { invariantsOf } from "../run/invariants.js";
+import { simulate, type Watcher } from "../run/simulate.js";
+import type { World } from "../world/world.js";
+import type { Pointer } from "./drafts.js";
+import type { Letter } from "./notes.js";
+import type { Plot } from "./plot.js";
+
+// A story calls a step a cause only if the run without that step ends without the violation.
+
+/** A changed run gets twice the steps of the story, and so many more. */
+const SPARE_STEPS = 1_000;
+
+/**
+ * Runs a changed plan. Other inner rules must not end it early. A script that lacks a step often stalls, which says
+ * nothing about safety.
+ */
+export function isHarmless(
+  { violation: { checker, isAtLimit }, end }: Plot,
+  plan: Plan,
+  watcher: Omit<Watcher, "onStep">,
+): boolean {
+  // Each such run could wait for a program that hangs.
+  if (isAtLimit) return false;
+  const all = [...new Checks(factsOf(plan)).names, ...invariantsOf(plan).map((each) => each.checker)];
+  const others = all.filter((name) => name !== checker && (isLead(name) || harmOf(name) === "stall"));
+  const onWorld = (world: World) => {
+    let stepsLeft = 2 * end + SPARE_STEPS;
+    watcher.onWorld?.(world);
+    world.onStep = () => {
+      if (--stepsLeft === 0 && harmOf(checker) !== "stall") world.end();
+    };
+  };
+  return (
+    simulate({ ...plan, without: distinct([...(plan.without ?? []), ...others]) }, null, [], { ...watcher, onWorld })
+      .violation === null
+  );
+}
+
+function isHarmlessWithout(plot: Plot, isWithheld: (replica: number, input: Input, now: number) => boolean): boolean {
+  return isHarmless(plot, plot.plan, {
+    onWorld(world) {
+      world.withholds = (replica, input) => isWithheld(replica, input, world.scheduler.now);
+    },
+  });
+}
+
+/** A block of a DAG can also arrive inside the answer to a fetch. */
+function among(letters: readonly Letter[]): (input: Input) => boolean {
+  return (input) => {
+    if (input.kind !== "message") return false;
+    const { signed } = input;
+    const { author, payload } =
+      signed.kind === "fetched-block" ? Object(signed.message) : { ...signed, author: signed.signer.id };
+    return letters.some((each) => each.from === author && bytesEqual(each.signed.payload, payload));
+  };
+}
+
+/** Whether the violation goes away if these messages reach nobody. */
+export function needsMessages(plot: Plot, letters: readonly Letter[]): boolean {
+  const isWithheld = among(letters);
+  return isHarmlessWithout(plot, (_, input) => isWithheld(input));
+}
+
+/** Whether the violation goes away if the replicas don't get the inputs of these steps, and nobody their messages. */
+export function needsSteps(plot: Plot, pointers: readonly Pointer[]): boolean {
+  const isSent = among(pointers.filter((each) => "kind" in each));
+  const reactions = [...plot.reactions, ...plot.executions.flatMap(({ reaction }) => reaction ?? [])];
+  const steps = reactions.filter(({ tick }) => pointers.some((each) => each.tick === tick));
+  const tests = steps.map(({ replica, cause, at }) => {
+    const isMessage = among(cause instanceof Object ? [cause] : []);
+    return (id: number, input: Input, now: number) =>
+      id === replica && (input.kind === "timer-fired" ? input.timer === cause && now === at : isMessage(input));
+  });
+  return isHarmlessWithout(plot, (replica, input, now) => isSent(input) || tests.some((test) => test(replica, input, now)));
+}

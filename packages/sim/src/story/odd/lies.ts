@@ -1,0 +1,153 @@
+import { capital, distinct, groupBy, truthy } from "@bft/core";
+import { harmOf } from "@bft/observe";
+import { contentOf } from "../../world/script/content.js";
+import { leavesIn } from "../../world/script/names.js";
+import { needsMessages } from "../counterfactual.js";
+import { type Cause, type Draft, draft, type Question, WEIGHTS } from "../drafts.js";
+import { ids, type Names } from "../names.js";
+import type { Letter } from "../notes.js";
+import type { Plot } from "../plot.js";
+import { whyAccepted } from "../quotes.js";
+import { differencesOf, isDoubtful } from "./differences.js";
+import { traitsOf } from "./traits.js";
+import { usualMessages } from "./usual.js";
+
+/** Each kind of lie that is tested takes a run. */
+const TESTS_MAX = 5;
+const LIES_MAX = 200;
+const DIFFERENCES_MAX = 3;
+
+/** A message of a liar, and what is odd about it. Those with the same `key` are odd in the same way. */
+type Oddity = Readonly<{
+  letter: Letter;
+  key: string;
+  doubt: number;
+  texts: readonly string[];
+  fields: readonly string[];
+  mightBeAllowed?: boolean;
+}>;
+
+/** The oddest lie that a correct replica has taken, and without which the violation goes away. */
+export function oddLieOf(plot: Plot, names: Names): Cause | null {
+  const lies = plot.letters.filter((each) => plot.lies(each.from) && takersOf(plot, each).length > 0).slice(-LIES_MAX);
+  const all = plot.protocol.plain === undefined ? unlikeTruth(plot, names, lies) : unlikeOthers(plot, names, lies);
+  const groups = [
+    ...groupBy(
+      all.toSorted((a, b) => a.doubt - b.doubt),
+      ({ key }) => key,
+    ).values(),
+  ];
+  const needed = groups.slice(0, TESTS_MAX).find((group) =>
+    needsMessages(
+      plot,
+      group.map(({ letter }) => letter),
+    ),
+  );
+  if (needed === undefined) return null;
+  const [{ letter, texts, fields, mightBeAllowed }] = needed;
+  const takers = takersOf(plot, letter);
+  const [[replica, tick] = [0, 0]] = takers;
+  const message = plot.messages.find(({ signed }) => signed === letter.signed);
+  const without = needed.length > 1 ? `these ${needed.length} lies` : "this lie";
+  const sentences = [
+    `What is odd: liar ${letter.from} sends ${subjectOf(plot, names, letter)}, and ${ids(takers.map(([id]) => id))} ${takers.length > 1 ? "take" : "takes"} it.`,
+    ...texts,
+    `Without ${without}, the run has no ${harmOf(plot.violation.checker)?.replace("-", " ") ?? "such violation"}.${mightBeAllowed ? " But the protocol might allow it, and rely on another rule." : ""}`,
+  ];
+  const { kind } = contentOf(plot.protocol, letter.signed);
+  return {
+    drafts: sentences.map((text) => draft(text, "lie", WEIGHTS.vital, tick - 0.3)),
+    views: truthy([message]).map(({ view }) => view),
+    causes: mightBeAllowed ? undefined : truthy([message]),
+    questions: [{ ...whyAccepted({ ...letter, kind }, replica, tick), fields }],
+  };
+}
+
+const TRAITS_MAX = 8;
+
+/** What a liar's message says, if nothing odd is known about it. */
+export function contentDraft(plot: Plot, names: Names, { signed, tick }: Question): Draft | null {
+  if (signed === undefined || plot.protocol.plain === undefined) return null;
+  const { kind, empty, traits } = traitsOf(plot.protocol, plot.plan, signed);
+  const readable = [...traits].filter(([name, { sort, value }]) =>
+    sort === "digest" ? names.batches.has(String(value)) && name !== "digest" : sort === "view",
+  );
+  const parts = [
+    ...readable.slice(0, TRAITS_MAX).map(([name, { value }]) => `${name} = ${names.value(value)}`),
+    ...empty.map((field) => `no ${field}`),
+  ];
+  return parts.length === 0
+    ? null
+    : draft(`Liar ${signed.signer.id} sends ${kind} with ${parts.join(", ")}.`, "lie", WEIGHTS.vital, tick - 0.3);
+}
+
+/** Such as `vote for "set x a" in view 2`. */
+export function subjectOf(plot: Plot, names: Names, { program, signed }: Letter): string {
+  if (program !== undefined) return `${program.type} for ${names.seq(program.height)}, ${names.view(program.round)}`;
+  const said = plot.reader.read(signed, plot.seq);
+  return said === null ? signed.kind : `${names.kindFor(said)}${said.view === null ? "" : ` in ${names.view(said.view)}`}`;
+}
+
+function takersOf(plot: Plot, { taken }: Letter): readonly (readonly [replica: number, tick: number])[] {
+  return [...taken].filter(([id]) => !plot.lies(id));
+}
+
+/** A search makes up its lies, so they replace no true message. They are compared with those of correct replicas. */
+function unlikeOthers(plot: Plot, names: Names, lies: readonly Letter[]): readonly Oddity[] {
+  const own = lies.filter(({ signed }) => signed.kind === "own");
+  if (own.length === 0) return [];
+  const usual = usualMessages(plot);
+  return own.flatMap((letter) => {
+    const lie = traitsOf(plot.protocol, plot.plan, letter.signed);
+    const all = differencesOf(lie, usual.get(lie.kind) ?? [], (value) => names.value(value)).slice(0, DIFFERENCES_MAX);
+    const texts = all.map((each) => `- ${each.actual}; all ${each.samples} samples from correct replicas have ${each.usual}.`);
+    const [first] = all;
+    if (first === undefined) return fromNoLeader(plot, names, letter);
+    const fields = distinct(all.flatMap(({ trait }) => [...lie.empty, ...trait.split(/\W+/)]));
+    const known = Object.keys(contentOf(plot.protocol, letter.signed).fields);
+    return {
+      letter,
+      key: `${lie.kind} ${first.trait}`,
+      doubt: first.doubt,
+      mightBeAllowed: isDoubtful(first),
+      texts,
+      fields: fields.filter((each) => known.includes(each) && !lie.traits.has(each)),
+    };
+  });
+}
+
+function fromNoLeader(plot: Plot, names: Names, letter: Letter): readonly Oddity[] {
+  const proposal = plot.messages.find(({ signed, phase, seq }) => signed === letter.signed && phase === 0 && seq === plot.seq);
+  const leader = proposal === undefined ? null : plot.leaderOf(proposal.view);
+  if (proposal === undefined || leader === null || leader === letter.from) return [];
+  const text = `${capital(names.view(proposal.view))} has another ${plot.protocol.words.primary}: replica ${leader}.`;
+  return [{ letter, key: "no leader", doubt: 0, texts: [text], fields: ["from"] }];
+}
+
+/** A program's lie changes a message that the program wanted to send. The latest lie is the nearest to a crash. */
+function unlikeTruth(plot: Plot, names: Names, lies: readonly Letter[]): readonly Oddity[] {
+  const leavesOf = ({ message }: Letter["signed"]) => new Map(leavesIn("body" in message ? message.body : {}));
+  return lies.flatMap((letter) => {
+    const name = letter.program?.lie;
+    if (name === undefined) return [];
+    const lie = leavesOf(letter.signed);
+    const truths = (letter.reaction?.honest ?? []).map(leavesOf).filter((truth) => truth.get("type") === lie.get("type"));
+    const changes = truths.map((truth) => {
+      const show = (leaves: typeof lie, path: string) => (leaves.has(path) ? names.value(leaves.get(path)) : "missing");
+      const paths = distinct([...lie.keys(), ...truth.keys()]).filter((path) => lie.get(path) !== truth.get(path));
+      return paths.map((path) => {
+        const [told, right] = [show(lie, path), show(truth, path)];
+        return told === right ? `- ${path} is changed.` : `- ${path} is ${told}; in the true message, it is ${right}.`;
+      });
+    });
+    const [fewest = []] = changes.sort((a, b) => a.length - b.length);
+    const doubt = plot.end - Math.max(...letter.taken.values());
+    return {
+      letter,
+      key: `${letter.program?.type} ${name}`,
+      doubt,
+      texts: [`It is the lie "${name}".`, ...fewest.slice(0, DIFFERENCES_MAX)],
+      fields: [],
+    };
+  });
+}

@@ -1,0 +1,225 @@
+import { distinct, groupBy, isObject, listed, sum, truthy } from "@bft/core";
+import type { Question } from "./drafts.js";
+import { ids, type Names, votesWithin } from "./names.js";
+import type { Fields } from "./notes.js";
+import { isLink } from "./odd/traits.js";
+import type { Quote } from "./story.js";
+
+// The lines of a protocol that have led to a step. This is dynamic slicing (Korel and Laski, 1988): from the statement
+// that acts, follow what it has read and the conditions under which it ran. A story has room only for the nearest ones.
+
+/** A line of a user's file. */
+export type Source = Omit<Quote, "value" | "rank">;
+
+/** A statement of a protocol, as it has run once. */
+export interface Evaluation {
+  /** Null if the statement is not in the user's files. */
+  source(): Source | null;
+  /**
+   * A `choice` compares, selects or counts, and `plain` only passes a value on. `volatile` is a variable that outlives
+   * the step, but not a restart.
+   */
+  readonly role: "condition" | "choice" | "plain" | "volatile";
+  /** How many statements read the variable that it sets. */
+  readonly readers: number;
+  readonly value: unknown;
+  /** The variable of its loop, or the first argument of its function. */
+  readonly subject: unknown;
+  /** The fields of the memory that it has read. */
+  readonly fields: ReadonlyMap<string, unknown>;
+  /** The statements that have set the variables which it reads, and the returns of the functions that it calls. */
+  readonly inputs: readonly Evaluation[];
+  /** The statements that have written the fields of the memory which it reads. */
+  readonly writers: readonly Evaluation[];
+  /** The conditions under which it stands. */
+  readonly conditions: readonly Evaluation[];
+  /** The early returns before it that were not taken. */
+  readonly guards: readonly Evaluation[];
+}
+
+/** What a protocol's rules have done, or have not done (`skip`), with the statement that is responsible. */
+export interface RuleCall extends Pick<Question, "did" | "name"> {
+  /** The statement, and those that have called its function. */
+  readonly stack: readonly Evaluation[];
+  /** For a commit: all that the rules have evaluated on their way to it. */
+  readonly before?: readonly Evaluation[];
+}
+
+/** How far a line is from the one that acts. The nearest ones are quoted. */
+const DISTANCES = {
+  condition: 0.5,
+  choice: 1,
+  /** A choice that gives a batch, a lock or a certificate. */
+  evidence: 0.5,
+  plain: 0.25,
+  caller: 1.5,
+  memory: 1.5,
+  /** An early return that was not taken is one of many. */
+  guard: 1.5,
+  /** A variable that many rules read, such as the leader, says little about this one. */
+  common: 2,
+  /** A line that gets evidence for several batches has chosen between them. */
+  rivals: -3,
+  /** After a restart, what the replica has forgotten matters most. */
+  forgotten: -10,
+  /** A function that returns true or false is usually a named rule. */
+  predicate: 0.25,
+  /** A line that mentions an odd field of a lie. */
+  odd: -3,
+  /** A line that compares views, locks or amounts. */
+  comparing: -1.5,
+  /** A line that only loops, counts views, or tests whether something exists. */
+  trivial: 3,
+  /** A line about a disputed leader that has given both sides the same. */
+  agreed: 2,
+  /** Whether requests wait matters only for a step that is not taken. */
+  busy: 3,
+  most: 5,
+  /** With all these amounts, a line further away than this is left out, unless it is the nearest. */
+  quoted: 3.75,
+};
+const COMMON_READERS = 4;
+const COMPARING =
+  /(view|round|(?<!b)lock|quorum|faults|stake|size|length)\S* ([<>]=?|[!=]==) | ([<>]=?|[!=]==) \S*(view|round|(?<!b)lock|quorum|faults)|\bvotes:|\.certificate\(/i;
+const LOCK = /(?<![bB])lock|Lock|prefer/;
+const TRIVIAL = /^if \((!?[\w.]+( [!=]== (null|undefined|"[^"]*"))?( && | \|\| |(?=\))))+\)/;
+
+export function placeOf(source: Source | null | undefined): string {
+  return `${source?.file}:${source?.line}`;
+}
+
+/** The lines behind these calls, the nearest first. @param rival the commit of the other side in a dispute */
+export function nearest(
+  names: Names,
+  question: Question,
+  calls: readonly RuleCall[],
+  rival?: RuleCall,
+): readonly Omit<Quote, "rank">[] {
+  const { isAfterRestart = false, fields = [] } = question;
+  const distances = new Map<Evaluation, number>();
+  const visit = (each: Evaluation, distance: number) => {
+    if (distance > DISTANCES.most || distance >= (distances.get(each) ?? Number.POSITIVE_INFINITY)) return;
+    distances.set(each, distance);
+    for (const input of each.inputs) {
+      const isEvidence = names.mentionsIn(input.value).length > 0 || [input.value].flat().some(isLink);
+      const choice = typeof input.value === "boolean" ? DISTANCES.predicate : isEvidence ? DISTANCES.evidence : DISTANCES.choice;
+      visit(input, distance + (input.role === "plain" ? DISTANCES.plain : choice) + (isCommon(input) ? DISTANCES.common : 0));
+    }
+    for (const writer of each.writers) visit(writer, distance + DISTANCES.memory + (isCommon(writer) ? DISTANCES.common : 0));
+    for (const condition of each.conditions) visit(condition, distance + DISTANCES.condition);
+    for (const guard of each.guards) visit(guard, distance + DISTANCES.guard);
+  };
+  for (const { stack } of calls) for (const [depth, each] of stack.entries()) visit(each, depth * DISTANCES.caller);
+  const otherSide = aboutLeader(question, rival);
+  const isAgreed = (each: Evaluation) => {
+    const other = otherSide.get(placeOf(each.source()));
+    return other !== undefined && valueText(names, other) === valueText(names, each);
+  };
+  const ownSide = aboutLeader(question, calls[0]);
+  for (const each of ownSide.values()) visit(each, isAgreed(each) ? DISTANCES.agreed : 0);
+  const isForgotten = ({ role }: Evaluation) => isAfterRestart && role === "volatile";
+  const rankOf = (each: Evaluation, distance: number) => {
+    if (isForgotten(each)) return distance + DISTANCES.forgotten;
+    const batches = distinct(each.inputs.flatMap(({ value }) => names.mentionsIn(value)).map((claim) => names.root(claim)));
+    const { code = "" } = each.source() ?? {};
+    const shifts = truthy([
+      each.role === "choice" && batches.length > 1 && DISTANCES.rivals,
+      code.split(/\W+/).some((word) => fields.includes(word)) && DISTANCES.odd,
+      question.did !== "skip" && /replica\.(isBusy|waiting)/.test(code) && DISTANCES.busy,
+      typeof each.value === "number" && isCommon(each) && DISTANCES.trivial,
+      code.startsWith("for (") || (each.role === "condition" && TRIVIAL.test(code))
+        ? DISTANCES.trivial
+        : COMPARING.test(code) && DISTANCES.comparing,
+    ]);
+    return distance + sum(shifts, Number);
+  };
+  // After a restart, only what was forgotten matters, and the lines that read it.
+  const forgotten = [...distances].filter(
+    ([each, distance]) => isForgotten(each) || (each.inputs.some(isForgotten) && (each.role !== "plain" || distance === 0)),
+  );
+  // The story has already said what was sent. So a line that only acts is quoted if there is nothing else to quote.
+  const written = new Set([...distances.keys()].flatMap(({ writers }) => writers));
+  const isTelling = (each: Evaluation) =>
+    each.role === "plain"
+      ? typeof each.value === "boolean" || (written.has(each) && LOCK.test(each.source()?.code ?? ""))
+      : each.role !== "volatile";
+  const telling = forgotten.length > 0 ? forgotten : [...distances].filter(([each]) => isTelling(each) && !isOtherKind(each));
+  const ranked = (telling.length > 0 ? telling : [...distances].slice(0, 1)).map(([each, distance]) => ({
+    each,
+    rank: rankOf(each, distance),
+  }));
+  const quotes = ranked
+    .sort((a, b) => a.rank - b.rank)
+    .filter(({ rank }, index) => index === 0 || rank <= DISTANCES.quoted)
+    .flatMap(({ each }) => {
+      const source = each.source();
+      const condition = each.conditions.find((other) => placeOf(other.source()) === placeOf(source));
+      return source === null ? [] : { ...source, value: resultText(names, condition ?? ownSide.get(placeOf(source)) ?? each) };
+    });
+  // A quote goes on into the next line if its statement does.
+  const isWithin = (one: Source) => quotes.some(({ line, code }) => line === one.line - 1 && code.endsWith(one.code));
+  const lines = [...groupBy(quotes, placeOf).values()].map((all) => all.find(({ value }) => value !== null) ?? all[0]);
+  return lines.filter((each) => !isWithin(each));
+}
+
+/** The last evaluation of each line that was about the disputed leader or its round. */
+function aboutLeader({ disputed }: Question, commit: RuleCall | undefined): ReadonlyMap<string, Evaluation> {
+  const isAbout = ({ subject }: Evaluation) =>
+    isLink(subject) ? subject.round === disputed?.round && subject.from === disputed.from : subject === disputed?.round;
+  const about = (commit?.before ?? []).filter((each) => isAbout(each) && each.role !== "plain" && !isCommon(each));
+  return new Map(about.map((each) => [placeOf(each.source()), each]));
+}
+
+/** A rule for another kind of message. */
+function isOtherKind({ role, value, source }: Evaluation): boolean {
+  return role === "condition" && !value && /^if \(([\w.]*kind [!=]== "[^"]*"( (&&|\|\|) )?)+\)/.test(source()?.code ?? "");
+}
+
+/** A number is usually a view or a leader, unless it is a threshold, a lock, or the result of a choice. */
+function isCommon({ readers, value, source }: Evaluation): boolean {
+  if (typeof value !== "number") return readers >= COMMON_READERS;
+  const { code = "" } = source() ?? {};
+  return (
+    /^for \(|leader/i.test(code) ||
+    ![/faults|quorum|\/|Math\.\w+\(\S*\s?\.\.\./i, LOCK, COMPARING].some((each) => each.test(code))
+  );
+}
+
+/** A value can name so many batches. */
+const MENTIONS_MAX = 3;
+
+/** What a line gave, and for a test also the fields of the memory that it has read. */
+function resultText(names: Names, each: Evaluation): string | null {
+  const isTest = each.role === "condition" || typeof each.value === "boolean";
+  const read = [...(isTest ? each.fields : [])].flatMap(([field, value]) => {
+    const text = valueText(names, { role: "plain", value }, false);
+    return text === null || typeof value === "boolean" ? [] : `${field} = ${text}`;
+  });
+  const result = valueText(names, each);
+  return read.length === 0 ? result : `${result}, with ${read.slice(0, MENTIONS_MAX).join(", ")}`;
+}
+
+function valueText(names: Names, { role, value }: Pick<Evaluation, "role" | "value">, hasSigners = true): string | null {
+  if (role === "condition") return String(Boolean(value));
+  if (value === null || typeof value === "boolean" || typeof value === "number") return String(value);
+  if (value instanceof Map && [...value.values()].every((each) => typeof each?.kind === "string"))
+    return value.size === 0 ? "no message" : `those of ${ids(value.keys())}`;
+  if (Array.isArray(value) && value.length === 0) return "[]";
+  if ([value].flat().some(isLink)) return names.value(value);
+  const mentions = distinct(names.mentionsIn(value).map((each) => names.claimText(each)));
+  const votes = hasSigners && isObject(value) && "votes" in value ? votesWithin(value) : null;
+  const parts = truthy([
+    mentions.length <= MENTIONS_MAX && listed(mentions),
+    votes && `signed by ${ids(votes.signers)}${unevenText(value)}`,
+  ]);
+  return parts.join(", ") || (typeof value === "string" && value.length < 24 ? JSON.stringify(value) : null);
+}
+
+/** A certificate whose declaration forgets a field in `same` mixes votes that don't belong together. */
+function unevenText(certificate: unknown): string {
+  const votes: readonly Fields[] = [Object(certificate).votes].flat().map((vote: unknown) => Object(Object(vote).message));
+  const differs = (field: string) =>
+    distinct(votes.map((vote) => vote[field]).filter((each) => typeof each !== "object")).length > 1;
+  const fields = Object.keys(votes[0] ?? {}).filter(differs);
+  return fields.length === 0 ? "" : `, whose votes differ in ${listed(fields)}`;
+}
