@@ -65,7 +65,7 @@ describe("a search of a user's own file", () => {
   }
 
   const told = (plan: Plan | undefined) =>
-    storyLines(storyFor(plan as Plan) as Story, 200)
+    storyLines(storyFor(plan as Plan) as Story, 200, Number.POSITIVE_INFINITY)
       .map(lineText)
       .join("\n");
 
@@ -101,7 +101,7 @@ describe("a search of a user's own file", () => {
     const { found } = await searched("forgets.js", sourceWith("const my = { voted: 0 };", "replicas - faults"));
     const text = told(found?.plan);
     expect(text).to.match(/^A fork at sequence number 1/);
-    expect(text).to.match(/restarts.*\n +\^ the cause/);
+    expect(text).to.match(/restarts.*\n +\^ the cause\n +votes b/);
     expect(text).to.match(/Replica \d restarts, and keeps only what it has in remember\(\)\. Then it sends vote for/);
     expect(text).to.include("   10  const my = { voted: 0 };");
   });

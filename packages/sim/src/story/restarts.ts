@@ -45,8 +45,9 @@ export function restartBehind(plot: Plot, names: Names, turn: Message | undefine
   };
 }
 
+/** A restart right after a step has the tick of that step. */
 function restartBefore(plot: Plot, { from, tick }: Message): number | undefined {
-  return plot.restartOf(from, (plot.sentBy(from)[0]?.tick ?? 0) + 1, tick);
+  return plot.restartOf(from, plot.sentBy(from)[0]?.tick ?? tick, tick - 1);
 }
 
 /** What the sender has said before its restart about the view of this message, or a later one. */
