@@ -25,6 +25,7 @@ describe("the published CometBFT @long", function () {
   beforeEach(async () => {
     lab = await Lab.open();
     lab.env["PATH"] = `${FOLDER}${delimiter}${process.env["PATH"]}`;
+    lab.env["CMTHOME"] = join(lab.dir, "real-validator");
     lab.reusesProcesses = false;
   });
   afterEach(async () => {
@@ -42,6 +43,7 @@ describe("the published CometBFT @long", function () {
     }
     expect(printed).to.match(/replica 1 signed twice at height \d+; the evidence is in block \d+/);
     expect(printed).to.contain("holds: all 5 checks");
+    expect(existsSync(join(lab.dir, "real-validator")), "the folder in CMTHOME was used").to.equal(false);
     await lab.ok("up", "--detach");
     expect(await lab.ok("byzantine", "0,1", "collude")).to.contain("fork: at height");
     const { stdout } = await lab.run("check", "--within", "1s");

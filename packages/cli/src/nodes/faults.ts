@@ -32,7 +32,7 @@ export function signTwice({ dir }: NodeCluster, replicas: readonly number[], beh
 /** One sentence for each thing that the twins have achieved, or have not. */
 export function twinsSentences(replicas: readonly number[], { evidence, fork, aimsAtFork, whyNot }: TwinsOutcome): Span[] {
   const unproven = replicas.filter((id) => !evidence.some(({ replica }) => replica === id));
-  const missed = aimsAtFork ? "there is no fork" : `no block proves that ${replicasNamed(unproven)} signed twice`;
+  const missed = aimsAtFork ? "there is no fork" : `no new block proves that ${replicasNamed(unproven)} signed twice`;
   return [
     ...evidence.map((each) => span(evidenceText(each), "lying")),
     ...(fork === null ? [] : [span(`fork: ${forkText(fork)}`, "bad")]),

@@ -94,8 +94,9 @@ export function blockLines(view: NodesView, width: number): readonly Line[] {
   const hashAt = (hashes: readonly (string | null)[], replica: number): Span => {
     const [hash, rivals] = [hashes[replica], distinct(truthy(hashes))];
     if (!hash) return span(glyphs.off, "dim");
+    const shared = truthy(hashes).length > 1 ? "good" : "plain";
     const side = rivals[0] === hash ? "warn" : "bad";
-    return span(cut(hash.replace(/^0x/, ""), HASH_WIDTH), rivals.length === 1 ? "good" : side);
+    return span(cut(hash.replace(/^0x/, ""), HASH_WIDTH), rivals.length === 1 ? shared : side);
   };
   const marks = blocks.map(({ height, hashes }) => {
     if (distinct(truthy(hashes)).length > 1) return span(glyphs.unequal, "bad");

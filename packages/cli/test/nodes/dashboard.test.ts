@@ -1,6 +1,7 @@
 import type { NodesView } from "@bft/replica/nodes";
 import { expect } from "chai";
 import type { ClusterFacts } from "../../src/cluster/model/model.js";
+import { nodeWarnings } from "../../src/cluster/model/nodes.js";
 import { newModel, observe } from "../../src/cluster/model/observe.js";
 import { frameOf } from "../../src/dashboard/picture.js";
 import { reduce } from "../../src/dashboard/reducer.js";
@@ -40,6 +41,14 @@ describe("the dashboard of nodes", () => {
     expect(screen)
       .to.contain("FORK  at height 9")
       .and.match(/replica 2 +aaaa\n +replica 3 +bbbb\n +≠/);
+  });
+
+  it("keeps the blocks and the cause of a fork in sight when nodes fail after it", () => {
+    const failed = { failure: "a long panic ".repeat(20) };
+    const blocks = [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }];
+    const view = viewOf([failed, failed, failed, {}, { replica: 0 }, { replica: 1 }], { fork: FORK, blocks });
+    expect(screenOf(view)).to.match(/replica 3 +bbbb/);
+    expect(nodeWarnings(view, FACTS)[0]).to.equal("2 faults, but f = 1: replicas 0 and 1 have twins");
   });
 
   it("does not say that nodes agree just because they answer", () => {

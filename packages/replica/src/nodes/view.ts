@@ -33,7 +33,7 @@ export interface NodesView {
   readonly isArranging: boolean;
   /** The replicas that have, or once had, a twin. */
   readonly liars: readonly number[];
-  /** The hashes of the latest heights, by replica. Null if it has not been read. */
+  /** The hashes of the latest heights, or of those around the fork, by replica. Null if it has not been read. */
   readonly blocks: readonly { readonly height: number; readonly hashes: readonly (string | null)[] }[];
   /** The lowest height at which replicas that never had a twin disagree. */
   readonly fork: Fact<"conflict"> | null;

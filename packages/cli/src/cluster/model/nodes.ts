@@ -38,7 +38,8 @@ export function withNodes(model: ClusterModel, view: NodesView, atMs: number): C
     const { process = "down", pid = null, height = null } = view.nodes[replica.id] ?? {};
     return { ...replica, process, pid, answers: height !== null, busy: height === null, heardAtMs: atMs };
   });
-  return { ...model, nodes: view, feed, replicas, nowMs: atMs, executedTo: view.blocks.at(-1)?.height ?? 0 };
+  const executedTo = Math.max(0, ...replicasOf(view).map(({ height }) => height ?? 0));
+  return { ...model, nodes: view, feed, replicas, nowMs: atMs, executedTo };
 }
 
 export function replicasOf({ nodes }: NodesView): readonly NodeView[] {
@@ -73,9 +74,13 @@ const FAULTS = {
 
 type Fault = keyof typeof FAULTS;
 
+function twinFaults(view: NodesView): Map<number, Fault> {
+  return new Map(twinnedIn(view).map((id) => [id, "twin"]));
+}
+
 export function nodeFaults(view: NodesView, facts: Staked): ReadonlyMap<number, Fault> {
   const together = mainGroup(view, facts);
-  const faults = new Map<number, Fault>(twinnedIn(view).map((id) => [id, "twin"]));
+  const faults = twinFaults(view);
   for (const { replica, process, failure } of replicasOf(view)) {
     if (failure !== null) faults.set(replica, "failed");
     else if (process === "down" || process === "paused") faults.set(replica, process);
@@ -129,7 +134,8 @@ export function nodesJudgement(view: NodesView, facts: ClusterFacts) {
 export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly string[] {
   if (!view.isRunning) return [];
   const at = dirFlag(facts.dir);
-  const faults = nodeFaults(view, facts);
+  // A fork makes nodes fail, but its cause is the twins.
+  const faults = view.fork === null ? nodeFaults(view, facts) : twinFaults(view);
   const size = stakeOf(facts, faults.keys());
   const count = facts.stakes ? `faulty stake ${size}` : `${size} faults`;
   const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${nodeFaultsText(faults)}`;

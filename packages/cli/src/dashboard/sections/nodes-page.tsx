@@ -1,3 +1,4 @@
+import { clamp } from "@bft/core";
 import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../nodes/lines.js";
 import { type Line, paragraph, span } from "../../terminal/line.js";
 import { glyphs } from "../../terminal/text.js";
@@ -19,12 +20,13 @@ export const NodesPage = section<Height>(({ cluster: { nodes: view, facts }, sel
   const count = Math.min(all.length, Math.max(1, rows - 1 - EVENT_ROWS));
   const first = firstShown(all.length, count, chosen);
   const findings = nodeFindings(view).flatMap(({ text, tone }) => paragraph(text, width, tone).map(indented));
-  const room = Math.max(0, Math.min(FINDING_ROWS, rows - 1 - count - EVENT_ROWS));
+  const blocks = blockLines(view, width).map(indented);
+  const free = rows - 1 - count - EVENT_ROWS;
+  const hasBlocks = view.blocks.length > 0 && 1 + blocks.length + Math.min(findings.length, 2) <= free;
+  const room = clamp(hasBlocks ? free - 1 - blocks.length : free, 0, FINDING_ROWS);
   const more = indented([span("bft status shows more", "dim")]);
   const shown = findings.length > room ? [...findings.slice(0, room - 1), more].slice(0, room) : findings;
   const top = [indented(head), ...marked.slice(first, first + count), ...shown];
-  const blocks = blockLines(view, width).map(indented);
-  const hasBlocks = view.blocks.length > 0 && top.length + 1 + blocks.length + EVENT_ROWS <= rows;
   return (
     <>
       <Rows of={top} />

@@ -33,7 +33,11 @@ export class LogReader {
     this.lastLine = oneLine(lines.findLast((line) => /^\S/.test(line)) ?? this.lastLine);
     if (pattern === undefined) return null;
     const found = lines.find((line) => line.search(pattern) >= 0);
-    // Go's loggers put the whole stack trace into the line.
-    return found === undefined ? null : oneLine(found.slice(found.search(pattern)).replace(/ stack=.*/, ""));
+    return found === undefined ? null : gistOf(found.slice(found.search(pattern)));
   }
+}
+
+/** Shortens hashes, and drops the stack trace that Go's loggers put into the line. */
+function gistOf(line: string): string {
+  return oneLine(line.replace(/ stack=.*/, "").replace(/\b([0-9a-f]{8})[0-9a-f]{24,}/gi, "$1…"));
 }

@@ -22,6 +22,7 @@ const LOOK_MS = 1_000;
 const START_MS = 60_000;
 const EVENTS_MAX = 100;
 const SHOWN_HEIGHTS = 40;
+const SHOWN_AFTER_FORK = 4;
 
 /** Runs the nodes of one cluster and their relays, and keeps reading them. */
 export class Supervisor implements Owner {
@@ -124,7 +125,8 @@ export class Supervisor implements Owner {
   get view(): NodesView {
     const { history } = this;
     const { height, atMs } = this.#newest;
-    const heights = range(SHOWN_HEIGHTS, height - SHOWN_HEIGHTS + 1).filter((each) => each > 0);
+    const last = Math.min(height, (history.fork?.height ?? height) + SHOWN_AFTER_FORK);
+    const heights = range(SHOWN_HEIGHTS, last - SHOWN_HEIGHTS + 1).filter((each) => each > 0);
     return {
       isRunning: true,
       nodes: this.nodes.filter(({ isTwin, process }) => !isTwin || process !== "down").map(({ view }) => view),
@@ -185,9 +187,10 @@ export class Supervisor implements Owner {
   }
 
   /** `bft up` itself reports a node that cannot start. */
-  onFailure({ node, name }: NodeProcess, why: string): void {
+  onFailure({ node, name, isTwin }: NodeProcess, why: string): void {
     if (this.#phase === "starting") return;
-    this.tell(`${name} has failed: ${why}`, "bad");
+    // Screens show the failure of a replica elsewhere.
+    this.tell(`${name} has failed${isTwin ? `: ${why}` : ""}`, "bad");
     this.record({ kind: "failure", replica: node.replica, why });
   }
 

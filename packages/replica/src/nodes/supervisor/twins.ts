@@ -79,6 +79,11 @@ class Attempts {
     this.#copies = replicas.flatMap((id) => cluster.copiesOf(id));
     const others = without(cluster.connected, ...this.#copies).map(({ node }) => node.id);
     this.#side = colludes ? sideFor(cluster.quorums, replicas, others) : null;
+    const formerLiars = others.filter((id) => cluster.history.liars.includes(id));
+    if (this.#side !== null && formerLiars.length > 0) {
+      const why = `replica ${formerLiars[0]} has had a twin, so a fork at that replica would not count`;
+      throw new ClusterError("refused", `${why}; choose it as one of the liars`);
+    }
     this.#firstHeight = cluster.top;
   }
 
@@ -96,7 +101,9 @@ class Attempts {
       await (side === null ? this.#causeEvidence(attempt * HOLD_MS) : this.#split(side, (attempt + 1) * HOLD_MS));
     }
     const late = `nothing showed within ${Math.round((performance.now() - beganMs) / 1000)} s`;
-    const whyNot = this.#isDone() ? null : (this.#obstacle() ?? late);
+    const wasCaught = this.#cluster.history.evidence.some(({ replica }) => this.#request.replicas.includes(replica));
+    const hint = wasCaught ? "; the application might have removed a validator because of earlier evidence" : "";
+    const whyNot = this.#isDone() ? null : (this.#obstacle() ?? late + hint);
     if (whyNot !== null) this.#cluster.tell(`stopped waiting for ${side === null ? "evidence" : "a fork"}: ${whyNot}`, "warn");
     return { evidence: this.#evidence(), fork: this.#cluster.history.fork, aimsAtFork: side !== null, whyNot };
   }

@@ -84,7 +84,8 @@ export default {
   failure: /CONSENSUS FAILURE|^panic: |^fatal error: |wrong Block\.Header\.(AppHash|LastResultsHash)/,
 
   async setUp({ replicas, run }) {
-    for (const node of replicas) await run("cometbft", "init", "--home", node.dir);
+    // The variable CMTHOME overrides --home, and might name the folder of a real validator.
+    for (const node of replicas) await run("env", `CMTHOME=${node.dir}`, "cometbft", "init", "--home", node.dir);
     const validators = replicas.map((node) => ({ pub_key: keyOf(node).pub_key, power: String(node.stake) }));
     const shared = { chain_id: "bft", genesis_time: new Date().toISOString(), validators };
     for (const node of replicas) {
@@ -98,7 +99,10 @@ export default {
   setUpTwin: (twin) => rmSync(`${twin.dir}/config/node_key.json`),
 
   commands(node, { app, cwd }): Command[] {
-    const validator = (proxy: string) => ({ words: ["cometbft", "start", ...flagsOf(node), "--proxy_app", proxy] });
+    const validator = (proxy: string) => ({
+      words: ["cometbft", "start", ...flagsOf(node), "--proxy_app", proxy],
+      env: { CMTHOME: node.dir },
+    });
     if (BUILT_IN_APPS.includes(app)) return [validator(app)];
     const [port] = node.sparePorts;
     const env = { ABCI_ADDRESS: `tcp://127.0.0.1:${port}`, ABCI_PORT: String(port), ABCI_HOME: node.dir };
