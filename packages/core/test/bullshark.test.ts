@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
+import { countedBy, Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
 import { batchNamed } from "./support/forge.js";
 import { OneFileReplica, reasonsIn } from "./support/hosted.js";
 
@@ -12,6 +12,11 @@ const kinds = (said: readonly { kind: string }[]) => said.map(({ kind }) => kind
 describe("Bullshark", () => {
   it("the commit rule: f+1 votes commit an anchor, and f are too few", () => {
     expect([verdicts("012 012 - -"), verdicts(ONE_VOTE)]).to.deep.equal(["2 committed", ""]);
+  });
+
+  it("reports the votes that have committed an anchor, or else the later anchor", () => {
+    const counted = (...later: string[]) => countedBy(drawn(FULL, FULL, ...later).observer());
+    expect([counted(FULL), counted(ONE_VOTE, FULL, FULL)]).to.deep.equal([["vote 3: 0,1"], ["anchor 4: 2"]]);
   });
 
   it("needs three votes among six replicas, because a quorum of four can pass two by", () => {

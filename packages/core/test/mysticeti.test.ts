@@ -1,5 +1,5 @@
 import { expect } from "chai";
-import { Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
+import { countedBy, Drawn, FULL, give, madeBy, passedOn, verdictsOf } from "./support/dag.js";
 import { OneFileReplica, reasonsIn } from "./support/hosted.js";
 
 const drawn = (...rounds: string[]) => new Drawn("mysticeti", rounds);
@@ -29,6 +29,15 @@ describe("Mysticeti", () => {
     const withAnchor = (links: string) => verdicts(FULL, THREE_VOTES, "012 123 123 123", `${links} 0123 0123 0123`, FULL, FULL);
     expect(withAnchor("013")).to.equal("1 committed, 2 committed, 3 committed, 4 committed");
     expect(withAnchor("123")).to.equal("1 skipped, 2 committed, 3 committed, 4 committed");
+  });
+
+  it("reports the blocks that the deciding rule has counted, and no later ones", () => {
+    const counted = (...rounds: string[]) => countedBy(drawn(FULL, ...rounds).observer());
+    expect(counted(THREE_VOTES, FULL)).to.deep.equal(["vote 2: 0,1,2", "certificate 3: 0,1,2"]);
+    expect(counted("023 0123 023 023", FULL, FULL)).to.deep.equal(["non-vote 2: 0,2,3"]);
+    const withAnchor = (links: string) => counted(THREE_VOTES, "012 123 123 123", `${links} 0123 0123 0123`, FULL, FULL);
+    expect(withAnchor("013")).to.deep.equal(["certificate 3: 0", "anchor 4: 0"]);
+    expect(withAnchor("123")).to.deep.equal(["anchor 4: 0"]);
   });
 
   it("counts the two certificates of a liar as one", () => {

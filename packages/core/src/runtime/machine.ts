@@ -3,7 +3,7 @@ import type { MessageBase, Signed, SignedOf } from "../base/messages.js";
 import type { Snapshot } from "../state/store/trie.js";
 import type { ReplicaState } from "./one-file/interface.js";
 import type { HeldStates } from "./replication/held-states.js";
-import type { DagBlock, ReportEffect, Retained } from "./trace/events.js";
+import type { DagBlock, DagGrounds, ReportEffect, Retained } from "./trace/events.js";
 
 export type { ExecutedRequest } from "./trace/events.js";
 
@@ -114,6 +114,14 @@ export interface MachineStatus {
   readonly retained: Retained;
   /** Only if the protocol has links. */
   readonly dag?: DagStatus;
+  /** Only if the protocol names its leaders in advance. */
+  readonly turn?: Turn | undefined;
+}
+
+/** The next sequence number or view that a replica leads. It can be the current one. */
+export interface Turn {
+  readonly unit: "seq" | "view";
+  readonly at: number;
 }
 
 /** The latest rounds of a replica's DAG, as far as it has seen them since it started. */
@@ -129,6 +137,8 @@ export interface DagLeader {
   readonly leader: number;
   readonly state: "committed" | "skipped" | "undecided";
   readonly block: string | null;
+  /** Missing if the protocol gives none, or if the replica has learnt the decision from others. */
+  readonly grounds?: DagGrounds | undefined;
 }
 
 /**

@@ -97,6 +97,12 @@ export function verdictsOf({ effects }: Lone): string {
     .join(", ");
 }
 
+/** What the replica has counted for its first decision, such as `vote 2: 0,1,2`. */
+export function countedBy({ effects }: Lone): readonly string[] | undefined {
+  const [first] = effectsIn(effects, "leader-decided");
+  return first?.grounds?.counted.map(({ role, round, authors }) => `${role} ${round}: ${authors}`);
+}
+
 /** The `loaded` blocks in the order of their execution. */
 export function executedBy({ effects }: Lone): readonly (string | undefined)[] {
   return effectsIn(effects, "executed").flatMap(({ requests }) => requests.map(({ operations }) => operations[0]?.split(" ")[1]));

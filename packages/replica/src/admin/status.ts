@@ -32,6 +32,11 @@ const slot = v.object({
   ...v.entriesFromList(["prepares", "commits", "contrary"], ids),
 });
 
+const grounds = v.object({
+  because: word,
+  counted: listOf(v.object({ role: word, round: number, authors: ids, blocks: listOf(word) })),
+});
+
 const dag = v.object({
   blocks: listOf(
     v.object({
@@ -47,6 +52,7 @@ const dag = v.object({
       ...numbers("round", "leader"),
       state: v.picklist(["committed", "skipped", "undecided"]),
       block: v.nullable(word),
+      grounds: v.optional(grounds),
     }),
   ),
 });
@@ -66,6 +72,7 @@ const machine = v.object({
   transfer: v.nullable(v.object({ ...numbers("seq", "fetched"), missing: v.nullable(number) })),
   slots: listOf(slot),
   dag: v.exactOptional(dag),
+  turn: v.optional(v.object({ unit: v.picklist(["seq", "view"]), at: number })),
   retained: v.object(numbers("slots", "votes", "requests", "batches", "viewChanges", "checkpointVotes", "snapshots")),
 });
 

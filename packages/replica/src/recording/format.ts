@@ -205,6 +205,8 @@ export function checksum(effect: Effect): number {
       return crc32(effect.timer);
     case "executed":
       return crc32(`${effect.seq} ${effect.view} ${effect.digest}`);
+    case "leader-decided":
+      return crc32(JSON.stringify({ ...effect, grounds: undefined }));
     case "checkpoint-stable":
       return effect.records.reduce((sum, record) => crc32(record, sum), crc32(`${effect.seq} ${effect.stateDigest}`));
     case "evidence":

@@ -41,7 +41,9 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
         // Repair: first commit the latest earlier anchor to which this one has a path.
         for (let round = anchor.round - 2; round > dag.committed; round -= 2) {
           const earlier = anchorAt(round);
-          if (earlier !== undefined && dag.history(anchor, round).includes(earlier)) commit(earlier);
+          if (earlier === undefined || !dag.history(anchor, round).includes(earlier)) continue;
+          dag.explain(round, "a later anchor has a path to it", { anchor: [anchor] });
+          commit(earlier);
         }
         replica.commit(anchor);
       }
@@ -91,7 +93,9 @@ export function protocol(isRepaired: boolean): Declared<typeof table> {
             const anchor = anchorAt(round);
             if (anchor === undefined) continue;
             const votes = at(round + 1).filter((each) => dag.history(each, round).includes(anchor));
-            if (authorsOf(votes) > replica.replicas - quorum) commit(anchor);
+            const areEnough = authorsOf(votes) > replica.replicas - quorum;
+            dag.explain(round, areEnough ? "it has f+1 votes" : "it has too few votes", { vote: votes });
+            if (areEnough) commit(anchor);
           }
           const own = dag.at("propose", my.round).find(({ from }) => from === id);
           if (own === undefined || dag.isPast(own) || at(my.round).some(({ from }) => from === id)) return propose();

@@ -95,11 +95,14 @@ export default {
 
     /** An earlier anchor comes first if the next one has a path to it. Otherwise, nobody can have committed it. */
     function orderAnchors(last: Vertex): void {
+      dag.explain(last.round, "it has so many votes (f+1) that every quorum contains one", { vote: votesFor(last) });
       const anchors = [last];
       let anchor = last;
       for (let round = last.round - 2; round > dag.committed; round -= 2) {
         const earlier = anchorAt(round);
-        if (earlier === undefined || !dag.history(anchor, round).includes(earlier)) continue;
+        const hasPath = earlier !== undefined && dag.history(anchor, round).includes(earlier);
+        dag.explain(round, `the next committed leader, an anchor, has ${hasPath ? "a" : "no"} path to it`, { anchor: [anchor] });
+        if (!hasPath) continue;
         anchors.unshift(earlier);
         anchor = earlier;
       }

@@ -251,6 +251,7 @@ export default {
         propose();
         watch();
       },
+      leaderOf,
     };
   },
 } satisfies Declared<typeof table>;

@@ -284,6 +284,7 @@ export default {
         propose();
         nullify();
       },
+      leaderOf,
     };
   },
 } satisfies Declared<typeof table>;

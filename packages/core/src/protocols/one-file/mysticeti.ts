@@ -48,6 +48,9 @@ export default {
       return block.links.find((link) => link.round === round && link.from === leaderOf(round))?.id ?? null;
     });
 
+    /** The votes for a block of this round's leader. With null: the blocks that vote for none. */
+    const votesFor = (round: number, id: string | null) => blocksAt(round + 1).filter((block) => voteIn(block) === id);
+
     /** IsCert: the id of the leader block for which a quorum of this block's parents votes, if any. */
     const certificateIn = cached((block) => {
       const parents = block.links.filter(({ round }) => round === block.round - 1).flatMap((link) => dag.get(link) ?? []);
@@ -56,22 +59,32 @@ export default {
 
     /** SkippedProposer: a quorum has not voted, so there will never be a certificate. */
     function isSkipped(round: number): boolean {
-      return isQuorum(blocksAt(round + 1).filter((block) => voteIn(block) === null));
+      return isQuorum(votesFor(round, null));
     }
 
     /** TryDirectDecide, with SupportedProposer. */
     function decideDirectly(round: number): Verdict {
-      if (isSkipped(round)) return "skip";
-      const isSupported = ({ id }: Block) => isQuorum(blocksAt(round + 2).filter((block) => certificateIn(block) === id));
-      return proposalsAt(round).find(isSupported) ?? "undecided";
+      if (isSkipped(round)) {
+        dag.explain(round, "a quorum of the next round does not link to it", { "non-vote": votesFor(round, null) });
+        return "skip";
+      }
+      const certificatesOf = ({ id }: Block) => blocksAt(round + 2).filter((block) => certificateIn(block) === id);
+      const leader = proposalsAt(round).find((block) => isQuorum(certificatesOf(block)));
+      if (leader === undefined) return "undecided";
+      const counted = { vote: votesFor(round, leader.id), certificate: certificatesOf(leader) };
+      dag.explain(round, "it has a quorum of certificates: blocks that each link to a quorum of votes", counted);
+      return leader;
     }
 
     /** TryIndirectDecide, with CertifiedLink. The anchor is the first slot after round r+2 that is not skipped. */
     function decideIndirectly(round: number, later: readonly Verdict[]): Verdict {
       const anchor = later.slice(2).find((verdict) => verdict !== "skip") ?? "undecided";
       if (anchor === "undecided") return "undecided";
-      const certified = dag.history(anchor, round + 2).map(certificateIn);
-      return proposalsAt(round).find(({ id }) => certified.includes(id)) ?? "skip";
+      const certificates = dag.history(anchor, round + 2).filter((block) => certificateIn(block) !== null);
+      const leader = proposalsAt(round).find(({ id }) => certificates.some((block) => certificateIn(block) === id));
+      const because = `a later committed leader, the anchor, has ${leader ? "a" : "no"} path to a certificate: a block that links to a quorum of votes`;
+      dag.explain(round, because, { certificate: certificates, anchor: [anchor] });
+      return leader ?? "skip";
     }
 
     /** TryDecide: judges the slots from the latest one down, and commits up to the first undecided one. */

@@ -238,6 +238,7 @@ export default {
         vote();
         timeOut();
       },
+      leaderOf,
     };
   },
 } satisfies Declared<typeof table>;

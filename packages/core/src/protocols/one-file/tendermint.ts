@@ -173,6 +173,7 @@ export default {
         if (batch && latest) replica.tell({ kind: "valid", height, round, batch, polka: latest }, proposerOf(height, round + 1));
         if (isOver("precommit")) startRound(round + 1);
       },
+      leaderOf: (round: number, height: number) => proposerOf(height, round),
     };
   },
 } satisfies Declared<typeof table>;

@@ -108,6 +108,12 @@ export interface DagOf<T extends Table> {
   history(block: BlockOf<T>, round: number): readonly BlockOf<T>[];
   /** Whether such a block has been executed, or never will be. */
   isPast(block: Omit<Link, "id">): boolean;
+  /**
+   * Tells people why the leader of a round is committed or skipped. Call it where your rule decides, before `commit`.
+   * @param because continues the sentence "Replica 0 committed the leader, because …"
+   * @param counted the blocks that the rule has counted, by what each one is: `{ vote: votes }`
+   */
+  explain(round: number, because: string, counted?: Readonly<Record<string, readonly Link[]>>): void;
 }
 
 /** The replica that runs your protocol. Its calls accept and return only what the table declares. */
@@ -154,8 +160,8 @@ export interface RulesOf<T extends Table> {
   readonly onMessage?: (message: MessageOf<T>, from: number) => void;
   /** Called after every event, and again until it changes nothing. */
   readonly advance?: () => void;
-  /** Only with links: the leader of a round, or null if it has none. People see it. */
-  readonly leaderOf?: (round: number) => number | null;
+  /** The leader of a view or round at the sequence number `seq`, or null if it has none. People see it. */
+  leaderOf?(view: number, seq?: number): number | null;
 }
 
 interface BuiltIn {

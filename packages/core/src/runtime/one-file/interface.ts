@@ -205,8 +205,8 @@ export interface Rules {
    * `if (p) q()`. If any rule throws an error because of a message, everything that the message has changed is undone.
    */
   advance?(): void;
-  /** Only with links: the leader of a round, or null if it has none. People see it. */
-  leaderOf?(round: number): number | null;
+  /** The leader of a view or round at the sequence number `seq`, or null if it has none. People see it. */
+  leaderOf?(view: number, seq?: number): number | null;
 
   // Only for protocols with neither `messages` nor `certificates`:
 

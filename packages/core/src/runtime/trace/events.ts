@@ -56,6 +56,17 @@ const dagBlock = {
 /** A block of a DAG. `block` and `links` are short ids, and `digest` is that of its batch. */
 export interface DagBlock extends Struct<typeof dagBlock> {}
 
+const dagGrounds = {
+  because: text,
+  counted: list(struct({ role: text, round: natural, authors: list(natural), blocks: list(text) })),
+};
+/** Why a replica has committed or skipped a leader: its rule, and the blocks that it counted, such as the votes. */
+export interface DagGrounds extends Struct<typeof dagGrounds> {}
+
+const certifiedBlock = { seq: natural, view: natural, certificate: text, voters: list(natural) };
+/** A block in the proof of a decision. `certificate` is the protocol's name for its votes, such as `qc`. */
+export interface CertifiedBlock extends Struct<typeof certifiedBlock> {}
+
 /**
  * What a machine reports about itself. Each of these events is also an effect (machine.ts).
  * If you add an event or a field in this file, the compiler names the places that must fill it in.
@@ -64,8 +75,15 @@ export interface DagBlock extends Struct<typeof dagBlock> {}
  * Otherwise, `bft replay` finds a difference in older recordings.
  */
 const REPORTS = {
+  /** `chain` is set if it took the votes for a later block to commit this one. */
   executed: kind(
-    { seq, view, digest, requests: list<ExecutedRequest>(struct(request)) },
+    {
+      seq,
+      view,
+      digest,
+      requests: list<ExecutedRequest>(struct(request)),
+      chain: optional(list<CertifiedBlock>(struct(certifiedBlock))),
+    },
     ({ seq, view, digest, requests }) =>
       `executes ${seq} in view ${viewName(view)}: ${shortDigest(digest)} ${requestsText(requests)}`,
   ),
@@ -108,7 +126,7 @@ const REPORTS = {
       `adds block ${block} of replica ${author} in round ${viewName(round)}, linked to ${links.join(" ") || "nothing"}`,
   ),
   "leader-decided": kind(
-    { round: natural, leader: natural, block: orNull(text) },
+    { round: natural, leader: natural, block: orNull(text), grounds: optional<DagGrounds>(struct(dagGrounds)) },
     ({ round, leader, block }) =>
       `${block === null ? "skips" : `commits block ${block} of`} leader ${leader} in round ${viewName(round)}`,
   ),

@@ -8,6 +8,9 @@ import { FIRST_POSITION, isNeedless, isPast, type Position } from "./position.js
 /** One batch of a commit, and the position after it. Null is an empty batch. */
 export type Ordered = Readonly<{ batch: Batch | null; position: Position }>;
 
+/** What a protocol has said about its decision on a leader. */
+export type Explanation = Readonly<{ because: string; counted: Readonly<Record<string, readonly Link[]>> }>;
+
 const NONE: readonly never[] = Object.freeze([]);
 
 /**
@@ -17,6 +20,8 @@ const NONE: readonly never[] = Object.freeze([]);
 export class Dag {
   top = 0;
   repeatsLoneRequests = false;
+  /** By round, until they are reported. Null where nobody reads them, as in the search. */
+  explanations: Map<number, Explanation> | null = null;
   readonly #replicas: number;
   readonly #hasNews: (batch: Batch) => boolean;
   #position = FIRST_POSITION;
@@ -175,6 +180,13 @@ export class Dag {
 
   isPast(link: Omit<Link, "id">): boolean {
     return isPast(this.#position, link);
+  }
+
+  explain(round: number, because: string, counted: Explanation["counted"] = {}): void {
+    const areBlocks = (links: readonly Link[]) => Array.isArray(links) && links.every((link) => typeof link?.id === "string");
+    if (typeof because !== "string" || !Object.values(counted).every(areBlocks))
+      throw new RangeError("explain() needs a round, a text, and lists of blocks such as { vote: votes }");
+    if (round > this.committed && round <= this.top) this.explanations?.set(round, { because, counted });
   }
 }
 

@@ -1,18 +1,20 @@
-import { range } from "../../../base/collections.js";
+import { ascending, groupBy, range } from "../../../base/collections.js";
 import type { DagLeader, DagStatus } from "../../machine.js";
 import { EMPTY_DIGEST } from "../../replication/batch.js";
 import { viewIn } from "../../replication/epochs.js";
-import type { DagBlock } from "../../trace/events.js";
+import type { DagBlock, DagGrounds } from "../../trace/events.js";
 import { shortDigest } from "../../trace/statements.js";
 import type { Link } from "../declared.js";
 import type { Seats } from "../replica/seats.js";
 import type { RuntimeState } from "../replica/state.js";
 import { type AnyBlock, batchIn, isSeal, shortIdOf } from "./block.js";
-import type { Dag } from "./dag.js";
+import type { Dag, Explanation } from "./dag.js";
 
 const ROUNDS_SHOWN = 16;
 /** With more replicas, the links would make a status too long. */
 const LINKS_SHOWN_UP_TO = 16;
+const TEXT_MAX = 200;
+const GROUPS_MAX = 8;
 
 /** The seat that leads a round, if any. */
 export type LeaderOf = (round: number) => number | null;
@@ -26,10 +28,12 @@ export class DagReport {
   readonly #roundZero: number;
   readonly #blocks: DagBlock[] = [];
   readonly #decided: DagLeader[] = [];
+  readonly #explanations = new Map<number, Explanation>();
 
   constructor(r: RuntimeState, dag: Dag, leaderOf: LeaderOf) {
     this.#r = r;
     this.#dag = dag;
+    dag.explanations = this.#explanations;
     this.#leaderOf = leaderOf;
     this.#seats = r.seats;
     this.#roundZero = viewIn(r.state.epoch.number, 0, r.config.replicas);
@@ -61,10 +65,27 @@ export class DagReport {
   /** The leaders between the round `before` and this one are skipped. */
   onCommitted(before: number, { round, from, id }: Link): void {
     const committed = { round: this.#roundZero + round, leader: this.#seats.idAt(from), state: "committed", block: id } as const;
+    // If the rules have not come this far, other replicas have vouched for the commit (replica/witnesses.ts).
+    const isByRules = this.#dag.committed >= round;
     for (const decided of [...this.#leaders(before + 1, round - 1, "skipped"), committed]) {
-      this.#r.emit({ kind: "leader-decided", round: decided.round, leader: decided.leader, block: decided.block });
-      if (this.#decided.push(decided) > ROUNDS_SHOWN) this.#decided.shift();
+      const explanation = this.#explanations.get(decided.round - this.#roundZero);
+      const why = isByRules && explanation !== undefined && { grounds: this.#groundsIn(explanation) };
+      this.#r.emit({ kind: "leader-decided", round: decided.round, leader: decided.leader, block: decided.block, ...why });
+      if (this.#decided.push({ ...decided, ...why }) > ROUNDS_SHOWN) this.#decided.shift();
     }
+    for (const explained of this.#explanations.keys()) if (explained <= round) this.#explanations.delete(explained);
+  }
+
+  #groundsIn({ because, counted }: Explanation): DagGrounds {
+    const groups = Object.entries(counted).flatMap(([role, all]) =>
+      [...groupBy(all, ({ round }) => round)].map(([round, links]) => ({
+        role: oneLine(role),
+        round: this.#roundZero + round,
+        authors: ascending(new Set(links.map(({ from }) => this.#seats.idAt(from)))),
+        blocks: links.map((link) => this.#shortIdAt(link)),
+      })),
+    );
+    return { because: oneLine(because), counted: groups.slice(0, GROUPS_MAX) };
   }
 
   #leaders(first: number, last: number, state: DagLeader["state"]): readonly DagLeader[] {
@@ -81,4 +102,9 @@ export class DagReport {
     const undecided = this.#leaders(Math.max(floor, committed) + 1, top, "undecided");
     return { blocks: this.#blocks.filter(isShown), leaders: [...this.#decided.filter(isShown), ...undecided] };
   }
+}
+
+/** Commands refuse a status that has long texts or control characters. */
+function oneLine(text: string): string {
+  return text.slice(0, TEXT_MAX).replace(/\p{Cc}/gu, " ");
 }

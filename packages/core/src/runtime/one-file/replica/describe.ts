@@ -5,6 +5,7 @@ import type { SlotStatus } from "../../machine.js";
 import { Batch, EMPTY_DIGEST, slotOf } from "../../replication/batch.js";
 import { viewIn } from "../../replication/epochs.js";
 import type { Protocol as RuntimeProtocol } from "../../replication/protocol.js";
+import type { CertifiedBlock } from "../../trace/events.js";
 import type { Statement } from "../../trace/statements.js";
 import type { Protocol } from "../interface.js";
 import { type Fields, fieldsIn, isDigest } from "../json.js";
@@ -12,7 +13,7 @@ import { inOrder } from "../table/check.js";
 import { tableOf } from "../table/table.js";
 import { codec, type ProtocolMessage, type RuntimeMessage } from "./messages.js";
 import type { Decision, Executed, RuntimeState } from "./state.js";
-import { CERTIFICATE, Certified, fieldsOf } from "./values.js";
+import { CERTIFICATE, Certified, fieldsOf, partsIn } from "./values.js";
 
 /**
  * With two rounds of votes, traces use the words of PBFT. With one round, they use the words of Raft and Multi-Paxos.
@@ -145,6 +146,22 @@ export function provenView(own: Protocol, { seq, batch, because }: Decision): nu
     if (topic && topic.seq === seq && topic.digest === batch.digest) return topic.view;
   }
   return null;
+}
+
+/** The certified blocks in a decision's proof, from the decided one on. Empty unless a later block is among them. */
+export function chainIn({ protocol, config }: RuntimeState, { seq, epoch, because }: Decision): readonly CertifiedBlock[] {
+  const certificates = partsIn([because]).filter((part) => part instanceof Certified);
+  const blocks = certificates.flatMap((certificate) =>
+    Array.from(provenBy(protocol, certificate), (said) => ({
+      seq: said.seq,
+      view: viewIn(epoch, said.view, config.replicas),
+      certificate: Certified.packed(certificate).name,
+      voters: ascending(said.by),
+    })),
+  );
+  if (blocks.every((block) => block.seq <= seq)) return [];
+  const bySeq = new Map(blocks.map((block) => [block.seq, block]));
+  return [...bySeq.values()].filter((block) => block.seq >= seq).sort((a, b) => a.seq - b.seq);
 }
 
 function idsOf(said: readonly Said[]): readonly number[] {

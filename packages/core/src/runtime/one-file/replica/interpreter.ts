@@ -62,9 +62,9 @@ export abstract class Interpreter<Vote extends Proof> {
     return this.#rules.accepts?.(message, seat) !== false;
   }
 
-  /** Only with links: the seat that leads this round, if the rules name one. */
-  leaderOf(round: number): number | null {
-    return this.#rules.leaderOf?.(round) ?? null;
+  /** The seat that leads this view or round, if the rules name one. A DAG's leaders don't depend on `seq`. */
+  leaderOf(view: number, seq = 0): number | null {
+    return this.#rules.leaderOf?.(view, seq) ?? null;
   }
 
   /** Why the rules need not see a message, if the replica has executed up to `executed`. */

@@ -1,8 +1,17 @@
+import { range } from "../../../base/collections.js";
 import { type Principal, type ReplicaId, replicaPrincipal } from "../../../base/ids.js";
 import type { Signed, SignedOf } from "../../../base/messages.js";
 import { reasonToDropSender } from "../../crash-tolerant/replica.js";
 import { isMarked } from "../../earlier-releases/upgrade.js";
-import { HAND_OVER_TIMER, type Input, type Machine, type MachineStatus, SLOTS_SHOWN, type SlotStatus } from "../../machine.js";
+import {
+  HAND_OVER_TIMER,
+  type Input,
+  type Machine,
+  type MachineStatus,
+  SLOTS_SHOWN,
+  type SlotStatus,
+  type Turn,
+} from "../../machine.js";
 import { askToJoin } from "../../recovery/asking-to-join.js";
 import { charging, isAffordable, isInBudget, mayAnswerAgain, renewBudgets, spend } from "../../recovery/budget.js";
 import { paceStatusTimer } from "../../recovery/catch-up.js";
@@ -51,6 +60,9 @@ const CONCERNS_PROTOCOL: ReadonlySet<string> = new Set([
   "leaving",
   "batch",
 ]);
+
+/** A replica with little stake can have to wait longer. Its status then names no turn. */
+const TURNS_AHEAD_MAX = 128;
 
 type HelpMessage = Exclude<RuntimeMessage, ClientMessage | ProtocolMessage>;
 
@@ -331,6 +343,14 @@ function inspect(r: Runtime): MachineStatus {
     get slots() {
       return describeSlots(r);
     },
+    get turn() {
+      // A mistake in a rule that only people need must not stop the replica.
+      try {
+        return nextTurn(r);
+      } catch {
+        return undefined;
+      }
+    },
     retained: {
       ...status.retained,
       slots: r.decisions.size,
@@ -338,6 +358,19 @@ function inspect(r: Runtime): MachineStatus {
       batches: r.decisions.size,
     },
   };
+}
+
+/** If the leader depends on the sequence number, each number is expected to be decided in its view 0. */
+function nextTurn(r: Runtime): Turn | undefined {
+  const { instance, nextToExecute: seq } = r;
+  const { id, view, leader } = instance;
+  if (r.links !== null || leader === null || instance.leaderOf(view, seq) !== leader) return undefined;
+  const first = (holds: (ahead: number) => boolean) => range(TURNS_AHEAD_MAX).find(holds);
+  const isBySeq = first((ahead) => instance.leaderOf(view, seq + ahead) !== leader) !== undefined;
+  const leaderAt = (ahead: number) => (isBySeq ? instance.leaderOf(0, seq + ahead) : instance.leaderOf(view + ahead, seq));
+  const wait = leader === id ? 0 : first((ahead) => ahead > 0 && leaderAt(ahead) === id);
+  if (wait === undefined) return undefined;
+  return isBySeq ? { unit: "seq", at: seq + wait } : { unit: "view", at: r.absoluteView(view + wait) };
 }
 
 function describeSlots(r: Runtime): readonly SlotStatus[] {

@@ -14,7 +14,7 @@ import { executeRequests, repliedTo, reply } from "../../replication/requests.js
 import { Guard } from "../guard.js";
 import type { Protocol } from "../interface.js";
 import { Links } from "../links/links.js";
-import { provenView } from "./describe.js";
+import { chainIn, provenView } from "./describe.js";
 import { Instance, type Reaction } from "./instance.js";
 import { nothingLasting, type Recovered, stepRecord } from "./log.js";
 import { Reader } from "./reader.js";
@@ -205,7 +205,15 @@ export function execute(r: Runtime, decision: Decision, ownView = r.instance?.vi
     if (answered.has(request)) reply(r, viewForClients, request, executed);
   });
   r.lastExecuted = seq;
-  r.emit({ kind: "executed", seq, view: r.absoluteView(view), digest: batch.digest, requests });
+  const chain = chainIn(r, decision);
+  r.emit({
+    kind: "executed",
+    seq,
+    view: r.absoluteView(view),
+    digest: batch.digest,
+    requests,
+    ...(chain.length > 0 && { chain }),
+  });
   r.allowances.onBatch(batch);
   r.witnesses.forget(seq);
   batch.pack();
