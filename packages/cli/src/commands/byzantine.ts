@@ -6,6 +6,7 @@ import { UNFIT } from "@bft/sim/program";
 import { isNodes, refuseIfStopped } from "../cluster/cluster.js";
 import { excessOf, faultWarnings } from "../cluster/model/fault-count.js";
 import { currentPrimary, isLying } from "../cluster/model/model.js";
+import { liarsTurns } from "../cluster/model/turns.js";
 import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { allowCustomModules, allowProgram } from "../command-line/custom-code.js";
@@ -118,10 +119,11 @@ export default folderCommand({
     const undo = `bft byzantine ${replicas.join(",")} --off${dirFlag(cluster.dir)}`;
     // What must hold despite a lie is promised only within f faults.
     const told = behaviour !== null && excess !== null && !trustsLeader(protocol) ? { ...behaviour, holds: "" } : behaviour;
+    const turns = liarsTurns({ ...model, replicas: seen.filter(({ id }) => replicas.includes(id)) });
     output.lines(
       told === null
         ? honestLines(replicas)
-        : lieLines(replicas, told, undo, protocol, currentPrimary(seen)?.id, outputWidth(Number.POSITIVE_INFINITY)),
+        : lieLines(replicas, told, undo, protocol, currentPrimary(seen)?.id, outputWidth(Number.POSITIVE_INFINITY), turns),
     );
     output.warn(...faultWarnings(model));
     const plan = behaviour === null ? null : commonPlan(model, behaviour.name);

@@ -87,7 +87,7 @@ function replayPage({ story, replay }: FindingState, account: Account, rows: num
   // The last sentence of a live request says what to do with the cluster. Here, the cause takes its place.
   const steps = all.map((step, index) => (index === all.length - 1 ? { ...step, text: "" } : step));
   const isLast = replay.step >= steps.length - 1;
-  const wanted = figureRows(account.rules.replicas, columns);
+  const wanted = figureRows(account.rules.replicas, columns, [account]);
   const figure = replayLines({ replay, accounts: [account] }, account, steps, { rows: wanted, columns, data: null });
   const height = Math.min(rows, isLast ? figure.findLastIndex((line) => lineText(line).trim() !== "") + 1 : wanted);
   const shown = Array.from({ length: height }, (_, row) => figure[row] ?? []);

@@ -6,10 +6,12 @@ import { isDag } from "../cluster/model/dag.js";
 import { throughput } from "../cluster/model/model.js";
 import { isCutOff, twinnedIn } from "../cluster/model/nodes.js";
 import { observe } from "../cluster/model/observe.js";
+import { liarsTurns } from "../cluster/model/turns.js";
 import { verdictOf } from "../cluster/model/verdict.js";
 import { stateSpan } from "../status/replica-cells.js";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
+import { dagKey } from "./figure/dag.js";
 import { afterKey, played, withNews } from "./figure/replay.js";
 import { reachOf } from "./sections/slots-page.js";
 import {
@@ -96,9 +98,8 @@ function onKey(state: DashboardState, press: Press, atMs: number): Transition {
   if (ctrl || press.meta) return next(state);
   if (input === "q") return next(state, { kind: "quit" });
   if (mode.kind === "help") return next({ ...state, mode: { kind: "watch" } });
-  const showsDag = state.page === "overview" && isDag(state.cluster.facts.protocol);
-  if (showsDag && input === " ") return next({ ...state, stillDag: state.stillDag === null ? state.cluster : null });
-  const moved = state.page === "overview" && !showsDag ? figureKey(state, press, atMs) : null;
+  const overviewKey = isDag(state.cluster.facts.protocol) ? dagKey : figureKey;
+  const moved = state.page === "overview" ? overviewKey(state, press, atMs) : null;
   if (moved !== null) return next(moved);
   const isCharacter = input !== "" && !press.tab && !press.return && !press.escape;
   return isCharacter ? characterKey(state, input, atMs) : withChart(navigated(state, press), atMs);
@@ -215,6 +216,7 @@ function newsIn({ cluster, ...others }: DashboardState) {
     nodes: cluster.nodes,
     replay,
     blocks,
+    turns: liarsTurns(cluster),
     feed,
     executedTo,
     verdict,

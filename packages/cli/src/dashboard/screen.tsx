@@ -9,7 +9,7 @@ import { toneOf, verdictOf } from "../cluster/model/verdict.js";
 import { heldBy, sizeText } from "../cluster/stakes.js";
 import { authBanner } from "../cluster/unauthenticated.js";
 import { systemText } from "../nodes/lines.js";
-import { type Span, span } from "../terminal/line.js";
+import { type Line, lineWidth, type Span, span } from "../terminal/line.js";
 import { compact, glyphs, prefixed } from "../terminal/text.js";
 import { BehaviourMenu } from "./behaviour-menu.js";
 import { ChartPage } from "./chart-view.js";
@@ -42,7 +42,10 @@ const Parts = section((state) => {
   // The title, the verdict, the tabs, the head of the replicas' table and the footer take five rows.
   // On the first page, the graphs also make way for the figure.
   const spare =
-    rows - cluster.replicas.length - 5 - (page === "overview" ? figureRows(cluster.replicas.length, size.columns) : 0);
+    rows -
+    cluster.replicas.length -
+    5 -
+    (page === "overview" ? figureRows(cluster.replicas.length, size.columns, state.accounts) : 0);
   const isNarrow = size.columns < 60;
   const isBare = isNarrow || cluster.facts.hasNodes || (mode.kind === "help" && rows < 29);
   const hasFooter = rows > 1;
@@ -76,26 +79,32 @@ const Body = section<Height>(({ cluster, mode, page, selected, cursor }, { rows 
   return page === "links" ? <LinksPage /> : <ChartPage key={cursor} rows={rows} />;
 });
 
-const Title = section(({ cluster }) => {
+const Title = section(({ cluster, size: { columns } }) => {
   const { facts, replicas } = cluster;
   const view = currentView(replicas);
   const primary = isDag(facts.protocol) ? null : currentPrimary(replicas);
   const words = wordsOf(facts.protocol);
   const between = span(` ${glyphs.separator} `, "dim");
-  const left = [
-    span(" bft ", "strong"),
-    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${facts.service}`),
-    between,
-    span(sizeText(facts, replicas.length)),
-  ];
   const position = [
     between,
     span(`${words.view} ${view === null ? "–" : viewName(view)}`, "strong"),
     span(primary === null ? "" : `, ${words.primary} ${primary.id}`),
   ];
+  const leftWith = (sizes: string) => [
+    span(" bft ", "strong"),
+    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${facts.service}`),
+    between,
+    span(sizes),
+    ...(facts.hasNodes ? [] : position),
+  ];
+  // Stakes can have many digits. Then the faulty stake becomes a share, and the total and f make way for the quorum.
+  const whole = leftWith(sizeText(facts, replicas.length));
+  const fits = (line: Line, right: Span) => facts.stakes === undefined || lineWidth([...line, right]) + 3 <= columns;
+  const faulty = faultsSpan(cluster, !fits(whole, faultsSpan(cluster, false)));
+  const left = fits(whole, faulty) ? whole : leftWith(`quorum ${facts.quorum}`);
   const settings = truthy([facts.auth === "macs" && "with MACs", facts.crypto === "noble" && "crypto noble", `${facts.dir} `]);
-  const texts = [facts.hasNodes ? left : [...left, ...position], ...settings.map((text) => [span(text, "dim")])];
-  const faults = [faultsSpan(cluster), span(" ")];
+  const texts = [left, ...settings.map((text) => [span(text, "dim")])];
+  const faults = [faulty, span(" ")];
   if (faultyStakeIn(cluster) === 0) return <Fitting apart of={[...texts, faults]} />;
   // In a narrow terminal, everything else makes way for a fault.
   return (
@@ -115,13 +124,14 @@ function faultyStakeIn(cluster: ClusterModel): number {
   return nodes === undefined ? heldBy(facts, [...faultsOf(cluster).keys()]) : stakeOf(facts, nodeFaults(nodes, facts).keys());
 }
 
-function faultsSpan(cluster: ClusterModel): Span {
+function faultsSpan(cluster: ClusterModel, isShare: boolean): Span {
   const size = faultyStakeIn(cluster);
   const { faults, stakes } = cluster.facts;
   const what = stakes ? "faulty stake" : "faults";
-  if (size > faults) return span(`${what} ${size} > f`, "badBar");
+  const share = isShare && stakes !== undefined ? `${Math.ceil((100 * size) / sum(stakes, Number))}%` : null;
+  if (size > faults) return span(`${what} ${share ?? size} > f`, "badBar");
   if (excessOf(cluster) !== null) return span("tolerates no lies", "badBar");
-  return span(`${what} ${size} of ${faults}`, size === 0 ? "plain" : "warn");
+  return span(`${what} ${share ?? `${size} of ${faults}`}`, size === 0 ? "plain" : "warn");
 }
 
 const VerdictLine = section<{ readonly rates: boolean }>(({ cluster }, { rates }) => {
@@ -182,7 +192,8 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
   if (page === "overview") {
     const traffic = { T: hasTraffic ? "stop traffic" : "traffic" };
     if (cluster.facts.hasNodes) return { s: "submit", ...actOnSelected, ...traffic };
-    if (isDag(cluster.facts.protocol)) return { s: "submit", ...traffic, space: stillDag ? "go on" : "hold", ...actOnSelected };
+    if (isDag(cluster.facts.protocol))
+      return { "←→": "leader", s: "submit", ...traffic, space: stillDag ? "go on" : "hold", ...actOnSelected };
     if (replay.account === null) return { s: "submit", ...actOnSelected, ...traffic, Enter: "details" };
     const playing = { space: replay.isPaused ? "play" : "pause", "←→": "step", "+-": "speed", "[]": "request" };
     return { ...playing, s: "submit", ...traffic, ...(size.columns >= 120 && actOnSelected) };

@@ -30,8 +30,8 @@ export interface DashboardState {
   /** What happened to the latest numbers, in ascending order. Under load, this is a sample. */
   readonly accounts: readonly Account[];
   readonly replay: Replay;
-  /** While the picture of a DAG is paused: the cluster at that moment. */
-  readonly stillDag: ClusterModel | null;
+  /** While the picture of a DAG is paused: the cluster at that moment, and the round that the user has chosen. */
+  readonly stillDag: { readonly cluster: ClusterModel; readonly round: number | null } | null;
   readonly values: Values | null;
   /** True while the dashboard keeps submitting operations. */
   readonly hasTraffic: boolean;

@@ -126,6 +126,7 @@ export function lieLines(
   protocol: ProtocolName,
   primary?: number,
   width = Number.POSITIVE_INFINITY,
+  turns: readonly string[] = [],
 ): readonly Line[] {
   const { name, summary, holds } = behaviour;
   const [lie, it] =
@@ -136,7 +137,8 @@ export function lieLines(
     [span(`${replicasNamed(replicas)} ${lie}: `), span(name, "lying")],
     ...rows(it, summary, "plain", width),
     ...(holds === "" ? [] : rows(holdsWord(protocol, behaviour), holds, "plain", width)),
-    ...(mustWait ? rows("not yet", notYet, "warn", width) : []),
+    ...turns.flatMap((turn) => rows("its turn", turn, "warn", width)),
+    ...(mustWait && turns.length === 0 ? rows("not yet", notYet, "warn", width) : []),
     ...rows("undo", undo),
   ];
 }

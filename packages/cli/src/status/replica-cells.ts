@@ -1,7 +1,6 @@
 import { stakeOfOne, sum, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, trustsLeader, wordsOf } from "@bft/core/protocols";
 import type { ReplicaStatus } from "@bft/replica";
-import { isDag } from "../cluster/model/dag.js";
 import {
   type ClusterModel,
   type Convictions,
@@ -66,7 +65,7 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
     column("state", stateWidth, 99, stateSpan, "left"),
     facts.stakes &&
       column("stake", Math.max(5, `${Math.max(...facts.stakes)}`.length), 98, ({ id }) => span(`${stakeOfOne(facts, id)}`)),
-    reported(trusting || isDag(facts.protocol) ? words.view : "view", trusting ? 6 : 5, 98, viewText),
+    reported(words.view, trusting ? 6 : 5, 98, viewText),
     reported("executed", 8, 97, ({ machine }) => machine.lastExecuted),
     reported(trusting ? words.checkpoint : "stable h", 8, 90, ({ machine }) => machine.lowWaterMark),
     reported("high H", 7, 80, ({ machine }) => machine.highWaterMark, "dim"),

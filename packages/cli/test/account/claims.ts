@@ -1,6 +1,6 @@
 import { range } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { answerIn, type Truth } from "./truth.js";
+import { answerIn, Truth } from "./truth.js";
 
 /** Where a sentence stands. Outside the figure, it can be about any view. */
 export interface Place {
@@ -78,6 +78,18 @@ type Claim = readonly [pattern: string, holds: (place: Place, ...groups: string[
 
 const CLAIMS: readonly Claim[] = [
   ["The client asks for NAME", ({ truth }, name) => truth.all("invoked").some(({ operations }) => `"${operations[0]}"` === name)],
+  [
+    "Replica (\\d+) commits SEQ \\d+, because (?:this block|its descendant at SEQ (\\d+)) and its child each have a quorum of votes, from views in a row: (\\d+) and (\\d+)",
+    ({ truth, quorum }, id, descendant, ...views) =>
+      truth.executed.some(({ replica }) => replica === Number(id)) &&
+      Number(views[1]) === Number(views[0]) + 1 &&
+      views.every((view, index) => {
+        const votes = new Truth(truth.run, Number(descendant ?? truth.seq) + index, truth.events).messages(1, Number(view));
+        // A liar can put a vote into a certificate without sending it.
+        const hasVoted = (voter: number) => truth.wasSetToLie(voter) || votes.some(({ from }) => from === voter);
+        return range(truth.run.replicas).filter(hasVoted).length >= quorum;
+      }),
+  ],
   ["SEQ (\\d+) is next", ({ truth }, seq) => Number(seq) === truth.seq],
   ["The traces show no \\S+ for SEQ \\d+", ({ truth, view }) => truth.messages(0, view).length === 0],
   ["No replica has proposed it yet", ({ truth }) => truth.said.every(({ from, place }) => place > 0 || truth.wasSetToLie(from))],

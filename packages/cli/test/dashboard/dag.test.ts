@@ -49,13 +49,25 @@ describe("the dashboard of a DAG", () => {
   it("shows rounds by replicas, the leaders' fates, and a liar's blocks side by side", () => {
     expect(textOf(showing(() => DAG))).to.include.members([
       "round 1 2 3",
-      "replica 0 ■ □ 01b2·",
-      "liar 1 ×a│◆b",
-      "replica 2 □ × none",
-      "replica 3 □ □ ·1a23 ◇ 0??3",
+      "replica 0 ■ ┌─□",
+      "liar 1 ×a, ◆b ←──┘",
+      "replica 2 □ × no block",
+      "replica 3 □ □ ◇",
       "leader commit b skip undecided",
       "For round 1, replica 1 has made 2 different blocks.",
     ]);
+  });
+
+  it("explains the leader that the arrows choose, with the grounds that a replica has reported and no others", () => {
+    const grounds = { because: "one vote is enough", counted: [{ role: "vote", round: 2, authors: [0], blocks: ["20"] }] };
+    const explained = { ...DAG, leaders: DAG.leaders.with(0, { ...COMMITTED, grounds }) };
+    const state = showing((id) => (id === 2 ? explained : DAG));
+    expect(textOf(state).join(" ")).to.contain("skipped the leader of round 2 (replica 2), and has not reported by which rule.");
+    const earlier = textOf(reduce(state, { kind: "key", press: { input: "", leftArrow: true }, atMs: START_MS }).state);
+    expect(earlier).to.include.members(["replica 0 ■ ┌─□ vote ✓", "replica 3 □ □ vote for a ◇"]);
+    expect(earlier.join(" ")).to.contain(
+      "Replica 2 committed block b of the leader of round 1 (replica 1), because one vote is enough. It counted 1 vote in round 2 (replica 0).",
+    );
   });
 
   it("shows a dispute between honest replicas, but believes no liar", () => {

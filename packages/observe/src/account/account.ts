@@ -1,5 +1,6 @@
 import {
   ascending,
+  type CertifiedBlock,
   distinct,
   EMPTY_DIGEST,
   firstWith,
@@ -101,6 +102,8 @@ export interface Execution {
   readonly digest: string;
   /** The first requests that took effect. A request that was executed before is not among them. */
   readonly requests: readonly Executed[];
+  /** Set if it took the votes for a later block to commit this one. */
+  readonly chain?: readonly CertifiedBlock[];
 }
 
 export interface Executed extends Pick<Request, "client" | "timestamp" | "operations"> {

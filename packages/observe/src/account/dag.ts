@@ -8,6 +8,8 @@ import {
   listed,
   range,
   replicaList,
+  type Staked,
+  stakeOf,
   truthy,
   viewName,
 } from "@bft/core";
@@ -26,11 +28,18 @@ const LOOKS: Readonly<Record<State, Readonly<{ sign: string; word: string; tone:
   skipped: { sign: "×", word: "skip", tone: "fault" },
   undecided: { sign: "◇", word: "undecided", tone: "plain" },
 };
-/** With more replicas, the links would leave room for too few rounds. */
-const LINKS_UP_TO = 7;
 /** A cell only counts a liar's further blocks. */
 const RIVALS_SHOWN = 3;
-const GAP = 2;
+
+/** How to draw a DAG. */
+export interface DagLayout {
+  readonly liars: readonly number[];
+  readonly width: number;
+  /** The room between two rounds. */
+  readonly gap: number;
+  /** The decision whose blocks get labels. Without it, each block says whether it votes. */
+  readonly focus?: LeaderVerdict | undefined;
+}
 
 /** The DAGs of the correct replicas, laid over each other. The dashboard and the stories of findings draw it. */
 export class DagPicture {
@@ -88,23 +97,54 @@ export class DagPicture {
     return `The leader of round ${viewName(round)} is replica ${this.sidesAt(round)[0]?.[0].leader}: ${did.join(", but ")}.`;
   }
 
+  /** The decision on a round's leader: that of `preferred` if it has given its grounds, or else of another replica. */
+  explainedAt(round: number, preferred?: number): LeaderVerdict | undefined {
+    const explained = this.#verdicts.get(round)?.filter(({ grounds }) => grounds !== undefined) ?? [];
+    return explained.find(({ replica }) => replica === preferred) ?? explained[0] ?? this.#verdictAt(round);
+  }
+
+  /** The replicas whose blocks of the next round link to this leader; if it is committed, to the committed block. */
+  votersFor({ round, block }: DagLeader): readonly number[] {
+    const votes = this.blocksAt(round + 1).filter((each) => this.#votesIn(each)?.some((id) => block === null || id === block));
+    return ascending(distinct(votes.map(({ author }) => author)));
+  }
+
+  /** Says why, if the replica has reported that. Otherwise, it only states the links. */
+  verdictText(verdict: LeaderVerdict, cluster: Staked): string {
+    const { replica, round, leader, state, block, grounds } = verdict;
+    const named = (ids: readonly number[]) => replicaList(ids) + (cluster.stakes ? `, stake ${stakeOf(cluster, ids)}` : "");
+    const letter = this.letterOf(block);
+    const subject = `${letter && `block ${letter} of `}the leader of round ${viewName(round)} (replica ${leader})`;
+    if (grounds !== undefined) {
+      const counts = grounds.counted.map(
+        ({ role, round, authors }) =>
+          `${authors.length} ${role}${authors.length > 1 ? "s" : ""} in round ${viewName(round)} (${named(authors)})`,
+      );
+      return `Replica ${replica} ${state} ${subject}, because ${grounds.because}.${counts.length > 0 ? ` It counted ${listed(counts)}.` : ""}`;
+    }
+    const voters = this.votersFor(verdict);
+    const votes = voters.length > 0 ? ` It has votes in round ${viewName(round + 1)} (${named(voters)}).` : "";
+    if (state === "undecided") return `No honest replica has committed ${subject} or a later one yet.${votes}`;
+    return `Replica ${replica} ${state} ${subject}, and has not reported by which rule.${votes}`;
+  }
+
   /**
    * A row for each replica, and below them the decisions.
-   * @param wanted the rounds, most important first. As many are shown as fit into `width`
+   * @param wanted the rounds, most important first. As many are shown as fit into the width
    */
-  grid(wanted: readonly number[], liars: readonly number[], width: number): Grid & { readonly rounds: readonly number[] } {
-    const gridOf = (count: number) => this.#gridOf(ascending(wanted.slice(0, count)), liars);
+  grid(wanted: readonly number[], layout: DagLayout): Grid & { readonly rounds: readonly number[] } {
+    const gridOf = (count: number) => this.#gridOf(ascending(wanted.slice(0, count)), layout);
     let count = 1;
-    while (count < wanted.length && widthOf(gridOf(count + 1)) <= width) count++;
+    while (count < wanted.length && widthOf(gridOf(count + 1), layout.gap) <= layout.width) count++;
     return gridOf(count);
   }
 
-  #gridOf(rounds: readonly number[], liars: readonly number[]) {
+  #gridOf(rounds: readonly number[], { liars, focus }: DagLayout) {
     const row = (label: string, cellAt: (round: number) => Words): Row => {
       return { label, view: null, text: "", tone: "plain", cells: rounds.map((round) => [cellAt(round)]) };
     };
     const authors = range(this.#replicas).map((id) =>
-      row(`${liars.includes(id) ? "liar" : "replica"} ${id}`, (round) => this.#cell(round, id)),
+      row(`${liars.includes(id) ? "liar" : "replica"} ${id}`, (round) => this.#cell(round, id, focus)),
     );
     const sides = rounds.map((round) => this.sidesAt(round)).find(({ length }) => length > 1);
     const decisions = sides?.map(([{ replica }]) => row(`${replica} decides`, (round) => this.#decision(round, replica)));
@@ -115,9 +155,9 @@ export class DagPicture {
       legend: truthy([
         "leader: ◆ committed, × skipped, ◇ undecided",
         "■ has requests, □ is empty",
-        this.#replicas <= LINKS_UP_TO && "01·3 links to 0, 1 and 3 of the round before",
-        this.rivalsText(rounds) !== null && "a, b: rival blocks",
-        authors.some(({ cells }) => cells?.flat().some(({ text }) => text.includes("?"))) && "? unknown",
+        "vote: links to the previous leader",
+        focus?.grounds !== undefined && "✓ counted",
+        this.rivalsText(rounds) !== null && "a, b: a liar's blocks",
       ]),
     };
   }
@@ -135,7 +175,7 @@ export class DagPicture {
     return { text: `${word} ${this.letterOf(verdict.block)}`.trim(), tone: this.sidesAt(round).length > 1 ? "fatal" : tone };
   }
 
-  #cell(round: number, author: number): Words {
+  #cell(round: number, author: number, focus: LeaderVerdict | undefined): Words {
     const blocks = this.blocksAt(round, author);
     const verdict = this.#verdictAt(round);
     const state = verdict?.leader === author ? verdict.state : null;
@@ -144,30 +184,41 @@ export class DagPicture {
       if (state === null) return requests > 0 ? "■" : "□";
       return LOOKS[state === "committed" && !committed.includes(block) ? "skipped" : state].sign + (requests > 0 ? "■" : "");
     };
-    const texts = blocks.map((block) => `${signOf(block)}${this.letterOf(block.block)} ${this.#linksOf(block)}`.trim());
+    const texts = blocks.map((block) => `${signOf(block)}${this.letterOf(block.block)} ${this.#labelOf(block, focus)}`.trim());
     const more = texts.length > RIVALS_SHOWN ? ` +${texts.length - RIVALS_SHOWN}` : "";
-    if (texts.length > 1) return { text: texts.slice(0, RIVALS_SHOWN).join("│") + more, tone: "lie" };
-    if (state !== null) return { text: texts[0] ?? `${LOOKS[state].sign} none`, tone: LOOKS[state].tone };
-    return { text: texts[0] ?? "", tone: blocks[0]?.requests ? "decision" : "aside" };
+    if (texts.length > 1) return { text: texts.slice(0, RIVALS_SHOWN).join(", ") + more, tone: "lie" };
+    if (state !== null) return { text: texts[0] ?? `${LOOKS[state].sign} no block`, tone: LOOKS[state].tone };
+    const standsOut = blocks.some((block) => block.requests > 0 || roleOf(block, focus) !== undefined);
+    return { text: texts[0] ?? "", tone: standsOut ? "decision" : "aside" };
   }
 
-  /** If a link names a block that no replica shows, that block could be of any replica with a `?`. */
-  #linksOf({ round, links }: DagBlock): string {
-    if (this.#replicas > LINKS_UP_TO || !this.#byRound.has(round - 1)) return "";
-    const areKnown = links.every((id) => this.#byId.has(id));
-    const places = range(this.#replicas).map((author) => {
-      const before = this.blocksAt(round - 1, author);
-      const linked = before.filter(({ block }) => links.includes(block));
-      if (linked.length === 0) return areKnown ? "·" : "?";
-      return `${author}${linked.map(({ block }) => this.letterOf(block)).join("")}`;
-    });
-    return places.join("");
+  #labelOf(block: DagBlock, focus: LeaderVerdict | undefined): string {
+    const role = roleOf(block, focus);
+    if (role !== undefined) return `${role} ✓`;
+    if (block.round === focus?.round && block.author === focus.leader) return "leader";
+    const votes = focus === undefined || block.round === focus.round + 1 ? this.#votesIn(block) : null;
+    if (votes === null) return "";
+    const letters = votes.map((id) => this.letterOf(id)).join("+");
+    return votes.length === 0 ? "non-vote" : `vote${letters && ` for ${letters}`}`;
+  }
+
+  /** The blocks of the last round's leader to which a block links. Null if there is no leader, or links are unknown. */
+  #votesIn({ round, links }: DagBlock): readonly string[] | null {
+    const leader = this.#verdictAt(round - 1)?.leader;
+    if (leader === undefined) return null;
+    const votes = this.blocksAt(round - 1, leader).flatMap(({ block }) => (links.includes(block) ? block : []));
+    const areKnown = links.length > 0 && links.every((id) => this.#byId.has(id));
+    return votes.length > 0 || areKnown ? votes : null;
   }
 }
 
-function widthOf({ columns, rows }: Grid): number {
+function roleOf({ block }: DagBlock, verdict: LeaderVerdict | undefined): string | undefined {
+  return verdict?.grounds?.counted.find(({ blocks }) => blocks.includes(block))?.role;
+}
+
+function widthOf({ columns, rows }: Grid, gap: number): number {
   const widths = columns.map(({ title }, i) =>
     Math.max(title.length, ...rows.map(({ cells }) => cells?.[i]?.[0]?.text.length ?? 0)),
   );
-  return widths.reduce((total, width) => total + GAP + width, Math.max(...rows.map(({ label }) => label.length)));
+  return widths.reduce((total, width) => total + gap + width, Math.max(...rows.map(({ label }) => label.length)));
 }

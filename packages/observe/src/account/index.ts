@@ -1,5 +1,6 @@
 export * from "./account.js";
 export { Arrivals } from "./arrivals.js";
+export { type Chain, chainOf, chainText } from "./chain.js";
 export { DagPicture, type HeldDag, type LeaderVerdict } from "./dag.js";
 export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
 export type * from "./grid.js";

@@ -27,12 +27,13 @@ import {
   toldIn,
   versionsOf,
 } from "./account.js";
+import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { answerText, batchText, divergenceText, findingsOf, lieText, operationsName, votesName, winnersIn } from "./words.js";
 
 /** One moment in the replay of a number. */
 export interface AccountStep {
-  /** The phase in the protocol's words, or `request`, `reply` or `outcome`. */
+  /** The phase in the protocol's words, or `request`, `chain`, `reply` or `outcome`. */
   readonly name: string;
   /** An index into the account's acts. -1 if there is none yet. */
   readonly act: number;
@@ -60,8 +61,10 @@ export function stepsOf(account: Account): readonly AccountStep[] {
   const isBroken = findings.some(({ kind }) => kind === "broken");
   const falseReplies = lies.filter(({ kind }) => kind === "false-reply");
   const reply = sentences(executionText(account), ...aboutLiars(account, falseReplies), answerSentence(account));
+  const chain = chainOf(account);
   return truthy<AccountStep>([
     ...steps,
+    chain && { ...end, reached: end.reached - 1, name: "chain", text: chainText(account, chain), mood: "plain" },
     { ...end, name: "reply", text: reply, mood: falseReplies.length > 0 ? "lie" : "plain" },
     findings.length > 0 && {
       ...end,

@@ -1,7 +1,7 @@
 import { type DagBlock, type DagLeader, groupBy, listed, replicaList, stakeOf, truthy, viewName } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import { DagPicture, type HeldDag } from "@bft/observe/account";
-import { disputeIn, namesOf, votesText } from "./dispute.js";
+import { disputeIn, namesOf, supportText } from "./dispute.js";
 import { type Cause, type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import { ids, type Names } from "./names.js";
 import type { Message, Plot } from "./plot.js";
@@ -10,7 +10,7 @@ import { isRepeatOf, restartBehind } from "./restarts.js";
 import type { Grid } from "./story.js";
 
 // A DAG has no view that fails, and no lock. So its story is the picture of a few rounds, and the leader about which
-// the replicas disagree, or which they never decide. The sentences state links, and assume no rule of a protocol.
+// the replicas disagree, or which they never decide. The sentences state links, and the rules that replicas report.
 
 const WIDTH = 80;
 /** So many of the rounds that a replica has left out are named. */
@@ -31,7 +31,7 @@ export function dagScenesOf(plot: Plot, names: Names): Readonly<{ grid: Grid; op
   const { round, texts } = dispute ?? (isStall ? stallIn(plot, picture) : executionsIn(plot, names, picture));
   // Later rounds decide a leader, so they matter more than earlier ones.
   const wanted = [...picture.rounds.filter((each) => each >= round), ...picture.rounds.filter((each) => each < round).reverse()];
-  const { rounds, ...grid } = picture.grid(wanted, liars, WIDTH);
+  const { rounds, ...grid } = picture.grid(wanted, { liars, width: WIDTH, gap: 2 });
   const sizes = plot.certificates.map(({ name, votes }) => `, "${name}" takes ${votes} votes`).join("");
   const opening = [
     `${protocol.title}: ${replicas} replicas${plan.stakes ? ` with stakes ${plan.stakes}` : ""}, a quorum is ${quorum}${sizes}.`,
@@ -78,14 +78,15 @@ function heldBy(replica: number, events: Plot["events"]): HeldDag {
   return { replica, blocks, leaders: [...leaders.values()] };
 }
 
-function stallIn({ plan, correct, quorum }: Plot, picture: DagPicture): Focus {
+function stallIn(plot: Plot, picture: DagPicture): Focus {
+  const { plan, correct, quorum } = plot;
   const { rounds } = picture;
   const top = rounds.at(-1);
   if (top === undefined) return { round: 0, texts: ["No correct replica has a block."] };
   const decided = rounds.findLast((round) => picture.sidesAt(round).length > 0) ?? 0;
   const open = rounds.filter((round) => round > decided);
   const leader = open.flatMap((round) => picture.blocksAt(round)).find(({ isLeader }) => isLeader);
-  const next = leader === undefined ? [] : picture.blocksAt(leader.round + 1);
+  const next = leader === undefined ? [] : [1, 2].flatMap((later) => picture.blocksAt(leader.round + later));
   const authors = picture.blocksAt(top).map(({ author }) => author);
   const since = decided === 0 ? "" : ` after round ${viewName(decided)}`;
   return {
@@ -95,7 +96,7 @@ function stallIn({ plan, correct, quorum }: Plot, picture: DagPicture): Focus {
       stakeOf(plan, authors) < quorum && `That round has blocks only from ${ids(authors)}, which is no quorum.`,
       leader !== undefined &&
         next.length > 0 &&
-        `Replica ${leader.author} leads round ${viewName(leader.round)}. In the next one, ${votesText(picture, next, [leader.block])}.`,
+        `Replica ${leader.author} leads round ${viewName(leader.round)} with a block; ${supportText(plot, picture, next, leader.round, [leader.block])}`,
       ...correct.map((id) => jumpsOf(picture, id, open)),
     ],
   };

@@ -39,6 +39,7 @@ function decisionOf(plot: Plot, picture: DagPicture, [verdict]: readonly [Leader
   const top = blocks.reduce((most, each) => Math.max(most, each.round), round);
   const texts = truthy([
     `When replica ${replica} ${block === null ? "skipped" : "committed"}, it had blocks up to round ${viewName(top)}${plot.certificates.length > 0 ? ", certified or not" : ""}. ${capital(support(blocks))}`,
+    verdict.grounds !== undefined && `- Its reason about that leader: ${verdict.grounds.because}.`,
     ...distinct(truthy([anchors[0], anchors.find((each) => each.round >= round + WAVE) ?? anchors.at(-1)])).map((anchor) => {
       const history = historyOf(anchor, held);
       const hasPath = history.some((each) => targets.includes(each.block));
@@ -75,7 +76,7 @@ function historyOf(block: DagBlock, held: ReadonlyMap<string, DagBlock>): readon
 }
 
 /** Who votes for the leader. Where blocks have no certificates, the round after the votes can stand for them. */
-function supportText(
+export function supportText(
   plot: Plot,
   picture: DagPicture,
   blocks: readonly DagBlock[],
@@ -95,7 +96,7 @@ function supportText(
   return `${first} In round ${viewName(round + 2)}, linked to a quorum of these votes: ${namesOf(picture, after.filter(isCertificate))}.`;
 }
 
-export function votesText(picture: DagPicture, blocks: readonly DagBlock[], targets: readonly string[]): string {
+function votesText(picture: DagPicture, blocks: readonly DagBlock[], targets: readonly string[]): string {
   const votes = blocks.filter(({ links }) => targets.some((id) => links.includes(id)));
   const others = blocks.filter((block) => !votes.includes(block));
   const letter = targets.length === 1 ? picture.letterOf(targets[0] ?? null) : "";

@@ -38,6 +38,10 @@ describe("the story of a DAG", () => {
       .and.contain("skipped it");
     expect([firstCellOf(story, "replica 1"), firstCellOf(story, "1 decides")]).to.deep.equal(["◆■", "commit"]);
     expect(causeOf(story).join(" ")).to.contain("none links to the leader; 0, 2 and 3 don't");
+    // The hasty rule gives no reason, so the story must not invent one.
+    expect(causeOf(story).filter((text) => text.includes("Its reason"))).to.deep.equal([
+      "- Its reason about that leader: a quorum of the next round does not link to it.",
+    ]);
     expect(accountFor(plan, story)).to.equal(null);
   });
 

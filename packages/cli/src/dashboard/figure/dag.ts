@@ -1,43 +1,129 @@
-import { truthy } from "@bft/core";
+import { clamp } from "@bft/core";
+import type { DagPicture, Grid, LeaderVerdict } from "@bft/observe/account";
 import { dagOf } from "../../cluster/model/dag.js";
 import { isLying } from "../../cluster/model/model.js";
-import { gridLines, legendLines } from "../../sim/grid.js";
-import { type Line, paragraph, span } from "../../terminal/line.js";
-import { idsOf } from "../../terminal/text.js";
+import { legendLines, TONES } from "../../sim/grid.js";
+import { fitLine, type Line, paragraph, span } from "../../terminal/line.js";
+import { fit, idsOf, printable, widthOf } from "../../terminal/text.js";
 import { firstShown } from "../sections/parts.js";
-import type { DashboardState } from "../state.js";
+import type { DashboardState, Press } from "../state.js";
 
 /** Replicas report 16 rounds, and the links of a round need the one before. */
 const ROUNDS_MAX = 14;
+/** A decision rests on the next rounds, so this many of them come before the earlier ones. */
+const ROUNDS_AFTER = 3;
+/** Between two rounds, there is room for the lines from a leader to its votes. */
+const GAP = 4;
 
-/** Besides the replicas: the heading, the rounds, the decisions, a sentence, and two rows of the legend. */
-export function dagRows(replicas: number): number {
-  return replicas + 6;
+const sentenceRows = (columns: number) => (columns < 110 ? 4 : 3);
+
+/** Besides the replicas and the sentences: the heading, the rounds, the decisions, a lie, and the legend. */
+export function dagRows(replicas: number, columns: number): number {
+  return replicas + sentenceRows(columns) + 6;
 }
 
-/** The latest rounds. Empty if there is no block. If rows are scarce, the legend goes first, and then replicas. */
-export function dagLines({ cluster: live, stillDag, selected }: DashboardState, rows: number, columns: number): readonly Line[] {
-  const cluster = stillDag ?? live;
+/** Space holds the picture, and the arrows choose the leader that it explains. Null for all other keys. */
+export function dagKey(state: DashboardState, { input, leftArrow, rightArrow }: Press): DashboardState | null {
+  const { stillDag } = state;
+  if (input === " ") return { ...state, stillDag: stillDag === null ? { cluster: state.cluster, round: null } : null };
+  if (!leftArrow && !rightArrow) return null;
+  const { cluster } = stillDag ?? state;
+  const picture = dagOf(cluster);
+  const rounds = picture.rounds.slice(-ROUNDS_MAX).filter((round) => picture.explainedAt(round) !== undefined);
+  const place = rounds.indexOf(focusOf(state, picture)?.round ?? 0) + (leftArrow ? -1 : 1);
+  const round = rounds[clamp(place, 0, rounds.length - 1)];
+  return round === undefined ? state : { ...state, stillDag: { cluster, round } };
+}
+
+/** The leader that the user has chosen, or else the first disputed one, or else the last decided one. */
+function focusOf({ stillDag, selected }: DashboardState, picture: DagPicture): LeaderVerdict | undefined {
+  const { rounds } = picture;
+  const round =
+    stillDag?.round ??
+    rounds.find((each) => picture.sidesAt(each).length > 1) ??
+    rounds.findLast((each) => picture.sidesAt(each).length > 0) ??
+    rounds.find((each) => picture.explainedAt(each) !== undefined);
+  return round === undefined ? undefined : picture.explainedAt(round, selected);
+}
+
+/** The rounds around one leader. Empty if there is no block. If rows are scarce, the legend goes, and then replicas. */
+export function dagLines(state: DashboardState, rows: number, columns: number): readonly Line[] {
+  const { cluster } = state.stillDag ?? state;
   const picture = dagOf(cluster);
   if (picture.rounds.length === 0) return [];
   const width = columns - 2;
-  const disputed = picture.rounds.find((round) => picture.sidesAt(round).length > 1);
-  const wanted = disputed === undefined ? picture.rounds.toReversed() : picture.rounds.filter((round) => round >= disputed);
-  const grid = picture.grid(wanted.slice(0, ROUNDS_MAX), idsOf(cluster.replicas.filter(isLying)), width);
-  const [heading = [], ...body] = gridLines(grid, width);
+  const focus = focusOf(state, picture);
+  const liars = idsOf(cluster.replicas.filter(isLying));
+  const grid = picture.grid(roundsAround(picture, focus), { liars, width, gap: GAP, focus });
+  const [heading = [], ...body] = wiredLines(picture, grid, focus);
   const { length } = cluster.replicas;
-  const decisions = body.slice(length).flat();
-  const shown = Math.max(1, Math.min(length, rows - heading.length - decisions.length));
-  const first = firstShown(length, shown, selected);
-  const sentence =
-    disputed === undefined
-      ? truthy([picture.rivalsText(grid.rounds)]).flatMap((text) => paragraph(text, width, "lying"))
-      : paragraph(picture.disputeText(disputed), width, "bad");
+  const decisions = body.slice(length);
+  const why = focus === undefined ? [] : paragraph(picture.verdictText(focus, cluster.facts), width);
+  const isDisputed = focus !== undefined && picture.sidesAt(focus.round).length > 1;
+  const dispute = isDisputed ? paragraph(picture.disputeText(focus.round), width, "bad") : [];
+  const rivals = isDisputed ? null : picture.rivalsText(grid.rounds);
+  const shown = clamp(rows - 1 - decisions.length - dispute.length - why.length, 1, length);
+  const first = firstShown(length, shown, state.selected);
   const lines = [
-    ...heading,
-    ...body.slice(first, first + shown).flat(),
+    heading,
+    ...body.slice(first, first + shown),
     ...decisions,
-    ...(sentence.length > 0 ? sentence : [[]]),
+    ...dispute,
+    ...why,
+    ...(rivals === null ? [[]] : paragraph(rivals, width, "lying")),
+    ...legendLines(grid, width),
   ];
-  return [...lines, ...legendLines(grid, width)].slice(0, Math.max(1, rows)).map((line) => [span(" "), ...line]);
+  return lines.slice(0, Math.max(1, rows)).map((line) => fitLine([span(" "), ...line], columns));
+}
+
+/** The most important rounds come first. */
+function roundsAround({ rounds }: DagPicture, focus: LeaderVerdict | undefined): readonly number[] {
+  if (focus === undefined) return rounds.slice(-ROUNDS_MAX).reverse();
+  const last = Math.max(focus.round + ROUNDS_AFTER, ...(focus.grounds?.counted.map(({ round }) => round) ?? []));
+  const distance = (round: number) => Math.max(0, focus.round - round, round - last);
+  return rounds.toSorted((a, b) => distance(a) - distance(b)).slice(0, ROUNDS_MAX);
+}
+
+/** The grid, with lines from each leader to the blocks that vote for it. */
+function wiredLines(picture: DagPicture, grid: Grid & { rounds: readonly number[] }, focus?: LeaderVerdict): readonly Line[] {
+  const indent = Math.max(...grid.rows.map(({ label }) => label.length)) + 2;
+  const columns = grid.rounds.map((round, index): readonly Line[] => {
+    const title = grid.columns[index]?.title ?? "";
+    const cells = grid.rows.map(({ cells }) => cells?.[index]?.[0] ?? ({ text: "", tone: "plain" } as const));
+    const width = Math.max(title.length, ...cells.map(({ text }) => widthOf(text)));
+    const isFocus = round === focus?.round;
+    const verdict = isFocus ? focus : wiredBeside(picture, round, focus);
+    const voters = verdict !== undefined && grid.rounds.includes(round + 1) ? picture.votersFor(verdict) : [];
+    const gap = index === grid.rounds.length - 1 ? 0 : GAP;
+    const lines = cells.map(({ text, tone }, row) => {
+      const room = width - widthOf(text) + gap;
+      const wire = verdict === undefined || voters.length === 0 ? " ".repeat(room) : wireAt(row, verdict.leader, voters, room);
+      return [span(printable(text), TONES[tone]), span(wire, isFocus ? "primary" : "dim")];
+    });
+    return [[span(title, isFocus ? "chosen" : "strong"), span(" ".repeat(width - title.length + gap))], ...lines];
+  });
+  const labels = ["", ...grid.rows.map(({ label }) => label)];
+  return labels.map((label, row) => [span(fit(label, indent), "strong"), ...columns.flatMap((column) => column[row] ?? [])]);
+}
+
+/** Another leader gets no lines that could pass for the links of a labelled block, or that add up rivals' votes. */
+function wiredBeside(picture: DagPicture, round: number, focus?: LeaderVerdict): LeaderVerdict | undefined {
+  const verdict = picture.explainedAt(round);
+  const isLabelled = focus?.grounds?.counted.some((each) => each.round === round + 1);
+  const hasRivals = verdict?.block === null && picture.blocksAt(round, verdict.leader).length > 1;
+  return isLabelled || hasRivals ? undefined : verdict;
+}
+
+/** The signs at the top of a vertical line, along it, and at its bottom, by what joins it. */
+const JOINTS = { both: "┬┼┴", leader: "┐┤┘", vote: "┌├└", none: "│││" };
+
+function wireAt(row: number, leader: number, voters: readonly number[], width: number): string {
+  const [top, bottom] = [Math.min(leader, ...voters), Math.max(leader, ...voters)];
+  if (row < top || row > bottom) return " ".repeat(width);
+  const votes = voters.includes(row);
+  const [withVote, without] = row === leader ? [JOINTS.both, JOINTS.leader] : [JOINTS.vote, JOINTS.none];
+  const place = row === top ? 0 : row < bottom ? 1 : 2;
+  const joint = top === bottom ? "─" : (votes ? withVote : without).charAt(place);
+  const left = row === leader ? " ←".padEnd(width - 2, "─") : " ".repeat(width - 2);
+  return `${left}${joint}${votes ? "─" : " "}`;
 }

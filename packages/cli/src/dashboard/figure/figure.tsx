@@ -1,11 +1,12 @@
 import { truthy, viewName } from "@bft/core";
-import { type Account, type AccountStep, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
+import { type Account, type AccountStep, chainOf, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
 import { Box } from "ink";
 import { isDag } from "../../cluster/model/dag.js";
 import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";
 import { glyphs, printable, shorten, timeSpan, withoutFiller, wrapped } from "../../terminal/text.js";
 import { type Height, Rows, section } from "../sections/parts.js";
 import type { DashboardState } from "../state.js";
+import { CHAIN_ROWS, chainLines } from "./chain.js";
 import { dagLines } from "./dag.js";
 import { type DataColumn, type GridOptions, gridLines } from "./grid.js";
 import { newestIn, STEP_MS } from "./replay.js";
@@ -18,9 +19,10 @@ function sentenceRows(columns: number): number {
   return columns < 110 ? 3 : 2;
 }
 
-/** The rows that the figure needs to show everything. */
-export function figureRows(replicas: number, columns: number): number {
-  return replicas + AROUND + sentenceRows(columns) - (columns < 110 ? 0 : 1);
+/** The rows that the figure needs to show everything about any of these accounts. */
+export function figureRows(replicas: number, columns: number, accounts: readonly Account[]): number {
+  const chain = accounts.some((account) => chainOf(account) !== null) ? CHAIN_ROWS : 0;
+  return replicas + AROUND + chain + sentenceRows(columns) - (columns < 110 ? 0 : 1);
 }
 
 export function subjectOf(account: Account): string {
@@ -65,14 +67,18 @@ export function replayLines(
 ) {
   const index = Math.min(state.replay.step, steps.length - 1);
   const step = steps[index] as AccountStep;
-  const told = ({ text }: AccountStep, tone: Tone) =>
-    wrapped(printable(text), columns - 3).map((row): Line => [span(`  ${row}`, tone)]);
-  const sentence = told(step, TONES[step.mood]);
-  const room = rows - 1 - Math.max(sentence.length, Math.min(sentenceRows(columns), rows - 8));
-  const grid = gridLines(account, step, { columns, rows: room, data });
+  // The sentence about a chain stays below its drawing.
+  const told = ({ text }: AccountStep, tone: Tone, at: number) =>
+    at === chainStep ? [] : wrapped(printable(text), columns - 3).map((row): Line => [span(`  ${row}`, tone)]);
+  const chain = chainOf(account);
+  const chainStep = chain === null ? -1 : steps.findLastIndex(({ name }) => name === "chain");
+  const drawing = chain === null ? [] : chainLines(account, chain, index === chainStep, columns);
+  const sentence = told(step, TONES[step.mood], index);
+  const room = rows - 1 - drawing.length - Math.max(sentence.length, Math.min(sentenceRows(columns), rows - 8));
+  const grid = [...gridLines(account, step, { columns, rows: room, data }), ...(index < chainStep ? [] : drawing)];
   // A large terminal keeps the earlier sentences.
-  const spare = rows - 2 - grid.length - sentence.length;
-  const earlier = steps.slice(0, index).map((each) => told(each, "dim"));
+  const spare = rows - 2 - grid.length - sentence.length - (index < chainStep ? drawing.length : 0);
+  const earlier = steps.slice(0, index).map((each, at) => told(each, "dim", at));
   while (earlier.flat().length > (spare > 2 ? spare : 0)) earlier.shift();
   return [heading(state, account, steps, index, columns), ...grid, ...(spare > 2 ? [[]] : []), ...earlier.flat(), ...sentence];
 }

@@ -35,9 +35,9 @@ const NODE_MEANINGS = [
   `Votes have one sign for each replica: a letter names a block, - is a vote for no block, and ${glyphs.off} has not arrived.`,
   `1' is the twin of replica 1: a second process with the same key. ${glyphs.convicted}: a block has evidence that this replica signed twice.`,
 ];
-const DAG_KEYS = { space: "hold the picture, or let it go on", ...OVERVIEW_KEYS };
+const DAG_KEYS = { "← →": "explain an earlier or a later leader", space: "hold the picture, or let it go on", ...OVERVIEW_KEYS };
 const DAG_MEANINGS = [
-  "Each column is a round, and each row has the blocks of one replica. The digits name the blocks of the round before to which a block links. These links are the votes.",
+  "Each column is a round, and each row has the blocks of one replica. A line leads from each vote to its leader; other links are not drawn. ✓ marks the blocks that a replica counted when it decided.",
   "A committed leader orders all blocks that it has a path to. A skipped leader's block can still be ordered by a later one. The last leaders stay undecided until more requests come.",
   "A liar's blocks for one round stand side by side, as a and b. none: the leader has no block.",
 ];

@@ -3,7 +3,9 @@ import { wordsOf } from "@bft/core/protocols";
 import {
   type Account,
   answerOf,
+  chainOf,
   deceivedIn,
+  isEmpty,
   type Lie,
   liesIn,
   outcomeOf,
@@ -75,7 +77,8 @@ function viewText(account: Account): string {
 }
 
 function tookText(account: Account): string {
-  const ms = tookMs(account);
+  // In a chain, an empty block stays open until the next request comes. Nobody has waited for it.
+  const ms = isEmpty(account) && chainOf(account) !== null ? null : tookMs(account);
   return ms === null ? "" : timeSpan(ms);
 }
 

@@ -3,6 +3,7 @@ import { Box } from "ink";
 import { isDag } from "../../cluster/model/dag.js";
 import { entryText } from "../../cluster/model/feed.js";
 import { convictionsOf, type Observation } from "../../cluster/model/model.js";
+import { liarsTurns } from "../../cluster/model/turns.js";
 import { replicaColumns, stateSpan } from "../../status/replica-cells.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { tableLines } from "../../terminal/table.js";
@@ -11,7 +12,7 @@ import { dagRows } from "../figure/dag.js";
 import { Figure, figureRows } from "../figure/figure.js";
 import type { DashboardState } from "../state.js";
 import { Numbers } from "./numbers.js";
-import { Heading, type Height, Rows, section } from "./parts.js";
+import { fieldLine, Heading, type Height, Rows, section } from "./parts.js";
 import { progressLines } from "./progress.js";
 
 /** From this width on, the list of numbers stands beside the figure. */
@@ -30,12 +31,15 @@ export const Overview = section<Height>((state, { rows }) => {
   const { length } = cluster.replicas;
   const isSideBySide = size.columns >= SIDE_BY_SIDE_FROM && !hasDag;
   const width = isSideBySide ? size.columns - Math.max(LIST_WIDTH_MIN, Math.floor(size.columns * 0.42)) - 2 : size.columns;
-  const replayRows = state.replay.account === null ? PLACEHOLDER_ROWS : figureRows(length, width);
-  const wanted = hasDag ? dagRows(length) : replayRows;
+  const replayRows = state.replay.account === null ? PLACEHOLDER_ROWS : figureRows(length, width, accounts);
+  const wanted = hasDag ? dagRows(length, width) : replayRows;
   const replicas =
     rows - wanted - length - 1 >= (accounts.length === 0 ? 3 : LIST_AND_EVENTS) ? replicaTable(state) : replicaStrip(state);
+  const turns = liarsTurns(cluster)
+    .slice(0, 1)
+    .map((text) => fieldLine("liar's turn", span(text, "lying")));
   // The newest event always has a row, because it answers the user's keys.
-  const free = Math.max(0, rows - replicas.length - 1);
+  const free = Math.max(0, rows - replicas.length - turns.length - 1);
   const progress = progressLines(cluster).slice(0, clamp(free - wanted - 1, 0, 4));
   const spare = Math.max(0, free - progress.length - wanted);
   const share = accounts.length === 0 || spare < 3 ? 0 : Math.min(spare - 1, Math.ceil(spare * 0.6));
@@ -43,7 +47,7 @@ export const Overview = section<Height>((state, { rows }) => {
   const figure = Math.min(free, wanted) + share - list;
   return (
     <>
-      <Rows of={[...replicas, ...progress]} />
+      <Rows of={[...replicas, ...turns, ...progress]} />
       <Box flexShrink={0} columnGap={2}>
         <Figure rows={figure} columns={width} />
         {isSideBySide && <Numbers rows={figure} columns={size.columns - width - 2} />}

@@ -30,9 +30,9 @@ export const Pulse = section<Height>(({ cluster, size: { columns } }, { rows }) 
   return (
     <Box height={rows} flexShrink={0} alignItems="flex-end" overflowY="hidden">
       <Texts of={[span(" op/s ", "dim"), span((rate === null ? "–" : compact(rate)).padEnd(6))]} />
-      {graph(means(cluster, width, "operations"), rows, "good", compact)}
+      {graph(means(cluster, width, "operations"), rows, "good", compact, rate)}
       <Texts of={[span("   round trip ", "dim"), span(roundTrip.padEnd(7))]} />
-      {graph(means(cluster, width, "roundTripMs"), rows, "primary", timeSpan)}
+      {graph(means(cluster, width, "roundTripMs"), rows, "primary", timeSpan, latest)}
       {isWide && <Texts of={checkpoint(cluster)} />}
     </Box>
   );
@@ -60,8 +60,9 @@ function means({ past, nowMs }: ClusterModel, width: number, measure: "operation
 
 const SCALE = 7;
 
-function graph(values: readonly number[], rows: number, tone: Tone, text: (value: number) => string) {
-  const top = topOf(Math.max(0, ...values));
+/** The scale also covers `latest`, which stands beside the graph, and can be higher than each mean. */
+function graph(values: readonly number[], rows: number, tone: Tone, text: (value: number) => string, latest: number | null) {
+  const top = topOf(Math.max(latest ?? 0, ...values));
   const lines = range(rows).map((row) => {
     const cells = values.map((value) => {
       const below = (rows - 1 - row) * 8;

@@ -1,0 +1,25 @@
+import { viewName } from "@bft/core";
+import { isProtocol, protocolNamed } from "@bft/core/protocols";
+import { type ClusterModel, isLying } from "./model.js";
+
+/**
+ * Says when each liar among `replicas` leads, the earliest first: until then, it has no proposal to lie about.
+ * Empty for a DAG, where all replicas propose, and for the built-in protocols that keep their leader.
+ */
+export function liarsTurns({ facts: { protocol }, replicas }: Pick<ClusterModel, "facts" | "replicas">): readonly string[] {
+  if (!isProtocol(protocol)) return [];
+  const { usesRuntime, hasLinks, words } = protocolNamed(protocol);
+  if (!usesRuntime || hasLinks) return [];
+  const liars = replicas.filter(isLying).flatMap(({ id, status }) => (status ? { id, ...status.machine } : []));
+  const order = ({ isPrimary, turn }: (typeof liars)[number]) => (isPrimary ? 0 : (turn?.at ?? Number.MAX_SAFE_INTEGER));
+  return liars
+    .sort((a, b) => order(a) - order(b))
+    .flatMap(({ id, isPrimary, primary, turn, view, lastExecuted }) => {
+      if (isPrimary) return `now: replica ${id} is the ${words.primary}`;
+      if (primary === null) return [];
+      if (turn === undefined) return `not yet: the ${words.primary} is replica ${primary}, not replica ${id}`;
+      if (turn.unit === "seq")
+        return `replica ${id} proposes at ${words.seq} ${turn.at}; ${words.seq} ${lastExecuted + 1} is next`;
+      return `replica ${id} proposes in ${words.view} ${viewName(turn.at)}; this is ${words.view} ${viewName(view)}`;
+    });
+}

@@ -1,0 +1,47 @@
+import type { Turn } from "@bft/core";
+import { Ledger, rulesOf } from "@bft/observe/account";
+import { expect } from "chai";
+import { noReplay } from "../../src/dashboard/figure/replay.js";
+import type { DashboardState } from "../../src/dashboard/state.js";
+import { allUp, dashboard, screenOf, status } from "../support/fixtures.js";
+
+/** Replica 1 lies, and replica 0 leads. */
+function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn): DashboardState {
+  const machine = { turn, lastExecuted: 3 };
+  const state = dashboard(allUp(1, (id, n) => status(id, n, { behaviour: id === 1 ? "equivocate" : null, machine })));
+  return { ...state, cluster: { ...state.cluster, facts: { ...state.cluster.facts, ...facts } } };
+}
+
+const textOf = (state: DashboardState) => screenOf(state).join(" ").replace(/ +/g, " ");
+
+/** The end of the replay of height 1, whose proof has blocks from these views. */
+function replayOf(...views: number[]): string {
+  const ledger = new Ledger(rulesOf("hotstuff", 4, 1));
+  const chain = views.map((view, index) => ({ seq: index + 1, view, certificate: "qc", voters: [0, 2, 3] }));
+  ledger.observe({ at: 1, kind: "executed", replica: 2, seq: 1, view: 1, digest: "a", requests: [], chain });
+  const account = ledger.accountOf(1) ?? expect.fail("no account");
+  return textOf({ ...showing({ protocol: "hotstuff" }), accounts: [account], replay: { ...noReplay, account, step: 9 } });
+}
+
+describe("the dashboard of a protocol whose leaders take turns", () => {
+  it("says when a liar leads", () => {
+    expect(textOf(showing({ protocol: "tendermint" }, { unit: "seq", at: 5 }))).to.contain("at height 5; height 4 is next");
+    expect(textOf(showing({ protocol: "hotstuff" }, { unit: "view", at: 1 }))).to.contain("replica 1 proposes in view 1");
+    expect(textOf(showing({ protocol: "hotstuff" }))).to.contain("not yet: the leader is replica 0, not replica 1");
+  });
+
+  it("draws the chain that has committed a block", () => {
+    expect(replayOf(1, 2))
+      .to.match(/\[height 1, view 1\] ←─+ \[height 2, view 2\] qc: votes of 0 2 3/)
+      .and.contain("Replica 2 commits height 1, because this block and its child each have a quorum of votes");
+    expect(replayOf(1, 3, 5, 7, 8))
+      .to.contain("[height 5, view 8]")
+      .and.contain("its descendant at height 4 and its child");
+    expect(replayOf(1, 3)).not.to.contain("in a row");
+  });
+
+  it("shows the whole quorum in 80 columns, although stakes have ten digits", () => {
+    const facts = { protocol: "tendermint", stakes: [1e9, 1e9, 1e9, 1e9], faults: 1_333_333_333, quorum: 2_666_666_667 };
+    expect(screenOf(showing(facts))[0]).to.match(/quorum 2666666667 · round 0, proposer 0 +faulty stake 25%/);
+  });
+});
