@@ -5,7 +5,7 @@ import { availableParallelism } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { sourcesIn } from "./lib/adapters.mjs";
-import { bundle } from "./lib/bundle.mjs";
+import { bundle, keptRuns } from "./lib/bundle.mjs";
 import { run, runTool } from "./lib/child.mjs";
 import { exclusively } from "./lib/lock.mjs";
 import { inRoot, packageNames, root } from "./lib/paths.mjs";
@@ -133,6 +133,7 @@ function isBundleOld() {
     "packages/play/src/style.css",
     ...sourcesIn(inRoot("adapters")).map(({ source }) => path.relative(root, source)),
     "packages/cli/package.json",
+    ...readdirSync(keptRuns).map((name) => path.relative(root, path.join(keptRuns, name))),
     ...readdirSync(inRoot("scripts", "lib")).map((name) => `scripts/lib/${name}`),
     // The compiler updates .tsbuildinfo whenever it writes a module.
     ...packageNames.map((name) => `packages/${name}/dist/.tsbuildinfo`),

@@ -10,6 +10,8 @@ import { protocolFiles } from "./protocol-files.mjs";
 import { UserError } from "./say.mjs";
 
 const cli = inRoot("packages", "cli");
+/** The transcripts that `bft flaws` replays. */
+export const keptRuns = path.join(cli, "src", "flaws", "runs");
 
 /**
  * Native add-ons and esbuild find their binaries relative to their own path. The others are optional and never loaded in
@@ -197,6 +199,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   const copies = [
     ...Object.entries({ ...types, ...nodeFiles }).map(([name, source]) => ({ name, from: inRoot("packages", source) })),
     ...Object.entries(pngFiles).map(([name, source]) => ({ name, from: modules.resolve(source) })),
+    ...filesIn(keptRuns).map((file) => ({ name: `protocols/${file}`, from: path.join(keptRuns, file) })),
   ];
   for (const folder of ["png", "protocols", "nodes"]) mkdirSync(path.join(outdir, folder), { recursive: true });
   for (const { name, from } of copies) copyFileSync(from, path.join(outdir, name));

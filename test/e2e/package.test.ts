@@ -49,6 +49,12 @@ describe("the npm package @long", () => {
     expect(await inFolder(process.execPath, tsc, ...options, "typed.ts").catch(({ stdout }) => stdout)).to.equal("");
   });
 
+  it("replays the kept run of a flaw, and saves its transcript", async () => {
+    expect(await bft("flaws", "zyzzyva")).to.match(/^A kept run.*\nA fork[\s\S]*^The repair/m);
+    const replay = await bft("sim", "replay", ".bft-sim/latest/zyzzyva.txt").catch(({ stdout }) => stdout);
+    expect(replay).to.contain("agreement violated");
+  });
+
   it("contains no source maps or tests", () => {
     const files = readdirSync(join(dir, "node_modules", "bft-cli"), { recursive: true }).map(String);
     expect(files.filter((file) => /\.map$|test/.test(file))).to.deep.equal([]);

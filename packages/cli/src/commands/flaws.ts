@@ -1,40 +1,53 @@
 import { availableParallelism } from "node:os";
+import path from "node:path";
 import { shellWord } from "@bft/replica";
+import { storyOf } from "@bft/sim";
 import { command } from "../command-line/command.js";
-import { didYouMean, misuse } from "../command-line/errors.js";
-import { durationFlag, fileFlag, numberFlag, optionalArg } from "../command-line/flags.js";
-import { outputWidth } from "../command-line/output.js";
+import { CliError, didYouMean, misuse } from "../command-line/errors.js";
+import { durationFlag, fileFlag, numberFlag, optionalArg, switchFlag } from "../command-line/flags.js";
+import { type Output, outputWidth } from "../command-line/output.js";
 import { foundText, harmFields, hasSearched, nextSteps } from "../explore/lines.js";
 import { type SearchResult, searchProtocol } from "../explore/searching.js";
 import { FLAW_NAMES, FLAWS, type Flaw } from "../flaws/catalogue.js";
+import { lessonLines } from "../flaws/lesson.js";
 import { introductionLines, listLines, repairLines } from "../flaws/lines.js";
-import { repairIn, sourceOf } from "../flaws/source.js";
+import { keptRunOf, repairIn, sourceOf } from "../flaws/source.js";
 import { writeStoryPage } from "../play/page.js";
 import { outFlag } from "../sim/flags.js";
 import { ProgressLine } from "../sim/lines.js";
 import { ResultsFolder } from "../sim/results.js";
 import { storyAndVerdict, storyFor } from "../sim/story.js";
+import { subjectOf } from "../sim/subject.js";
 import { span } from "../terminal/line.js";
 
+const SEARCH_FLAGS = ["budget", "repair-budget", "seed", "jobs"] as const;
+const BUDGET_MS = 300_000;
+const REPAIR_BUDGET_MS = 15_000;
+/** A lesson needs a terminal of this height. Without a terminal, it takes the usual one. */
+const ROWS = { min: 24, usual: 40 };
+
 export default command({
-  summary: "find a flaw that stood in a published protocol, and see its repair",
+  summary: "see a flaw that stood in a published protocol, and its repair",
   description: [
-    "Without a name, the command lists the protocols. With a name, it runs the search of bft sim explore on that protocol, tells how the flaw does its harm, shows the lines that repair it, and searches the repaired protocol. It saves both protocols and the run that it has found. docs/flaws.md names the sources, and says where our versions differ.",
+    "Without a name, the command lists the protocols. With a name, it replays the smallest run that we have kept of that flaw, and shows it with the repair on one screen. A taller terminal shows more.",
+    "With --search, --json, --budget, --repair-budget, --seed or --jobs, it runs the search of bft sim explore on that protocol, tells how the flaw does its harm, shows the lines that repair it, and searches the repaired protocol. Either way, it saves both protocols and the run. docs/flaws.md names the sources, and says where our versions differ.",
     "With --json: {flaws: [{name, protocol, year, harm, foundBy, foundIn, rules, about, since}]}; or with a name: {flaw, published, repair: [[{number, text}]], repaired}. published and repaired are {file, violation, harm, lead, transcript, interrupted, elapsedMs, processorMs}; repaired is null if the first search has found nothing.",
-    "Exit codes: 0 if the search finds the flaw, and nothing in the repaired protocol; 1 if it finds a violation in the repaired one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the repair at all; 130 if you interrupted it.",
+    "Exit codes: 0 after a kept run, or if the search finds the flaw, and nothing in the repaired protocol; 1 if it finds a violation in the repaired one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the repair at all; 130 if you interrupted it.",
   ],
   examples: [
     "bft flaws # lists them",
-    "bft flaws zyzzyva # finds the fork that stood for ten years",
+    "bft flaws zyzzyva # shows the fork that stood for ten years",
+    "bft flaws zyzzyva --search # lets the search find it",
     "bft flaws fab --page fab.html # also writes a page that plays the story",
     "bft flaws ibft --repair-budget 5m # looks harder at the repair",
   ],
   args: { name: optionalArg("the protocol, as in the list") },
   flags: {
     page: fileFlag("write a page that plays the story"),
-    budget: durationFlag("stop looking for the flaw after this time", "5m"),
-    "repair-budget": durationFlag("search the repaired protocol for this long", "15s"),
-    seed: numberFlag("seed of the search; another one can find another story", 1, 1_000_000, { default: 1 }),
+    search: switchFlag("search for the flaw, instead of replaying the kept run"),
+    budget: durationFlag("stop looking for the flaw after this time (default: 5m)"),
+    "repair-budget": durationFlag("search the repaired protocol for this long (default: 15s)"),
+    seed: numberFlag("seed of the search; another one can find another story (default: 1)", 1, 1_000_000),
     jobs: numberFlag("number of threads (default: one for each processor)", 1, 256),
     out: outFlag,
   },
@@ -47,7 +60,9 @@ export default command({
       return output.answer({ flaws: FLAWS }, listLines(FLAWS, width));
     }
     const flaw = flawNamed(args.name);
-    const { seed, jobs = availableParallelism() } = flags;
+    const isSearch = flags.search || output.json || SEARCH_FLAGS.some((name) => flags[name] !== undefined);
+    if (!isSearch) return showKeptRun(flaw, flags, output, width);
+    const { seed = 1, jobs = availableParallelism() } = flags;
     const { stopped } = signals();
     const folder = new ResultsFolder(flags.out);
 
@@ -79,7 +94,7 @@ export default command({
     }
 
     output.lines(introductionLines(flaw, width));
-    const { story, summary: published } = await search(false, flags.budget);
+    const { story, summary: published } = await search(false, flags.budget ?? BUDGET_MS);
     const source = sourceOf(flaw.name, false);
     const found = { flaw, published, repair: repairIn(source) };
     if (story === null) {
@@ -94,13 +109,34 @@ export default command({
       output.lines([`wrote ${flags.page}; open it in a browser`]);
     }
     output.lines([[], ...repairLines(flaw, source, width)]);
-    const { summary: repaired, isSearched } = await search(true, flags["repair-budget"]);
+    const { summary: repaired, isSearched } = await search(true, flags["repair-budget"] ?? REPAIR_BUDGET_MS);
     output.answer({ ...found, repaired }, [[], `change it yourself: bft new protocol mine.ts --like ${flaw.name}`]);
     if (repaired.violation !== null) return 1;
     if (repaired.interrupted) return 130;
     return isSearched ? 0 : 2;
   },
 });
+
+type Files = Readonly<{ out: string; page: string | undefined }>;
+
+async function showKeptRun(flaw: Flaw, { out, page }: Files, output: Output, width: number): Promise<void> {
+  const { name } = flaw;
+  const folder = new ResultsFolder(out);
+  const source = sourceOf(name, false);
+  const protocol = folder.write(`${name}.ts`, source);
+  folder.write(`${name}-repaired.ts`, sourceOf(name, true));
+  const transcript = folder.write(`${name}.txt`, keptRunOf(name, protocol));
+  const { plan } = await subjectOf(transcript, {});
+  // Only the page quotes lines of code, for which the run must be repeated.
+  const story = page === undefined ? storyOf(plan) : storyFor(plan);
+  if (story === null) throw new CliError("bad-transcript", `the kept run shows no flaw; try: bft flaws ${name} --search`, 2);
+  if (page !== undefined) writeStoryPage(page, story);
+  const wrote = page === undefined ? [] : [`wrote ${page}; open it in a browser`];
+  // The shell's next prompt takes a row.
+  const rows = Math.max(ROWS.min, process.stdout.rows || ROWS.usual) - 1 - wrote.length;
+  const lesson = { flaw, source, story, transcript: path.join(out, "latest", `${name}.txt`) };
+  output.lines([...lessonLines(lesson, width, rows), ...wrote]);
+}
 
 function flawNamed(name: string): Flaw {
   const flaw = FLAWS.find((each) => each.name === name.toLowerCase());

@@ -15,7 +15,7 @@ export function listLines(flaws: readonly Flaw[], width: number): readonly Line[
     left("flaw", 4, ({ harm }) => harm),
     left("found by", 1, ({ foundBy, foundIn }) => `${foundBy}, ${foundIn}`),
   ];
-  return [...tableLines(columnsThatFit(columns, width), flaws), [], [span("find one now: ", "dim"), span("bft flaws zyzzyva")]];
+  return [...tableLines(columnsThatFit(columns, width), flaws), [], [span("see one now: ", "dim"), span("bft flaws zyzzyva")]];
 }
 
 const NARROWED: Readonly<Record<NonNullable<Flaw["only"]>, string>> = {
@@ -24,16 +24,18 @@ const NARROWED: Readonly<Record<NonNullable<Flaw["only"]>, string>> = {
   "correct replicas": "Both searches keep four replicas correct and up, because any fault allows the stall of dbft-lock.",
 };
 
-export function introductionLines(
-  { protocol, year, harm, foundBy, foundIn, rules, about, only }: Flaw,
-  width: number,
-): readonly Line[] {
+/** The title and the flaw. Between them can stand the protocol's rules. */
+export function flawLines(flaw: Flaw, width: number, hasRules: boolean): readonly Line[] {
+  const { protocol, year, harm, foundBy, foundIn, rules, about } = flaw;
   return [
-    [span(`${protocol} (${year})`, "strong"), span(`: a ${harm}, found by ${foundBy} in ${foundIn}`)],
-    ...paragraph(rules, width),
+    ...paragraph(`${protocol} (${year}): a ${harm}, found by ${foundBy} in ${foundIn}`, width, "strong"),
+    ...(hasRules ? paragraph(rules, width) : []),
     ...paragraph(`The flaw: ${about.charAt(0).toLowerCase()}${about.slice(1)}`, width),
-    ...(only === undefined ? [] : paragraph(NARROWED[only], width, "dim")),
   ];
+}
+
+export function introductionLines(flaw: Flaw, width: number): readonly Line[] {
+  return [...flawLines(flaw, width, true), ...(flaw.only === undefined ? [] : paragraph(NARROWED[flaw.only], width, "dim"))];
 }
 
 export function repairLines({ name, since }: Flaw, source: string, width: number): readonly Line[] {

@@ -10,6 +10,18 @@ export function sourceOf(name: string, isRepaired: boolean): string {
   return isRepaired ? source.replace("export default protocol(false);", "export default protocol(true);") : source;
 }
 
+/** The transcript of the smallest run that we have of a flaw, for the protocol in this file. */
+export function keptRunOf(name: string, file: string): string {
+  return readFileSync(bundled(`protocols/${name}.txt`), "utf8").replace(/^protocol: .*$/m, () => `protocol: ${file}`);
+}
+
+/** The words of the comment `Repair:` that follows the flaw, or else of the first one. */
+export function repairText(source: string): string {
+  const comment = /\/\/ Repair: (.*(?:\n *\/\/ .*)*)/;
+  const [, text = ""] = comment.exec(source.slice(source.indexOf("// Flaw: "))) ?? comment.exec(source) ?? [];
+  return text.replace(/\n *\/\//g, "");
+}
+
 const indentOf = (text: string) => text.search(/\S/);
 
 /**

@@ -1,0 +1,52 @@
+import { replicasDo } from "@bft/core";
+import { shellWord } from "@bft/replica";
+import type { Story } from "@bft/sim";
+import { gridLines, legendLines } from "../sim/grid.js";
+import { causeLines, headlineLines } from "../sim/story.js";
+import { type Line, lineText, paragraph, span } from "../terminal/line.js";
+import type { Flaw } from "./catalogue.js";
+import { flawLines, repairLines } from "./lines.js";
+import { repairText } from "./source.js";
+
+/** A flaw, the source of its protocol, the story of its kept run, and the file of that run. */
+export type Lesson = Readonly<{ flaw: Flaw; source: string; story: Story; transcript: string }>;
+
+/** The parts that a small screen leaves out, the most important first. */
+const EXTRAS = ["rules", "picture", "code"] as const;
+type Extra = (typeof EXTRAS)[number];
+
+/** The flaw, its run and its repair, with as many of the `EXTRAS` as fit into the rows. */
+export function lessonLines(lesson: Lesson, width: number, rows: number): readonly Line[] {
+  const cause = shortened(causeLines(lesson.story, width), rows - linesWith(lesson, [], [], width).length);
+  const extras: Extra[] = [];
+  for (const extra of EXTRAS) if (linesWith(lesson, cause, [...extras, extra], width).length <= rows) extras.push(extra);
+  return linesWith(lesson, cause, extras, width);
+}
+
+/** Keeps the first sentences that fit. A sentence's further rows are indented. */
+function shortened(cause: readonly Line[], rows: number): readonly Line[] {
+  if (cause.length <= rows) return cause;
+  const end = cause.findLastIndex((line, row) => row < rows && !lineText(line).startsWith(" "));
+  return [...cause.slice(0, Math.max(0, end)), [span("… and more, in the whole run.", "dim")]];
+}
+
+function linesWith(lesson: Lesson, cause: readonly Line[], extras: readonly Extra[], width: number): readonly Line[] {
+  const { flaw, source, story, transcript } = lesson;
+  const { replicas, liars, grid } = story;
+  const who = `${replicas} replicas, and ${liars.length === 0 ? "none lies" : replicasDo(liars, "lie")}`;
+  const repair = extras.includes("code")
+    ? repairLines(flaw, source, width)
+    : paragraph(`The repair: ${repairText(source)}`, width, "good");
+  return [
+    ...flawLines(flaw, width, extras.includes("rules")),
+    [],
+    ...paragraph(`A kept run, replayed now: ${who}.`, width, "strong"),
+    ...headlineLines(story, width),
+    ...(extras.includes("picture") ? [...gridLines(grid, width).flat(), ...legendLines(grid, width)] : []),
+    ...cause,
+    [],
+    ...repair,
+    [span("  the whole run  ", "dim"), span(`bft dashboard ${shellWord(transcript)}`)],
+    [span("  search anew    ", "dim"), span(`bft flaws ${flaw.name} --search`)],
+  ];
+}
