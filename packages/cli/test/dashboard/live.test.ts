@@ -168,6 +168,8 @@ describe("the dashboard on a running cluster", () => {
     await startAll(cluster);
     await until("the new cluster is noticed", () => isInFeed("a new cluster has replaced the earlier one"));
     type("sset new 9\r");
+    // On a busy machine, drawing the screen after each event would keep the client from connecting in time.
+    await until("its request is answered", () => isInFeed("set new 9 → ok"));
     await until("its request is replayed", () => /── index \d+ · set new 9/.test(screen()));
     expect(screen()).to.contain("n = 3").and.not.contain("set x 1").and.not.contain("get x");
   });
