@@ -23,6 +23,7 @@ const { values, positionals } = parseArgs({
   options: {
     quick: { type: "boolean" },
     seeds: { type: "string" },
+    seed: { type: "string" },
     limit: { type: "string" },
     jobs: { type: "string" },
     harm: { type: "boolean" },
@@ -37,7 +38,7 @@ function refuse(why: string): never {
   process.exit(2);
 }
 
-function whole(flag: "seeds" | "limit" | "jobs", usual: number): number {
+function whole(flag: "seeds" | "seed" | "limit" | "jobs", usual: number): number {
   const value = Number(values[flag] ?? usual);
   return Number.isInteger(value) && value > 0 ? value : refuse(`--${flag} needs a whole number above 0, not "${values[flag]}"`);
 }
@@ -94,7 +95,7 @@ async function resultsOf(trials: readonly Trial[]): Promise<readonly Result[]> {
 }
 
 const form = values.quick === true ? QUICK : FULL;
-const [seeds, limitMs] = [range(whole("seeds", form.seeds), 1), 1_000 * whole("limit", form.limitSeconds)];
+const [seeds, limitMs] = [range(whole("seeds", form.seeds), whole("seed", 1)), 1_000 * whole("limit", form.limitSeconds)];
 const [cases, contenders] = [chosenCases(), chosenContenders()];
 const untilHarm = values.harm === true;
 const print = (line: string) => process.stdout.write(`${line}\n`);
