@@ -16,7 +16,7 @@ export const network = {
   /** That the leader doesn't learn of the locks of some replicas, although they take part. */
   unheard: 0,
   /** The same in a partition, where any further loss usually prevents all quorums. */
-  faultRatesInPartition: [0, RARE],
+  faultRatesInPartition: [0, LOW],
   /** Below this rate, replicas get the batches that they lack only from liars, who can hold them back. */
   mildRate: 0.2,
   /** That a link fault singles out the view's target. Faults that add up at one replica let it know more, or less. */
@@ -24,7 +24,7 @@ export const network = {
   /** That a link fault delays messages instead of losing them: on plain nodes, until the receiver's next timeout. */
   delay: LOW,
   /** That the lost messages of one kind arrive in this later view. More would undo the losses. */
-  lateArrival: RARE,
+  lateArrival: 0.1,
   /** To split the cluster into two sides, each with its own twin. The first view has no lock that would stop them. */
   split: { first: ANY, later: LOW },
   /** To cut off up to f replicas, so that the quorums change from view to view. */
@@ -138,7 +138,7 @@ export const forgeries = {
   /** How often the forger tries until the protocol accepts a lie. */
   attempts: 6,
   /** That a lie is an earlier message with this view's number, and that it then also gets the next sequence number. */
-  replay: ANY,
+  replay: LOW,
   renumber: ANY,
   /** That such a replay also has a changed field. */
   changeReplay: LOW,

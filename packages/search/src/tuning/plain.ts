@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW } from "./rates.js";
+import { ANY, HIGH, LOW, RARE } from "./rates.js";
 
 /** plain/target.ts: what the next try is. */
 export const tries = {
@@ -22,7 +22,9 @@ export const tries = {
   redraw: 0.2,
   /** That the liars try, from a new snapshot, to keep a view that one of them leads, or to end any other one early. */
   postpone: LOW,
-  hurry: LOW,
+  hurry: RARE,
+  /** The same for several liars, which can pass a threshold that one can't. */
+  hurryTogether: ANY,
   /** To check that the cluster recovers from a snapshot. A new one is far more likely to be a stall. */
   recovery: { ofNew: 0.25, ofKnown: 0.03 },
   /** That correct replicas stop for good at GST. A silent liar already has that effect. */
@@ -33,6 +35,8 @@ export const tries = {
   pauseViews: 300,
   /** A run in which more correct leaders have failed than in any other gets this many tries at once. */
   burst: 100,
+  /** The shares of clusters with stakes or two liars grow during so many views, because few flaws need them. */
+  slowStart: 1_500,
   /** That a try looks whether the protocol keeps something outside of `remember()`. */
   probe: 0.01,
 };
@@ -40,7 +44,7 @@ export const tries = {
 /** plain/target.ts: the shares of the clusters. Each has its own archive. */
 export const variants = {
   /** The fewest replicas, f of which lie. Most flaws show here. */
-  smallest: 3,
+  smallest: 4,
   /** The same cluster, without focused views. Stalls that begin after those seldom last. */
   livelocks: 2,
   /** A flaw that needs no liar is worse, and its run is shorter. */

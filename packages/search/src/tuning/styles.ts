@@ -24,7 +24,7 @@ export const FOCUSED: Changes = {
     lateness: { asynchronous: 0 },
     forget: LOW,
   },
-  forgeries: { rates: [0, RARE], ofProposals: 0, talkative: 0 },
+  forgeries: { rates: [0, LOW], ofProposals: 0, talkative: 0 },
   restarts: { within: 0 },
   lookahead: { rate: ANY },
   machines: {
@@ -58,7 +58,11 @@ export const UNDISTURBED: Changes = {
 };
 
 /** The numbers for a protocol that keeps something outside of `remember()`. */
-export const RESTARTING: Changes = { ...FOCUSED, restarts: { within: HIGH, all: HIGH } };
+export const RESTARTING: Changes = {
+  ...FOCUSED,
+  forgeries: { ...FOCUSED.forgeries, replay: ANY },
+  restarts: { within: HIGH, all: HIGH },
+};
 
 const onlyPartitions = { faultRates: [0], lateArrival: 0, retransmission: 0, restart: 0, crash: 0 };
 

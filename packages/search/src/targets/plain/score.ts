@@ -65,8 +65,10 @@ export function scoreOf(snapshot: Snapshot, weights: Tuning["score"]): ForkScore
   const supporting = executed === undefined ? [] : full.filter((ballot) => batchAt(ballot, decided + 1) === executed);
   const isBetrayed = restsOnBrokenPromise(snapshot, supporting);
   // A leader that alone knows of a quorum can build on it, while the others report that there was none.
-  const holders = roles.correct.filter((id) => last !== undefined && canProve(nodes[id] as NodeState, last.batch, nothing));
-  const isLeadersSecret = executed === undefined && holders.length === 1 && holders[0] === leaderIn(snapshot);
+  // That is harmless unless they forget their reports.
+  const isHolder = (id: number) => last !== undefined && canProve(nodes[id] as NodeState, last.batch, nothing);
+  const holders = roles.restarts === true && executed === undefined ? roles.correct.filter(isHolder) : [];
+  const isLeadersSecret = holders.length === 1 && holders[0] === leaderIn(snapshot);
   // A liar can propose a rival once a batch is executed. After a leader's secret, that is one view later.
   const rivalsLeader = (leaderIn(snapshot) + Number(isLeadersSecret)) % roles.setting.plan.replicas;
   const isLiarsTurn = (executed !== undefined || isLeadersSecret) && roles.liars.includes(rivalsLeader);

@@ -60,6 +60,7 @@ export class PlainTarget implements Target<Snapshot> {
   readonly #allowed: Allowed;
   readonly #invariants = new InvariantFindings();
   #nextInspection: number;
+  #views = 0;
   /** Whether the protocol has been seen to keep something outside of `remember()`. */
   #hasHiddenState = false;
   /** The checkers see the first such run at once, because the way from there to a fork can be long. */
@@ -78,14 +79,21 @@ export class PlainTarget implements Target<Snapshot> {
       .filter(([, allRoles]) => allRoles.length > 0)
       .map(([name, allRoles]) => ({
         name,
-        share: () => (name === "restarting" && !this.#hasHiddenState ? 0 : variants[name]),
+        share: () => variants[name] * this.#readinessOf(name, tries),
         newRun: tries.newRun,
         livelocks: allowed.checksLiveness ? livelocksIn(name) : 0,
         begin: (random) => beginningOf(random.pick(allRoles)),
       }));
   }
 
+  /** How much of its share a variant gets by now, from 0 to 1. */
+  #readinessOf(variant: keyof Tuning["variants"], { slowStart }: Tuning["tries"]): number {
+    if (variant === "restarting") return Number(this.#hasHiddenState);
+    return variant === "twoLiars" || variant === "unevenStakes" ? Math.min(1, this.#views / slowStart) : 1;
+  }
+
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
+    this.#views = Math.max(this.#views, attempt.views);
     const { tries } = attempt.tuning();
     if (from.synchrony !== null) return this.#playSynchronous(attempt, from);
     if (from.history === null) return this.#playAsynchronous(attempt, from);
@@ -145,7 +153,8 @@ export class PlainTarget implements Target<Snapshot> {
     const { tries } = attempt.tuning();
     const { liars } = from.roles;
     const attack = liars.includes(leaderIn(from)) ? "postpone" : "hurry";
-    if (isNew && liars.length > 0 && attempt.random.chance(tries[attack]))
+    const rate = attack === "hurry" && liars.length > 1 ? tries.hurryTogether : tries[attack];
+    if (isNew && liars.length > 0 && attempt.random.chance(rate))
       return this.#playSynchronous(attempt, afterGst(from, []), attack);
     const isChecked = attempt.random.chance(isNew ? tries.recovery.ofNew : tries.recovery.ofKnown);
     return isChecked ? this.#checkRecovery(attempt, from, this.#crashed(attempt, from.roles)) : null;
