@@ -43,8 +43,8 @@ export class HarmSearch {
     return (this.#second ?? this.first).isOver;
   }
 
-  /** Works for a moment. @throws RangeError as `Portfolio` does */
-  step(): Harmful | null {
+  /** Works for a moment. `onLead` gets each finding without harm. @throws RangeError as `Portfolio` does */
+  step(onLead?: (lead: Found) => void): Harmful | null {
     const beganMs = this.#now();
     // The complete search ends with its first finding. If only its bound matters, the second search takes over.
     const isSecond = this.lead !== null && (this.#creditMs < 0 || this.#options.aloneMs !== undefined);
@@ -55,6 +55,7 @@ export class HarmSearch {
       this.lead = found;
       this.#creditMs = ALONE.share * (this.#now() - this.#beganMs) + ALONE.ms;
     }
+    if (found !== null && harmful === null) onLead?.(found);
     return harmful;
   }
 

@@ -49,6 +49,7 @@ export class Portfolio {
   readonly #now: () => number;
   readonly #beganMs: number;
   readonly #parts: Part[] = [];
+  #latestPart: Part | null = null;
   readonly #complete: CompleteSearch | null = null;
 
   /** @param now a clock in milliseconds. @throws RangeError if the options are invalid */
@@ -126,11 +127,17 @@ export class Portfolio {
     const elapsedMs = beganMs - this.#beganMs;
     const ready = this.#parts.filter(({ share, search }) => share(elapsedMs) > 0 && search.isOver !== true);
     const part = ready.reduce((a, b) => (b.turn < a.turn ? b : a));
+    this.#latestPart = part;
     const found = part.search.next();
     // A part that has had no share yet must not catch up afterwards.
     for (const each of this.#parts) each.turn = Math.max(each.turn, part.turn);
     part.turn += (this.#now() - beganMs) / part.share(elapsedMs);
     return found && { ...found, by: part.by };
+  }
+
+  /** Counts the time that the caller has spent on the latest finding for the search that has made it. */
+  charge(ms: number): void {
+    if (this.#latestPart !== null) this.#latestPart.turn += ms / this.#latestPart.share(this.#now() - this.#beganMs);
   }
 
   #add(by: Part["by"], share: Part["share"], search: Search): void {

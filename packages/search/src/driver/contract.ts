@@ -50,6 +50,8 @@ export interface Try<State> {
   readonly variant: string;
   /** If true, the network is timely, and the adversary wants views that decide nothing. */
   readonly seeksLivelock: boolean;
+  /** True if the search goes on after findings. A shortened run must then not turn into a more common finding. */
+  readonly goesOn: boolean;
   readonly random: Random;
   /** The views that all tries have played. */
   readonly views: number;
@@ -63,8 +65,11 @@ export interface Try<State> {
   reached(state: State, score: Score): boolean;
   /** Offers a timely run in which `length` leaders have decided nothing. */
   stalled(state: State, length: number, cell: number): void;
-  /** For a run that looks wrong. If `confirm` finds nothing, the verdict counts the run as unconfirmed. */
-  suspect(kind: string, confirm: () => Finding | null): Finding | null;
+  /**
+   * For a run that looks wrong. If `confirm` finds nothing, the verdict counts the run as unconfirmed.
+   * @param look tells suspicions of one kind apart, for repeats.ts
+   */
+  suspect(kind: string, confirm: () => Finding | null, look?: string): Finding | null;
   /** The same for a run that is often harmless, such as a slow recovery. The verdict doesn't count it. */
   doubt(kind: string, confirm: () => Finding | null): Finding | null;
 }

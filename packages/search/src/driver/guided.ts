@@ -3,20 +3,14 @@ import { Random } from "@bft/lies";
 import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
 import type { Tuning } from "../tuning/table.js";
 import { Archive, pickWeighted } from "./archive.js";
-import type { Search, Target, Try, Variant } from "./contract.js";
+import type { Search, Target, Try } from "./contract.js";
 import type { Finding } from "./finding.js";
 import type { Freedom } from "./freedoms.js";
 import type { SampleOptions } from "./options.js";
+import type { Choice, Pool } from "./pool.js";
+import { RoutedTries } from "./routes.js";
 import { Stalls } from "./stalls.js";
 import type { Survey } from "./survey.js";
-
-/** A state, and the member of the swarm whose rates have led to it. */
-type Kept<State> = Readonly<{ state: State; rates: number }>;
-
-/** A variant, and the states from which its runs can go on. */
-type Pool<State> = Readonly<{ variant: Variant<State>; archive: Archive<Kept<State>>; stalls: Stalls<Kept<State>> }>;
-
-type Choice<State> = Readonly<{ pool: Pool<State>; from: Kept<State>; seeksLivelock: boolean }>;
 
 /** The search view by view: the one loop that chooses, keeps and confirms the runs of every target. */
 export class GuidedSearch<State = unknown, Played extends Target<State> = Target<State>> implements Search {
@@ -31,11 +25,15 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   readonly #random: Random;
   readonly #swarm: Swarm;
   readonly #pools: readonly Pool<State>[];
+  readonly #routed: RoutedTries<State> | undefined;
+  readonly #repeats: SampleOptions["repeats"];
   readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
 
-  constructor({ seed, withoutIdeas }: SampleOptions, targetFor: (common: Tuning) => Played) {
+  constructor(options: SampleOptions, targetFor: (common: Tuning) => Played) {
+    const { seed, withoutIdeas, corpus } = options;
     const random = new Random(seed, "view by view");
     this.#random = random;
+    this.#repeats = options.repeats;
     this.#swarm = new Swarm(seed, withoutIdeas);
     const { common } = this.#swarm;
     this.target = targetFor(common);
@@ -44,6 +42,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
       archive: new Archive(random, common),
       stalls: new Stalls(random, common, this.target.burst),
     }));
+    const loop = { target: this.target, pools: this.#pools, choose: () => this.#choose(), tryOf: this.#tryOf.bind(this) };
+    this.#routed = corpus && new RoutedTries(loop, corpus, options);
   }
 
   get counts(): Partial<Survey> {
@@ -54,6 +54,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   }
 
   next(): Finding | null {
+    if (this.#routed !== undefined) return this.#routed.next();
     const choice = this.#choose();
     return this.target.play(choice.from.state, this.#tryOf(choice));
   }
@@ -77,13 +78,14 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     if (known === null)
       return { pool, from: { state: variant.begin(random, this.#swarm.tuningOf(rates)), rates }, seeksLivelock };
     const keepsRates = random.chance(this.#swarm.common.archive.sameRates);
-    return { pool, from: keepsRates ? known : { state: known.state, rates }, seeksLivelock };
+    return { pool, from: keepsRates ? known : { ...known, rates }, seeksLivelock };
   }
 
   #tryOf({ pool, from: { rates }, seeksLivelock }: Choice<State>): Try<State> {
     return {
       variant: pool.variant.name,
       seeksLivelock,
+      goesOn: this.#repeats !== undefined,
       random: this.#random,
       views: this.views,
       tuning: (style) => this.#swarm.tuningOf(rates, style),
@@ -95,8 +97,8 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
       used: (freedoms) => this.#noteUsed(freedoms),
       reached: (state, score) => pool.archive.add({ state, rates }, score),
       stalled: (state, length, cell) => pool.stalls.add({ state, rates }, length, cell),
-      suspect: (kind, confirm) => this.#confirm(kind, confirm, true),
-      doubt: (kind, confirm) => this.#confirm(kind, confirm, false),
+      suspect: (kind, confirm, look = "") => this.#examine(`${kind} ${look}`, () => this.#confirm(kind, confirm, true)),
+      doubt: (kind, confirm) => this.#examine(kind, () => this.#confirm(kind, confirm, false)),
     };
   }
 
@@ -106,6 +108,10 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
       invariant(this.target.freedoms[freedom] === "drawn", `a target that uses "${freedom}" declares that`);
       this.used.add(freedom);
     }
+  }
+
+  #examine(look: string, confirm: () => Finding | null): Finding | null {
+    return this.#repeats === undefined ? confirm() : this.#repeats.examine(look, confirm);
   }
 
   #confirm(kind: string, confirm: () => Finding | null, isCounted: boolean): Finding | null {

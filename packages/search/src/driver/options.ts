@@ -2,7 +2,9 @@ import { mostFaulty } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Pins } from "@bft/sim";
 import type { Idea } from "../tuning/ideas.js";
+import type { Corpus } from "./corpus.js";
 import { planFor } from "./plan.js";
+import type { Repeats } from "./repeats.js";
 
 /** What all searches that sample are told. */
 export interface SampleOptions {
@@ -13,6 +15,10 @@ export interface SampleOptions {
   readonly crashes?: number | undefined;
   /** Whether the search may also try a higher f. */
   readonly mayGrow?: boolean | undefined;
+  /** The search view by view begins with its routes, and adds its own. It then draws other runs than without one. */
+  readonly corpus?: Corpus | undefined;
+  /** Set if the search goes on after its findings. */
+  readonly repeats?: Repeats;
   /** For measurements. */
   readonly withoutIdeas?: readonly Idea[] | undefined;
 }

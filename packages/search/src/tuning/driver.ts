@@ -49,3 +49,33 @@ export const stalls = {
   /** That a try takes one of the longest runs. Not always, as the latest view can have lost what stalls it. */
   longest: 0.5,
 };
+
+/** corpus.ts and routes.ts: what `bft test` takes over from earlier searches. */
+export const corpus = {
+  /** Each route must be played again before it is of use, so more would eat up a short search. */
+  routesMax: 200,
+  /** The most routes to states with the same score. */
+  groupMax: 8,
+  /** This bounds the size of a route. */
+  movesMax: 64,
+  /** That a try repeats a route, while some wait. The rest is for new runs, however slow the protocol is. */
+  recall: 0.5,
+  /** The tries near each finding whose script no longer applies. */
+  triesNearLead: 200,
+  /** samplers/nearby.ts: the share of a script's lines that a run omits, and of its random losses that remain. */
+  nearby: { omitted: [0, 0.03, 0.15], lost: [1, 0.9, 0.7, 0.4] },
+};
+
+/** campaign.ts: how `bft test` goes on after a finding. */
+export const campaign = {
+  /** repeats.ts: the time for suspicions that look like a finding, for each second of searching. They can differ. */
+  repeats: 0.5,
+  shares: {
+    /** The search that has begun. It keeps all that it has learnt. */
+    main: 1,
+    /** A search that begins anew after each of its findings, so that it comes upon other ones. */
+    fresh: 0.5,
+    /** Variations of scripts that no longer apply. */
+    nearby: 0.25,
+  },
+};

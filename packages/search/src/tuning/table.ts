@@ -3,7 +3,7 @@
 
 import { forgeries, liars, network, restarts, synchrony, timers } from "./adversary.js";
 import { dag } from "./dag.js";
-import { archive, portfolio, stalls } from "./driver.js";
+import { archive, campaign, corpus, portfolio, stalls } from "./driver.js";
 import { machines } from "./machines.js";
 import { lookahead, score, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
@@ -14,6 +14,8 @@ export const TABLE = {
   portfolio,
   archive,
   stalls,
+  corpus,
+  campaign,
   network,
   timers,
   restarts,

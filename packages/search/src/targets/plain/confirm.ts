@@ -1,4 +1,4 @@
-import { ascending } from "@bft/core";
+import { ascending, distinct } from "@bft/core";
 import { HEALED_WITHIN_MS, simulate } from "@bft/sim";
 import { type Finding, failing } from "../../driver/finding.js";
 import { breaking } from "../../driver/invariants.js";
@@ -59,6 +59,14 @@ export function runWithoutFaults(
   }
 }
 
+/** A rough picture of a stall: whether its views go on, and else what the correct replicas have said last. */
+export function lookOf({ roles, log, synchrony }: Snapshot): string {
+  if ((synchrony?.ends.length ?? 0) >= roles.setting.plan.replicas) return "views go on";
+  const running = roles.correct.filter((id) => synchrony?.down.includes(id) !== true);
+  const kinds = running.map((id) => log.findLast(({ author }) => author === id)?.envelope.message.kind);
+  return distinct(kinds).sort().join();
+}
+
 function recoveryOf({ nodes, synchrony }: Snapshot, down: readonly number[] = []): Recovery {
   const longest = Math.max(0, ...nodes.flatMap(({ timers }) => timers.map(({ ms }) => ms)));
   const needed = synchrony === null ? TIMERS_MAX * longest : synchrony.now + 2 * longest;
@@ -98,8 +106,8 @@ export function confirmInvariant(end: Snapshot, checker: string): Finding | null
   return confirm(1) ?? confirm(0);
 }
 
-/** For a snapshot from which the cluster doesn't decide, even if nobody disturbs it. */
-export function confirmStall(from: Snapshot, down: readonly number[]): Finding | null {
+/** For a snapshot from which the cluster doesn't decide, even if nobody disturbs it. Its run keeps the `look`. */
+export function confirmStall(from: Snapshot, down: readonly number[], look?: string): Finding | null {
   const stallOf = ({ end, ending }: Replayed) => (ending === null && isOpen(end) ? runWithoutFaults(end, down).stalled : null);
   const confirm = (run: Replayed) => {
     const stalled = stallOf(run);
@@ -108,7 +116,10 @@ export function confirmStall(from: Snapshot, down: readonly number[]): Finding |
   };
   const whole = replayedTo(from);
   if (stallOf(whole) === null) return null;
-  const stalls = (run: Replayed) => stallOf(run) !== null;
+  const stalls = (run: Replayed) => {
+    const stalled = stallOf(run);
+    return stalled !== null && (look === undefined || lookOf(stalled) === look);
+  };
   const shortest = confirm(shortened(whole, stalls));
   if (shortest !== null) return shortest;
   // The shortest run can depend on the times at which lost messages are repeated. So keep what the replicas remember.

@@ -20,6 +20,7 @@ import {
   hasHiddenState,
   inspect,
   isOpen,
+  lookOf,
   runWithoutFaults,
   stallViews,
 } from "./confirm.js";
@@ -188,7 +189,9 @@ export class PlainTarget implements Target<Snapshot> {
     if (!this.#allowed.checksLiveness || !isOpen(from)) return null;
     const { stalled, views } = runWithoutFaults(from, down);
     attempt.played(views, { depth: 0, replicas: from.roles.setting.plan.replicas });
-    return stalled && this.#suspect(attempt, "stall", from, () => confirmStall(from, down));
+    if (stalled === null) return null;
+    const look = attempt.goesOn ? lookOf(stalled) : undefined;
+    return this.#suspect(attempt, "stall", from, () => confirmStall(from, down, look), look);
   }
 
   /** Liars and crashed replicas together are at most f. */
@@ -199,12 +202,19 @@ export class PlainTarget implements Target<Snapshot> {
     return down;
   }
 
-  #suspect(attempt: Try<Snapshot>, kind: string, snapshot: Snapshot, confirm: () => Finding | null): Finding | null {
-    return attempt.suspect(`${kind} ${snapshot.roles.restarts}`, () => {
+  #suspect(
+    attempt: Try<Snapshot>,
+    kind: string,
+    snapshot: Snapshot,
+    confirm: () => Finding | null,
+    look?: string,
+  ): Finding | null {
+    const confirmOrProbe = () => {
       const found = confirm();
       if (found === null) this.#hasHiddenState ||= hasHiddenState(snapshot);
       return found;
-    });
+    };
+    return attempt.suspect(`${kind} ${snapshot.roles.restarts}`, confirmOrProbe, look);
   }
 }
 

@@ -1,0 +1,83 @@
+import { Random } from "@bft/lies";
+import type { Pins, Plan } from "@bft/sim";
+import { Corpus } from "./driver/corpus.js";
+import type { Finding } from "./driver/finding.js";
+import { Repeats } from "./driver/repeats.js";
+import { merged, type Survey } from "./driver/survey.js";
+import { HarmSearch } from "./harm.js";
+import type { SearchOptions } from "./portfolio.js";
+import { NearbyPlans } from "./samplers/nearby.js";
+import { TUNING } from "./tuning/table.js";
+
+/** Each seed has its own range of random plans, and those need seeds of 32 bits. */
+const SEED_MAX = 4_000_000;
+
+/** The seed for one of several searches that must differ, such as those of shards. */
+export function seedFor(seed: number, name: string): number {
+  return 1 + new Random(seed, name).below(SEED_MAX);
+}
+
+type Lane = keyof typeof TUNING.campaign.shares;
+
+/**
+ * The search of `bft test`, which goes on after a finding. A search prefers the situations around its findings, so a
+ * second one then gets a share of the time, and begins anew after each finding of its own.
+ */
+export class Campaign {
+  readonly repeats = new Repeats();
+  readonly #pins: Pins;
+  readonly #options: SearchOptions;
+  readonly #now: () => number;
+  readonly #nearby: NearbyPlans;
+  readonly #searches = new Map<Lane, HarmSearch>();
+  /** The time that each lane has used, divided by its share. */
+  readonly #turns = new Map<Lane, number>([["main", 0]]);
+  #ended: Survey = merged([]);
+  #begun = 0;
+  #confirmingMs = 0;
+  /** The clock of the searches. Findings must not use up the head start of the search view by view. */
+  readonly #searchedMs = () => this.#now() - this.#confirmingMs;
+
+  /** @param stale scripts to search from. @throws RangeError if the options are invalid */
+  constructor(pins: Pins, options: SearchOptions, stale: readonly Plan[], now: () => number) {
+    this.#pins = pins;
+    this.#options = { ...options, repeats: this.repeats };
+    this.#now = now;
+    this.#nearby = new NearbyPlans(stale, options.seed);
+    this.#searches.set("main", new HarmSearch(pins, this.#options, this.#searchedMs));
+    this.#turns.set("nearby", 0);
+  }
+
+  get survey(): Survey {
+    return merged([...[...this.#searches.values()].map(({ first }) => first.survey), this.#ended]);
+  }
+
+  /** Works for a moment. `onFinding` also gets broken inner rules, and its time counts for the lane that has found. */
+  step(onFinding: (finding: Finding) => void): void {
+    if (this.#nearby.isOver) this.#turns.delete("nearby");
+    const [lane, turn] = [...this.#turns].reduce((a, b) => (b[1] < a[1] ? b : a));
+    const beganMs = this.#now();
+    const search = this.#searches.get(lane);
+    const report = (finding: Finding) => {
+      const foundMs = this.#now();
+      onFinding(finding);
+      search?.first.charge(this.#now() - foundMs);
+    };
+    const found = search === undefined ? this.#nearby.next() : search.step(report);
+    if (found !== null) report(found);
+    const usedMs = this.#now() - beganMs;
+    this.repeats.charge(usedMs, found !== null);
+    if (found !== null) this.#confirmingMs += usedMs;
+    if (found !== null && (lane === "fresh" || !this.#searches.has("fresh"))) this.#beginAfresh(turn);
+    this.#turns.set(lane, turn + usedMs / TUNING.campaign.shares[lane]);
+  }
+
+  #beginAfresh(turn: number): void {
+    this.#ended = merged([this.#ended, this.#searches.get("fresh")?.first.survey ?? {}]);
+    const seed = seedFor(this.#options.seed, `fresh ${this.#begun++}`);
+    // An empty corpus gives the findings their routes.
+    const options = { ...this.#options, seed, bound: null, corpus: new Corpus([]) };
+    this.#searches.set("fresh", new HarmSearch(this.#pins, options, this.#searchedMs));
+    this.#turns.set("fresh", turn);
+  }
+}

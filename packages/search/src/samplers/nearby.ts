@@ -1,0 +1,41 @@
+import { distinct } from "@bft/core";
+import { Random } from "@bft/lies";
+import { type Action, isSteered, type Plan } from "@bft/sim";
+import type { Search } from "../driver/contract.js";
+import { type Finding, failing } from "../driver/finding.js";
+import { TUNING } from "../tuning/table.js";
+
+/** Without one of these lines, a run has only another order of events, and no more faulty replicas. */
+const OPTIONAL: readonly Action["kind"][] = ["deliver", "tell", "fire", "miss", "arrive", "cue", "carry", "hold", "lose"];
+
+/** Varies scripts that no longer apply. The network delivers some of the messages that a script doesn't name. */
+export class NearbyPlans implements Search {
+  readonly counts = {};
+  readonly #plans: readonly Plan[];
+  readonly #random: Random;
+  #runs = 0;
+
+  constructor(plans: readonly Plan[], seed: number) {
+    this.#plans = plans;
+    this.#random = new Random(seed, "nearby");
+  }
+
+  get isOver(): boolean {
+    return this.#runs >= TUNING.corpus.triesNearLead * this.#plans.length;
+  }
+
+  next(): Finding | null {
+    const random = this.#random;
+    const { omitted, lost } = TUNING.corpus.nearby;
+    const plan = this.#plans[this.#runs++ % this.#plans.length] as Plan;
+    const rate = random.pick(omitted);
+    return failing({
+      ...plan,
+      seed: random.pick([plan.seed, random.below(2 ** 32)]),
+      actions: plan.actions.filter(({ kind }) => !(OPTIONAL.includes(kind) && random.chance(rate))),
+      network: { ...plan.network, drop: plan.network.drop * random.pick(lost) },
+      // The time limit of a livelock ends with its script, so it proves nothing about another run.
+      ...(isSteered(plan) && { without: distinct([...(plan.without ?? []), "liveness"]) }),
+    });
+  }
+}
