@@ -1,0 +1,152 @@
+import { distinct, truthy, without } from "@bft/core";
+import { harmOf, type Violation } from "@bft/observe";
+import { type Action, isSteered, type Plan } from "../plan/plan.js";
+import { simulate } from "../run/simulate.js";
+import { isWithinFaults } from "../shrink/passes.js";
+import { type Message, Plot } from "./plot.js";
+import { NIL } from "./reading.js";
+import { Recording } from "./record.js";
+
+// Users keep hashes of these words in their lists of known findings. If you change a word, those findings become new.
+
+/** A violation, and how its run ends. The symptom names no replica, view, batch or time. */
+export type Symptom = Readonly<{ violation: Violation; symptom: string }>;
+
+/** What tells findings apart: the checker, the symptom, and the kinds of faults that the run needs. */
+export interface Signature extends Symptom {
+  readonly needs: readonly string[];
+}
+
+function omitting(...kinds: readonly Action["kind"][]): (plan: Plan) => Plan {
+  return (plan) => ({ ...plan, actions: plan.actions.filter(({ kind }) => !kinds.includes(kind)) });
+}
+
+/** How to take each kind of fault out of a plan. */
+const FAULTS: Readonly<Record<string, (plan: Plan) => Plan>> = {
+  "lying clients": (plan) => ({ ...plan, lyingClients: [] }),
+  "new members": omitting("replace", "grow", "shrink", "abandon"),
+  "lost files": omitting("wipe", "damage", "mislay"),
+  restarts: (plan) => ({
+    ...omitting("crash", "power-cut", "ambush", "strike")(plan),
+    ...(plan.heal.trials && { heal: { ...plan.heal, trials: [] } }),
+  }),
+  lies: (plan) => ({
+    ...omitting("tell", "cue", "behave")(plan),
+    liars: plan.liars.map((liar) => (liar.behaviour === "on-cue" ? liar : { ...liar, behaviour: "silent" })),
+  }),
+};
+
+/** Runs a plan that has ended with this violation, and again for each kind of fault in it. */
+export function signatureOf(whole: Plan, violation: Violation): Signature {
+  for (const plan of violation.checker === "liveness" ? distinct([withBriefLimit(whole), whole]) : [whole]) {
+    const again = symptomOf(plan);
+    if (again?.violation.checker === violation.checker) return { violation, symptom: again.symptom, needs: needsOf(plan, again) };
+  }
+  return { violation, symptom: "the run does not repeat", needs: [] };
+}
+
+function needsOf(whole: Plan, { symptom, violation }: Symptom): readonly string[] {
+  // The time limit of a livelock ends with its script, so as many views must fail as before.
+  const viewsMin = isSteered(whole) ? (violation.fruitlessViews ?? 0) : 0;
+  const needs: string[] = [];
+  let plainest = whole;
+  for (const [fault, remove] of Object.entries(FAULTS)) {
+    const plan = remove(plainest);
+    if (JSON.stringify(plan) === JSON.stringify(plainest)) continue;
+    const other = isWithinFaults(plan) || !isWithinFaults(whole) ? symptomOf(plan) : null;
+    const isSame = other?.symptom === symptom && other.violation.checker === violation.checker;
+    if (isSame && (other.violation.fruitlessViews ?? 0) >= viewsMin) plainest = plan;
+    else needs.push(fault);
+  }
+  return needs;
+}
+
+/** A stall runs until its time is up. So a long limit is cut to this share, but not below so many status intervals. */
+const BRIEF = { share: 1 / 12, intervals: 100 };
+
+function withBriefLimit(plan: Plan): Plan {
+  const intervalMs = Math.max(plan.settings.statusIntervalMs, plan.network.delayMsMax);
+  const withinMs = Math.max(BRIEF.share * plan.heal.withinMs, BRIEF.intervals * intervalMs);
+  return isSteered(plan) || withinMs > plan.heal.withinMs / 2 ? plan : { ...plan, heal: { ...plan.heal, withinMs } };
+}
+
+/** Runs the plan. Null if it has no violation. */
+export function symptomOf(plan: Plan): Symptom | null {
+  const recording = new Recording();
+  const { violation } = simulate(plan, recording.observe, [], recording);
+  if (violation === null) return null;
+  const harm = harmOf(violation.checker);
+  if (harm === "stall") return { violation, symptom: stallIn(new Plot(plan, recording, violation)) };
+  if (harm === "fork") return { violation, symptom: forkIn(new Plot(plan, recording, violation)) };
+  return { violation, symptom: harm === "crash" ? crashIn(violation) : `${violation.checker} is violated` };
+}
+
+const ERROR_LENGTH_MAX = 200;
+
+/** The error, and for a panic the function in which it has happened. */
+function crashIn({ what }: Violation): string {
+  const [first = "", ...more] = what.split("\n");
+  // A program's last lines can also be those of its log.
+  const at = more.findLastIndex((line) => /^\s*([\w.]*(Error|Exception)\b|panic: |fatal error: |thread '.*panicked)/.test(line));
+  const call = more.slice(at + 1).find((line) => !/^\s*(goroutine |\[signal |panic\b|runtime\.)/.test(line));
+  const error = at < 0 ? first.replace(/^.*?stopped because of a bug: /, "") : truthy([more[at], call]).join(" ");
+  return error
+    .replace(/\S*[\\/]/g, "")
+    .replace(/\b(0x[\da-f]+|[\da-f]{8,}|\d+)\b/gi, "N")
+    .replace(/\s+/g, " ")
+    .trim()
+    .slice(0, ERROR_LENGTH_MAX);
+}
+
+function forkIn(plot: Plot): string {
+  const digests = distinct(plot.executions.map(({ digest }) => digest));
+  const votes = plot.messages.filter(({ from, phase }) => !plot.lies(from) && (phase ?? 0) > 0);
+  const last = Math.max(...distinct(votes.map(({ phase }) => phase ?? 0)));
+  const [one = [], other = []] = digests.map((digest) =>
+    votes.filter((vote) => vote.digest === digest && vote.phase === last).map(({ view }) => view),
+  );
+  if (plot.protocol.hasLinks) return "replicas execute different batches";
+  if (one.length === 0 || other.length === 0) return "no final vote of a correct replica is seen for an executed batch";
+  return `two batches get final votes in ${one.some((view) => other.includes(view)) ? "the same view" : "different views"}`;
+}
+
+/** Timeouts can double, so views still go on if one has begun after this share of the time limit. */
+const STILL_ACTIVE = 1 / 8;
+
+function stallIn(plot: Plot): string {
+  const correct = plot.violation.replicas.filter((id) => !plot.lies(id));
+  const core = without(correct, ...plot.executions.map(({ replica }) => replica));
+  const sent = plot.messages.filter(({ from }) => core.includes(from));
+  const healedAt = plot.healed?.at ?? 0;
+  const views = distinct(sent.filter(({ at }) => at > healedAt).map(({ view }) => view));
+  const lateAt = healedAt + STILL_ACTIVE * (plot.violation.at - healedAt);
+  const isTurning = views.length > 2 && sent.some(({ at }) => at > lateAt);
+  const lastTurn = views.slice(1).slice(-plot.replicas - 1);
+  return truthy([
+    isTurning ? turningText(sent.filter(({ view }) => lastTurn.includes(view))) : waitingText(plot, core),
+    plot.executions.length > 0 && "while others have decided",
+    isSteered(plot.plan) && "while an adversary orders timely messages",
+  ]).join(", ");
+}
+
+function turningText(messages: readonly Message[]): string {
+  const forBatches = messages.filter(({ phase, digest }) => phase !== null && digest !== NIL);
+  const furthest = forBatches.toSorted((a, b) => (a.phase ?? 0) - (b.phase ?? 0)).at(-1);
+  return furthest === undefined ? "views go on without a proposal" : `views go on, and get no further than ${furthest.kind}`;
+}
+
+/** The last proposal or vote in the latest view, or else the last message. */
+function lastStepOf(sent: readonly Message[]): Message | undefined {
+  const last = sent.at(-1);
+  return sent.findLast(({ view, phase }) => view === last?.view && phase !== null) ?? last;
+}
+
+/** The replicas in the earliest view hold up the others. */
+function waitingText(plot: Plot, core: readonly number[]): string {
+  const lasts = core.flatMap((id) => lastStepOf(plot.sentBy(id)) ?? []);
+  if (lasts.length === 0) return "replicas send nothing";
+  const views = distinct(lasts.map(({ view }) => view));
+  const earliest = lasts.filter(({ view }) => view === Math.min(...views));
+  const [slowest] = earliest.sort((a, b) => (a.phase ?? -1) - (b.phase ?? -1) || (a.kind < b.kind ? -1 : 1));
+  return `replicas wait in ${views.length > 1 ? "different views" : "one view"}, the slowest after ${slowest?.kind}`;
+}
