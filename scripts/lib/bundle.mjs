@@ -153,6 +153,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     "supervisor-main.ts",
     "sim-worker.ts",
     "explore-worker.ts",
+    "test-worker.ts",
     "slowdown-worker.ts",
     "experiment-worker.ts",
     "chart-worker.ts",

@@ -47,7 +47,7 @@ describe("the tutorials, with the installed package @long", function () {
   });
 
   it("a protocol forks, stalls, is repaired, and runs as a cluster", () => {
-    expect(follow("tutorial-protocol.md").at(-1)).to.equal("bft down");
+    expect(follow("tutorial-protocol.md").at(-1)).to.match(/^bft test /);
   });
 
   it("the page on the search shows what its commands print", () => {
@@ -59,6 +59,6 @@ describe("the tutorials, with the installed package @long", function () {
 
   it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
     if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
-    expect(follow("tutorial-engine.md").at(-1)).to.match(/^sh byzantine\.sh/);
+    expect(follow("tutorial-engine.md").at(-1)).to.match(/^bft test /);
   });
 });

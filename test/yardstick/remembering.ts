@@ -1,4 +1,5 @@
-// Measures what the corpus of `bft test` is worth (docs/maintainers/search-benchmark.md).
+// Measures what the corpus of `bft test` is worth:
+//   node build/test/test/yardstick/remembering.js <views of a short search> <seeds> <cases of one file>
 // The budgets count views, so the results are the same on a busy machine.
 
 import { range } from "@bft/core";

@@ -69,7 +69,17 @@ export * from "./reconfiguration/change-members.js";
 export { adoptInHostFolders, hasBeenMember, proofOfEnd } from "./reconfiguration/earlier-clusters.js";
 export { markKind } from "./recording/format.js";
 export * from "./recording/replay.js";
-export { decodeText, jsonProblem, LineDecoder, namesIn, requireUtf8, TextError } from "./text.js";
+export {
+  decodeText,
+  jsonProblem,
+  LineDecoder,
+  namesIn,
+  natural,
+  readJson,
+  requireUtf8,
+  TextError,
+  unfinishedFor,
+} from "./text.js";
 export type { Acknowledged } from "./trace/answers.js";
 export { ClusterTrace } from "./trace/cluster-trace.js";
 export { TraceFollower } from "./trace/follower.js";

@@ -4,7 +4,7 @@ import { misuse } from "../command-line/errors.js";
 /** `index` counts from 1. */
 export type Shard = Readonly<{ index: number; of: number }>;
 
-const SHARDS_MAX = 100_000;
+export const SHARDS_MAX = 100_000;
 
 export const shardFlag = Flags.custom<Shard>({
   summary: "do only one share of the work, such as the third of forty",

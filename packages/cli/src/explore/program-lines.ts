@@ -38,11 +38,19 @@ export function liesText({ lies }: ProgramSurvey): string {
 }
 
 /** What a search could not test in a program. */
-export function gapsIn({ declared }: ProgramProtocol, { lies }: ProgramSurvey): readonly string[] {
+export function gapsIn(program: ProgramProtocol, survey: ProgramSurvey): readonly string[] {
+  const unused = unusedLiesIn(program, survey);
+  return truthy([unused.length > 0 && `${unused.length === 1 ? "the lie" : "the lies"} ${listed(unused)}`, ...limitsOf(program)]);
+}
+
+export function unusedLiesIn({ declared }: ProgramProtocol, { lies }: ProgramSurvey): readonly string[] {
+  return [TWIN, ...Object.keys(declared?.lies ?? {})].filter((name) => !Object.hasOwn(lies, name));
+}
+
+/** What no search can test in a program. */
+export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
   const offered = Object.keys(declared?.lies ?? {});
-  const unused = [TWIN, ...offered].filter((name) => !Object.hasOwn(lies, name));
   return truthy([
-    unused.length > 0 && `${unused.length === 1 ? "the lie" : "the lies"} ${listed(unused)}`,
     declared?.signs === true && offered.length === 0 && "false messages, because the program offers no lies",
     declared?.restarts === false && "restarts of correct replicas",
   ]);
@@ -53,13 +61,12 @@ export function notTestedField({ declared }: ProgramProtocol) {
   return { notTested: declared?.notTested ?? null };
 }
 
-const UNLISTED =
-  'not tested: whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
+export const UNLISTED = 'whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
 
 /** A verdict is about the adapter, so each clean one says how that differs from a real node. */
 export function notTestedLines({ declared }: ProgramProtocol, width: number): readonly Line[] {
   const list = declared?.notTested;
-  if (list === undefined) return paragraph(UNLISTED, width, "warn");
+  if (list === undefined) return paragraph(`not tested: ${UNLISTED}`, width, "warn");
   if (list.length === 0) return [];
   const items = list.flatMap((text) => paragraph(text, width, "plain", span("  - ", "dim")));
   return [[span("not tested, as the adapter declares:", "warn")], ...items];

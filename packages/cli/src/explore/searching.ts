@@ -39,7 +39,7 @@ export interface SearchResult extends Searched {
 export type HelperOrder = Readonly<{ texts: PinTexts; options: SearchOptions }>;
 export type HelperNews = Readonly<{ survey: Survey; unused: Unused | null; lead: Found | null; found: Harmful | null }>;
 
-const USUAL_BOUND = { views: 2, timeouts: 2 };
+export const USUAL_BOUND = { views: 2, timeouts: 2 };
 /** With a bound: the share of the time for the complete search. If that is not enough, the rest goes to samples. */
 const FOR_THE_BOUND = 0.7;
 /** Signals and the news of other threads wait at most this long. */

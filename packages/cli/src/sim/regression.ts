@@ -19,7 +19,7 @@ export function isFolder(name: string): boolean {
 }
 
 /** Doesn't follow links to folders, such as `latest`, whose files would count twice. */
-function transcriptsIn(folder: string): readonly string[] {
+export function transcriptsIn(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const file = path.join(folder, entry.name);
     if (entry.isDirectory()) return transcriptsIn(file);

@@ -13,14 +13,13 @@ export interface Shrinking {
   readonly interrupted: boolean;
 }
 
-const violationOf = (plan: Plan) => orNull(() => simulate(plan).violation);
-
 /** Searches for the smallest plan that breaks the same rule, and shows its progress. */
 export async function shrunk(
   whole: Plan,
   violation: Violation,
   runsMax: number,
   signals: Pick<Signals, "stopped">,
+  violationOf = (plan: Plan) => orNull(() => simulate(plan).violation),
 ): Promise<Shrinking> {
   const line = new ProgressLine();
   const steps = shrinkSteps(whole, violation, runsMax, PROBES);

@@ -19,7 +19,8 @@ export function needsSupervisor(argv: readonly string[]): boolean {
   const isDebugged = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].some((option) => option.includes("--inspect"));
   if (process.platform === "win32" || isDebugged) return false;
   const hasTranscript = (subcommand === "replay" || subcommand === "shrink") && /^(?:[^-]|--strict$)/.test(argv[2] ?? "");
-  if (command === "sim") return hasTranscript || argv.some((word) => /^\S*\.([cm]?[jt]sx?|txt)$|[\\/].*\.[cm]?[jt]s$/.test(word));
+  if (command === "sim" || command === "test")
+    return hasTranscript || argv.some((word) => /^\S*\.([cm]?[jt]sx?|txt)$|[\\/].*\.[cm]?[jt]s$/.test(word));
   if (command === "experiment") return (subcommand === "run" || subcommand === "verify") && !argv.includes("--live");
   return (command === "scenario" || command === "compare") && argv.includes("--sim");
 }

@@ -2,20 +2,18 @@ import { availableParallelism } from "node:os";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/replica";
-import { faultsOf } from "@bft/sim/perf";
 import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
-import { isProgram, programNamed } from "../../command-line/custom-code.js";
-import { misuse } from "../../command-line/errors.js";
-import { durationFlag, numberFlag, textFlag } from "../../command-line/flags.js";
-import { cycleText, foundText, harmFields, hasSearched, nextSteps, notTriedIn, subjectText } from "../../explore/lines.js";
+import { programNamed } from "../../command-line/custom-code.js";
+import { durationFlag, numberFlag } from "../../command-line/flags.js";
+import { violationLines } from "../../explore/finding-lines.js";
+import { clusterFlags, searchedCluster } from "../../explore/flags.js";
+import { foundText, harmFields, hasSearched, nextSteps, notTriedIn, subjectText } from "../../explore/lines.js";
 import { notTestedField, phaseFields, phaseLines } from "../../explore/program-lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
-import { allFlag, outFlag, pinFlags, withoutFlag } from "../../sim/flags.js";
-import { ProgressLine, panicLines, verdictLine } from "../../sim/lines.js";
+import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
+import { ProgressLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
-import { storyAndVerdict, storyFor } from "../../sim/story.js";
-import { pinsOf, pinTextsOf } from "../../sim/subject.js";
 import type { Line } from "../../terminal/line.js";
 import { withinBudget } from "../../user-code/supervised.js";
 
@@ -27,8 +25,6 @@ const FILES = {
   "random-plans": "plan.txt",
   "crash-points": "crash.txt",
 };
-
-const REPLICAS_MAX = 7;
 
 export default command({
   summary: "search a protocol for forks and stalls, and try everything within a bound",
@@ -50,40 +46,26 @@ export default command({
   flags: {
     views: numberFlag("try everything within this many views, with the first one, and then end", 1, 10),
     timeouts: numberFlag("within the bound, let timers fire only in this many views (default: in all)", 0, 10),
-    liars: numberFlag("number of replicas that lie (default: 1 if the protocol tolerates lies; in samples, f)", 0, 3),
-    crashes: numberFlag("number of correct replicas that can stop for good (default: f, less the liars)", 0, 3),
-    replicas: numberFlag("number of replicas, instead of as many as the protocol needs", 1, REPLICAS_MAX, {
-      exclusive: ["f", "stakes"],
-    }),
     // Scripts for earlier versions use this flag, which has no effect.
     restarts: Flags.integer({ hidden: true }),
     budget: durationFlag("stop after this time on the clock; each thread uses at most as much processor time", "5m"),
     jobs: numberFlag("number of threads (default: one per core)", 1, 256),
     seed: numberFlag("seed of the searches that sample", 1, 1_000_000, { default: 1 }),
-    without: withoutFlag,
     protocol: pinFlags.protocol,
-    behaviour: textFlag("for a program: the only lie that its liars tell, or twin for none", "<name>"),
-    f: pinFlags.f,
-    stakes: pinFlags.stakes,
+    ...clusterFlags,
     all: allFlag,
     out: outFlag,
   },
   async run({ flags, output, signals }) {
-    const { protocol, f, replicas, liars, crashes, views, timeouts, seed, jobs = availableParallelism() } = flags;
-    const texts = pinTextsOf({ protocol, f, stakes: flags.stakes, behaviour: flags.behaviour, without: flags.without });
-    const given = await pinsOf(texts);
-    if ((given.stakes?.length ?? 0) > REPLICAS_MAX)
-      throw misuse(`the search takes at most ${REPLICAS_MAX} stakes; for more, use: bft sim run`);
-    const program = programNamed(given.protocol ?? DEFAULT_PROTOCOL);
+    const { protocol, liars, crashes, views, timeouts, seed, jobs = availableParallelism() } = flags;
+    const { texts, mayGrow } = await searchedCluster(flags);
+    const program = programNamed(protocol ?? DEFAULT_PROTOCOL);
     const hasPhases = program?.core.toleratesLies === true;
-    if (flags.behaviour !== undefined && !hasPhases)
-      throw misuse("--behaviour is only for a program that tolerates lies; for other protocols, use it with: bft sim run");
     if (hasPhases) output.lines([...phaseLines(program), []]);
-    // With --replicas, f is the most that so many replicas tolerate. So there can be more than f liars.
-    const numbers = { liars, crashes, replicas, f: replicas && faultsOf(given.protocol ?? DEFAULT_PROTOCOL, replicas) };
-    const more = Object.entries(numbers).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
+    const more = Object.entries({ liars, crashes }).flatMap(([name, value]) =>
+      value === undefined ? [] : [[name, String(value)]],
+    );
     const bound = views === undefined && timeouts === undefined ? null : { views: views ?? 2, timeouts: timeouts ?? views ?? 2 };
-    const mayGrow = f === undefined && replicas === undefined && flags.stakes === undefined;
     const { stopped, dispose } = signals();
     const line = new ProgressLine();
     const pins = { ...texts, ...Object.fromEntries(more) };
@@ -137,11 +119,8 @@ function findingLines(result: SearchResult, file: string, hasStory: boolean, sho
   const { found } = result;
   if (found === null) return [];
   const isShortest = found.by === "complete";
-  const story = hasStory ? storyFor(found.plan) : null;
   return truthy([
-    ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),
-    ...(isProgram(found.plan.protocol) ? panicLines(found.violation) : []),
-    story === null && cycleText(found),
+    ...(hasStory ? violationLines(found, showsAll) : []),
     foundText(result, found),
     isShortest && "the shortest such run is saved",
     ...nextSteps(found.plan, file),

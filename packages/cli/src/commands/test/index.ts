@@ -1,0 +1,58 @@
+import { availableParallelism } from "node:os";
+import { command } from "../../command-line/command.js";
+import { durationFlag, numberFlag, requiredArg, switchFlag, textFlag } from "../../command-line/flags.js";
+import { shardFlag } from "../../experiment/shard.js";
+import { clusterFlags, searchedCluster } from "../../explore/flags.js";
+import { announce, junitFlag } from "../../test/announce.js";
+import { folderFor } from "../../test/folder.js";
+import { knownIn } from "../../test/known.js";
+import { runTest } from "../../test/run.js";
+import { forgetReport, saveReport } from "../../test/shards.js";
+import { verdictOf } from "../../test/verdict.js";
+
+export default command({
+  summary: "test a protocol in CI: replay its findings, and search for new ones",
+  description: [
+    "The command replays the findings that are kept beside the protocol, in bft-test/<name>/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group. Promising runs are remembered for the next search (docs/test.md).",
+    "A finding fails the test until you repair it, or write its id and a reason into bft-test/<name>/known.txt.",
+    "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, remembered, unconfirmed, unexamined}, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null.",
+    "Exit codes: 0 if nothing new was found; 1 for a finding that is not marked as known; 2 if it could not test; 130 if you interrupted it before any such finding.",
+  ],
+  examples: [
+    "bft test ./mine.ts # replay, and then search for a minute on all cores",
+    "bft test ./replica --budget 10m --junit report.xml # test an engine in CI",
+    "bft test ./mine.ts --replay-only # only replay the kept findings",
+    "bft test ./mine.ts --shard 3/40 --seed 7 # one of forty machines; bft test merge gives their verdict",
+  ],
+  givesVerdict: true,
+  args: { protocol: requiredArg('your own module, a program such as ./replica or "python3 replica.py", or a built-in name') },
+  flags: {
+    budget: durationFlag("search for this time on the clock; replays and shrinking come on top", "1m"),
+    "replay-only": switchFlag("replay the kept findings, and search for no new ones"),
+    jobs: numberFlag("number of threads (default: one per core)", 1, 256),
+    seed: numberFlag(
+      "seed of the search, such as the number of the build (default: a new one each time)",
+      0,
+      Number.MAX_SAFE_INTEGER,
+    ),
+    shard: shardFlag({ summary: "be one of several searches, such as the third of forty; each has the whole budget" }),
+    junit: junitFlag,
+    folder: textFlag("where findings and promising runs are kept (default: bft-test/<name>, beside the protocol)", "<folder>"),
+    ...clusterFlags,
+  },
+  run(context) {
+    const { args, flags, output } = context;
+    const { protocol } = args;
+    const { folder = folderFor(protocol), jobs = availableParallelism(), seed = null, shard = null } = flags;
+    const budgetMs = flags["replay-only"] ? 0 : flags.budget;
+    return announce(protocol, flags.junit, output, async () => {
+      if (shard !== null) forgetReport(folder, shard);
+      const known = knownIn(folder);
+      const { texts, mayGrow } = await searchedCluster({ ...flags, protocol });
+      const cluster = { texts: { f: "1", ...texts }, faults: { liars: flags.liars, crashes: flags.crashes, mayGrow } };
+      const report = await runTest({ protocol, folder, ...cluster, budgetMs, jobs, seed, shard, known }, context);
+      if (shard !== null && !report.isInterrupted) saveReport(folder, shard, report);
+      return verdictOf({ reports: [report], missing: [] }, known, folder);
+    });
+  },
+});

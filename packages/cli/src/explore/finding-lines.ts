@@ -1,0 +1,18 @@
+import { truthy } from "@bft/core";
+import type { Finding } from "@bft/search";
+import { isProgram } from "../command-line/custom-code.js";
+import { panicLines, verdictLine } from "../sim/lines.js";
+import { storyAndVerdict, storyFor } from "../sim/story.js";
+import { type Line, span } from "../terminal/line.js";
+import { cycleText } from "./lines.js";
+
+/** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */
+export function violationLines(found: Finding, showsAll = false): readonly Line[] {
+  const story = storyFor(found.plan);
+  const cycle = story === null && cycleText(found);
+  return truthy([
+    ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),
+    ...(isProgram(found.plan.protocol) ? panicLines(found.violation) : []),
+    cycle && [span(cycle)],
+  ]);
+}

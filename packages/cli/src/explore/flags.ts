@@ -1,0 +1,38 @@
+import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { faultsOf } from "@bft/sim/perf";
+import type { Interfaces } from "@oclif/core";
+import { programNamed } from "../command-line/custom-code.js";
+import { misuse } from "../command-line/errors.js";
+import { numberFlag, textFlag } from "../command-line/flags.js";
+import { pinFlags, withoutFlag } from "../sim/flags.js";
+import { type PinTexts, pinsOf, pinTextsOf } from "../sim/subject.js";
+
+const REPLICAS_MAX = 7;
+
+/** The flags that narrow a search. */
+export const clusterFlags = {
+  liars: numberFlag("number of replicas that lie (default: 1 if the protocol tolerates lies; in samples, f)", 0, 3),
+  crashes: numberFlag("number of correct replicas that can stop for good (default: f, less the liars)", 0, 3),
+  replicas: numberFlag("number of replicas, instead of as many as the protocol needs", 1, REPLICAS_MAX, {
+    exclusive: ["f", "stakes"],
+  }),
+  without: withoutFlag,
+  behaviour: textFlag("for a program: the only lie that its liars tell, or twin for none", "<name>"),
+  f: pinFlags.f,
+  stakes: pinFlags.stakes,
+};
+
+type ClusterFlags = Omit<Interfaces.InferredFlags<typeof clusterFlags>, "json"> & { readonly protocol: string | undefined };
+
+/** Loads the protocol. The `texts` have neither `liars` nor `crashes`. @throws CliError if the flags are invalid */
+export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly texts: PinTexts; readonly mayGrow: boolean }> {
+  const { f, replicas, stakes, behaviour, without } = flags;
+  const texts = pinTextsOf({ protocol: flags.protocol, f, stakes, behaviour, without });
+  const { protocol = DEFAULT_PROTOCOL, stakes: given = [] } = await pinsOf(texts);
+  if (given.length > REPLICAS_MAX) throw misuse(`the search takes at most ${REPLICAS_MAX} stakes; for more, use: bft sim run`);
+  if (behaviour !== undefined && programNamed(protocol)?.core.toleratesLies !== true)
+    throw misuse("--behaviour is only for a program that tolerates lies; for other protocols, use it with: bft sim run");
+  if (replicas === undefined) return { texts, mayGrow: f === undefined && stakes === undefined };
+  // With --replicas, f is the most that so many replicas tolerate. So there can be more than f liars.
+  return { texts: { ...texts, replicas: String(replicas), f: String(faultsOf(protocol, replicas)) }, mayGrow: false };
+}

@@ -1,0 +1,43 @@
+import { mkdirSync } from "node:fs";
+import path from "node:path";
+import { CliError, reasonOf, refuseIfUnrunnable } from "../command-line/errors.js";
+import { fileFlag } from "../command-line/flags.js";
+import { type Output, outputWidth, saveFile, writingTo } from "../command-line/output.js";
+import { lineText } from "../terminal/line.js";
+import { junitOf, junitOfError } from "./junit.js";
+import { verdictLines } from "./lines.js";
+import type { Verdict } from "./verdict.js";
+
+export const junitFlag = fileFlag("also write the verdict to this file, as JUnit XML");
+
+const EXIT_CODES: Readonly<Record<Verdict["outcome"], number>> = { passed: 0, failed: 1, incomplete: 2, interrupted: 130 };
+
+/** Prints the verdict in each wanted form, and returns the exit code. No error has the code of a finding. */
+export async function announce(
+  subject: string,
+  junit: string | undefined,
+  output: Output,
+  judge: () => Promise<Verdict>,
+): Promise<number> {
+  function saveJunit(xml: string): void {
+    if (junit === undefined) return;
+    writingTo(junit, "--junit", () => mkdirSync(path.dirname(junit), { recursive: true }));
+    saveFile(junit, "--junit", xml);
+  }
+  // A killed process must not leave an earlier verdict behind.
+  saveJunit(junitOfError(subject, "bft test has not finished"));
+  const verdict = await judge().catch((error: unknown) => {
+    saveJunit(junitOfError(subject, reasonOf(error)));
+    refuseIfUnrunnable(error);
+    if (error instanceof CliError) throw error;
+    throw Object.assign(new CliError("not-tested", `could not test: ${reasonOf(error)}`, 2), { stack: (error as Error).stack });
+  });
+  output.answer(jsonOf(verdict), verdictLines(verdict, outputWidth(120)));
+  saveJunit(junitOf(verdict));
+  return EXIT_CODES[verdict.outcome];
+}
+
+function jsonOf({ isProgram: _, isInterrupted, ...verdict }: Verdict): object {
+  const findings = verdict.findings.map(({ transcript: _, story, ...entry }) => ({ ...entry, story: story.map(lineText) }));
+  return { ...verdict, interrupted: isInterrupted, findings };
+}

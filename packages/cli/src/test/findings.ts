@@ -1,0 +1,162 @@
+import path from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { distinct } from "@bft/core";
+import { harmOf, isLead, riskOf } from "@bft/observe";
+import { orNull, readJson } from "@bft/replica";
+import { hasRandomNetwork, keptTranscript, type Plan, parseTranscript, simulate, symptomOf, writeTranscript } from "@bft/sim";
+import { allowService } from "../command-line/custom-code.js";
+import { whyUnreadable } from "../command-line/errors.js";
+import { violationLines } from "../explore/finding-lines.js";
+import { outcomeOf, replayed } from "../sim/outcome.js";
+import { isFolder, transcriptsIn } from "../sim/regression.js";
+import { shrunk } from "../sim/shrinking.js";
+import { ROUTE } from "./corpus-files.js";
+import { pathsIn, readBounded, writeWhole } from "./folder.js";
+import { type Sighting, type StaleFinding, sightingOf } from "./hunt.js";
+import type { Entry, Replay } from "./report.js";
+
+const TRANSCRIPT_BYTES_MAX = 64 << 20;
+const SHRINK_RUNS = 500;
+/** A comment in a transcript. */
+const ROUTE_MARK = "# route of the search: ";
+
+/** All findings with one signature. */
+interface Group extends Pick<Entry, "checker" | "file" | "runs"> {
+  leads: readonly string[];
+  sighting: Sighting;
+  /** Whether its file was there before. Such a file is never changed. */
+  readonly isKept: boolean;
+}
+
+/** The findings of one protocol: those that are kept in its folder, and those that the search adds. */
+export class Findings {
+  readonly replays: Replay[] = [];
+  readonly stale: StaleFinding[] = [];
+  readonly #folder: string;
+  readonly #protocol: string;
+  readonly #without: readonly string[];
+  readonly #groups = new Map<string, Group>();
+
+  /** @param without the checkers that the user leaves out */
+  constructor(folder: string, protocol: string, without: readonly string[]) {
+    this.#folder = pathsIn(folder).findings;
+    this.#protocol = protocol;
+    this.#without = without;
+  }
+
+  get ids(): readonly string[] {
+    return this.#listed.map(({ sighting }) => sighting.id);
+  }
+
+  /** One of our inner rules needs no entry if another entry shows the harm that follows. A user's invariant has one. */
+  get #listed(): readonly Group[] {
+    const groups = [...this.#groups.values()];
+    const explained = groups.flatMap(({ leads }) => leads).filter((checker) => riskOf(checker) !== null);
+    return groups.filter(({ isKept, checker }) => isKept || !explained.includes(checker));
+  }
+
+  async replayKept(stopped: () => boolean, onFile: (file: string) => void): Promise<void> {
+    for (const each of isFolder(this.#folder) ? transcriptsIn(this.#folder).toSorted() : []) {
+      if (stopped()) return;
+      const file = path.relative(this.#folder, each);
+      onFile(file);
+      const unreadable = (error: unknown): Replay => ({ file, outcome: "unreadable", reason: whyUnreadable(error) });
+      this.replays.push(await this.#replay(file).catch(unreadable));
+      // Node cleans up the programs that have ended only between two tasks.
+      await setImmediate();
+    }
+  }
+
+  async #replay(file: string): Promise<Replay> {
+    const text = readBounded(path.join(this.#folder, file), TRANSCRIPT_BYTES_MAX);
+    // The protocol can have another path by now. And a program that only a transcript names must never run.
+    const parsed = parseTranscript(text.replace(/^protocol:.*/m, () => `protocol: ${this.#protocol}`));
+    if (!parsed.ok) throw new Error(parsed.error);
+    const without = distinct([...(parsed.transcript.plan.without ?? []), ...this.#without]);
+    const plan = { ...parsed.transcript.plan, protocol: this.#protocol, without };
+    await allowService(plan.service);
+    const replay = replayed("its run", { ...parsed.transcript, plan }, parsed.scriptLines);
+    const { report, stale } = replay;
+    if (report.violation !== null) this.#groupOf(sightingOf({ plan: report.plan, violation: report.violation }), file);
+    if (stale !== null) this.stale.push({ plan, route: routeIn(text) });
+    return { file, outcome: outcomeOf(replay), reason: stale && `from line ${stale.line} on: ${stale.reason}` };
+  }
+
+  /** Saves harm at once, so that it outlasts a killed process. */
+  add(sighting: Sighting): void {
+    const group = this.#groupOf(sighting, null);
+    group.runs += 1;
+    if (group.isKept) return;
+    if (sizeOf(sighting.plan) < sizeOf(group.sighting.plan)) group.sighting = sighting;
+    if (group.runs === 1 && !isLead(group.checker)) this.#save(group);
+  }
+
+  #groupOf(sighting: Sighting, keptFile: string | null): Group {
+    const { id, violation, plan } = sighting;
+    const file = keptFile ?? this.#freeNameFor(id);
+    const group = this.#groups.get(id) ?? {
+      sighting,
+      checker: violation.checker,
+      file,
+      isKept: keptFile !== null,
+      runs: 0,
+      leads: [],
+    };
+    if (!isLead(group.checker)) group.leads = distinct([...group.leads, ...(plan.without ?? []).filter(isLead)]);
+    this.#groups.set(id, group);
+    return group;
+  }
+
+  #freeNameFor(id: string): string {
+    for (let number = 1; ; number++) {
+      const name = number === 1 ? `${id}.txt` : `${id}-${number}.txt`;
+      if (this.replays.every(({ file }) => file !== name)) return name;
+    }
+  }
+
+  /** Shrinks the findings of the search. They share the time. */
+  async shrink(ms: number, stopped: () => boolean): Promise<void> {
+    const groups = this.#listed.filter(({ isKept }) => !isKept);
+    for (const group of groups) {
+      const { id, plan, violation, symptom, route } = group.sighting;
+      const endMs = performance.now() + ms / groups.length;
+      const signals = { stopped: () => stopped() || performance.now() > endMs };
+      const small = await shrunk(plan, violation, SHRINK_RUNS, signals, (candidate) => {
+        const other = orNull(() => symptomOf(candidate));
+        return other?.symptom === symptom ? other.violation : null;
+      });
+      const last = small.plan === plan ? null : simulate(small.plan).violation;
+      const sighting = last && sightingOf({ plan: small.plan, violation: last, route });
+      if (sighting?.id === id) group.sighting = sighting;
+    }
+  }
+
+  /** Saves the findings of the search, and tells the story of each one that is not known. */
+  finish(known: ReadonlyMap<string, string>): readonly Entry[] {
+    return this.#listed.map((group) => {
+      const { sighting, isKept, ...counts } = group;
+      const { id, symptom, needs, violation } = sighting;
+      const story = known.has(id) ? [] : violationLines({ ...sighting, cycle: null });
+      const texts = { transcript: isKept ? null : this.#save(group), story };
+      return { id, harm: harmOf(group.checker), symptom, needs, what: violation.what, ...counts, ...texts };
+    });
+  }
+
+  /** Without its trace, because the file is for version control. */
+  #save({ file, sighting: { plan, violation, route } }: Group): string {
+    const script = writeTranscript({ ...keptTranscript(violation.what, plan, violation), trace: null });
+    const text = route === undefined ? script : `${script}${ROUTE_MARK}${JSON.stringify(route)}\n`;
+    writeWhole(path.join(this.#folder, file), text);
+    return text;
+  }
+}
+
+/** A script with random faults is short, but explains little. */
+function sizeOf(plan: Plan): number {
+  return hasRandomNetwork(plan) ? Number.POSITIVE_INFINITY : plan.replicas * plan.actions.length;
+}
+
+function routeIn(transcript: string): StaleFinding["route"] {
+  const line = transcript.split("\n").find((each) => each.startsWith(ROUTE_MARK)) ?? "";
+  return readJson(ROUTE, line.slice(ROUTE_MARK.length)) ?? undefined;
+}

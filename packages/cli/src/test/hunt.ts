@@ -1,0 +1,68 @@
+import { sha256 } from "@bft/lies";
+import { harmOf } from "@bft/observe";
+import { Campaign, Corpus, type Finding, type Remembered, type Route, type SearchOptions, type Survey } from "@bft/search";
+import { type Pins, type Plan, type Signature, signatureOf } from "@bft/sim";
+import { unusedIn } from "../command-line/custom-code.js";
+import { explaining, type PinTexts } from "../sim/subject.js";
+import type { Unused } from "../user-code/simulated-module.js";
+
+/** A finding with its signature. */
+export type Sighting = Signature & Readonly<{ id: string; plan: Plan; route: Route | undefined }>;
+
+/** A kept finding whose script no longer applies. */
+export type StaleFinding = Readonly<{ plan: Plan; route: Route | undefined }>;
+
+/** What one thread is told. */
+export interface HuntOrder {
+  readonly texts: PinTexts;
+  readonly options: SearchOptions;
+  readonly budgetMs: number;
+  readonly remembered: readonly Remembered[];
+  readonly stale: readonly StaleFinding[];
+}
+
+/** What one thread has done so far. */
+export interface HuntNews {
+  readonly survey: Survey;
+  readonly unused: Unused | null;
+  readonly routes: readonly Remembered[];
+  readonly recalled: number;
+  readonly skipped: number;
+}
+
+function idOf({ violation: { checker }, symptom, needs }: Signature): string {
+  return `${harmOf(checker) ?? "rule"}-${sha256(JSON.stringify([checker, symptom, needs])).slice(0, 8)}`;
+}
+
+export function sightingOf({ plan, violation, route }: Omit<Finding, "cycle">): Sighting {
+  const signature = signatureOf(plan, violation);
+  return { ...signature, id: idOf(signature), plan, route };
+}
+
+/** The search of one thread. */
+export class Hunt {
+  readonly #protocol: string | undefined;
+  readonly #corpus: Corpus;
+  readonly #campaign: Campaign;
+
+  constructor(pins: Pins, { options, remembered, stale }: HuntOrder) {
+    const leads = stale.flatMap(({ route }) => route ?? []);
+    const plans = stale.map(({ plan }) => plan);
+    const corpus = new Corpus(remembered, leads);
+    this.#protocol = pins.protocol;
+    this.#corpus = corpus;
+    this.#campaign = explaining("the search", () => new Campaign(pins, { ...options, corpus }, plans, () => performance.now()));
+  }
+
+  get news(): HuntNews {
+    const { best, recalled } = this.#corpus;
+    const { survey, repeats } = this.#campaign;
+    return { survey, unused: unusedIn(this.#protocol), routes: best, recalled, skipped: repeats.skipped };
+  }
+
+  work(ms: number, onSighting: (sighting: Sighting) => void): void {
+    const untilMs = performance.now() + ms;
+    do explaining("the search", () => this.#campaign.step((finding) => onSighting(sightingOf(finding))));
+    while (performance.now() < untilMs);
+  }
+}

@@ -1,0 +1,95 @@
+import { groupBy, listed, truthy } from "@bft/core";
+import { shellWord } from "@bft/replica";
+import { neverRanText } from "../explore/never-ran.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { compact, counted, timeSpan } from "../terminal/text.js";
+import { pathsIn } from "./folder.js";
+import type { Entry, Replay } from "./report.js";
+import type { Absent, Verdict } from "./verdict.js";
+
+const OUTCOMES: Readonly<Record<Verdict["outcome"], readonly [string, Tone]>> = {
+  passed: ["passed", "good"],
+  failed: ["failed", "bad"],
+  incomplete: ["could not test", "warn"],
+  interrupted: ["interrupted", "warn"],
+};
+
+export function signatureText({ symptom, needs }: Entry): string {
+  return needs.length === 0 ? symptom : `${symptom}; needs ${listed(needs)}`;
+}
+
+export function triedText({ views, runs, remembered }: Verdict["tried"]): string {
+  const parts = truthy([
+    views > 0 && `${compact(views)} views or rounds`,
+    runs > 0 && counted(runs, "other run"),
+    remembered > 0 && counted(remembered, "remembered run"),
+  ]);
+  return parts.join(", ") || "nothing";
+}
+
+export function absentText({ state }: Absent): string {
+  if (state === "gone") return "its transcript passes, and no other run has shown it; remove its line from known.txt";
+  return "no run has shown it, but no transcript shows that it is repaired";
+}
+
+/** The story of one finding, and how to see more. */
+export function entryLines({ protocol, isProgram }: Verdict, { story, file }: Entry): readonly Line[] {
+  const subject = isProgram ? `${shellWord(file)} --protocol ${shellWord(protocol)}` : shellWord(file);
+  return [...story, [span(`  watch it   bft dashboard ${subject}`)], [span(`  replay it  bft sim replay ${subject}`)]];
+}
+
+/** The stories of the new findings, and last the summary, which is what people see of a log. */
+export function verdictLines(verdict: Verdict, width: number): readonly Line[] {
+  const fresh = verdict.findings.filter(({ known }) => known === null);
+  const stories = fresh.flatMap((entry) => [[span(`--- ${entry.id}`, "bad")], ...entryLines(verdict, entry), []]);
+  return [...stories, ...summaryLines(verdict, width)];
+}
+
+export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
+  const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards } = verdict;
+  const rows = (name: string, texts: readonly (string | false)[], tone: Tone = "plain") =>
+    truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
+  const fresh = findings.filter(({ known }) => known === null).map(entryText);
+  const known = findings.flatMap((entry) => (entry.known === null ? [] : `${entryText(entry)}: ${entry.known}`));
+  const stale = replays.flatMap(({ file, outcome, reason }) =>
+    outcome === "stale" ? `${file} no longer applies ${reason}` : [],
+  );
+  const hasSearched = tried.views + tried.runs > 0;
+  const scope = shards === null ? "" : `, in ${shards.done.length} of ${counted(shards.of, "shard")}`;
+  const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
+  return [
+    [span(...OUTCOMES[outcome]), span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`)],
+    ...rows("new", fresh, "bad"),
+    ...rows("known", known, "warn"),
+    ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),
+    ...rows("problem", obstacles, "warn"),
+    ...rows("replayed", [replays.length > 0 && replaysText(replays)]),
+    ...rows("stale", stale),
+    ...rows("searched", [hasSearched ? searchedText(verdict) : "nothing"]),
+    ...rows(
+      "unconfirmed",
+      [tried.unconfirmed > 0 && `${counted(tried.unconfirmed, "run")} looked wrong, but did not repeat`],
+      "warn",
+    ),
+    ...rows("unexamined", [tried.unexamined > 0 && `${counted(tried.unexamined, "more run")} looked like these findings`]),
+    ...rows("never ran", [neverRan !== null && neverRanText(neverRan)]),
+    ...rows("not tried", [hasSearched && notTried.join(", ")]),
+    ...rows("not tested", notTested),
+    ...rows("next", [fresh.length > 0 && mark]),
+  ];
+}
+
+function entryText(entry: Entry): string {
+  const seen = truthy([entry.transcript === null && "replayed", entry.runs > 0 && `found ${counted(entry.runs, "time")}`]);
+  return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
+}
+
+function replaysText(replays: readonly Replay[]): string {
+  const counts = [...groupBy(replays, ({ outcome }) => outcome)].map(([outcome, { length }]) => `${length} ${outcome}`);
+  return `${counted(replays.length, "transcript")}: ${counts.join(", ")}`;
+}
+
+function searchedText({ tried, processorMs, seeds }: Verdict): string {
+  const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
+  return `${triedText(tried)}, in ${timeSpan(processorMs)} of processor time${seed}; that is a sample, and no proof`;
+}

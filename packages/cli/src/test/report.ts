@@ -1,0 +1,66 @@
+import { natural } from "@bft/replica";
+import * as v from "valibot";
+import { SHARDS_MAX } from "../experiment/shard.js";
+import { styles, type Tone } from "../terminal/line.js";
+
+const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
+const text = v.string();
+const shardNumber = v.pipe(natural, v.minValue(1), v.maxValue(SHARDS_MAX));
+
+const ENTRY = v.object({
+  id: text,
+  checker: text,
+  harm: v.nullable(text),
+  symptom: text,
+  needs: list(text),
+  what: text,
+  /** The inner rules that its runs break on their way. */
+  leads: list(text),
+  /** How many runs of the search have ended like this. */
+  runs: natural,
+  /** Within the folder of findings. */
+  file: text,
+  /** Null if the file was there before. */
+  transcript: v.nullable(text),
+  story: list(list(v.object({ text, tone: v.picklist(Object.keys(styles) as Tone[]) }))),
+});
+
+const REPLAY = v.object({
+  file: text,
+  outcome: v.picklist(["passed", "failed", "stale", "unreadable"]),
+  reason: v.nullable(text),
+});
+
+const stretch = v.object({ index: natural, file: text, line: natural, lastLine: natural });
+const STRETCH_LINES_MAX = 100_000;
+const boundedStretch = v.pipe(
+  stretch,
+  v.check(({ line, lastLine }) => lastLine >= line && lastLine - line < STRETCH_LINES_MAX),
+);
+
+export const REPORT = v.object({
+  /** Shards belong together only if all of this is the same. `seed` is null if each has drawn its own. */
+  test: v.object({ protocol: text, code: v.nullable(text), release: text, options: text, seed: v.nullable(natural) }),
+  shard: v.nullable(v.object({ index: shardNumber, of: shardNumber })),
+  isProgram: v.boolean(),
+  seed: natural,
+  endedAt: natural,
+  processorMs: natural,
+  isInterrupted: v.boolean(),
+  replays: list(REPLAY),
+  findings: list(ENTRY),
+  tried: v.object({ views: natural, runs: natural, remembered: natural, unconfirmed: natural, unexamined: natural }),
+  notTried: list(text),
+  notTested: list(text),
+  /** Of each thread. */
+  unused: list(v.object({ messages: list(text), stretches: list(boundedStretch) })),
+  /** Why this is no whole test. */
+  obstacles: list(text),
+});
+
+/** All findings with one signature, and one of their runs. */
+export type Entry = v.InferOutput<typeof ENTRY>;
+/** The outcome of a kept transcript. */
+export type Replay = v.InferOutput<typeof REPLAY>;
+/** What one process has seen. A merge needs nothing else, not even the protocol. */
+export type Report = v.InferOutput<typeof REPORT>;

@@ -1,0 +1,56 @@
+import { setImmediate } from "node:timers/promises";
+import { Worker } from "node:worker_threads";
+import { merged } from "@bft/search";
+import { bundled } from "../command-line/bundled.js";
+import { pinsOf } from "../sim/subject.js";
+import { Hunt, type HuntNews, type HuntOrder, type Sighting } from "./hunt.js";
+
+/** Signals and the news of other threads wait at most this long. */
+const SLICE_MS = 20;
+const NEWS_EVERY_MS = 500;
+
+/** Who follows a search. */
+export interface Listener {
+  stopped(): boolean;
+  onSighting(sighting: Sighting): void;
+  onNews(news: readonly HuntNews[]): void;
+}
+
+/** Searches until the budget is used up: in this thread, and in a further one for each of the `others`. */
+export async function huntInThreads(
+  order: HuntOrder,
+  others: readonly HuntOrder[],
+  listener: Listener,
+): Promise<readonly HuntNews[]> {
+  const hunt = new Hunt(await pinsOf(order.texts), order);
+  const news = others.map(
+    ({ remembered }): HuntNews => ({ survey: merged([]), unused: null, routes: remembered, recalled: 0, skipped: 0 }),
+  );
+  const sightings: Sighting[] = [];
+  const failures: unknown[] = [];
+  const workers = others.map((workerData, index) =>
+    new Worker(bundled("test-worker.js"), { workerData })
+      .on("error", (error) => failures.push(error))
+      .on("message", (message: HuntNews | Sighting) => {
+        if ("id" in message) sightings.push(message);
+        else news[index] = message;
+      }),
+  );
+  const endMs = performance.now() + order.budgetMs;
+  let toldMs = performance.now();
+  try {
+    do {
+      hunt.work(SLICE_MS, listener.onSighting);
+      await setImmediate();
+      sightings.splice(0).forEach(listener.onSighting);
+      if (performance.now() - toldMs < NEWS_EVERY_MS) continue;
+      listener.onNews([hunt.news, ...news]);
+      toldMs = performance.now();
+    } while (performance.now() < endMs && !listener.stopped() && failures.length === 0);
+  } finally {
+    await Promise.all(workers.map((worker) => worker.terminate()));
+  }
+  sightings.forEach(listener.onSighting);
+  if (failures.length > 0) throw failures[0];
+  return [hunt.news, ...news];
+}

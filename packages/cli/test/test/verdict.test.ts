@@ -1,0 +1,143 @@
+import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { range } from "@bft/core";
+import { expect } from "chai";
+import { CorpusFiles } from "../../src/test/corpus-files.js";
+import { junitOf } from "../../src/test/junit.js";
+import { knownIn } from "../../src/test/known.js";
+import type { Entry, Replay, Report } from "../../src/test/report.js";
+import { gather, saveFindings, saveReport } from "../../src/test/shards.js";
+import { verdictOf } from "../../src/test/verdict.js";
+
+const ID = "stall-0123abcd";
+const STALL: Entry = {
+  id: ID,
+  checker: "liveness",
+  harm: "stall",
+  symptom: "a < b",
+  needs: [],
+  what: "",
+  leads: [],
+  runs: 2,
+  file: `${ID}.txt`,
+  transcript: "script",
+  story: [],
+};
+const NOTHING = { views: 0, runs: 0, remembered: 0, unconfirmed: 0, unexamined: 0 };
+const CLEAN: Report = {
+  test: { protocol: "pbft", code: null, release: "1", options: "", seed: 7 },
+  shard: null,
+  isProgram: false,
+  seed: 7,
+  endedAt: 1,
+  processorMs: 1,
+  isInterrupted: false,
+  replays: [],
+  findings: [],
+  tried: { ...NOTHING, views: 10 },
+  notTried: [],
+  notTested: [],
+  unused: [],
+  obstacles: [],
+};
+
+const judged = (report: Partial<Report>, ...known: readonly string[]) =>
+  verdictOf({ reports: [{ ...CLEAN, ...report }], missing: [] }, new Map(known.map((id) => [id, "why"])), "folder");
+const replayedAs = (outcome: Replay["outcome"]) => ({ replays: [{ file: STALL.file, outcome, reason: null }] });
+
+describe("the verdict of bft test", () => {
+  it("fails for a finding, unless that very one is known", () => {
+    expect(judged({ findings: [STALL] }, "stall-ffffffff").outcome).to.equal("failed");
+    expect(judged({ findings: [STALL] }, ID).outcome).to.equal("passed");
+  });
+
+  it("doesn't pass where it hasn't looked", () => {
+    for (const report of [{ tried: NOTHING }, { tried: NOTHING, ...replayedAs("stale") }, replayedAs("unreadable")])
+      expect(judged(report).outcome).to.equal("incomplete");
+    expect(judged({ isInterrupted: true }).outcome).to.equal("interrupted");
+  });
+
+  it("calls a known finding gone only if its transcript passes", () => {
+    const states = [replayedAs("passed"), replayedAs("stale"), {}].map((report) => judged(report, ID).absent[0]?.state);
+    expect(states).to.deep.equal(["gone", "not-seen", "not-seen"]);
+  });
+
+  it("is a failure, a skipped test or an error in JUnit XML", () => {
+    expect(junitOf(judged({ findings: [STALL] }))).to.include(`name="${ID}"><failure message="a &#60; b">`);
+    expect(junitOf(judged({ findings: [STALL] }, ID))).to.include('tests="2" failures="0" errors="0" skipped="1"');
+    expect(junitOf(judged({ tried: NOTHING }))).to.include('tests="1" failures="0" errors="1"');
+  });
+});
+
+describe("the folder of bft test", () => {
+  let folder: string;
+  beforeEach(() => {
+    folder = mkdtempSync(path.join(tmpdir(), "bft-test-"));
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  function knownFrom(content: string | Buffer) {
+    writeFileSync(path.join(folder, "known.txt"), content);
+    return [...knownIn(folder)];
+  }
+  function saveShard(index: number, report: Partial<Report> = {}): void {
+    const shard = { index, of: 3 };
+    saveReport(folder, shard, { ...CLEAN, shard, ...report });
+  }
+  const merge = () => verdictOf(gather([folder], expect.fail), new Map(), folder);
+  const routeOf = (worth: number) => ({ route: { variant: `${worth}`, moves: [] }, worth });
+
+  it("has known findings as people type and save them", () => {
+    for (const content of [`# c\r\n\r\n  ${ID}:\tsee #4 \r\n`, Buffer.from(`\ufeff${ID.toUpperCase()} see #4`, "utf16le")])
+      expect(knownFrom(content)).to.deep.equal([[ID, "see #4"]]);
+  });
+
+  it("refuses a known finding without an id or a reason, and a repeated one", () => {
+    expect(() => knownFrom("\nstall all of them")).to.throw("line 2: a line must begin with the id");
+    expect(() => knownFrom(`${ID}:`)).to.throw("has no reason");
+    expect(() => knownFrom(`${ID} a\n${ID} b`)).to.throw("is there twice");
+  });
+
+  it("lacks a shard that has no report, or only one of another build", () => {
+    saveShard(1);
+    saveShard(3, { endedAt: 0, test: { ...CLEAN.test, seed: 6 } });
+    expect(merge().outcome).to.equal("incomplete");
+    expect(merge().shards?.missing).to.deep.equal([
+      { shard: 2, why: "no report" },
+      { shard: 3, why: "tested with another --seed" },
+    ]);
+  });
+
+  it("lists a finding of two shards once, and what none of them has tried", () => {
+    saveShard(1, { findings: [STALL], notTried: ["a", "b"] });
+    saveShard(2, { findings: [STALL], notTried: ["b"] });
+    expect(merge()).to.deep.include({ outcome: "failed", notTried: ["b"] });
+    expect(merge().findings.map(({ id, runs }) => [id, runs])).to.deep.equal([[ID, 4]]);
+  });
+
+  it("gets the transcripts of a report, but only among the findings", () => {
+    saveFindings(folder, [{ ...CLEAN, findings: [STALL, { ...STALL, id: "other", file: "../known.txt" }] }]);
+    expect(readdirSync(folder, { recursive: true })).to.deep.equal(["findings", path.join("findings", STALL.file)]);
+  });
+
+  it("keeps the other routes if one is damaged, and says so", () => {
+    new CorpusFiles(folder).save([routeOf(1)]);
+    const [name = ""] = readdirSync(path.join(folder, "corpus"));
+    appendFileSync(path.join(folder, "corpus", name), '{"route":');
+    const { routes, notes } = new CorpusFiles(folder);
+    expect(routes).to.deep.equal([routeOf(1)]);
+    expect(notes.join()).to.include(`${name}: 1 of 2`);
+  });
+
+  it("has a bounded number of files with routes, which the next search joins", () => {
+    for (const [i, search] of range(70)
+      .map(() => new CorpusFiles(folder))
+      .entries())
+      search.save([routeOf(i)]);
+    const next = new CorpusFiles(folder);
+    expect(next.routes).to.have.length(64);
+    next.save(next.routes);
+    expect(readdirSync(path.join(folder, "corpus"))).to.have.length(1);
+  });
+});
