@@ -30,7 +30,8 @@ const QUICKEST = [
 ];
 
 /** Of the long tests, the longest start first, so that all processes are busy until the end. */
-const LONGEST = /(?:mutants|solution|hunt|e2e\/(?:grade|hosts.*|own-protocol|play|scenario|upgrade)|experiment\/run)\.test/;
+const LONGEST =
+  /(?:mutants|solution|hunt|nodes\/cometbft|e2e\/(?:grade|hosts.*|own-protocol|play|scenario|upgrade)|experiment\/run)\.test/;
 
 const GREP = /^(?:-[fg]|--f?grep)$/;
 

@@ -13,7 +13,13 @@ const FOLDER = inProject("build", "tools", `cometbft-${VERSION}`);
 /** With BFT_NO_INSTALL=1, the program must be in the PATH. */
 async function install(): Promise<void> {
   if (existsSync(join(FOLDER, "cometbft")) || !["", "0"].includes(process.env["BFT_NO_INSTALL"] ?? "")) return;
-  const words = ["install", "-ldflags=-s -w", `github.com/cometbft/cometbft/cmd/cometbft@${VERSION}`];
+  // The flags shorten the build.
+  const words = [
+    "install",
+    "-gcflags=all=-l -dwarf=false",
+    "-ldflags=-s -w",
+    `github.com/cometbft/cometbft/cmd/cometbft@${VERSION}`,
+  ];
   await promisify(execFile)("go", words, { env: { ...process.env, GOBIN: FOLDER } });
 }
 

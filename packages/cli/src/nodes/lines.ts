@@ -1,4 +1,4 @@
-import { distinct, groupBy, stakeOfOne, stakesField, truthy } from "@bft/core";
+import { distinct, groupBy, stakeOfOne, stakesField, truthy, without } from "@bft/core";
 import { evidenceText, type NodesView, type NodeView } from "@bft/replica/nodes";
 import { faultWords } from "../cluster/model/links.js";
 import type { ClusterFacts, ClusterModel } from "../cluster/model/model.js";
@@ -40,10 +40,12 @@ function stateOf(node: NodeView, view: NodesView, facts: ClusterFacts): Span {
   return position?.leader === replica ? span(`${glyphs.primary} leads`, "primary") : span(`${glyphs.backup} up`, "good");
 }
 
-/** A letter stands for the same block in all rows of its column that are at the same height. */
+/** A letter stands for the same block in all rows that are at the same height. */
 function votesOf({ position }: NodeView, phase: string, { nodes }: NodesView): Span {
   const level = nodes.filter((other) => other.position?.height === position?.height);
-  const blocks = distinct(level.flatMap((other) => truthy(other.position?.votes[phase] ?? []))).filter((vote) => vote !== "nil");
+  // CometBFT's last column has the oldest votes. Beginning there keeps the letters steady.
+  const all = level.flatMap((other) => Object.values(other.position?.votes ?? {}).reverse());
+  const blocks = without(distinct(truthy(all.flat())), "nil");
   const signOf = (vote: string | null) => {
     if (vote === null) return glyphs.off;
     return vote === "nil" ? "-" : (LETTERS[blocks.indexOf(vote)] ?? "?");

@@ -36,6 +36,11 @@ describe("the dashboard of nodes", () => {
       .and.not.contain("msg/s");
   });
 
+  it("gives different blocks different letters, also across phases", () => {
+    const position = { ...voting().position, votes: { prevotes: ["x", "y"], precommits: ["y", "y"] } };
+    expect(screenOf(viewOf([{ position }]))).to.match(/prevote +BA +AA/);
+  });
+
   it("shows a fork", () => {
     const screen = screenOf(viewOf([], { fork: FORK, blocks: [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }] }));
     expect(screen)
