@@ -41,6 +41,7 @@ export function pairMessages(
     delivered: ({ id, to }, row) => arrive(nextCopy(id, to, row), row, "taken"),
 
     sent({ id, replica, to, statement }, row) {
+      if (statement.kind !== "other") arrivals.settle(replica);
       const topic = topicOf(statement);
       if (topic === null) return send(replica, "replica", to, row, inOwnWords(id, statement));
       topics.set(id, topic);

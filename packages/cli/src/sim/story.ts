@@ -34,7 +34,7 @@ export function storyVerdictLine(story: Story): Line {
   return [span(checker === "broke" ? "failed" : `${checker} violated`, "bad"), span(time + what)];
 }
 
-/** A finding takes at most 40 lines by default. Commands add up to six to its story, such as the next steps. */
+/** A finding takes 40 lines at most, unless its cause alone is longer. Commands add up to six to its story. */
 const STORY_LINES = 34;
 
 /** The headline, the cause with its lines of code, and as much of the picture as fits into `room` lines. */
@@ -42,10 +42,7 @@ export function storyLines(story: Story, width = storyWidth(), room = STORY_LINE
   const linesOf = (part: Story) => [...headlineLines(part, width), ...bodyLines(part, width, false)];
   if (linesOf(story).length <= room) return linesOf(story);
   const lines = linesOf(abridged(story, (part) => linesOf(part).length < room));
-  return [
-    ...lines.slice(0, room - 1),
-    [span(shorten("This is the short form; bft sim replay --all shows every view and line.", width), "dim")],
-  ];
+  return [...lines, [span(shorten("This is the short form; bft sim replay --all shows every view and line.", width), "dim")]];
 }
 
 /** Each view also gets its sentences, which say more than the picture. */

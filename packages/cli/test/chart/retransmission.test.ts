@@ -79,6 +79,13 @@ describe("the chart of a retransmitted message", () => {
     expect(fates).to.include("replica 2 > replica 0: taken");
   });
 
+  it("does not blame the drop of a duplicate on a copy that the replica has acted on", () => {
+    const statement = { kind: "prepare", view: 0, seq: 1, digest: "d" } as const;
+    const sent: TraceEvent = { at: 4, kind: "sent", replica: 0, id: "p", to: [1], statement };
+    const { fates } = messagesOf([took(1, 2, "client 0"), relayed(2, 2, [0]), took(3, 0, "replica 2"), sent, known(5, 0)]);
+    expect(fates).to.include("replica 2 > replica 0: taken");
+  });
+
   it("treats a copy for another replica as a separate message", () => {
     const { fates, messages } = messagesOf([
       took(1, 2, "client 0"),

@@ -4,6 +4,7 @@ import type { Plan } from "../plan/plan.js";
 import { factsOf } from "../run/facts.js";
 import { invariantsOf } from "../run/invariants.js";
 import { simulate, type Watcher } from "../run/simulate.js";
+import { hasRandomNetwork } from "../shrink/scripted.js";
 import type { World } from "../world/world.js";
 import type { Pointer } from "./drafts.js";
 import type { Letter } from "./notes.js";
@@ -12,32 +13,38 @@ import type { Plot } from "./plot.js";
 // A story calls a step a cause only if the run without that step ends without the violation.
 
 /** A changed run gets twice the steps of the story, and so many more. */
-const SPARE_STEPS = 1_000;
+const SPARE_STEPS = 3_000;
+/** All changed runs of one story share so many steps, because the user waits for them. */
+const STEPS_MAX = 50_000;
+const stepsSpent = new WeakMap<Plot, number>();
+
+/** Such as `fork`, to follow the word "no". Other rules than the broken one can still fail in a changed run. */
+export function harmName({ violation }: Plot): string {
+  return harmOf(violation.checker)?.replace("-", " ") ?? "such violation";
+}
 
 /**
  * Runs a changed plan. Other inner rules must not end it early. A script that lacks a step often stalls, which says
- * nothing about safety.
+ * nothing about safety. A run that is cut short is not harmless, because the harm might only be late.
  */
-export function isHarmless(
-  { violation: { checker, isAtLimit }, end }: Plot,
-  plan: Plan,
-  watcher: Omit<Watcher, "onStep">,
-): boolean {
-  // Each such run could wait for a program that hangs.
-  if (isAtLimit) return false;
+export function isHarmless(plot: Plot, plan: Plan, watcher: Omit<Watcher, "onStep">): boolean {
+  const { checker, isAtLimit } = plot.violation;
+  let steps = stepsSpent.get(plot) ?? 0;
+  // At a limit, each such run could wait for a program that hangs.
+  if (isAtLimit || steps >= STEPS_MAX) return false;
+  const lastStep = Math.min(STEPS_MAX, steps + 2 * plot.end + SPARE_STEPS);
   const all = [...new Checks(factsOf(plan)).names, ...invariantsOf(plan).map((each) => each.checker)];
   const others = all.filter((name) => name !== checker && (isLead(name) || harmOf(name) === "stall"));
   const onWorld = (world: World) => {
-    let stepsLeft = 2 * end + SPARE_STEPS;
     watcher.onWorld?.(world);
     world.onStep = () => {
-      if (--stepsLeft === 0 && harmOf(checker) !== "stall") world.end();
+      if (++steps === lastStep) world.end();
     };
   };
-  return (
-    simulate({ ...plan, without: distinct([...(plan.without ?? []), ...others]) }, null, [], { ...watcher, onWorld })
-      .violation === null
-  );
+  const without = distinct([...(plan.without ?? []), ...others]);
+  const { violation, undecided } = simulate({ ...plan, without }, null, [], { ...watcher, onWorld });
+  stepsSpent.set(plot, steps);
+  return violation === null && !undecided && steps < lastStep;
 }
 
 function isHarmlessWithout(plot: Plot, isWithheld: (replica: number, input: Input, now: number) => boolean): boolean {
@@ -67,6 +74,8 @@ export function needsMessages(plot: Plot, letters: readonly Letter[]): boolean {
 
 /** Whether the violation goes away if the replicas don't get the inputs of these steps, and nobody their messages. */
 export function needsSteps(plot: Plot, pointers: readonly Pointer[]): boolean {
+  // Any change shifts the later draws of a random network, so the violation could go away by chance.
+  if (hasRandomNetwork(plot.plan)) return false;
   const isSent = among(pointers.filter((each) => "kind" in each));
   const reactions = [...plot.reactions, ...plot.executions.flatMap(({ reaction }) => reaction ?? [])];
   const steps = reactions.filter(({ tick }) => pointers.some((each) => each.tick === tick));

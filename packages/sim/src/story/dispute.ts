@@ -1,5 +1,6 @@
-import { capital, type DagBlock, distinct, listed, stakeOf, truthy, viewInEpoch, viewName } from "@bft/core";
+import { capital, type DagBlock, distinct, listed, type Signed, stakeOf, truthy, viewInEpoch, viewName } from "@bft/core";
 import type { DagPicture, LeaderVerdict } from "@bft/observe/account";
+import { contentOf } from "../world/script/content.js";
 import { draft, type Question, WEIGHTS } from "./drafts.js";
 import type { Plot } from "./plot.js";
 import { whyAccepted } from "./quotes.js";
@@ -25,10 +26,10 @@ function decisionOf(plot: Plot, picture: DagPicture, [verdict]: readonly [Leader
   const { replica, round, leader, block } = verdict;
   const own = plot.events.filter((each) => "replica" in each && each.replica === replica);
   const decisions = own.filter((each) => each.kind === "leader-decided");
-  const { tick = plot.end } = decisions.findLast((each) => each.round === round) ?? {};
-  const held = new Map(
-    own.flatMap((each) => (each.kind === "block-added" && each.tick <= tick ? [[each.block, each] as const] : [])),
-  );
+  const decision = decisions.findLast((each) => each.round === round);
+  const tick = decision?.tick ?? plot.end;
+  const before = decision === undefined ? own : own.slice(0, own.indexOf(decision));
+  const held = new Map(before.flatMap((each) => (each.kind === "block-added" ? [[each.block, each] as const] : [])));
   const blocks = [...held.values()];
   const targets = block === null ? picture.blocksAt(round, leader).map((each) => each.block) : [block];
   const support = (some: readonly DagBlock[]) => supportText(plot, picture, some, round, targets);
@@ -62,9 +63,13 @@ function decisionOf(plot: Plot, picture: DagPicture, [verdict]: readonly [Leader
   };
   // A lying leader can pass by the one before it, if nobody checks its reason.
   const [anchor] = block === null ? anchors : [];
-  const lie = plot
+  const isBlock = (signed: Signed) => "batch" in contentOf(plot.protocol, signed).fields;
+  const versions = plot
     .sentBy(anchor?.author ?? -1)
-    .find(({ from, view, taken }) => plot.lies(from) && view === anchor?.round && taken.has(replica));
+    .filter(
+      ({ from, view, taken, signed }) => plot.lies(from) && view === anchor?.round && isBlock(signed) && taken.has(replica),
+    );
+  const lie = versions.find(({ taken }) => versions.length === 1 || taken.get(replica) === anchor?.tick);
   const accepted = lie === undefined ? [] : [whyAccepted(lie, replica, lie.taken.get(replica) ?? tick)];
   return { accepted, drafts: texts.map((text) => draft(text.trim(), "fatal", WEIGHTS.vital, tick)), question };
 }
@@ -86,14 +91,17 @@ export function supportText(
   const [next = [], after = []] = [1, 2].map((distance) => blocks.filter((each) => each.round === round + distance));
   if (next.length === 0) return "";
   const votes = next.filter(({ links }) => targets.some((id) => links.includes(id)));
+  // Votes for rival blocks don't add up.
   const isCertificate = ({ links }: DagBlock) =>
-    stakeOf(
-      plot.plan,
-      votes.filter(({ block }) => links.includes(block)).map(({ author }) => author),
-    ) >= plot.quorum;
+    targets.some((target) => {
+      const voters = votes
+        .filter((vote) => links.includes(vote.block) && vote.links.includes(target))
+        .map(({ author }) => author);
+      return stakeOf(plot.plan, voters) >= plot.quorum;
+    });
   const first = `of those in round ${viewName(round + 1)}, ${votesText(picture, next, targets)}.`;
   if (plot.certificates.length > 0 || after.length === 0 || votes.length === 0) return first;
-  return `${first} In round ${viewName(round + 2)}, linked to a quorum of these votes: ${namesOf(picture, after.filter(isCertificate))}.`;
+  return `${first} In round ${viewName(round + 2)}, linked to a quorum of these votes${targets.length > 1 ? " for one block" : ""}: ${namesOf(picture, after.filter(isCertificate))}.`;
 }
 
 function votesText(picture: DagPicture, blocks: readonly DagBlock[], targets: readonly string[]): string {

@@ -112,16 +112,24 @@ function chainsOf(plot: Plot, names: Names, rivals: readonly string[]): Draft | 
   const isEnough = (vote: Message) => stakeOf(plot.plan, [...sendersOf(plot.alike(vote)), ...plot.liars]) >= plot.quorum;
   const votes = plot.messages.filter((each) => each.phase === 1 && isEnough(each));
   if (votes.every(({ seq }) => seq === null || seq === plot.seq)) return null;
-  const blockText = ({ digest, seq, view }: Message) =>
-    `${names.sign({ digest: digest ?? NIL, seq, view })} in ${names.view(view)}`;
-  const chains = rivals.map((rival) =>
-    distinct(votes.filter((each) => names.root(each) === rival).map(blockText))
-      .slice(0, BLOCKS_MAX)
-      .join(", "),
-  );
+  const needsLiars = (vote: Message) => stakeOf(plot.plan, sendersOf(plot.alike(vote))) < plot.quorum;
+  const blockText = (vote: Message) => {
+    const { digest, seq, view } = vote;
+    return `${names.sign({ digest: digest ?? NIL, seq, view })} in ${names.view(view)}${needsLiars(vote) ? "*" : ""}`;
+  };
+  const chains = rivals.map((rival) => {
+    const blocks = distinct(votes.filter((each) => names.root(each) === rival).map(blockText));
+    return truthy([...blocks.slice(0, BLOCKS_MAX), blocks.length > BLOCKS_MAX && "…"]).join(", ");
+  });
+  const unsent = votes.some(needsLiars) ? "; *: only if liars add unsent votes" : "";
   const [first = ""] = rivals;
   const key = `${names.letter(first)}+1 is a child of ${names.batches.get(first)}`;
-  return draft(`Blocks with enough votes (${key}): ${truthy(chains).join("; against ")}.`, "plain", WEIGHTS.vital, plot.end);
+  return draft(
+    `Blocks with enough votes (${key}${unsent}): ${truthy(chains).join("; against ")}.`,
+    "plain",
+    WEIGHTS.vital,
+    plot.end,
+  );
 }
 
 /** If a replica executes a batch because another one sends it the proof, it is the check of that proof that decides. */

@@ -1,6 +1,6 @@
 import { distinct, groupBy, listed, messageIdOf, type Signed } from "@bft/core";
 import { hasRandomNetwork } from "../shrink/scripted.js";
-import { isHarmless } from "./counterfactual.js";
+import { harmName, isHarmless } from "./counterfactual.js";
 import { arrowsOf, type Cause, draft, WEIGHTS } from "./drafts.js";
 import { BETWEEN_STEPS } from "./incidents.js";
 import { isReport } from "./marks.js";
@@ -31,7 +31,7 @@ export function restartBehind(plot: Plot, names: Names, turn: Message | undefine
   const isTelling = !plot.protocol.hasLinks && (carried.length > 0 || isReport(plot, names, message));
   const carries = isTelling ? ` with ${listed(carried) || "nothing"}` : "";
   const what = `${names.kindFor(message)}${carries} in ${names.view(message.view)}`;
-  const text = `${restartText(plot, message.from, lost)} Then it sends ${what}${earlierText(plot, names, message, tick)}. Without its restart, the same script leads neither to this message nor to a violation.`;
+  const text = `${restartText(plot, message.from, lost)} Then it sends ${what}${earlierText(plot, names, message, tick)}. Without its restart, the same script has no such message, and no ${harmName(plot)}.`;
   const further = [...groupBy(others, (each) => listed(each.lost))].map(([also, some]) => {
     const who = some.map((each) => each.message.from);
     const loses = also && `, which ${who.length > 1 ? "lose" : "loses"} ${also}`;

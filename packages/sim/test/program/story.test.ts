@@ -71,7 +71,12 @@ describe("the story of an engine's crash", () => {
     const { core } = protocolOf("fragile", () => fragile(new SmallTendermint()));
     const cue = { kind: "cue", replica: 3, behaviour: "false-round", message: "prevote", height: 1, round: 0 } as const;
     const plan = worldOf(core.name, 1, { happens: [...at(0, cue), ...at(100, ask(0, "set x 1"))] });
-    const story = storyOf({ ...plan, liars: [{ replica: 3, behaviour: "on-cue" }] });
+    const storyWith = (delayMsMax: number) =>
+      storyOf({ ...plan, network: { ...plan.network, delayMsMin: 1, delayMsMax }, liars: [{ replica: 3, behaviour: "on-cue" }] });
+    expect(JSON.stringify(storyWith(5)))
+      .to.include("This lie is only a suspect")
+      .and.not.match(/Without this|\^ the cause/);
+    const story = storyWith(1);
     const cause = story?.scenes.find(({ kind }) => kind === "cause")?.beats.map(({ text }) => text);
     expect(cause).to.include.members([
       'It is the lie "false-round".',

@@ -1,8 +1,9 @@
 import type { Violation } from "@bft/observe";
-import { Recording, simulate } from "@bft/sim";
+import { type Plan, Recording, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { needsMessages } from "../../src/story/counterfactual.js";
-import { differencesOf } from "../../src/story/odd/differences.js";
+import { isHarmless, needsMessages, needsSteps } from "../../src/story/counterfactual.js";
+import { differencesOf, isFirm } from "../../src/story/odd/differences.js";
+import { neededAmong } from "../../src/story/odd/lies.js";
 import type { Traits } from "../../src/story/odd/traits.js";
 import { Plot } from "../../src/story/plot.js";
 import { added, planOf } from "../flaws/play.js";
@@ -43,10 +44,44 @@ describe("what is odd about a lie", () => {
 });
 
 describe("a cause", () => {
-  it("is a message without which the violation goes away, and not one that was lost anyway", () => {
-    const plan = planOf(added("dbft", false), FORKS["dbft"] as Proof);
+  const fork = () => planOf(added("dbft", false), FORKS["dbft"] as Proof);
+  function plotOf(plan: Plan): Plot {
     const recording = new Recording();
-    const plot = new Plot(plan, recording, simulate(plan, recording.observe, [], recording).violation as Violation);
+    return new Plot(plan, recording, simulate(plan, recording.observe, [], recording).violation as Violation);
+  }
+
+  it("is no lie that breaks only a usual distance, or a rule with few samples", () => {
+    const firmness = (samples: number, usual: number) =>
+      differencesOf(
+        message({ round: 5, "qc.round": 3 }),
+        new Array(samples).fill(message({ round: 5, "qc.round": usual })),
+        String,
+      ).map(isFirm);
+    expect([firmness(9, 5), firmness(2, 5), firmness(9, 4)]).to.deep.equal([[true], [false], [false]]);
+  });
+
+  it("is the fatal one among similar lies, or all of them if each can replace the other", () => {
+    const groups = [["harmless"], ["early", "late"]] as const;
+    expect(neededAmong<string>(groups, (some) => some.includes("late"))).to.deep.equal(["late"]);
+    expect(neededAmong<string>(groups, (some) => some.length === 2)).to.deep.equal(["early", "late"]);
+    expect(neededAmong<string>(groups, () => false)).to.equal(undefined);
+  });
+
+  it("is not shown by a run on a random network", () => {
+    const plan = fork();
+    const plots = [plan, { ...plan, network: { ...plan.network, duplicate: 1e-9 } }].map(plotOf);
+    const proposals = ({ messages }: Plot) => messages.filter(({ phase, view }) => phase === 0 && view === 0);
+    expect(plots.map((plot) => needsSteps(plot, proposals(plot)))).to.deep.equal([true, false]);
+  });
+
+  it("is not shown by a run that is cut short", () => {
+    const plan = fork();
+    const idleUntil = (at: number) => isHarmless(plotOf(plan), { ...plan, actions: [], heal: { ...plan.heal, at } }, {});
+    expect([idleUntil(100), idleUntil(10_000_000)]).to.deep.equal([true, false]);
+  });
+
+  it("is a message without which the violation goes away, and not one that was lost anyway", () => {
+    const plot = plotOf(fork());
     expect(
       needsMessages(
         plot,

@@ -15,13 +15,21 @@ export interface Difference {
   readonly samples: number;
   /** The higher, the more likely the rule is a coincidence. */
   readonly doubt: number;
+  /** True for a rule such as `a = b - 1`. Short runs often keep it where the protocol only asks for `a < b`. */
+  readonly isDistance?: boolean;
 }
 
 const SAMPLES_MIN = 2;
+const SAMPLES_FIRM = 5;
 const DOUBTS = { equality: 0, bound: 1, presence: 3, oneCase: 2, nested: 0.5 };
 
 export function isDoubtful({ doubt }: Difference): boolean {
   return doubt >= DOUBTS.oneCase;
+}
+
+/** Only a lie that breaks such a rule is marked as a cause. */
+export function isFirm(difference: Difference): boolean {
+  return !isDoubtful(difference) && !difference.isDistance && difference.samples >= SAMPLES_FIRM;
 }
 
 type Show = (value: Trait["value"]) => string;
@@ -79,9 +87,10 @@ function ofPair([trait, one]: Named, [name, other]: Named, usual: readonly Trait
     return a && b ? gapOf(a, b) : [];
   });
   const [gap, least, most] = [gapOf(one, other), Math.min(...gaps), Math.max(...gaps)];
-  const found = (rule: string, doubt: number) => [
+  const found = (rule: string, doubt: number, isDistance = false) => [
     {
       trait,
+      isDistance,
       actual: `${trait} is ${show(one.value)}, and ${name} is ${show(other.value)}`,
       usual: `${trait} ${rule}`,
       samples: gaps.length,
@@ -91,7 +100,7 @@ function ofPair([trait, one]: Named, [name, other]: Named, usual: readonly Trait
   if (gaps.length < SAMPLES_MIN || (gap >= least && gap <= most)) return [];
   if (least === 0 && most === 0) return found(`= ${name}`, DOUBTS.equality);
   if (!isOrdered) return [];
-  if (least === most && Math.abs(least) === 1) return found(`= ${name} ${least < 0 ? "-" : "+"} 1`, DOUBTS.equality);
+  if (least === most && Math.abs(least) === 1) return found(`= ${name} ${least < 0 ? "-" : "+"} 1`, DOUBTS.equality, true);
   if (Math.sign(gap) > Math.sign(most)) return found(`${most < 0 ? "<" : "≤"} ${name}`, DOUBTS.bound);
   return Math.sign(gap) < Math.sign(least) ? found(`${least > 0 ? ">" : "≥"} ${name}`, DOUBTS.bound) : [];
 }

@@ -1,14 +1,14 @@
-import { capital, distinct, groupBy, truthy } from "@bft/core";
-import { harmOf } from "@bft/observe";
+import { capital, distinct, groupBy } from "@bft/core";
+import { hasRandomNetwork } from "../../shrink/scripted.js";
 import { contentOf } from "../../world/script/content.js";
 import { leavesIn } from "../../world/script/names.js";
-import { needsMessages } from "../counterfactual.js";
+import { harmName, needsMessages } from "../counterfactual.js";
 import { type Cause, type Draft, draft, type Question, WEIGHTS } from "../drafts.js";
 import { ids, type Names } from "../names.js";
 import type { Letter } from "../notes.js";
 import type { Plot } from "../plot.js";
 import { whyAccepted } from "../quotes.js";
-import { differencesOf, isDoubtful } from "./differences.js";
+import { type Difference, differencesOf, isDoubtful, isFirm } from "./differences.js";
 import { traitsOf } from "./traits.js";
 import { usualMessages } from "./usual.js";
 
@@ -24,8 +24,22 @@ type Oddity = Readonly<{
   doubt: number;
   texts: readonly string[];
   fields: readonly string[];
-  mightBeAllowed?: boolean;
+  /** The guessed rule that it breaks. Without this field, it is certainly a lie. */
+  guess?: Difference;
 }>;
+
+type Group<Item> = readonly [Item, ...Item[]];
+
+/** The first group that is needed, or a member that is needed alone. It tries the first one and the last two. */
+export function neededAmong<Item>(
+  groups: readonly Group<Item>[],
+  needs: (some: readonly Item[]) => boolean,
+): Group<Item> | undefined {
+  const group = groups.slice(0, TESTS_MAX).find((each) => needs(each));
+  if (group === undefined || group.length === 1) return group;
+  const one = distinct([group[0], ...group.slice(-2)]).find((each) => needs([each]));
+  return one === undefined ? group : [one];
+}
 
 /** The oddest lie that a correct replica has taken, and without which the violation goes away. */
 export function oddLieOf(plot: Plot, names: Names): Cause | null {
@@ -37,28 +51,35 @@ export function oddLieOf(plot: Plot, names: Names): Cause | null {
       ({ key }) => key,
     ).values(),
   ];
-  const needed = groups.slice(0, TESTS_MAX).find((group) =>
+  const needed = neededAmong(groups, (group) =>
     needsMessages(
       plot,
       group.map(({ letter }) => letter),
     ),
   );
   if (needed === undefined) return null;
-  const [{ letter, texts, fields, mightBeAllowed }] = needed;
+  const [{ letter, texts, fields, guess }] = needed;
   const takers = takersOf(plot, letter);
   const [[replica, tick] = [0, 0]] = takers;
-  const message = plot.messages.find(({ signed }) => signed === letter.signed);
-  const without = needed.length > 1 ? `these ${needed.length} lies` : "this lie";
+  const messages = needed.flatMap((each) => plot.messages.find(({ signed }) => signed === each.letter.signed) ?? []);
+  const mightBeAllowed = guess !== undefined && !isFirm(guess);
+  const isRandom = hasRandomNetwork(plot.plan);
+  const marked = mightBeAllowed || isRandom ? [] : messages;
+  const without = needed.length > 1 ? `this lie and ${needed.length - 1} more like it` : "this lie";
+  const result = isRandom
+    ? "This lie is only a suspect, because the network is random."
+    : `Without ${without}, the run has no ${harmName(plot)}.`;
   const sentences = [
     `What is odd: liar ${letter.from} sends ${subjectOf(plot, names, letter)}, and ${ids(takers.map(([id]) => id))} ${takers.length > 1 ? "take" : "takes"} it.`,
     ...texts,
-    `Without ${without}, the run has no ${harmOf(plot.violation.checker)?.replace("-", " ") ?? "such violation"}.${mightBeAllowed ? " But the protocol might allow it, and rely on another rule." : ""}`,
+    `${result}${mightBeAllowed ? " The protocol might allow it, and rely on another rule." : ""}`,
   ];
   const { kind } = contentOf(plot.protocol, letter.signed);
   return {
     drafts: sentences.map((text) => draft(text, "lie", WEIGHTS.vital, tick - 0.3)),
-    views: truthy([message]).map(({ view }) => view),
-    causes: mightBeAllowed ? undefined : truthy([message]),
+    views: messages.slice(0, 1).map(({ view }) => view),
+    // Without causes, the rule that accepts the lie is quoted after the other steps.
+    causes: guess !== undefined && isDoubtful(guess) ? undefined : marked,
     questions: [{ ...whyAccepted({ ...letter, kind }, replica, tick), fields }],
   };
 }
@@ -109,7 +130,7 @@ function unlikeOthers(plot: Plot, names: Names, lies: readonly Letter[]): readon
       letter,
       key: `${lie.kind} ${first.trait}`,
       doubt: first.doubt,
-      mightBeAllowed: isDoubtful(first),
+      guess: first,
       texts,
       fields: fields.filter((each) => known.includes(each) && !lie.traits.has(each)),
     };

@@ -22,7 +22,7 @@ export function usualMessages(plot: Plot): ReadonlyMap<string, readonly Traits[]
     withLaggard(calm),
     withOneDown(calm, plot.liars[0] ?? 0),
   ];
-  const all = [...here.slice(-MESSAGES_MAX), ...plans.flatMap(sentIn)];
+  const all = [...here.slice(-MESSAGES_MAX), ...plans.flatMap(samplesIn)];
   const own = new Map(
     all.filter(({ kind, signer }) => kind === "own" && !plot.lies(signer.id)).map((signed) => [keyOf(signed), signed]),
   );
@@ -59,6 +59,16 @@ function withLaggard(plan: Plan): Plan {
 /** The others must pass over this replica whenever it leads. */
 function withOneDown(plan: Plan, replica: number): Plan {
   return { ...plan, actions: [...at(0, kill(replica)), ...plan.actions] };
+}
+
+/** The finding has never run these plans. If the simulator refuses one, the story does without its samples. */
+function samplesIn(plan: Plan): readonly Signed[] {
+  try {
+    return sentIn(plan);
+  } catch (error) {
+    if (error instanceof RangeError) return [];
+    throw error;
+  }
 }
 
 function sentIn(plan: Plan): readonly Signed[] {
