@@ -31,7 +31,7 @@ export default command({
   description: [
     "Without a name, the command lists the protocols. With a name, it replays the smallest run that we have kept of that flaw, and shows it with the repair on one screen. A taller terminal shows more.",
     "With --search, --json, --budget, --repair-budget, --seed or --jobs, it runs the search of bft sim explore on that protocol, tells how the flaw does its harm, shows the lines that repair it, and searches the repaired protocol. Either way, it saves both protocols and the run. docs/flaws.md names the sources, and says where our versions differ.",
-    "With --json: {flaws: [{name, protocol, year, harm, foundBy, foundIn, rules, about, since}]}; or with a name: {flaw, published, repair: [[{number, text}]], repaired}. published and repaired are {file, violation, harm, lead, transcript, interrupted, elapsedMs, processorMs}; repaired is null if the first search has found nothing.",
+    "With --json: {flaws: [{name, protocol, year, harm, foundBy, foundIn, rules, about, repair, since}]}; or with a name: {flaw, published, repair: [[{number, text}]], repaired}. published and repaired are {file, violation, harm, lead, transcript, interrupted, elapsedMs, processorMs}; repaired is null if the first search has found nothing.",
     "Exit codes: 0 after a kept run, or if the search finds the flaw, and nothing in the repaired protocol; 1 if it finds a violation in the repaired one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the repair at all; 130 if you interrupted it.",
   ],
   examples: [

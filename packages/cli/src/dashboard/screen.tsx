@@ -128,7 +128,7 @@ function faultsSpan(cluster: ClusterModel, isShare: boolean): Span {
   const size = faultyStakeIn(cluster);
   const { faults, stakes } = cluster.facts;
   const what = stakes ? "faulty stake" : "faults";
-  const share = isShare && stakes !== undefined ? `${Math.ceil((100 * size) / sum(stakes, Number))}%` : null;
+  const share = isShare && stakes !== undefined ? `${Math.round((1_000 * size) / sum(stakes, Number)) / 10}%` : null;
   if (size > faults) return span(`${what} ${share ?? size} > f`, "badBar");
   if (excessOf(cluster) !== null) return span("tolerates no lies", "badBar");
   return span(`${what} ${share ?? `${size} of ${faults}`}`, size === 0 ? "plain" : "warn");

@@ -138,7 +138,7 @@ export function lieLines(
     ...rows(it, summary, "plain", width),
     ...(holds === "" ? [] : rows(holdsWord(protocol, behaviour), holds, "plain", width)),
     ...turns.flatMap((turn) => rows("its turn", turn, "warn", width)),
-    ...(mustWait && turns.length === 0 ? rows("not yet", notYet, "warn", width) : []),
+    ...(mustWait ? rows("not yet", notYet, "warn", width) : []),
     ...rows("undo", undo),
   ];
 }

@@ -1,12 +1,11 @@
 import { replicasDo } from "@bft/core";
 import { shellWord } from "@bft/replica";
-import type { Story } from "@bft/sim";
+import type { Beat, Story } from "@bft/sim";
 import { gridLines, legendLines } from "../sim/grid.js";
-import { causeLines, headlineLines } from "../sim/story.js";
-import { type Line, lineText, paragraph, span } from "../terminal/line.js";
+import { causeLines, headlineLines, sentenceLines } from "../sim/story.js";
+import { type Line, paragraph, span } from "../terminal/line.js";
 import type { Flaw } from "./catalogue.js";
 import { flawLines, repairLines } from "./lines.js";
-import { repairText } from "./source.js";
 
 /** A flaw, the source of its protocol, the story of its kept run, and the file of that run. */
 export type Lesson = Readonly<{ flaw: Flaw; source: string; story: Story; transcript: string }>;
@@ -17,17 +16,21 @@ type Extra = (typeof EXTRAS)[number];
 
 /** The flaw, its run and its repair, with as many of the `EXTRAS` as fit into the rows. */
 export function lessonLines(lesson: Lesson, width: number, rows: number): readonly Line[] {
-  const cause = shortened(causeLines(lesson.story, width), rows - linesWith(lesson, [], [], width).length);
+  const cause = shortened(lesson.story, width, rows - linesWith(lesson, [], [], width).length);
   const extras: Extra[] = [];
   for (const extra of EXTRAS) if (linesWith(lesson, cause, [...extras, extra], width).length <= rows) extras.push(extra);
   return linesWith(lesson, cause, extras, width);
 }
 
-/** Keeps the first sentences that fit. A sentence's further rows are indented. */
-function shortened(cause: readonly Line[], rows: number): readonly Line[] {
-  if (cause.length <= rows) return cause;
-  const end = cause.findLastIndex((line, row) => row < rows && !lineText(line).startsWith(" "));
-  return [...cause.slice(0, Math.max(0, end)), [span("… and more, in the whole run.", "dim")]];
+/** The sentences about the cause that fit, in their order. Those about the fatal steps get room first. */
+function shortened(story: Story, width: number, rows: number): readonly Line[] {
+  const whole = causeLines(story, width);
+  if (whole.length <= rows) return whole;
+  const { beats = [] } = story.scenes.find(({ kind }) => kind === "cause") ?? {};
+  const linesOf = (some: readonly Beat[]) => beats.flatMap((beat) => (some.includes(beat) ? sentenceLines([beat], width) : []));
+  const kept = beats.toSorted((a, b) => Number(b.tone === "fatal") - Number(a.tone === "fatal"));
+  while (kept.length > 0 && linesOf(kept).length >= rows) kept.pop();
+  return [...linesOf(kept), [span("… and more, in the whole run.", "dim")]];
 }
 
 function linesWith(lesson: Lesson, cause: readonly Line[], extras: readonly Extra[], width: number): readonly Line[] {
@@ -36,7 +39,7 @@ function linesWith(lesson: Lesson, cause: readonly Line[], extras: readonly Extr
   const who = `${replicas} replicas, and ${liars.length === 0 ? "none lies" : replicasDo(liars, "lie")}`;
   const repair = extras.includes("code")
     ? repairLines(flaw, source, width)
-    : paragraph(`The repair: ${repairText(source)}`, width, "good");
+    : paragraph(`The repair: ${flaw.repair}`, width, "good");
   return [
     ...flawLines(flaw, width, extras.includes("rules")),
     [],

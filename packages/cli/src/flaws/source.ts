@@ -15,13 +15,6 @@ export function keptRunOf(name: string, file: string): string {
   return readFileSync(bundled(`protocols/${name}.txt`), "utf8").replace(/^protocol: .*$/m, () => `protocol: ${file}`);
 }
 
-/** The words of the comment `Repair:` that follows the flaw, or else of the first one. */
-export function repairText(source: string): string {
-  const comment = /\/\/ Repair: (.*(?:\n *\/\/ .*)*)/;
-  const [, text = ""] = comment.exec(source.slice(source.indexOf("// Flaw: "))) ?? comment.exec(source) ?? [];
-  return text.replace(/\n *\/\//g, "");
-}
-
 const indentOf = (text: string) => text.search(/\S/);
 
 /**

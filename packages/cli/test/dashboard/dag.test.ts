@@ -66,8 +66,13 @@ describe("the dashboard of a DAG", () => {
     const earlier = textOf(reduce(state, { kind: "key", press: { input: "", leftArrow: true }, atMs: START_MS }).state);
     expect(earlier).to.include.members(["replica 0 ■ ┌─□ vote ✓", "replica 3 □ □ vote for a ◇"]);
     expect(earlier.join(" ")).to.contain(
-      "Replica 2 committed block b of the leader of round 1 (replica 1), because one vote is enough. It counted 1 vote in round 2 (replica 0).",
+      "Replica 2 committed block b of the leader of round 1 (replica 1). Its rule says: one vote is enough. It counted 1 vote in round 2 (replica 0).",
     );
+  });
+
+  it("doesn't add up the votes for the rival blocks of a skipped leader", () => {
+    const text = textOf(showing(() => ({ ...DAG, leaders: [{ ...COMMITTED, state: "skipped", block: null }] }))).join(" ");
+    expect(text).to.contain("(for a: replica 3; for b: replica 0)").and.not.contain("←─");
   });
 
   it("shows a dispute between honest replicas, but believes no liar", () => {

@@ -6,9 +6,9 @@ import type { DashboardState } from "../../src/dashboard/state.js";
 import { allUp, dashboard, screenOf, status } from "../support/fixtures.js";
 
 /** Replica 1 lies, and replica 0 leads. */
-function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn): DashboardState {
+function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn, lie = "equivocate"): DashboardState {
   const machine = { turn, lastExecuted: 3 };
-  const state = dashboard(allUp(1, (id, n) => status(id, n, { behaviour: id === 1 ? "equivocate" : null, machine })));
+  const state = dashboard(allUp(1, (id, n) => status(id, n, { behaviour: id === 1 ? lie : null, machine })));
   return { ...state, cluster: { ...state.cluster, facts: { ...state.cluster.facts, ...facts } } };
 }
 
@@ -30,14 +30,21 @@ describe("the dashboard of a protocol whose leaders take turns", () => {
     expect(textOf(showing({ protocol: "hotstuff" }))).to.contain("not yet: the leader is replica 0, not replica 1");
   });
 
+  it("names no turn for a liar that need not lead", () => {
+    for (const lie of ["silent", "two-faced-votes"])
+      expect(textOf(showing({ protocol: "hotstuff" }, undefined, lie))).not.to.contain("liar's turn");
+  });
+
   it("draws the chain that has committed a block", () => {
     expect(replayOf(1, 2))
       .to.match(/\[height 1, view 1\] ←─+ \[height 2, view 2\] qc: votes of 0 2 3/)
-      .and.contain("Replica 2 commits height 1, because this block and its child each have a quorum of votes");
+      .and.contain(
+        "Replica 2 commits height 1 with a proof in which this block and its child each have a qc, from views 1 and 2",
+      );
     expect(replayOf(1, 3, 5, 7, 8))
       .to.contain("[height 5, view 8]")
       .and.contain("its descendant at height 4 and its child");
-    expect(replayOf(1, 3)).not.to.contain("in a row");
+    expect(replayOf(1, 3)).to.contain("its descendant at height 2 has a qc from view 3");
   });
 
   it("shows the whole quorum in 80 columns, although stakes have ten digits", () => {

@@ -26,8 +26,11 @@ describe("the lesson of bft flaws", () => {
     it(`shows the ${harm} of ${name} on one screen, with a repair that survives the run${SLOW.includes(name) ? " @long" : ""}`, () => {
       const story = storyOf(planOf(name, false)) ?? expect.fail("the kept run has no violation");
       const lesson = { flaw, story, source: sourceOf(name, false), transcript: `.bft-sim/latest/${name}.txt` };
+      const { beats = [] } = story.scenes.find(({ kind }) => kind === "cause") ?? {};
+      const key = beats.find(({ tone }) => tone === "fatal") ?? beats[0] ?? expect.fail("the story has no cause");
       for (const { columns, rows } of SCREENS) {
         const lines = lessonLines(lesson, columns, rows);
+        expect(lines.map(lineText).join(" ").replace(/ +/g, " ")).to.include(key.text);
         expect(lines.length).to.be.at.most(rows);
         expect(Math.max(...lines.map(lineWidth))).to.be.at.most(columns);
         expect(lines.map(lineText).join("\n")).to.match(new RegExp(`A kept run.*\\nA ${harm}[^]*[Rr]epair: \\w`));

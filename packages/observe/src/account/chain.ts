@@ -21,13 +21,13 @@ export function chainOf(account: Account): Chain | null {
   return { replica, blocks, inRow: blocks.slice(first) };
 }
 
-/** One sentence that says why the number is committed. */
+/** Says what the proof has. Only the protocol knows how much of that its rule needs. */
 export function chainText({ seq, rules: { words } }: Account, { replica, inRow }: Chain): string {
   const [first] = inRow as readonly [CertifiedBlock];
   const views = listed(inRow.map(({ view }) => viewName(view)));
-  const commits = `Replica ${replica} commits ${words.seq} ${seq}, because`;
+  const commits = `Replica ${replica} commits ${words.seq} ${seq} with a proof in which`;
   const block = first.seq === seq ? "this block" : `its descendant at ${words.seq} ${first.seq}`;
   if (inRow.length === 1) return `${commits} ${block} has a ${first.certificate} from ${words.view} ${views}.`;
   const children = inRow.length === 2 ? "its child" : `the next ${inRow.length - 1} blocks`;
-  return `${commits} ${block} and ${children} each have a quorum of votes, from ${words.view}s in a row: ${views}.`;
+  return `${commits} ${block} and ${children} each have a ${first.certificate}, from ${words.view}s ${views}.`;
 }

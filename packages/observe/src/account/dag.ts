@@ -120,10 +120,14 @@ export class DagPicture {
         ({ role, round, authors }) =>
           `${authors.length} ${role}${authors.length > 1 ? "s" : ""} in round ${viewName(round)} (${named(authors)})`,
       );
-      return `Replica ${replica} ${state} ${subject}, because ${grounds.because}.${counts.length > 0 ? ` It counted ${listed(counts)}.` : ""}`;
+      return `Replica ${replica} ${state} ${subject}. Its rule says: ${grounds.because}.${counts.length > 0 ? ` It counted ${listed(counts)}.` : ""}`;
     }
-    const voters = this.votersFor(verdict);
-    const votes = voters.length > 0 ? ` It has votes in round ${viewName(round + 1)} (${named(voters)}).` : "";
+    const targets = block === null ? this.blocksAt(round, leader).map((each) => each.block) : [block];
+    const groups = targets.slice(0, RIVALS_SHOWN).flatMap((id) => {
+      const voters = this.votersFor({ ...verdict, block: id });
+      return voters.length === 0 ? [] : `${targets.length > 1 ? `for ${this.letterOf(id)}: ` : ""}${named(voters)}`;
+    });
+    const votes = groups.length > 0 ? ` It has votes in round ${viewName(round + 1)} (${groups.join("; ")}).` : "";
     if (state === "undecided") return `No honest replica has committed ${subject} or a later one yet.${votes}`;
     return `Replica ${replica} ${state} ${subject}, and has not reported by which rule.${votes}`;
   }

@@ -38,17 +38,19 @@ function decisionOf(plot: Plot, picture: DagPicture, [verdict]: readonly [Leader
   const anchors = later.flatMap((each) => held.get(each.block ?? "") ?? []);
   const skipped = later.filter((each) => each.block === null).map((each) => viewName(each.round));
   const top = blocks.reduce((most, each) => Math.max(most, each.round), round);
+  const nameOf = (one: DagBlock) => `${namesOf(picture, [one])}@${viewName(one.round)}`;
   const texts = truthy([
     `When replica ${replica} ${block === null ? "skipped" : "committed"}, it had blocks up to round ${viewName(top)}${plot.certificates.length > 0 ? ", certified or not" : ""}. ${capital(support(blocks))}`,
-    verdict.grounds !== undefined && `- Its reason about that leader: ${verdict.grounds.because}.`,
+    verdict.grounds !== undefined && `- Its rule last said about that leader: "${verdict.grounds.because}".`,
     ...distinct(truthy([anchors[0], anchors.find((each) => each.round >= round + WAVE) ?? anchors.at(-1)])).map((anchor) => {
       const history = historyOf(anchor, held);
       const hasPath = history.some((each) => targets.includes(each.block));
-      const name = `${namesOf(picture, [anchor])}@${viewName(anchor.round)}`;
+      // Without certified blocks, a path decides nothing: the votes in the history do.
+      const through = plot.certificates.length > 0 ? ` (${pathOf(anchor, targets, held).map(nameOf).join(" → ")})` : "";
       const path = hasPath
-        ? `which has a path to that leader. In its history: ${support(history)}`
+        ? `which has a path to that leader${through}. In its history: ${support(history)}`
         : "which has no path to that leader.";
-      return `- In the same step, it committed ${name}, ${path}`;
+      return `- In the same step, it committed ${nameOf(anchor)}, ${path}`;
     }),
     skipped.length > 0 && `- It also skipped round${skipped.length > 1 ? "s" : ""} ${listed(skipped)}.`,
   ]);
@@ -78,6 +80,16 @@ function historyOf(block: DagBlock, held: ReadonlyMap<string, DagBlock>): readon
   const history = new Set([block]);
   for (const { links } of history) for (const parent of truthy(links.map((id) => held.get(id)))) history.add(parent);
   return [...history];
+}
+
+/** The blocks on a shortest path to one of the targets. Empty if there is none. */
+function pathOf(start: DagBlock, targets: readonly string[], held: ReadonlyMap<string, DagBlock>): readonly DagBlock[] {
+  const paths = new Map([[start, [start]]]);
+  for (const [{ block, links }, path] of paths) {
+    if (targets.includes(block)) return path;
+    for (const parent of truthy(links.map((id) => held.get(id)))) if (!paths.has(parent)) paths.set(parent, [...path, parent]);
+  }
+  return [];
 }
 
 /** Who votes for the leader. Where blocks have no certificates, the round after the votes can stand for them. */

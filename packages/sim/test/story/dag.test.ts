@@ -39,8 +39,8 @@ describe("the story of a DAG", () => {
     expect([firstCellOf(story, "replica 1"), firstCellOf(story, "1 decides")]).to.deep.equal(["◆■", "commit"]);
     expect(causeOf(story).join(" ")).to.contain("none links to the leader; 0, 2 and 3 don't");
     // The hasty rule gives no reason, so the story must not invent one.
-    expect(causeOf(story).filter((text) => text.includes("Its reason"))).to.deep.equal([
-      "- Its reason about that leader: a quorum of the next round does not link to it.",
+    expect(causeOf(story).filter((text) => text.includes("Its rule"))).to.deep.equal([
+      '- Its rule last said about that leader: "a quorum of the next round does not link to it".',
     ]);
     expect(accountFor(plan, story)).to.equal(null);
   });

@@ -2,15 +2,20 @@ import { viewName } from "@bft/core";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
 import { type ClusterModel, isLying } from "./model.js";
 
+/** The lies that a replica tells only as the leader. The others can begin at once. */
+const LEADERS_LIES: readonly string[] = ["equivocate", "ignore-client", "one-by-one"];
+
 /**
- * Says when each liar among `replicas` leads, the earliest first: until then, it has no proposal to lie about.
+ * Says when each such liar among `replicas` leads, the earliest first: until then, it has no proposal to lie about.
  * Empty for a DAG, where all replicas propose, and for the built-in protocols that keep their leader.
  */
 export function liarsTurns({ facts: { protocol }, replicas }: Pick<ClusterModel, "facts" | "replicas">): readonly string[] {
   if (!isProtocol(protocol)) return [];
   const { usesRuntime, hasLinks, words } = protocolNamed(protocol);
   if (!usesRuntime || hasLinks) return [];
-  const liars = replicas.filter(isLying).flatMap(({ id, status }) => (status ? { id, ...status.machine } : []));
+  const liars = replicas
+    .filter(isLying)
+    .flatMap(({ id, status }) => (status && LEADERS_LIES.includes(status.behaviour ?? "") ? { id, ...status.machine } : []));
   const order = ({ isPrimary, turn }: (typeof liars)[number]) => (isPrimary ? 0 : (turn?.at ?? Number.MAX_SAFE_INTEGER));
   return liars
     .sort((a, b) => order(a) - order(b))

@@ -1,4 +1,4 @@
-import { viewName } from "@bft/core";
+import { stakeOf, viewName } from "@bft/core";
 import { type Account, type Chain, chainText } from "@bft/observe/account";
 import { fitLine, type Line, lineWidth, paragraph, span } from "../../terminal/line.js";
 import { fit, glyphs, printable } from "../../terminal/text.js";
@@ -11,10 +11,11 @@ type Box = Readonly<{ name: string; votes: string }>;
 
 /** The blocks that have committed a number, each with an arrow to its parent, and the sentence about them. */
 export function chainLines(account: Account, chain: Chain, isNow: boolean, columns: number): readonly Line[] {
-  const { words } = account.rules;
+  const { words, quorum } = account.rules;
+  const signOf = (voters: readonly number[]) => (stakeOf(account.rules, voters) >= quorum ? glyphs.enough : "(no quorum)");
   const boxes = chain.blocks.map(({ seq, view, certificate, voters }) => ({
     name: `[${words.seq} ${seq}, ${words.view} ${viewName(view)}]`,
-    votes: ` ${printable(certificate)}: ${voters.length > 5 ? `${voters.length} votes` : `votes of ${voters.join(" ")}`} ${glyphs.enough}`,
+    votes: ` ${printable(certificate)}: ${voters.length > 5 ? `${voters.length} votes` : `votes of ${voters.join(" ")}`} ${signOf(voters)}`,
   }));
   let lines = drawn(boxes, isNow);
   // The last blocks decide, so the first ones make way.

@@ -43,7 +43,10 @@ function focusOf({ stillDag, selected }: DashboardState, picture: DagPicture): L
     rounds.find((each) => picture.sidesAt(each).length > 1) ??
     rounds.findLast((each) => picture.sidesAt(each).length > 0) ??
     rounds.find((each) => picture.explainedAt(each) !== undefined);
-  return round === undefined ? undefined : picture.explainedAt(round, selected);
+  if (round === undefined) return undefined;
+  const sides = picture.sidesAt(round);
+  const disputed = sides.length > 1 ? sides.flat() : [];
+  return disputed.find(({ replica }) => replica === selected) ?? picture.explainedAt(round, selected);
 }
 
 /** The rounds around one leader. Empty if there is no block. If rows are scarce, the legend goes, and then replicas. */
@@ -93,7 +96,9 @@ function wiredLines(picture: DagPicture, grid: Grid & { rounds: readonly number[
     const width = Math.max(title.length, ...cells.map(({ text }) => widthOf(text)));
     const isFocus = round === focus?.round;
     const verdict = isFocus ? focus : wiredBeside(picture, round, focus);
-    const voters = verdict !== undefined && grid.rounds.includes(round + 1) ? picture.votersFor(verdict) : [];
+    // One line would add up the votes for rival blocks.
+    const hasRivals = verdict?.block === null && picture.blocksAt(round, verdict.leader).length > 1;
+    const voters = verdict !== undefined && !hasRivals && grid.rounds.includes(round + 1) ? picture.votersFor(verdict) : [];
     const gap = index === grid.rounds.length - 1 ? 0 : GAP;
     const lines = cells.map(({ text, tone }, row) => {
       const room = width - widthOf(text) + gap;
@@ -106,12 +111,10 @@ function wiredLines(picture: DagPicture, grid: Grid & { rounds: readonly number[
   return labels.map((label, row) => [span(fit(label, indent), "strong"), ...columns.flatMap((column) => column[row] ?? [])]);
 }
 
-/** Another leader gets no lines that could pass for the links of a labelled block, or that add up rivals' votes. */
+/** Another leader gets no lines that could pass for the links of a labelled block. */
 function wiredBeside(picture: DagPicture, round: number, focus?: LeaderVerdict): LeaderVerdict | undefined {
-  const verdict = picture.explainedAt(round);
   const isLabelled = focus?.grounds?.counted.some((each) => each.round === round + 1);
-  const hasRivals = verdict?.block === null && picture.blocksAt(round, verdict.leader).length > 1;
-  return isLabelled || hasRivals ? undefined : verdict;
+  return isLabelled ? undefined : picture.explainedAt(round);
 }
 
 /** The signs at the top of a vertical line, along it, and at its bottom, by what joins it. */

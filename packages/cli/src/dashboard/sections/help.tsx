@@ -39,7 +39,7 @@ const DAG_KEYS = { "← →": "explain an earlier or a later leader", space: "ho
 const DAG_MEANINGS = [
   "Each column is a round, and each row has the blocks of one replica. A line leads from each vote to its leader; other links are not drawn. ✓ marks the blocks that a replica counted when it decided.",
   "A committed leader orders all blocks that it has a path to. A skipped leader's block can still be ordered by a later one. The last leaders stay undecided until more requests come.",
-  "A liar's blocks for one round stand side by side, as a and b. none: the leader has no block.",
+  "A liar's blocks for one round stand side by side, as a and b.",
 ];
 
 const pageKeys: Readonly<Record<Page, Readonly<Record<string, string>>>> = {
