@@ -18,6 +18,12 @@ const SPARE_STEPS = 3_000;
 const STEPS_MAX = 50_000;
 const stepsSpent = new WeakMap<Plot, number>();
 
+/** Any change shifts the later draws of a random network. But one that duplicates every message draws nothing. */
+export function dependsOnChance({ plan }: Plot): boolean {
+  const { network } = plan;
+  return hasRandomNetwork(network.duplicate === 1 ? { ...plan, network: { ...network, duplicate: 0 } } : plan);
+}
+
 /** Such as `fork`, to follow the word "no". Other rules than the broken one can still fail in a changed run. */
 export function harmName({ violation }: Plot): string {
   return harmOf(violation.checker)?.replace("-", " ") ?? "such violation";
@@ -35,16 +41,20 @@ export function isHarmless(plot: Plot, plan: Plan, watcher: Omit<Watcher, "onSte
   const lastStep = Math.min(STEPS_MAX, steps + 2 * plot.end + SPARE_STEPS);
   const all = [...new Checks(factsOf(plan)).names, ...invariantsOf(plan).map((each) => each.checker)];
   const others = all.filter((name) => name !== checker && (isLead(name) || harmOf(name) === "stall"));
+  // An engine can make empty blocks without end. It is enough that all replicas have left the story's height behind.
+  const behind = new Set(plot.correct);
   const onWorld = (world: World) => {
     watcher.onWorld?.(world);
-    world.onStep = () => {
+    world.onStep = ({ replica, honest }) => {
+      if (honest.some((each) => each.kind === "decided" && each.height > plot.seq)) behind.delete(replica);
       if (++steps === lastStep) world.end();
     };
   };
   const without = distinct([...(plan.without ?? []), ...others]);
   const { violation, undecided } = simulate({ ...plan, without }, null, [], { ...watcher, onWorld });
   stepsSpent.set(plot, steps);
-  return violation === null && !undecided && steps < lastStep;
+  const isFinished = steps < lastStep || (behind.size === 0 && harmOf(checker) !== "stall");
+  return violation === null && !undecided && isFinished;
 }
 
 function isHarmlessWithout(plot: Plot, isWithheld: (replica: number, input: Input, now: number) => boolean): boolean {
@@ -74,8 +84,7 @@ export function needsMessages(plot: Plot, letters: readonly Letter[]): boolean {
 
 /** Whether the violation goes away if the replicas don't get the inputs of these steps, and nobody their messages. */
 export function needsSteps(plot: Plot, pointers: readonly Pointer[]): boolean {
-  // Any change shifts the later draws of a random network, so the violation could go away by chance.
-  if (hasRandomNetwork(plot.plan)) return false;
+  if (dependsOnChance(plot)) return false;
   const isSent = among(pointers.filter((each) => "kind" in each));
   const reactions = [...plot.reactions, ...plot.executions.flatMap(({ reaction }) => reaction ?? [])];
   const steps = reactions.filter(({ tick }) => pointers.some((each) => each.tick === tick));

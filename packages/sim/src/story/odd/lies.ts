@@ -1,8 +1,7 @@
 import { capital, distinct, groupBy } from "@bft/core";
-import { hasRandomNetwork } from "../../shrink/scripted.js";
 import { contentOf } from "../../world/script/content.js";
 import { leavesIn } from "../../world/script/names.js";
-import { harmName, needsMessages } from "../counterfactual.js";
+import { dependsOnChance, harmName, needsMessages } from "../counterfactual.js";
 import { type Cause, type Draft, draft, type Question, WEIGHTS } from "../drafts.js";
 import { ids, type Names } from "../names.js";
 import type { Letter } from "../notes.js";
@@ -63,7 +62,7 @@ export function oddLieOf(plot: Plot, names: Names): Cause | null {
   const [[replica, tick] = [0, 0]] = takers;
   const messages = needed.flatMap((each) => plot.messages.find(({ signed }) => signed === each.letter.signed) ?? []);
   const mightBeAllowed = guess !== undefined && !isFirm(guess);
-  const isRandom = hasRandomNetwork(plot.plan);
+  const isRandom = dependsOnChance(plot);
   const marked = mightBeAllowed || isRandom ? [] : messages;
   const without = needed.length > 1 ? `this lie and ${needed.length - 1} more like it` : "this lie";
   const result = isRandom
