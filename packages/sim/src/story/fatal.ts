@@ -325,8 +325,10 @@ function overlapOf(plot: Plot, names: Names, executions: readonly Execution[]): 
 
 /** For all other rules: the step at which the checker has objected, and what liars have told the clients. */
 function lastStepOf(plot: Plot, names: Names): Ending {
-  const { replicas, at } = plot.violation;
-  const reaction = plot.reactions.findLast((each) => replicas.includes(each.replica) && Math.abs(each.at - at) < 0.001) ?? null;
+  const { replicas, at, checker } = plot.violation;
+  // A replica crashes in its last step. Earlier steps can have the same time.
+  const steps = checker === "broke" ? [...plot.lastSteps.values()] : plot.reactions;
+  const reaction = steps.findLast((each) => replicas.includes(each.replica) && Math.abs(each.at - at) < 0.001) ?? null;
   const message = plot.messages.findLast((each) => reaction !== null && each.reaction === reaction);
   const execution = plot.executions.find((each) => reaction !== null && each.reaction === reaction);
   const did = truthy([
