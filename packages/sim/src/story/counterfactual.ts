@@ -16,6 +16,8 @@ import type { Plot } from "./plot.js";
 const SPARE_STEPS = 3_000;
 /** All changed runs of one story share so many steps, because the user waits for them. */
 const STEPS_MAX = 50_000;
+/** After the faults, a cluster that stores nothing and enters no round in so many steps has come to rest. */
+const RESTING_STEPS = 1_000;
 const stepsSpent = new WeakMap<Plot, number>();
 
 /** Any change shifts the later draws of a random network. But one that duplicates every message draws nothing. */
@@ -43,17 +45,21 @@ export function isHarmless(plot: Plot, plan: Plan, watcher: Omit<Watcher, "onSte
   const others = all.filter((name) => name !== checker && (isLead(name) || harmOf(name) === "stall"));
   // An engine can make empty blocks without end. It is enough that all replicas have left the story's height behind.
   const behind = new Set(plot.correct);
+  let lastChange = steps;
   const onWorld = (world: World) => {
     watcher.onWorld?.(world);
     world.onStep = ({ replica, honest }) => {
       if (honest.some((each) => each.kind === "decided" && each.height > plot.seq)) behind.delete(replica);
+      const isChange = honest.some(({ kind }) => kind === "persist" || kind === "round-entered");
+      if (isChange || world.scheduler.now <= plan.heal.at) lastChange = steps;
       if (++steps === lastStep) world.end();
     };
   };
   const without = distinct([...(plan.without ?? []), ...others]);
   const { violation, undecided } = simulate({ ...plan, without }, null, [], { ...watcher, onWorld });
   stepsSpent.set(plot, steps);
-  const isFinished = steps < lastStep || (behind.size === 0 && harmOf(checker) !== "stall");
+  const isSettled = behind.size === 0 || steps - lastChange > RESTING_STEPS;
+  const isFinished = steps < lastStep || (isSettled && harmOf(checker) !== "stall");
   return violation === null && !undecided && isFinished;
 }
 
