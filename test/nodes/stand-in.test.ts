@@ -74,6 +74,16 @@ describe("bft up --node, with a stand-in", function () {
     expect(await refusal("up", "--detach", "--node", "./mine.ts", "--f", "6")).to.contain("this cluster needs 19");
   });
 
+  it("tells a stall from broken safety in a scenario, and a refusal from silence @long", async () => {
+    const steps = "[{ submit: x, answer: none, within: 45s }, { expect: { safety: held } }]";
+    writeFileSync(join(lab.dir, "mine.yaml"), `{ name: mine, about: A stall., steps: ${steps} }`);
+    const stuck = write("submit: undefined, height: async (node) => Math.min(1, await toy.height(node))");
+    const { code, stdout } = await lab.run("scenario", "run", "mine.yaml", ...stuck, ...TOY.slice(2));
+    expect(stdout).to.contain("the request was refused").and.contain("as expected  safety held");
+    expect(stdout).to.contain("NOT AS EXPECTED  Toy violated liveness");
+    expect(code).to.equal(1);
+  });
+
   it("shows the fork that two liars cause, with the warning about f @long", async () => {
     await up();
     const { stdout, stderr } = await lab.run("byzantine", "0,1", "collude");

@@ -44,7 +44,10 @@ type Honest = readonly NodeView[];
 function agreement({ view, compared }: NodesReading, honest: Honest): CheckLine {
   const read = honest.flatMap((node) => compared.filter((_, id) => id === node.replica).map((range) => ({ ...node, ...range })));
   const [, shared = 0] = read.map(({ to }) => to).sort((a, b) => b - a);
-  const checked = line("agreement", `the hashes of ${replicasNamed(honest)}, up to height ${shared}`);
+  const checked = line(
+    "agreement",
+    `the hashes of ${replicasNamed(read.filter(({ to }) => to >= shared))}, up to height ${shared}`,
+  );
   if (view.fork !== null)
     return violated(checked, forkText(view.fork), { replicas: distinct(idsOf(view.fork.sides)), seq: view.fork.height });
   const late = read.find(({ to, wanted }) => to < wanted);
@@ -64,6 +67,8 @@ function durability({ requests }: NodesReading, honest: Honest): CheckLine {
       return violated(checked, `${promise}, but that block lacks it at ${replicasNamed(replicas)}`, { replicas, seq: height });
     if (found.every((each) => each === "behind") && honest.every(({ process }) => process === "running"))
       return violated(checked, `${promise}, but no replica has that block`, { replicas: idsOf(honest), seq: height });
+    const withheld = those("unread").filter((id) => honest.some((node) => node.replica === id && node.height !== null));
+    if (withheld.length > 0) doubt ??= `${promise}, but that block cannot be read from ${replicasNamed(withheld)}`;
     if (those("present", "unlisted").length === 0) doubt ??= `${promise}, but no honest replica delivers that block now`;
   }
   return orUnknown(checked, doubt);
@@ -116,11 +121,11 @@ function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
   const [first] = evidence;
   const looked = first
     ? `against ${replicasNamed(distinct(idsOf(evidence)))}, first in block ${first.block}`
-    : "no block accuses anybody";
+    : "not tested: no evidence was read";
   const checked = unlessEmpty(line("evidence", looked), evidence.length);
-  const wrong = evidence.find(({ replica }) => !liars.includes(replica));
+  const wrong = evidence.find(({ replica, hadNoTwin }) => hadNoTwin || !liars.includes(replica));
   if (wrong === undefined) return checked;
-  return violated(checked, `${evidenceText(wrong)}, but it never had a twin`, { replicas: [wrong.replica], seq: wrong.block });
+  return violated(checked, `${evidenceText(wrong)}, but it had no twin`, { replicas: [wrong.replica], seq: wrong.block });
 }
 
 function unseenIn({ compared, requests, olderRequests, readsLogs }: NodesReading, honest: Honest): readonly string[] {

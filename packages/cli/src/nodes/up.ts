@@ -1,4 +1,5 @@
-import { clusterExists, dirFlag, shellWord } from "@bft/replica";
+import { existsSync } from "node:fs";
+import { ClusterPaths, clusterExists, dirFlag, shellWord } from "@bft/replica";
 import {
   areNodesRunning,
   createNodes,
@@ -62,6 +63,8 @@ export async function prepareNodes(request: Request, refuseIfInUse: () => Promis
     if (!fresh) throw new CliError("other-node", `the cluster in ${dir} runs bft's own replicas; ${REPLACE}`);
     await refuseIfInUse();
   }
+  if (!fresh && existsSync(new ClusterPaths(dir).supervisorLog))
+    throw new CliError("no-config", `${dir} contains the data of nodes, but not their cluster.json; ${REPLACE}`);
   return { cluster: await createNodes(dir, { ...request, node }), created: true };
 }
 

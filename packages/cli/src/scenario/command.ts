@@ -1,5 +1,5 @@
 import type { ProtocolName } from "@bft/core";
-import { createNodes, loadSystem } from "@bft/replica/nodes";
+import { askNodes, createNodes, loadSystem } from "@bft/replica/nodes";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
 import { startTemporary, startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import type { Context } from "../command-line/command.js";
@@ -41,6 +41,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
     if (node !== undefined) {
       const started = await startTemporary((dir) => createNodes(dir, { node, app, faults, stakes }), true);
       if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
+      output.warn(...(await askNodes(started.cluster.dir, "warnings", null)));
       return nodeStage(started, keep, (text) => output.warn(text));
     }
     if (sim) {

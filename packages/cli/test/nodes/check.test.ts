@@ -26,12 +26,19 @@ const request = (...found: NodesReading["requests"][number]["found"]) => ({
 
 /** A history, and the checks that must not hold for it. */
 const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
-  ["a healthy cluster", request("present", "present", "behind", "unread"), ""],
+  ["a healthy cluster", request("present", "present", "behind", "present"), ""],
+  ["a request that a dead replica cannot show", { ...request("unread", "present", "present", "present"), ...seen([DOWN]) }, ""],
+  ["a request that a running replica does not show", request("unread", "present", "present", "present"), "durability unknown"],
+  ["evidence from before the twin", seen([], { evidence: [{ ...EVIDENCE, hadNoTwin: true }], liars: [1] }), "evidence violated"],
   ["a fork", seen([], { fork: FORK }), "agreement violated"],
   ["blocks that could not be read", { compared: readUpTo(3) }, "agreement unknown"],
   ["a single honest replica", seen([], { liars: [0, 1, 2] }), "agreement unknown"],
   ["a request that one replica lacks", request("present", "absent", "present", "present"), "durability violated"],
-  ["a request that only a liar lacks", { ...request("present", "absent"), ...seen([], { liars: [1] }) }, ""],
+  [
+    "a request that only a liar lacks",
+    { ...request("present", "absent", "present", "present"), ...seen([], { liars: [1] }) },
+    "",
+  ],
   ["a request whose block nobody delivers", request("unread", "behind", "behind", "behind"), "durability unknown"],
   ["a request whose block all have lost", request("behind", "behind", "behind", "behind"), "durability violated"],
   ["a panic of a node that goes on", { failures: [{ kind: "failure", replica: 2, why: "panic" }] }, "broke violated"],

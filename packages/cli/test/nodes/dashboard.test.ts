@@ -57,6 +57,7 @@ describe("the dashboard of nodes", () => {
   });
 
   it("does not say that nodes agree just because they answer", () => {
+    expect(screenOf(viewOf([{ height: 2 }]))).to.contain("replica 0 is behind");
     expect(screenOf(viewOf())).to.contain("AGREES");
     expect(screenOf(viewOf([], { quietMs: 20_000 }))).to.contain("NO NEW BLOCK");
     expect(screenOf(viewOf([{ failure: "panic" }, DOWN])))

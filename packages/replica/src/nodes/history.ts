@@ -15,7 +15,13 @@ export const factSchema = v.variant("kind", [
   v.object({ kind: v.literal("acknowledged"), replica: natural, height: natural, operation: v.string(), digest: v.string() }),
   v.object({ kind: v.literal("failure"), replica: natural, why: v.string() }),
   /** The block at the height `block` proves that `replica` signed twice at `height`. */
-  v.object({ kind: v.literal("evidence"), replica: natural, height: natural, block: natural }),
+  v.object({
+    kind: v.literal("evidence"),
+    replica: natural,
+    height: natural,
+    block: natural,
+    hadNoTwin: v.optional(v.literal(true)),
+  }),
   /** If both sides are the same replica, it has changed its own block. */
   v.object({ kind: v.literal("conflict"), height: natural, sides: v.tuple([side, side]) }),
 ]);
@@ -70,7 +76,10 @@ export class History {
       ];
       return [{ kind: "conflict", height, sides: id <= replica ? [earlier, later] : [later, earlier] }];
     });
-    return [...conflicts, ...evidence.map((proof): Fact => ({ kind: "evidence", ...proof, block: height }))];
+    // A twin that the accused replica gets later must not excuse it.
+    const standingOf = (accused: number) => (this.#liars.has(accused) ? {} : ({ hadNoTwin: true } as const));
+    const proofs = evidence.map((proof): Fact => ({ kind: "evidence", ...proof, block: height, ...standingOf(proof.replica) }));
+    return [...conflicts, ...proofs];
   }
 
   /** Returns whether the fact is new, and counts. */

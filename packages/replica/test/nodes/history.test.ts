@@ -39,6 +39,13 @@ describe("the history of a cluster of nodes", () => {
     expect(history.evidence).to.deep.equal([{ kind: "evidence", replica: 1, height: 1, block: 2 }]);
   });
 
+  it("remembers that an accused replica had no twin", () => {
+    read(history, 0, 2, "a", [1]);
+    history.add({ kind: "twin", replica: 1 });
+    read(history, 2, 2, "a", [1]);
+    expect(history.evidence.map(({ hadNoTwin }) => hadNoTwin)).to.deep.equal([true]);
+  });
+
   it("keeps a bounded number of hashes", () => {
     for (let height = 1; height <= HEIGHTS_MAX + 1; height++) read(history, 0, height, "a");
     expect([history.hashesAt(1)[0], history.hashesAt(2)[0]]).to.deep.equal([null, "a"]);

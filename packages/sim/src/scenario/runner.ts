@@ -124,6 +124,8 @@ async function carryOut(steps: readonly ScenarioStep[], now: Situation, report: 
 
 function conclusion(liars: readonly number[], judgement: Judgement, { protocol, system }: Stage, canBreak: boolean): Result {
   const { is, what } = propertyOf("safety", judgement);
+  const stall = judgement.nodes && judgement.violations.find(({ checker }) => checker === "liveness");
+  if (stall && is !== "broken") return result("failed", `${titleOf(protocol)} violated liveness`, stall.what);
   const broken = new Set(judgement.violations.map(({ checker }) => checker));
   const passed =
     is === "broken"
@@ -179,6 +181,7 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
     if (answer === null) {
       const did = `${asked}: ${refusal() ?? `no answer ${within}`}`;
       if (wanted === "now") return result("failed", did, `expected an answer ${within}, but there was none`);
+      if (wanted === "none" && refusal() !== null) return result("failed", did, "expected silence, but the request was refused");
       return result(wanted === "none" ? "held" : "done", did);
     }
     const results = listed(answer.results.map(resultText));

@@ -11,6 +11,8 @@ import type { ClusterFacts, ClusterModel } from "./model.js";
 
 /** A system that makes blocks all the time counts as stuck after this long without one. */
 const QUIET_MS = 8_000;
+/** Nodes are not read at the same moment, so a smaller difference means nothing. */
+const BEHIND_BLOCKS = 5;
 
 /** The view of a cluster whose supervisor doesn't run. */
 export function stoppedView(replicas: number): NodesView {
@@ -125,6 +127,9 @@ export function nodesJudgement(view: NodesView, facts: ClusterFacts) {
   if (view.quietMs !== null && view.quietMs > QUIET_MS)
     return judged("waits", null, `NO NEW BLOCK for ${timeSpan(Math.floor(view.quietMs / 1000) * 1000)}`, why);
   if (why !== null) return judged("serves", true, `SERVES with ${share}`, why);
+  const top = Math.max(...voters.map(({ height }) => height ?? 0));
+  const behind = voters.filter(({ height }) => (height ?? 0) < top - BEHIND_BLOCKS);
+  if (behind.length > 0) return judged("unknown", null, `${share} up`, replicasThat(behind, "is behind", "are behind"));
   const unread = replicas.filter(({ problem }) => problem !== null);
   if (unread.length > 0) return judged("unknown", null, `${share} up`, replicasThat(unread, "cannot be read", "cannot be read"));
   return judged("agrees", true, `AGREES · ${voters.length}/${replicas.length} up`, null);

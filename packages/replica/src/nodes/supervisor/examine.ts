@@ -37,7 +37,7 @@ async function watchProgress(cluster: Supervisor, withinMs: number, signal: Abor
   const { idles = false } = cluster.system;
   if (idles && cluster.sample() === null) return null;
   const before = cluster.replicas.map(({ height }) => height);
-  const goal = cluster.top + NEW_BLOCKS;
+  const goal = Math.max(cluster.top, ...cluster.replicas.filter(cluster.isHonest).map(({ reader }) => reader.last)) + NEW_BLOCKS;
   const working = () => cluster.connected.filter(({ failure }) => failure === null);
   const hasArrived = (node: NodeProcess) => !cluster.isHonest(node) || (node.height ?? 0) >= goal;
   const nudge = () => idles && cluster.top < goal && cluster.nudge(working());

@@ -37,6 +37,7 @@ export class Supervisor implements Owner {
   readonly history: History;
   isArranging = false;
   readonly #journal: string;
+  readonly #earlyFailures = new Map<NodeProcess, string>();
   #events: readonly NodeEvent[] = [];
   #newest = { height: 0, atMs: performance.now() };
   #phase: "starting" | "running" | "stopping" = "starting";
@@ -73,7 +74,7 @@ export class Supervisor implements Owner {
       throw new Error(`${missing.name}: ${failure ?? late}; see ${log}`);
     }
     this.#phase = "running";
-    for (const node of replicas) if (node.failure !== null && node.isUp) this.onFailure(node, node.failure);
+    for (const [node, why] of this.#earlyFailures) this.onFailure(node, why);
   }
 
   async stop(): Promise<void> {
@@ -186,9 +187,10 @@ export class Supervisor implements Owner {
     this.#events = [...this.#events, { number, atMs, text, tone }].slice(-EVENTS_MAX);
   }
 
-  /** `bft up` itself reports a node that cannot start. */
-  onFailure({ node, name, isTwin }: NodeProcess, why: string): void {
-    if (this.#phase === "starting") return;
+  /** A failure during the start counts only if the cluster comes up. */
+  onFailure(failed: NodeProcess, why: string): void {
+    if (this.#phase === "starting") return void this.#earlyFailures.set(failed, why);
+    const { node, name, isTwin } = failed;
     // Screens show the failure of a replica elsewhere.
     this.tell(`${name} has failed${isTwin ? `: ${why}` : ""}`, "bad");
     this.record({ kind: "failure", replica: node.replica, why });

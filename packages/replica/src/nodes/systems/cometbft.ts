@@ -116,7 +116,8 @@ export default {
     const { block_id, block } = await rpc<BlockAnswer>(node, "block", { height: String(height) });
     const evidence = block.evidence.evidence
       .flatMap(({ value }) => value.vote_a ?? [])
-      .map((vote) => ({ replica: addressesOf(cluster).indexOf(vote.validator_address), height: Number(vote.height) }));
+      .map((vote) => ({ replica: addressesOf(cluster).indexOf(vote.validator_address), height: Number(vote.height) }))
+      .filter(({ replica }) => replica >= 0);
     return { hash: block_id.hash, operations: block.data.txs.map(fromBase64), evidence };
   },
 

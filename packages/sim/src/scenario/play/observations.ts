@@ -104,7 +104,8 @@ export function judgeProperty(property: Property, wanted: "held" | "broken", jud
 
 export function propertyOf(property: Property, judgement: Judgement) {
   const { violations, linearizable } = judgement;
-  const found = violations.filter((each) => property === "safety" || each.checker === property);
+  const isStall = (checker: string) => judgement.nodes !== undefined && checker === "liveness";
+  const found = violations.filter(({ checker }) => (property === "safety" ? !isStall(checker) : checker === property));
   const divergence = divergenceOf(judgement);
   const visible = found.find(({ checker, seq }) => checker === "agreement" && seq === divergence?.seq);
   // Report the violation that is easiest to understand, even if the checkers found another one first.
