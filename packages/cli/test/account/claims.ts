@@ -79,7 +79,7 @@ type Claim = readonly [pattern: string, holds: (place: Place, ...groups: string[
 const CLAIMS: readonly Claim[] = [
   ["The client asks for NAME", ({ truth }, name) => truth.all("invoked").some(({ operations }) => `"${operations[0]}"` === name)],
   [
-    "Replica (\\d+) commits SEQ \\d+ with a proof in which (?:this block|its descendant at SEQ (\\d+)) and its child each have a \\S+, from views (\\d+) and (\\d+)",
+    "Replica (\\d+) commits SEQ \\d+ with a proof in which (?:this block|its descendant at SEQ (\\d+)) and its child each have a certificate of votes, from views in a row: (\\d+) and (\\d+)",
     ({ truth, quorum }, id, descendant, ...views) =>
       truth.executed.some(({ replica }) => replica === Number(id)) &&
       Number(views[1]) === Number(views[0]) + 1 &&

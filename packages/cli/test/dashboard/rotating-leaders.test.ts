@@ -39,7 +39,7 @@ describe("the dashboard of a protocol whose leaders take turns", () => {
     expect(replayOf(1, 2))
       .to.match(/\[height 1, view 1\] ←─+ \[height 2, view 2\] qc: votes of 0 2 3/)
       .and.contain(
-        "Replica 2 commits height 1 with a proof in which this block and its child each have a qc, from views 1 and 2",
+        "Replica 2 commits height 1 with a proof in which this block and its child each have a certificate of votes, from views in a row: 1 and 2",
       );
     expect(replayOf(1, 3, 5, 7, 8))
       .to.contain("[height 5, view 8]")

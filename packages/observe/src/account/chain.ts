@@ -29,5 +29,5 @@ export function chainText({ seq, rules: { words } }: Account, { replica, inRow }
   const block = first.seq === seq ? "this block" : `its descendant at ${words.seq} ${first.seq}`;
   if (inRow.length === 1) return `${commits} ${block} has a ${first.certificate} from ${words.view} ${views}.`;
   const children = inRow.length === 2 ? "its child" : `the next ${inRow.length - 1} blocks`;
-  return `${commits} ${block} and ${children} each have a ${first.certificate}, from ${words.view}s ${views}.`;
+  return `${commits} ${block} and ${children} each have a certificate of votes, from ${words.view}s in a row: ${views}.`;
 }
