@@ -52,7 +52,7 @@ test("the last replica hears nothing, and the others hear the truth", () => {
 `,
   }),
   protocol: ({ file, source, isTypeScript }) => ({
-    next: [`bft sim run --protocol ./${file} --seeds 100`, `bft up --protocol ./${file}`],
+    next: [`bft test ./${file}`, `bft sim run --protocol ./${file} --seeds 100`, `bft up --protocol ./${file}`],
     text: source,
     test: protocolTest(file, source, isTypeScript),
   }),
