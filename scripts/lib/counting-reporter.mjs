@@ -3,6 +3,7 @@ import { format } from "node:util";
 import Mocha from "mocha";
 
 const { Base, Spec } = Mocha.reporters;
+const REASON_MAX = 1_000;
 
 /** Prints each test as Mocha usually does. Sends the counts, the failures and the skipped tests to the process that started Mocha, which prints them last. */
 // biome-ignore lint/style/noDefaultExport: mocha loads a reporter by its default export
@@ -14,6 +15,10 @@ export default class CountingReporter extends Spec {
   constructor(...args) {
     super(...args);
     args[0].on("pending", (test) => this.#skipped.push(test.fullTitle()));
+    // The long tests take many minutes, so a failure says its reason at once.
+    args[0].on("fail", (test, error) =>
+      Base.consoleLog("%s", `FAILED ${test.file}: ${String(error.message).slice(0, REASON_MAX)}`),
+    );
   }
 
   /** @override */

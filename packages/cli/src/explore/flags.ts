@@ -12,7 +12,11 @@ const REPLICAS_MAX = 7;
 /** The flags that narrow a search. */
 export const clusterFlags = {
   liars: numberFlag("number of replicas that lie (default: 1 if the protocol tolerates lies; in samples, f)", 0, 3),
-  crashes: numberFlag("number of correct replicas that can stop for good (default: f, less the liars); for a program, 0 also means no restarts", 0, 3),
+  crashes: numberFlag(
+    "number of correct replicas that can stop for good (default: f, less the liars); for a program, 0 also means no restarts",
+    0,
+    3,
+  ),
   replicas: numberFlag("number of replicas, instead of as many as the protocol needs", 1, REPLICAS_MAX, {
     exclusive: ["f", "stakes"],
   }),
