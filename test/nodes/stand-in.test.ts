@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
@@ -35,7 +37,7 @@ describe("bft up --node, with a stand-in", function () {
     await up();
     await lab.ok("kill", "3");
     const block = Number(/in block (\d+)/.exec(await submit("x=1"))?.[1]);
-    await lab.ok("restart", "3");
+    expect(await lab.ok("restart", "3")).to.contain("it has caught up");
     expect((await statusOf(lab)).replicas[3]?.height).to.be.at.least(block);
     expect(await lab.ok("byzantine", "1")).to.match(/^replica 1 signed twice at height \d+; the evidence is in block \d+/);
     expect(await lab.ok("status")).to.match(/^1' +. twin/m);
@@ -102,6 +104,7 @@ describe("bft up --node, with a stand-in", function () {
     expect(await refusal("byzantine", "2")).to.contain("no twin can sign now, because replica 2 is cut off");
     await lab.ok("heal");
     await until("the panic shows", async () => (await lab.ok("status")).includes("replica 2 has failed"));
+    await until("it counts as a voter", async () => (await lab.ok("status")).includes("replica 2 goes on after a failure"));
     await lab.ok("down");
     await lab.ok("up", "--detach");
     expect((await check()).stdout).to.contain("replica 2 has failed: PANIC: as ordered");
@@ -123,6 +126,30 @@ describe("bft up --node, with a stand-in", function () {
     }
     await up();
     expect((await check()).stdout).to.match(/^durability +holds +3 acknowledged requests/m);
+  });
+
+  it("lets a wrapped application finish, and blames no node for a busy port or a missing program @long", async () => {
+    const app = join(lab.dir, "app.cjs");
+    const flush = 'require("node:child_process").execFileSync(process.execPath, ["-p", "`flushed`"], { stdio: "inherit" })';
+    const listen = 'require("node:net").createServer().listen(process.argv[2], "127.0.0.1")';
+    writeFileSync(app, `process.on("SIGTERM", () => { ${flush}; process.exit(); }); ${listen};`);
+    const script = join(lab.dir, "app.sh");
+    writeFileSync(script, `"${process.execPath}" "${app}" $1; exit`);
+    const wrapped = `{ words: ["/bin/sh", "${script}", String(node.sparePorts[0])], opens: node.sparePorts[0] }`;
+    const file = write(`position: undefined, commands: (node, cluster) => [${wrapped}, ...toy.commands(node, cluster)]`);
+    await lab.ok("up", "--detach", ...file, ...TOY.slice(2));
+    expect(await refusal("kill", "leader")).to.contain("needs position()");
+
+    writeFileSync(script, "no-such-program");
+    expect(await refusal("restart", "3")).to.contain("exit code 127");
+    expect(readFileSync(join(lab.cluster, "replica-3", "node.log"), "utf8")).to.contain("flushed");
+    const sparePort = Number((await statusOf(lab)).replicas[3]?.address.split(":").at(-1)) + 2;
+    await using other = createServer().listen(sparePort, "127.0.0.1");
+    await once(other, "listening");
+    expect(await refusal("restart", "3")).to.contain(`port ${sparePort}`);
+    expect((await check()).stdout).to.contain("unknown: no-internal-error; nothing is violated");
+    await lab.ok("down");
+    expect(await statusOf(lab)).to.not.have.property("fork");
   });
 
   it("stops the other nodes if too few start @long", async () => {

@@ -4,7 +4,7 @@ import { expect } from "chai";
 import type { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
-type Shown = Readonly<{ state: string; pid: number; height: number }>;
+type Shown = Readonly<{ state: string; address: string; pid: number; height: number }>;
 
 /** The part of `bft status --json` that tests of nodes use. */
 export type NodesStatus = Readonly<{ replicas: readonly Shown[]; twins: readonly Shown[]; verdict: { headline: string } }>;

@@ -74,13 +74,19 @@ export function reportOf(
 export const TONES: Readonly<Record<CheckVerdict, Tone>> = { holds: "good", violated: "bad", unknown: "warn" };
 const VERDICT_WIDTH = "violated".length;
 const WHY_LENGTH_MAX = 2_000;
+export const NOT_TESTED = "not tested";
+
+export function wordFor({ verdict, tested }: CheckLine): string {
+  return verdict === "holds" && tested === false ? NOT_TESTED : verdict;
+}
 
 /** One row for each check, with what it has examined. */
 export function checkLines(report: CheckReport, width: number): readonly Line[] {
   const { verdict, summary, checks } = report;
   const nameWidth = Math.max(...checks.map(({ name }) => titleOf(name).length));
+  const wordWidth = Math.max(VERDICT_WIDTH, ...checks.map((each) => wordFor(each).length));
   return [
-    ...checks.flatMap((each) => rows(each, nameWidth, width)),
+    ...checks.flatMap((each) => rows(each, nameWidth, wordWidth, width)),
     ...limitLines(report, width),
     [span(summary, TONES[verdict])],
   ];
@@ -100,14 +106,15 @@ function sinceText({ seq, time }: NonNullable<CheckReport["since"]>): string {
   return `judged from ${from} on, because older traces were deleted or are from before the machine was last started`;
 }
 
-function rows(check: CheckLine, nameWidth: number, width: number): readonly Line[] {
+function rows(check: CheckLine, nameWidth: number, wordWidth: number, width: number): readonly Line[] {
   const { name, verdict, looked } = check;
+  const word = wordFor(check);
   const head = [
     span(`${fit(titleOf(name), nameWidth)}  `),
-    span(fit(verdict, VERDICT_WIDTH), TONES[verdict]),
+    span(fit(word, wordWidth), word === NOT_TESTED ? "dim" : TONES[verdict]),
     span(`  ${looked}`, "dim"),
   ];
-  return [head, ...whyLines(check, width, span(" ".repeat(nameWidth + VERDICT_WIDTH + 4)))];
+  return [head, ...whyLines(check, width, span(" ".repeat(nameWidth + wordWidth + 4)))];
 }
 
 export function whyLines({ verdict, why }: CheckLine, width: number, indent: Span): readonly Line[] {

@@ -1,10 +1,8 @@
 import { listed, truthy, without } from "@bft/core";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { counted, fit } from "../terminal/text.js";
-import { type CheckLine, type CheckReport, limitLines, TONES, whyLines } from "./lines.js";
+import { type CheckLine, type CheckReport, limitLines, NOT_TESTED, TONES, whyLines, wordFor } from "./lines.js";
 import { meaningOf, PROMISES, titleOf } from "./rules.js";
-
-const NOT_TESTED = "not tested";
 
 /**
  * The verdict about a cluster, for people. It shows the promises and what is wrong, on one screen.
@@ -47,10 +45,6 @@ function othersText(others: readonly CheckLine[]): string {
   ]);
   const rest = `of ${counted(others.length - broken.length, "more check")}, ${listed(parts)}`;
   return truthy([broken.length > 0 && `also violated: ${namesOf(broken)}`, parts.length > 0 && rest]).join("; ");
-}
-
-function wordFor({ verdict, tested }: CheckLine): string {
-  return verdict === "holds" && tested === false ? NOT_TESTED : verdict;
 }
 
 function rows(check: CheckLine, nameWidth: number, width: number, showsCounts: boolean): readonly Line[] {

@@ -81,11 +81,11 @@ async function startAllNodes(cluster: NodeCluster, report?: StartReport, signal?
   const [{ nodes }, warnings] = await Promise.all([askNodes(dir, "look", null), askNodes(dir, "warnings", null)]);
   const started: StartedReplica[] = [];
   const failed: { id: number; why: string }[] = [];
-  for (const { replica: id, pid, process, failure, log } of nodes) {
+  for (const { replica: id, pid, process, failure, whyDown, log } of nodes) {
     const recovers = process === "running" ? null : "it takes no part yet";
     if (pid !== null && failure === null)
       started.push({ id, pid, address: addressOf(cluster.config, id), metrics: null, recovers });
-    else failed.push({ id, why: `replica ${id} did not start: ${failure ?? "it was killed"}; see ${log}` });
+    else failed.push({ id, why: `replica ${id} did not start: ${failure ?? whyDown ?? "it was killed"}; see ${log}` });
   }
   for (const replica of started) report?.onStarted(replica);
   for (const text of [...failed.map(({ why }) => why), ...warnings]) report?.onFailed(text);

@@ -1,3 +1,4 @@
+import { isNodes } from "../cluster/cluster.js";
 import { replayNotes } from "../cluster/replicas.js";
 import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
@@ -19,7 +20,8 @@ export default anyClusterCommand({
     for (const replica of await replicasIn(args.replica, cluster)) {
       const { pid, recovers, wasRunning } = await restart(cluster, replica, replayNotes(output));
       const did = wasRunning ? "restarted" : "started";
-      const why = span(prefixed("; it has to recover: ", recovers), "warn");
+      const hasCaughtUp = isNodes(cluster) && recovers === null;
+      const why = hasCaughtUp ? span("; it has caught up") : span(prefixed("; it has to recover: ", recovers), "warn");
       output.answer({ replica, did, pid, recovers }, [[span(`${did} replica ${replica} (process ${pid})`), why]]);
     }
     await warnOfExcess(cluster, output);

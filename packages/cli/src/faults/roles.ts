@@ -29,6 +29,8 @@ export async function replicasIn(
   if (!names.some(isLeader)) return idsIn(names, cluster.config);
   refuseIfStopped(cluster);
   const { nodes, replicas } = await lookAt(cluster);
+  if (nodes?.isRunning && !nodes.hasPositions)
+    throw new CliError("no-replica", "the node's file needs position() to tell which replica leads; name a replica by its id");
   const leader = nodes === undefined ? (currentPrimary(replicas)?.id ?? null) : leaderIn(nodes);
   if (leader === null) {
     const primary = isNodes(cluster) ? "known leader" : wordsOf(cluster.config.protocol).primary;

@@ -35,6 +35,7 @@ export async function makeNodesLie(cluster: NodeCluster, who: string, behaviour:
     ]);
   output.lines(outcome === null ? honestLines(replicas) : twinsSentences(replicas, outcome).map((each) => [each]));
   if (outcome !== null && liars.length > 0) {
+    output.lines(["to sign twice, a replica gets a twin: a second process with the same key"]);
     const keep = liars.length === 1 ? "the twin keeps running; end it" : "the twins keep running; end them";
     output.lines([`${keep} with: bft byzantine ${liars.join()} --off${dirFlag(cluster.dir)}`]);
   }

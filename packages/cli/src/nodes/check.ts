@@ -5,10 +5,12 @@ import {
   type CheckReport,
   checkLines,
   line,
+  NOT_TESTED,
   orUnknown,
   reportOf,
   unlessEmpty,
   violated,
+  wordFor,
 } from "../check/lines.js";
 import { titleOf } from "../check/rules.js";
 import { nodeFaults, nodeFaultsText, replicasOf } from "../cluster/model/nodes.js";
@@ -35,18 +37,28 @@ export function judgeNodes(reading: NodesReading, system: QuorumSystem): NodesRe
     accusations(reading),
   ];
   const report = reportOf(checks, view.liars);
-  const summary = report.summary.replace("broke", titleOf("broke"));
-  return { ...report, summary, evidence: view.evidence, unseen: unseenIn(reading, honest) };
+  return { ...report, summary: summaryOf(report), evidence: view.evidence, unseen: unseenIn(reading, honest) };
+}
+
+/** A check that had nothing to judge doesn't count as one that holds. */
+function summaryOf({ verdict, checks, summary }: CheckReport): string {
+  const named = (word: string) => checks.filter((each) => wordFor(each) === word).map(({ name }) => titleOf(name));
+  const list = (word: string) => `${word}: ${named(word).join(", ")}`;
+  const share = `${named("holds").length} of ${checks.length} checks`;
+  if (verdict === "violated") return list(verdict);
+  if (verdict === "unknown") return `${list(verdict)}; nothing is violated, ${share} hold`;
+  return named(NOT_TESTED).length === 0 ? summary : `holds: ${share}; ${list(NOT_TESTED)}`;
 }
 
 type Honest = readonly NodeView[];
 
 function agreement({ view, compared }: NodesReading, honest: Honest): CheckLine {
   const read = honest.flatMap((node) => compared.filter((_, id) => id === node.replica).map((range) => ({ ...node, ...range })));
-  const [, shared = 0] = read.map(({ to }) => to).sort((a, b) => b - a);
+  const readAt = (height: number) => read.filter(({ from, to }) => from <= height && height <= to);
+  const shared = Math.max(0, ...read.map(({ to }) => to).filter((height) => readAt(height).length > 1));
   const checked = line(
     "agreement",
-    `the hashes of ${replicasNamed(read.filter(({ to }) => to >= shared))}, up to height ${shared}`,
+    shared === 0 ? "nothing" : `the hashes of ${replicasNamed(readAt(shared))}, up to height ${shared}`,
   );
   if (view.fork !== null)
     return violated(checked, forkText(view.fork), { replicas: distinct(idsOf(view.fork.sides)), seq: view.fork.height });
@@ -74,17 +86,17 @@ function durability({ requests }: NodesReading, honest: Honest): CheckLine {
   return orUnknown(checked, doubt);
 }
 
-function liveness({ view, progress }: NodesReading, honest: Honest, system: QuorumSystem): CheckLine {
+function liveness({ view, progress, haveFaultsChanged }: NodesReading, honest: Honest, system: QuorumSystem): CheckLine {
   if (progress === null)
     return orUnknown(line("liveness", "nothing"), "the node's file needs submit() and sample() to cause a block");
   const { before, goal, withinMs } = progress;
   const together = mainGroup(view, system);
-  const due = honest.filter(({ replica, failure }) => together.includes(replica) || failure !== null);
+  const due = honest.filter(({ replica, hasHalted }) => together.includes(replica) || hasHalted);
   const checked = line("liveness", `new blocks up to height ${goal}`);
   const late = due.filter(({ height }) => (height ?? 0) < goal);
   if (due.length === 0) return orUnknown(checked, "no honest replica is running with the others");
   if (late.length === 0) return checked;
-  const within = late.every(({ failure }) => failure !== null) ? "" : ` within ${timeSpan(withinMs)}`;
+  const within = late.every(({ hasHalted }) => hasHalted) ? "" : ` within ${timeSpan(withinMs)}`;
   const what = `${replicasThat(late, "has", "have")} not reached height ${goal}${within}`;
   // A failure is the system's own fault, so it excuses nothing.
   const faults = new Map([...nodeFaults(view, system)].filter(([, fault]) => fault !== "failed"));
@@ -92,10 +104,11 @@ function liveness({ view, progress }: NodesReading, honest: Honest, system: Quor
   if (stakeOf(system, faults.keys()) > system.faults) return excused(`there are more than f faults: ${nodeFaultsText(faults)}`);
   if (stakeOf(system, [...faults.keys(), ...view.liars]) > system.faults)
     return excused(`${replicasNamed(view.liars)} might have lost the right to vote, which makes more than f faults`);
+  if (haveFaultsChanged) return excused("the faults have changed during the check; try again");
   if (view.isArranging) return excused("bft byzantine holds back messages");
   if (view.links.some(({ from, to }) => together.includes(from) && together.includes(to))) return excused("links have faults");
-  const isOnItsWay = ({ replica, height, process, failure }: NodeView) =>
-    failure === null && (process === "starting" || (height ?? 0) > (before[replica] ?? 0));
+  const isOnItsWay = ({ replica, height, process, hasHalted }: NodeView) =>
+    !hasHalted && (process === "starting" || (height ?? 0) > (before[replica] ?? 0));
   if (late.every(isOnItsWay)) return excused("might only be slow; allow more time with --within");
   return violated(checked, what, { replicas: idsOf(late) });
 }
@@ -103,7 +116,8 @@ function liveness({ view, progress }: NodesReading, honest: Honest, system: Quor
 function failures({ failures, view, readsLogs }: NodesReading, honest: Honest): CheckLine {
   const checked = line("broke", `the ${readsLogs ? "logs and " : ""}processes of ${replicasNamed(honest)}`);
   const [first, ...others] = failures;
-  if (first === undefined) return checked;
+  const ended = honest.find(({ whyDown }) => whyDown !== null);
+  if (first === undefined) return orUnknown(checked, ended ? `replica ${ended.replica} is down: ${ended.whyDown}` : null);
   const log = fromHere(view.nodes[first.replica]?.log ?? "");
   const more =
     others.length === 0
@@ -121,7 +135,7 @@ function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
   const [first] = evidence;
   const looked = first
     ? `against ${replicasNamed(distinct(idsOf(evidence)))}, first in block ${first.block}`
-    : "not tested: no evidence was read";
+    : "no evidence was read";
   const checked = unlessEmpty(line("evidence", looked), evidence.length);
   const wrong = evidence.find(({ replica, hadNoTwin }) => hadNoTwin || !liars.includes(replica));
   if (wrong === undefined) return checked;
@@ -132,14 +146,14 @@ function unseenIn({ compared, requests, olderRequests, readsLogs }: NodesReading
   const silent = honest.filter(({ height }) => height === null);
   const first = Math.max(1, ...honest.map(({ replica }) => compared[replica]?.from ?? 1));
   return truthy([
-    "messages",
+    "what the nodes send to each other",
     "whether the application's results are right",
     "requests that did not come from bft",
     silent.length > 0 && `the present blocks of ${replicasNamed(silent)}`,
     first > 1 && `blocks before height ${first}`,
     olderRequests > 0 && counted(olderRequests, "older request"),
     requests.some(({ found }) => found.includes("unlisted")) && "which operations a block contains",
-    !readsLogs && "panics in the logs",
+    !readsLogs && "panics in the logs (set `failure` in the node's file)",
   ]);
 }
 

@@ -27,9 +27,9 @@ export function nodeRows({ nodes }: NodesView): readonly NodeView[] {
 }
 
 function stateOf(node: NodeView, view: NodesView, facts: ClusterFacts): Span {
-  const { replica, process, height, failure, isTwin, position } = node;
+  const { replica, process, height, hasHalted, isReady, isTwin, position } = node;
   const fault = nodeFaults(view, facts).get(replica);
-  if (failure !== null) return span(`${glyphs.cut} failed`, "bad");
+  if (hasHalted) return span(`${glyphs.cut} failed`, "bad");
   if (process === "down") return span(`${glyphs.down} down`, "bad");
   if (process === "paused") return span(`${glyphs.paused} paused`, "warn");
   if (process === "starting") return span(`${glyphs.busy} starting`, "warn");
@@ -37,6 +37,7 @@ function stateOf(node: NodeView, view: NodesView, facts: ClusterFacts): Span {
   if (isTwin) return span(`${glyphs.lying} twin`, "lying");
   if (fault === "cut off") return span(`${glyphs.cut} cut off`, "warn");
   if (fault === "twin") return span(`${glyphs.lying} has twin`, "lying");
+  if (!isReady) return span(`${glyphs.busy} unready`, "warn");
   return position?.leader === replica ? span(`${glyphs.primary} leads`, "primary") : span(`${glyphs.backup} up`, "good");
 }
 
@@ -138,6 +139,9 @@ export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Sp
     ...Array.from(groupBy(links, faultWords), ([words, all]) =>
       span(`links ${words}: ${all.map(({ from, to }) => `${from}→${to}`).join(" ")}`, "warn"),
     ),
+    ...replicas.flatMap(({ replica, whyDown }) =>
+      whyDown === null ? [] : span(`replica ${replica} is down: ${whyDown}`, "warn"),
+    ),
     ...unread.map(({ replica, problem }) => span(`replica ${replica}: ${problem}`, "warn")),
   ];
 }
@@ -153,7 +157,7 @@ export function nodesStatusLines(model: ClusterModel, view: NodesView, width: nu
   ];
 }
 
-export function nodesStatusJson(model: ClusterModel, { nodes, links, liars, evidence, fork }: NodesView) {
+export function nodesStatusJson(model: ClusterModel, { isRunning, nodes, links, liars, evidence, fork }: NodesView) {
   const { dir, clusterId, protocol: system, service: app, faults, quorum, addresses } = model.facts;
   const described = (areTwins: boolean) =>
     nodes
@@ -161,5 +165,7 @@ export function nodesStatusJson(model: ClusterModel, { nodes, links, liars, evid
       .map(({ replica, isTwin, process, ...rest }) => ({ id: replica, state: process, ...rest }));
   const replicas = described(false).map((replica) => ({ ...replica, address: addresses[replica.id] }));
   const cluster = { dir, clusterId, system, app, faults, ...stakesField(model.facts), quorum };
-  return { ...cluster, verdict: verdictOf(model), replicas, twins: described(true), links, liars, evidence, fork };
+  // Only a running supervisor knows these.
+  const history = isRunning && { liars, evidence, fork };
+  return { ...cluster, verdict: verdictOf(model), replicas, twins: described(true), links, ...history };
 }

@@ -6,7 +6,7 @@ import { titleOf } from "../check/rules.js";
 import { replicasOf } from "../cluster/model/nodes.js";
 import type { TemporaryCluster } from "../cluster/temporary-cluster.js";
 import { CliError, reasonOf } from "../command-line/errors.js";
-import { behaveAsNodes, makeFault } from "../faults/faults.js";
+import { behaveAsNodes, makeFault, restart } from "../faults/faults.js";
 import { judgeNodes } from "./check.js";
 import { twinsSentences, whyNoNodeLie, whyNoNodeLink } from "./faults.js";
 import { submitToNode } from "./submit.js";
@@ -43,7 +43,7 @@ export function whyNotOnNodes(step: ScenarioStep): string | null {
   }
 }
 
-/** @param warn gets the reason why a lie has come to nothing */
+/** @param warn gets the reason why a lie has come to nothing, or why a restarted replica is still behind */
 export function nodeStage({ cluster, close }: TemporaryCluster<NodeCluster>, keep: boolean, warn: (text: string) => void): Stage {
   const { dir, config } = cluster;
   const system = quorumsOfNodes(config);
@@ -52,7 +52,13 @@ export function nodeStage({ cluster, close }: TemporaryCluster<NodeCluster>, kee
   const refusals = new Map<number, string>();
   let namesLogs = false;
 
+  async function restartAndWarn(replica: number): Promise<void> {
+    const { recovers } = await restart(cluster, replica);
+    if (recovers !== null) warn(`replica ${replica} has started, but ${recovers}`);
+  }
+
   async function cause(fault: Parameters<Stage["cause"]>[0]): Promise<void> {
+    if (fault.kind === "restart") return void (await Promise.all(fault.replicas.map(restartAndWarn)));
     if (fault.kind !== "byzantine") return makeFault(cluster, fault);
     // If no evidence comes, the scenario goes on, because its checks might show why.
     const outcome = await behaveAsNodes(cluster, fault.replicas, fault.behaviour);
@@ -90,7 +96,7 @@ export function nodeStage({ cluster, close }: TemporaryCluster<NodeCluster>, kee
           primary: position?.leader ?? null,
           isPrimary: position?.leader === replica,
           viewChange: null,
-          lastExecuted: height ?? 0,
+          lastExecuted: height,
           slots: [],
         };
       });

@@ -1,30 +1,45 @@
-import { orNull } from "@bft/replica";
-import { type NodeCluster, nodesIn } from "@bft/replica/nodes";
+import { existsSync } from "node:fs";
+import { ClusterPaths, orNull } from "@bft/replica";
+import { type NodeCluster, type NodesView, nodesIn } from "@bft/replica/nodes";
 import { factsOf } from "../cluster/model/model.js";
+import { stoppedView, unansweredView } from "../cluster/model/nodes.js";
 import type { WatchAction } from "../cluster/model/observe.js";
 import { reasonOf } from "../command-line/errors.js";
 import { lookAtNodes } from "../status/status.js";
+
+const SILENT_MS = 5_000;
+const REPLACED = { headline: "REPLACED", why: "the folder has another kind of cluster; start the dashboard again" };
 
 /** Like `watchCluster`, for nodes. */
 export function watchNodes(given: NodeCluster, tickMs: number, report: (action: WatchAction) => void) {
   const cluster = { ...given };
   let isStopped = false;
   let isLooking = false;
+  const stopped = () => stoppedView(cluster.config.replicas.length);
+  let latest = stopped();
+
+  async function viewNow(): Promise<NodesView> {
+    try {
+      latest = (await lookAtNodes(cluster, SILENT_MS)).view;
+      const isReplaced = !latest.isRunning && existsSync(new ClusterPaths(cluster.dir).config) && nodesIn(cluster.dir) === null;
+      return isReplaced ? { ...latest, unreached: REPLACED } : latest;
+    } catch (error) {
+      return unansweredView(latest, reasonOf(error));
+    }
+  }
 
   async function look(): Promise<readonly WatchAction[]> {
     const { config } = orNull(() => nodesIn(cluster.dir)) ?? cluster;
-    if (config.clusterId === cluster.config.clusterId) return [await lookAtNodes(cluster), { kind: "tick", atMs: Date.now() }];
+    if (config.clusterId === cluster.config.clusterId) return [{ kind: "nodes", view: await viewNow(), atMs: Date.now() }];
     cluster.config = config;
+    latest = stopped();
     return [{ kind: "replaced", atMs: Date.now(), facts: factsOf(cluster) }, ...(await look())];
   }
 
   async function check(): Promise<void> {
     if (isLooking) return;
     isLooking = true;
-    const actions = await look().catch((error: unknown): readonly WatchAction[] => [
-      { kind: "note", atMs: Date.now(), text: reasonOf(error), tone: "bad" },
-      { kind: "tick", atMs: Date.now() },
-    ]);
+    const actions: readonly WatchAction[] = [...(await look()), { kind: "tick", atMs: Date.now() }];
     isLooking = false;
     if (!isStopped) actions.forEach(report);
   }

@@ -57,7 +57,10 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
   return { scenario, stageFor, signals, withoutLies: honest, columns: scenarioColumns() };
 }
 
-function refuseIfNotForNodes({ name, plays }: Scenario): void {
+function refuseIfNotForNodes({ name, service, plays }: Scenario): void {
+  // A scenario that names no service has this one.
+  if (service !== "kv")
+    throw misuse(`nodes cannot run the service ${service}; remove it from the scenario ${name}, and use --app`);
   for (const step of plays.flatMap(({ steps }) => steps)) {
     const why = whyNotOnNodes(step);
     if (why !== null) throw misuse(`step ${step.number} of the scenario ${name}: ${why}`);

@@ -36,8 +36,8 @@ async function lookAgain(cluster: AnyCluster, before: ClusterModel | null, patie
   return seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
 }
 
-export async function lookAtNodes({ dir, config }: NodeCluster): Promise<WatchAction> {
-  const view = await askNodes(dir, "look", null).catch((error: unknown) => {
+export async function lookAtNodes({ dir, config }: NodeCluster, silentMs?: number): Promise<WatchAction<"nodes">> {
+  const view = await askNodes(dir, "look", null, silentMs).catch((error: unknown) => {
     if (error instanceof ClusterError && error.code === "not-running") return stoppedView(config.replicas.length);
     throw error;
   });

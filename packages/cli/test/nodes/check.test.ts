@@ -2,8 +2,9 @@ import { byzantineQuorums, range } from "@bft/core";
 import { SOUND_LINK } from "@bft/net";
 import type { NodesReading } from "@bft/replica/nodes";
 import { expect } from "chai";
-import { judgeNodes } from "../../src/nodes/check.js";
-import { cutsBetween, DOWN, EVIDENCE, FORK, viewOf } from "./views.js";
+import { judgeNodes, nodesCheckLines } from "../../src/nodes/check.js";
+import { lineText } from "../../src/terminal/line.js";
+import { cutsBetween, DOWN, EVIDENCE, FORK, HALTED, viewOf } from "./views.js";
 
 const readUpTo = (to: number) => range(4).map(() => ({ from: 1, to, wanted: 12 }));
 const WELL: NodesReading = {
@@ -13,6 +14,7 @@ const WELL: NodesReading = {
   compared: readUpTo(12),
   requests: [],
   olderRequests: 0,
+  haveFaultsChanged: false,
   progress: { before: [10, 10, 10, 10], goal: 12, withinMs: 10_000 },
 };
 const STUCK = { height: 10 };
@@ -43,9 +45,17 @@ const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a request whose block all have lost", request("behind", "behind", "behind", "behind"), "durability violated"],
   ["a panic of a node that goes on", { failures: [{ kind: "failure", replica: 2, why: "panic" }] }, "broke violated"],
   ["a halt without faults", seen(ALL_STUCK), "liveness violated"],
+  ["a halt that was healed late", { ...seen(ALL_STUCK), haveFaultsChanged: true }, "liveness unknown"],
+  ["new blocks while the faults change", { haveFaultsChanged: true }, ""],
+  ["a node that could not start", seen([{ ...DOWN, whyDown: "its port is busy" }]), "broke unknown"],
+  [
+    "pruned chains that share no height",
+    { compared: range(4, 1).map((to) => ({ from: to, to, wanted: to })) },
+    "agreement unknown",
+  ],
   ["a halt with f faults", seen([DOWN, STUCK, STUCK, STUCK]), "liveness violated"],
   ["a halt after one liar", seen(ALL_STUCK, { liars: [1] }), "liveness violated"],
-  ["a halt because all have crashed", seen(range(4).map(() => ({ ...DOWN, failure: "panic" }))), "liveness violated"],
+  ["a halt because all have crashed", seen(range(4).map(() => ({ ...DOWN, ...HALTED }))), "liveness violated"],
   ["one replica that stays behind", seen([STUCK]), "liveness violated"],
   ["one replica that is cut off", seen([STUCK], { links: cutsBetween([0], [1, 2, 3]) }), ""],
   ["one replica that is catching up", seen([{ height: 11 }]), "liveness unknown"],
@@ -67,6 +77,13 @@ describe("the verdict on nodes", () => {
       expect(others.map(({ name, verdict }) => `${name} ${verdict}`).join()).to.equal(wanted);
     });
 
+  it("does not count a check that had nothing to judge", () => {
+    expect(nodesCheckLines(judge({}), 100).map(lineText).join("\n"))
+      .to.match(/^durability +not tested/m)
+      .and.contain("holds: 3 of 5 checks; not tested: durability, evidence");
+    expect(judge({ progress: null }).summary).to.equal("unknown: liveness; nothing is violated, 2 of 5 checks hold");
+  });
+
   it("counts faults by stake", () => {
     const reading = { ...WELL, ...seen([DOWN, STUCK, STUCK, STUCK]) };
     expect(judgeNodes(reading, byzantineQuorums(4, 3, [4, 3, 2, 1])).verdict).to.equal("unknown");
@@ -77,7 +94,7 @@ describe("the verdict on nodes", () => {
     expect(unseen).to.include.members([
       "the present blocks of replica 0",
       "which operations a block contains",
-      "panics in the logs",
+      "panics in the logs (set `failure` in the node's file)",
     ]);
   });
 });

@@ -1,13 +1,13 @@
 import type { NodesView } from "@bft/replica/nodes";
 import { expect } from "chai";
 import type { ClusterFacts } from "../../src/cluster/model/model.js";
-import { nodeWarnings } from "../../src/cluster/model/nodes.js";
+import { nodeWarnings, unansweredView } from "../../src/cluster/model/nodes.js";
 import { newModel, observe } from "../../src/cluster/model/observe.js";
 import { frameOf } from "../../src/dashboard/picture.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import { initialState } from "../../src/dashboard/state.js";
 import { lineText } from "../../src/terminal/line.js";
-import { DOWN, EVIDENCE, FORK, viewOf } from "./views.js";
+import { DOWN, EVIDENCE, FORK, HALTED, viewOf } from "./views.js";
 
 const FACTS: ClusterFacts = {
   ...{ dir: ".bft", clusterId: "", protocol: "CometBFT", service: "noop", faults: 1, quorum: 3, addresses: ["", "", "", ""] },
@@ -49,7 +49,7 @@ describe("the dashboard of nodes", () => {
   });
 
   it("keeps the blocks and the cause of a fork in sight when nodes fail after it", () => {
-    const failed = { failure: "a long panic ".repeat(20) };
+    const failed = { ...HALTED, failure: "a long panic ".repeat(20) };
     const blocks = [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }];
     const view = viewOf([failed, failed, failed, {}, { replica: 0 }, { replica: 1 }], { fork: FORK, blocks });
     expect(screenOf(view)).to.match(/replica 3 +bbbb/);
@@ -60,9 +60,25 @@ describe("the dashboard of nodes", () => {
     expect(screenOf(viewOf([{ height: 2 }]))).to.contain("replica 0 is behind");
     expect(screenOf(viewOf())).to.contain("AGREES");
     expect(screenOf(viewOf([], { quietMs: 20_000 }))).to.contain("NO NEW BLOCK");
-    expect(screenOf(viewOf([{ failure: "panic" }, DOWN])))
+    expect(screenOf(viewOf([HALTED, DOWN])))
       .to.contain("STALLED")
       .and.contain("replica 0 has failed: panic");
+  });
+
+  it("counts only ready nodes as voters, also if they go on after a failure", () => {
+    expect(screenOf(viewOf([{ isReady: false }, { isReady: false }]))).to.contain("WAITS: 2 of 4 take part");
+    expect(screenOf(viewOf([{ failure: "panic" }, { failure: "panic" }]))).to.contain("SERVES with 4 of 4");
+  });
+
+  it("drops its verdict when the supervisor doesn't answer", () => {
+    expect(screenOf(unansweredView(viewOf(), "it hangs")))
+      .to.contain("NO ANSWER")
+      .and.contain("silent")
+      .and.not.contain("AGREES");
+  });
+
+  it("names the log of a former liar that has failed, because the check ignores it", () => {
+    expect(nodeWarnings(viewOf([HALTED], { liars: [0] }), FACTS)).to.deep.equal(["replica 0 has failed: panic; see node.log"]);
   });
 
   it("starts and ends a twin with L", () => {

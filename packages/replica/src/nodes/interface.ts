@@ -30,7 +30,7 @@ export interface NodeSystem {
   /** The node's own copy of a block, from height 1 on. */
   blockAt(node: Node, height: number, cluster: Cluster): Promise<Block>;
 
-  /** False while a node that has just started doesn't take part yet. */
+  /** False while a node answers but takes no part, for example because it knows no leader. bft keeps asking. */
   isReady?(node: Node, cluster: Cluster): Promise<boolean>;
   /** Resolves when the operation is in a block. Throws if the node refuses it. */
   submit?(node: Node, operation: string, cluster: Cluster): Promise<Receipt>;

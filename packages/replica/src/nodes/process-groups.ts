@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ignoring, reasonOf } from "../errors.js";
+import { ClusterError, ignoring, reasonOf } from "../errors.js";
 import { folderOf, isElsewhere, lockHolder, lookUpProcess } from "../processes/lock.js";
 import { namesIn, openFile, replaceFile } from "../text.js";
 import type { Command } from "./interface.js";
@@ -15,8 +15,9 @@ const KILLED_WITHIN_MS = 10_000;
 /**
  * Runs a command beside a guard, which waits on a pipe from the supervisor. When the pipe closes, the guard kills the
  * process group. So a node and its children end with the supervisor, even after `kill -9`.
+ * All processes but the guard inherit the pipe 4, so it closes when the last of them has ended.
  */
-const GUARDED = `(trap '' TERM; read _ <&3; kill -9 0) & exec "$@" 3<&-`;
+const GUARDED = `(trap '' TERM; exec 4>&-; read _ <&3; kill -9 0) & exec "$@" 3<&-`;
 
 /** A program of a node, with all processes that it starts. */
 export interface ProcessGroup {
@@ -24,6 +25,8 @@ export interface ProcessGroup {
   /** Resolves with a signal's name, or with words such as `exit code 1`. */
   readonly ended: Promise<string>;
   signal(name: NodeJS.Signals): void;
+  /** Sends SIGTERM, and waits for all processes, because a shell ends before the program that it runs. */
+  terminate(withinMs: number): Promise<unknown>;
 }
 
 export async function startGroup(dir: string, { words, env, cwd }: Command, log: string): Promise<ProcessGroup> {
@@ -32,7 +35,7 @@ export async function startGroup(dir: string, { words, env, cwd }: Command, log:
     cwd,
     env: { ...process.env, ...env },
     detached: true,
-    stdio: ["ignore", output.fd, output.fd, "pipe"],
+    stdio: ["ignore", output.fd, output.fd, "pipe", "pipe"],
   });
   const { pid } = child;
   if (pid === undefined) throw new Error(`${words[0]} cannot start in ${cwd}: ${reasonOf((await once(child, "error"))[0])}`);
@@ -40,14 +43,27 @@ export async function startGroup(dir: string, { words, env, cwd }: Command, log:
   const file = join(new ClusterPaths(dir).supervisor, `group-${pid}.json`);
   replaceFile(file, JSON.stringify({ pid, started: lookUpProcess(pid)?.started, folder: folderOf(file) }));
   let hasEnded = false;
-  const ended = once(child, "exit").then(([code, signal]) => {
+  let terminating: Promise<unknown> | null = null;
+  const exited = once(child, "exit");
+  const closed = new Promise((resolve) => child.stdio[4]?.on("close", resolve));
+  const ended = exited.then(async ([code, signal]) => {
+    await terminating;
     signalGroup(pid, "SIGKILL");
     hasEnded = true;
-    child.stdio[3]?.destroy();
+    for (const pipe of child.stdio) pipe?.destroy();
     rmSync(file, { force: true });
     return signal ?? `exit code ${code}`;
   });
-  return { pid, ended, signal: (name) => void (hasEnded || signalGroup(pid, name)) };
+  return {
+    pid,
+    ended,
+    signal: (name) => void (hasEnded || signalGroup(pid, name)),
+    terminate(withinMs) {
+      if (!hasEnded) signalGroup(pid, "SIGTERM");
+      terminating = Promise.race([Promise.all([exited, closed]), setTimeout(withinMs, null, { ref: false })]);
+      return terminating;
+    },
+  };
 }
 
 function signalGroup(pid: number, name: NodeJS.Signals): void {
@@ -58,9 +74,12 @@ function signalGroup(pid: number, name: NodeJS.Signals): void {
 /** Signals the group whose leader `file` names, and waits until that leader is gone. */
 export async function endGroup(file: string, name: NodeJS.Signals, withinMs = KILLED_WITHIN_MS): Promise<void> {
   const holder = lockHolder(file);
-  if (holder === null || isElsewhere(holder)) return;
+  if (holder === null) return;
+  if (isElsewhere(holder)) throw new ClusterError("refused", "the nodes run in another container; use this command there");
   signalGroup(holder.pid, name);
   for (let waitedMs = 0; waitedMs < withinMs && lockHolder(file) !== null; waitedMs += POLL_MS) await setTimeout(POLL_MS);
+  if (name === "SIGKILL" && lockHolder(file) !== null)
+    throw new ClusterError("no-answer", `process ${holder.pid} still runs ${withinMs / 1000} s after it was killed`);
 }
 
 /** Kills the nodes that a dead supervisor has left. */

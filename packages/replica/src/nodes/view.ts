@@ -14,6 +14,12 @@ export interface NodeView {
   readonly position: Answers["position"] | null;
   /** The line of its output, or the end of its process, by which it has failed since it last started. */
   readonly failure: string | null;
+  /** True if it has failed, and gets no more blocks. */
+  readonly hasHalted: boolean;
+  /** Why it could not start, or how it has ended, if that need not be its own fault. */
+  readonly whyDown: string | null;
+  /** The latest answer of `isReady`. */
+  readonly isReady: boolean;
   /** Why something could not be read. */
   readonly problem: string | null;
   readonly log: string;
@@ -26,6 +32,10 @@ export type NodeEvent = Readonly<{ number: number; atMs: number; text: string; t
 export interface NodesView {
   /** False in the view that commands make up for a cluster without a supervisor. */
   readonly isRunning: boolean;
+  /** Set in the view that the dashboard makes up when it cannot ask the supervisor. */
+  readonly unreached?: Readonly<{ headline: string; why: string }>;
+  /** Whether the node's file has `position`. */
+  readonly hasPositions: boolean;
   /** The replicas by id, and then the twins. */
   readonly nodes: readonly NodeView[];
   readonly links: readonly (LinkFault & Readonly<Record<"from" | "to", number>>)[];
@@ -55,6 +65,8 @@ export interface NodesReading {
   readonly olderRequests: number;
   /** Each replica's height before the wait, and the height to reach. Null if nothing can cause a block. */
   readonly progress: Readonly<{ before: readonly (number | null)[]; goal: number; withinMs: number }> | null;
+  /** True if a command has started or ended a fault during the check. */
+  readonly haveFaultsChanged: boolean;
 }
 
 /** `behind`: the node has no block at that height. `unlisted`: the node's file doesn't list a block's operations. */

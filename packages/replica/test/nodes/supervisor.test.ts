@@ -32,6 +32,33 @@ describe("reading a hostile node", () => {
     return said;
   }
 
+  async function readerOf(fields: Partial<NodeSystem>): Promise<NodeReader> {
+    const node = {} as Node;
+    const cluster = { replicas: [node] } as Partial<Cluster> as Cluster;
+    const reader = new NodeReader(node, { ...system, height: async () => 40, ...fields }, cluster);
+    await reader.readHeight();
+    return reader;
+  }
+
+  it("skips pruned blocks, but not a block that fails once", async () => {
+    const readWith = async (fails: (height: number) => boolean) => {
+      const reader = await readerOf({ blockAt: async (_, height) => ({ hash: fails(height) ? "" : "a" }) });
+      await reader.readBlocks(() => undefined);
+      return [reader.first, reader.last, reader.problem !== null];
+    };
+    const failsOnce = new Set([5]);
+    expect(await readWith((height) => height < 17)).to.deep.equal([17, 40, false]);
+    expect(await readWith((height) => failsOnce.delete(height))).to.deep.equal([1, 40, false]);
+    expect(await readWith((height) => height > 3)).to.deep.equal([1, 3, true]);
+  });
+
+  it("notices that a node is no longer ready", async () => {
+    const answers = [true, false];
+    const reader = await readerOf({ isReady: async () => answers.shift() ?? true });
+    await reader.readReadiness();
+    expect(reader).to.include({ hasJoined: true, isReady: false });
+  });
+
   it("refuses heights and blocks that are none", async () => {
     for (const height of ["-1", "1.5", "1e99", '"7"', "null"])
       expect(await errorOf("height", (_, response) => response.end(height))).to.contain("height() is not valid");

@@ -57,7 +57,7 @@ export async function runScenario(
     liars,
     violations: judgement.violations,
     why: propertyOf("safety", judgement).what,
-    agreement: propertyOf("agreement", judgement).is === "broken" ? "broken" : "held",
+    agreement: propertyOf("agreement", judgement).is,
     divergence: divergenceOf(judgement),
     linearizable: judgement.linearizable,
     cost: { ...judgement.cost, lies: judgement.lies },
@@ -93,7 +93,8 @@ export interface Outcome {
   readonly violations: Judgement["violations"];
   /** A checker's explanation of the clearest violation, or null if there was no violation. */
   readonly why: string | null;
-  readonly agreement: "held" | "broken";
+  /** Only nodes can leave it unknown. */
+  readonly agreement: "held" | "broken" | "unknown";
   readonly divergence: Divergence | null;
   readonly linearizable: boolean | null;
   readonly cost: Judgement["cost"] & { readonly lies: number };
@@ -128,11 +129,7 @@ function conclusion(liars: readonly number[], judgement: Judgement, { protocol, 
   if (stall && is !== "broken") return result("failed", `${titleOf(protocol)} violated liveness`, stall.what);
   const broken = new Set(judgement.violations.map(({ checker }) => checker));
   const passed =
-    is === "broken"
-      ? `violated ${listed([...broken])}`
-      : judgement.nodes?.unknown.length
-        ? "violated no check"
-        : "passed all checks";
+    is === "broken" ? `violated ${listed([...broken])}` : judgement.nodes ? "violated no check" : "passed all checks";
   const judged = liars.length === 0 ? "all replicas are correct" : `not counting ${replicasText(liars)}, which lied`;
   const did = `${titleOf(protocol)} ${passed} (${judged})`;
   if (is !== "broken" || canBreak) return result("held", did);

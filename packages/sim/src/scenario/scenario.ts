@@ -87,7 +87,10 @@ export interface Stage {
 }
 
 /** What a scenario needs to know about a running replica. */
-export type StageStatus = Pick<MachineStatus, "view" | "viewChange" | "primary" | "isPrimary" | "lastExecuted" | "slots">;
+export interface StageStatus extends Pick<MachineStatus, "view" | "viewChange" | "primary" | "isPrimary" | "slots"> {
+  /** Null for a node that doesn't answer. */
+  readonly lastExecuted: number | null;
+}
 
 export type Answer = { readonly results: readonly OperationResult[]; readonly seq: number; readonly latencyMs: number };
 

@@ -1,8 +1,23 @@
 import type { TraceEvent } from "@bft/core";
+import { parseScenario, runScenario, type Stage } from "@bft/sim/scenario";
 import { expect } from "chai";
 import { judgeProperty } from "../../src/scenario/play/observations.js";
+import { TinyStage } from "./support/tiny-stage.js";
 
 describe("the judgement of a scenario's expectations", () => {
+  it("claims nothing about nodes that could not be read", async () => {
+    const parsed = parseScenario("{ name: mine, about: Silence., steps: [{ expect: { not executed: 1 } }] }");
+    if (!parsed.ok) expect.fail(JSON.stringify(parsed.problems));
+    const stage: Stage = new TinyStage();
+    const [statuses, judgement] = [await stage.look(), await stage.judge()];
+    const nodes = { evidence: [], unseen: [], unknown: [{ checker: "agreement", why: "no blocks" }] };
+    stage.look = async () => statuses.map((status) => status && { ...status, lastExecuted: null });
+    stage.judge = async () => ({ ...judgement, nodes });
+    const outcome = await runScenario(parsed.scenario, stage, false, () => undefined);
+    expect(outcome).to.include({ verdict: "failed", agreement: "unknown" });
+    expect(outcome.entries[1]?.why).to.contain("cannot be read");
+  });
+
   it("is not final while the replicas disagree only on digests, not on operations", () => {
     const isFinal = (one: string, other: string) => {
       const events = [one, other].map((operation, replica): TraceEvent => {

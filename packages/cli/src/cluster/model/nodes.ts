@@ -17,9 +17,17 @@ const BEHIND_BLOCKS = 5;
 /** The view of a cluster whose supervisor doesn't run. */
 export function stoppedView(replicas: number): NodesView {
   const down = { isTwin: false, process: "down", pid: null, height: null, position: null, failure: null, problem: null } as const;
-  const nodes = range(replicas).map((replica) => ({ ...down, replica, log: "" }));
+  const nodes = range(replicas).map((replica) => ({
+    ...down,
+    replica,
+    hasHalted: false,
+    whyDown: null,
+    isReady: false,
+    log: "",
+  }));
   return {
     isRunning: false,
+    hasPositions: false,
     nodes,
     links: [],
     isArranging: false,
@@ -30,6 +38,13 @@ export function stoppedView(replicas: number): NodesView {
     quietMs: null,
     events: [],
   };
+}
+
+/** What is left of the latest view when the supervisor doesn't answer. */
+export function unansweredView(latest: NodesView, why: string): NodesView {
+  const silent = { process: "running", height: null, position: null } as const;
+  const nodes = latest.nodes.map((node) => (latest.isRunning && node.height === null ? node : { ...node, ...silent }));
+  return { ...latest, nodes, unreached: { headline: "NO ANSWER", why } };
 }
 
 export function withNodes(model: ClusterModel, view: NodesView, atMs: number): ClusterModel {
@@ -83,8 +98,8 @@ function twinFaults(view: NodesView): Map<number, Fault> {
 export function nodeFaults(view: NodesView, facts: Staked): ReadonlyMap<number, Fault> {
   const together = mainGroup(view, facts);
   const faults = twinFaults(view);
-  for (const { replica, process, failure } of replicasOf(view)) {
-    if (failure !== null) faults.set(replica, "failed");
+  for (const { replica, process, hasHalted } of replicasOf(view)) {
+    if (hasHalted) faults.set(replica, "failed");
     else if (process === "down" || process === "paused") faults.set(replica, process);
     else if (!together.includes(replica)) faults.set(replica, "cut off");
   }
@@ -112,13 +127,18 @@ export function nodesJudgement(view: NodesView, facts: ClusterFacts) {
   const replicas = replicasOf(view);
   const faults = nodeFaults(view, facts);
   const able = replicas.filter(({ replica }) => (faults.get(replica) ?? "twin") === "twin");
-  const voters = able.filter(({ process, height }) => process === "running" && height !== null);
-  const silent = without(able, ...voters);
-  const late = silent.length > 0 && replicasThat(silent, "is starting or silent", "are starting or silent");
-  const why = truthy([faults.size > 0 && nodeFaultsText(faults), late]).join("; ") || null;
+  const answering = able.filter(({ process, height }) => process === "running" && height !== null);
+  const voters = answering.filter(({ isReady }) => isReady);
+  const those = (nodes: readonly NodeView[], one: string, many: string) => nodes.length > 0 && replicasThat(nodes, one, many);
+  const late = those(without(able, ...answering), "is starting or silent", "are starting or silent");
+  const unready = those(without(answering, ...voters), "answers but takes no part", "answer but take no part");
+  const failed = voters.filter(({ failure }) => failure !== null);
+  const goOn = those(failed, "goes on after a failure", "go on after a failure");
+  const why = truthy([faults.size > 0 && nodeFaultsText(faults), late, unready, goOn]).join("; ") || null;
   const held = stakeOf(facts, idsOf(voters));
   const share = `${voters.length} of ${replicas.length}${stakeNote(facts, held)}`;
   if (view.fork !== null) return judged("diverged", false, "FORK", forkText(view.fork));
+  if (view.unreached) return judged("unknown", null, view.unreached.headline, view.unreached.why);
   if (!view.isRunning) return judged("stalled", false, "STOPPED", `start it with: bft up${dirFlag(facts.dir)}`);
   if (stakeOf(facts, idsOf(able)) < facts.quorum) return judged("stalled", false, `STALLED: ${share} can vote`, why);
   if (stakeOf(facts, twinnedIn(view)) > facts.faults) return judged("beyond", null, "CAN FORK", why);
@@ -146,8 +166,11 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${nodeFaultsText(faults)}`;
   if (view.fork !== null) return truthy([excess, `honest replicas disagree for good; see: bft check${at}`]);
   const failed = replicasOf(view).find(({ failure }) => failure !== null);
-  if (failed !== undefined)
-    return truthy([excess, `replica ${failed.replica} has failed: ${failed.failure}; see: bft check${at}`]);
+  if (failed !== undefined) {
+    // The check ignores liars.
+    const see = view.liars.includes(failed.replica) ? `see ${failed.log}` : `see: bft check${at}`;
+    return truthy([excess, `replica ${failed.replica} has failed: ${failed.failure}; ${see}`]);
+  }
   if (!excess) return [];
   const canFork = stakeOf(facts, twinnedIn(view)) > facts.faults;
   const remedies = byKind(faults).map(({ remedy }) => `bft ${remedy}${at}`);

@@ -13,6 +13,7 @@ const NUDGE_MS = 500;
 /** Reads what `bft check` needs, and judges nothing. */
 export async function examine(cluster: Supervisor, withinMs: number, signal: AbortSignal): Promise<NodesReading> {
   const { history, replicas } = cluster;
+  const beganMs = performance.now();
   const { olderRequests } = history;
   const requests = [...history.requests];
   await cluster.read();
@@ -30,6 +31,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
     requests: requests.map((request, index) => ({ ...request, found: found.map((each) => each[index] ?? "unread") })),
     olderRequests,
     progress,
+    haveFaultsChanged: cluster.faultsChangedAtMs > beganMs,
   };
 }
 
@@ -37,19 +39,19 @@ async function watchProgress(cluster: Supervisor, withinMs: number, signal: Abor
   const { idles = false } = cluster.system;
   if (idles && cluster.sample() === null) return null;
   const before = cluster.replicas.map(({ height }) => height);
-  const goal = Math.max(cluster.top, ...cluster.replicas.filter(cluster.isHonest).map(({ reader }) => reader.last)) + NEW_BLOCKS;
-  const working = () => cluster.connected.filter(({ failure }) => failure === null);
+  const goal = Math.max(...cluster.replicas.filter(cluster.isHonest).map(({ reader }) => reader.peak.height)) + NEW_BLOCKS;
+  const working = () => cluster.connected.filter(({ hasHalted }) => !hasHalted);
   const hasArrived = (node: NodeProcess) => !cluster.isHonest(node) || (node.height ?? 0) >= goal;
-  const nudge = () => idles && cluster.top < goal && cluster.nudge(working());
+  const nudge = () => idles && cluster.top < goal && cluster.nudge(cluster.connected);
   const timer = setInterval(nudge, NUDGE_MS);
   nudge();
   await cluster.readUntil(() => working().every(hasArrived), withinMs, signal).finally(() => clearInterval(timer));
-  const failed = cluster.connected.filter(({ failure }) => failure !== null);
+  const failed = cluster.connected.filter(({ hasHalted }) => hasHalted);
   await cluster.readUntil(() => failed.every(hasArrived), Math.min(withinMs, FAILED_MS), signal);
   return { before, goal, withinMs };
 }
 
-/** Stops at the first block that the node doesn't deliver. */
+/** Stops at the first block that the node doesn't deliver, unless it might have pruned that block. */
 async function lookFor(requests: readonly Fact<"acknowledged">[], node: NodeProcess, signal: AbortSignal) {
   const found: Presence[] = [];
   for (const { height, digest } of requests) {
@@ -59,8 +61,9 @@ async function lookFor(requests: readonly Fact<"acknowledged">[], node: NodeProc
       continue;
     }
     const block = await node.reader.call("blockAt", [height]).catch(() => null);
-    if (block === null) break;
-    if (block.operations === undefined) found.push("unlisted");
+    if (block === null && height >= node.reader.first) break;
+    if (block === null) found.push("unread");
+    else if (block.operations === undefined) found.push("unlisted");
     else found.push(block.operations.some((operation) => sha256(Buffer.from(operation)) === digest) ? "present" : "absent");
   }
   return found;

@@ -15,6 +15,14 @@ import { until } from "./until.js";
 const OPENS_WITHIN_MS = 30_000;
 const LAST_ANSWER_MS = 1_000;
 const SIGNAL_MS = 4_000;
+/** The children of a killed program can keep its ports for a moment. */
+const PORT_FREE_MS = 1_000;
+/** A height that is read this soon after a failure might be from before it. */
+const STALE_HEIGHT_MS = 1_500;
+/** A node that went on after a failure counts as halted after this long without a block. */
+const HALTED_MS = 8_000;
+/** How a shell ends if it cannot execute or find a program. */
+const CANNOT_RUN = ["exit code 126", "exit code 127"];
 
 /** What a node needs from its supervisor. */
 export interface Owner {
@@ -31,6 +39,8 @@ export class NodeProcess {
   readonly reader: NodeReader;
   /** Why it has failed since it last started. */
   failure: string | null = null;
+  #failedAtMs = 0;
+  #whyDown: string | null = null;
   readonly #owner: Owner;
   /** Null while the node is down. */
   #run: { readonly groups: ProcessGroup[]; readonly log: LogReader } | null = null;
@@ -58,7 +68,7 @@ export class NodeProcess {
   get process(): NodeView["process"] {
     if (this.#run === null) return "down";
     if (this.#isPaused) return "paused";
-    return this.reader.isReady ? "running" : "starting";
+    return this.reader.hasJoined ? "running" : "starting";
   }
 
   /** False until a program has started, because until then the ports might be another program's. */
@@ -70,15 +80,24 @@ export class NodeProcess {
     return this.isUp ? this.reader.height : null;
   }
 
+  get hasHalted(): boolean {
+    if (this.failure === null) return false;
+    const { atMs } = this.reader.peak;
+    const wentOn = atMs > this.#failedAtMs + STALE_HEIGHT_MS;
+    const isQuiet = !this.#owner.system.idles && performance.now() - atMs > HALTED_MS;
+    return this.height === null || !wentOn || isQuiet;
+  }
+
   get view(): NodeView {
-    const { node, isTwin, process, height, failure, reader } = this;
+    const { node, isTwin, process, height, failure, hasHalted, reader } = this;
     const position = height === null ? null : reader.position;
     const problem = this.isUp ? reader.problem : null;
     const pid = this.pids.at(-1) ?? null;
-    return { replica: node.replica, isTwin, process, pid, height, position, failure, problem, log: logOf(node) };
+    const health = { failure, hasHalted, whyDown: this.#whyDown, isReady: height !== null && reader.isReady, problem };
+    return { replica: node.replica, isTwin, process, pid, height, position, ...health, log: logOf(node) };
   }
 
-  /** If that is impossible, `failure` says why. */
+  /** If that is impossible, its view says why. */
   async start(): Promise<void> {
     await this.#ending;
     if (this.#run !== null) return;
@@ -87,6 +106,7 @@ export class NodeProcess {
     const isOver = () => this.#run !== run;
     this.#run = run;
     this.failure = null;
+    this.#whyDown = null;
     this.reader.restarted();
     try {
       await requireFreePorts(node);
@@ -99,7 +119,7 @@ export class NodeProcess {
           throw new Error(`${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`);
       }
     } catch (error) {
-      this.failure = reasonOf(error);
+      this.#whyDown = reasonOf(error);
       await this.end("SIGKILL");
     }
   }
@@ -136,7 +156,7 @@ export class NodeProcess {
   /** A node that has panicked can keep a request waiting for ever, so this gives up soon after a failure. */
   async submit(operation: string, withinMs: number): Promise<Answers["submit"]> {
     const answered = new AbortController();
-    const failed = until(() => this.failure !== null, Number.POSITIVE_INFINITY, answered.signal).then(async () => {
+    const failed = until(() => this.hasHalted, Number.POSITIVE_INFINITY, answered.signal).then(async () => {
       await setTimeout(LAST_ANSWER_MS);
       throw new Error("it has failed");
     });
@@ -155,15 +175,20 @@ export class NodeProcess {
   #endedAlone(command: Command, how: string): Promise<void> {
     this.readLog();
     const lastLine = this.#run?.log.lastLine;
+    const why = `${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`;
     // Somebody else has sent these signals. That is a fault like `bft kill`, and not the node's failure.
-    if (how !== "SIGKILL" && how !== "SIGTERM")
-      this.#fail(`${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`);
+    const wasKilled = how === "SIGKILL" || how === "SIGTERM";
+    // A program that handles SIGTERM usually ends with 0.
+    const mightBeHarmless = how === "exit code 0" || (CANNOT_RUN.includes(how) && !this.reader.hasJoined);
+    if (mightBeHarmless) this.#whyDown = why;
+    else if (!wasKilled) this.#fail(why);
     return this.end("SIGKILL");
   }
 
   #fail(why: string): void {
     if (this.failure !== null) return;
     this.failure = why;
+    this.#failedAtMs = performance.now();
     this.#owner.onFailure(this, why);
   }
 }
@@ -171,17 +196,15 @@ export class NodeProcess {
 /** The program that started last ends first, so that a node doesn't lose its application. */
 async function endAll(groups: readonly ProcessGroup[], isOrderly: boolean): Promise<void> {
   for (const group of groups.toReversed()) {
-    if (isOrderly) {
-      group.signal("SIGTERM");
-      await Promise.race([group.ended, setTimeout(SIGNAL_MS)]);
-    }
+    if (isOrderly) await group.terminate(SIGNAL_MS);
     group.signal("SIGKILL");
   }
   await Promise.all(groups.map(({ ended }) => ended));
 }
 
-async function requireFreePorts({ clientPort, peerPort }: Node): Promise<void> {
-  for (const port of [clientPort, peerPort]) {
+export async function requireFreePorts({ clientPort, peerPort, sparePorts }: Node): Promise<void> {
+  for (const port of [clientPort, peerPort, ...sparePorts]) {
+    if (await until(async () => (await whyTaken(port)) === null, PORT_FREE_MS)) continue;
     const why = await whyTaken(port);
     if (why !== null) throw portBusy(String(port), why, "stop that program");
   }

@@ -18,6 +18,10 @@ export class NodeReader {
   height: number | null = null;
   position: Answers["position"] | null = null;
   isReady = false;
+  /** Whether it has been ready since it last started. */
+  hasJoined = false;
+  /** The greatest height that it has ever reported, and when it first did so. */
+  peak = { height: 0, atMs: performance.now() };
   /** The blocks from `first` to `last` have been read. */
   first = 1;
   last = 0;
@@ -69,6 +73,7 @@ export class NodeReader {
     this.height = null;
     this.position = null;
     this.isReady = false;
+    this.hasJoined = false;
     this.last = Math.max(this.first - 1, this.last - READ_AGAIN);
     this.#problems.clear();
   }
@@ -76,28 +81,55 @@ export class NodeReader {
   readHeight(): Promise<void> {
     return this.#alone("height", async () => {
       this.height = await this.#attempt("height");
-      if (this.height === null || this.isReady) return;
+      if (this.height === null) return;
+      if (this.height > this.peak.height) this.peak = { height: this.height, atMs: performance.now() };
+      if (!this.isReady) await this.readReadiness();
+    });
+  }
+
+  readReadiness(): Promise<void> {
+    return this.#alone("isReady", async () => {
+      if (this.height === null) return;
       this.isReady = this.#system.isReady === undefined || (await this.#attempt("isReady")) === true;
+      this.hasJoined ||= this.isReady;
     });
   }
 
   readPosition(): Promise<void> {
     return this.#alone("position", async () => {
-      this.position = this.#system.position && this.isReady ? await this.#attempt("position") : null;
+      this.position = this.#system.position && this.hasJoined ? await this.#attempt("position") : null;
     });
   }
 
   readBlocks(onBlock: (height: number, block: Answers["blockAt"]) => void): Promise<void> {
     return this.#alone("blocks", async () => {
       for (let count = 0; count < BLOCKS_AT_ONCE && this.last < (this.height ?? 0); count++) {
-        const height = Math.max(this.last + 1, (this.height ?? 0) - HEIGHTS_MAX + 1);
-        const block = await this.#attempt("blockAt", height);
-        if (block === null) return;
+        const next = Math.max(this.last + 1, (this.height ?? 0) - HEIGHTS_MAX + 1);
+        const found = (await this.#blockAt(next)) ?? (await this.#oldestBlockFrom(next));
+        if (found === null) return;
+        const { height, block } = found;
         if (height > this.last + 1) this.first = height;
         this.last = height;
         onBlock(height, block);
       }
     });
+  }
+
+  async #blockAt(height: number) {
+    const block = await this.#attempt("blockAt", height);
+    return block && { height, block };
+  }
+
+  /** A node might have pruned its old blocks. This finds the first one that is left, by bisection. */
+  async #oldestBlockFrom(from: number) {
+    let [low, high] = [from, this.height ?? 0];
+    if (high <= low || (await this.#blockAt(high)) === null) return null;
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if ((await this.#blockAt(middle)) === null) low = middle + 1;
+      else high = middle;
+    }
+    return this.#blockAt(high);
   }
 
   async #attempt<Name extends keyof Answers>(name: Name, ...args: readonly unknown[]): Promise<Answers[Name] | null> {

@@ -11,6 +11,7 @@ const ALIVE_EVERY_MS = 1_000;
 const CATCH_UP_MS = 60_000;
 /** A replica that cannot catch up gets this long to answer, or to fail. */
 const ALONE_MS = 3_000;
+const FAULT_REQUESTS: readonly (keyof Requests)[] = ["restart", "kill", "pause", "links", "twins", "endTwins"];
 
 /** What commands can ask the supervisor. `signal` is aborted when the command has ended. */
 function requestsTo(cluster: Supervisor, signal: AbortSignal) {
@@ -60,12 +61,17 @@ export function serve(cluster: Supervisor, socket: Socket): void {
   readJsonLines(socket, async (line) => {
     const { command, asked } = Object(line) as { command: keyof Requests; asked: never };
     if (!Object.hasOwn(requests, command)) return void socket.destroy();
+    const noteChange = () => {
+      if (FAULT_REQUESTS.includes(command)) cluster.faultsChangedAtMs = performance.now();
+    };
+    noteChange();
     try {
       writeJsonLine(socket, { ok: true, answer: await requests[command](asked) } satisfies Reply);
     } catch (error) {
       const code = error instanceof ClusterError ? error.code : "refused";
       writeJsonLine(socket, { ok: false, code, message: reasonOf(error) } satisfies Reply);
     }
+    noteChange();
   });
 }
 
@@ -82,9 +88,9 @@ async function restart(cluster: Supervisor, replica: number, signal: AbortSignal
   const hasFailed = () => node.process === "down" || node.failure !== null;
   const waitMs = hasQuorum && cluster.history.fork === null ? CATCH_UP_MS : ALONE_MS;
   await cluster.readUntil(() => hasFailed() || hasCaughtUp(), waitMs, signal);
-  const { pid, height, failure, log } = node.view;
+  const { pid, height, failure, whyDown, log } = node.view;
   if (pid === null || failure !== null)
-    throw new ClusterError("start-failed", `${node.name} did not start: ${failure ?? "it was killed"}; see ${log}`);
+    throw new ClusterError("start-failed", `${node.name} did not start: ${failure ?? whyDown ?? "it was killed"}; see ${log}`);
   const why = hasQuorum ? `it has not caught up within ${waitMs / 1000} s` : "it reaches no quorum, so it has not caught up";
   const recovers = hasCaughtUp() ? null : why;
   cluster.tell(`${node.name} has started; ${recovers ?? `it has caught up at height ${height}`}`);

@@ -36,10 +36,12 @@ export class Supervisor implements Owner {
   readonly relays: Relays;
   readonly history: History;
   isArranging = false;
+  /** When a command last worked on the faults. */
+  faultsChangedAtMs = 0;
   readonly #journal: string;
   readonly #earlyFailures = new Map<NodeProcess, string>();
   #events: readonly NodeEvent[] = [];
-  #newest = { height: 0, atMs: performance.now() };
+  #newestRead = 0;
   #phase: "starting" | "running" | "stopping" = "starting";
 
   constructor(cluster: NodeCluster, system: NodeSystem) {
@@ -67,11 +69,11 @@ export class Supervisor implements Owner {
     const isIn = ({ process, height }: NodeProcess) => process === "running" && (system.idles || (height ?? 0) > 0);
     const alive = () => replicas.filter(({ process, failure }) => process !== "down" && failure === null);
     await until(() => !this.isQuorum(alive()) || alive().every(isIn), START_MS);
-    const missing = replicas.find(({ failure }) => failure !== null) ?? replicas.find((node) => !isIn(node));
+    const missing = replicas.find((node) => !alive().includes(node)) ?? replicas.find((node) => !isIn(node));
     if (missing !== undefined && !this.isQuorum(replicas.filter(isIn))) {
-      const { failure, problem, log } = missing.view;
+      const { failure, whyDown, problem, log } = missing.view;
       const late = `it takes no part after ${START_MS / 1000} s${problem === null ? "" : `, and ${problem}`}`;
-      throw new Error(`${missing.name}: ${failure ?? late}; see ${log}`);
+      throw new Error(`${missing.name}: ${failure ?? whyDown ?? late}; see ${log}`);
     }
     this.#phase = "running";
     for (const [node, why] of this.#earlyFailures) this.onFailure(node, why);
@@ -108,10 +110,11 @@ export class Supervisor implements Owner {
     const reads = this.nodes.map(async (each) => {
       if (!each.isUp) return;
       each.readLog();
-      await Promise.all([each.reader.readHeight(), withPositions && each.reader.readPosition()]);
+      const details = withPositions ? [each.reader.readPosition(), each.reader.readReadiness()] : [];
+      await Promise.all([each.reader.readHeight(), ...details]);
       if (each.isTwin) return;
       await each.reader.readBlocks((height, block) => {
-        if (height > this.#newest.height) this.#newest = { height, atMs: performance.now() };
+        this.#newestRead = Math.max(this.#newestRead, height);
         for (const fact of this.history.read(each.node.id, height, block)) this.record(fact);
       });
     });
@@ -125,11 +128,13 @@ export class Supervisor implements Owner {
 
   get view(): NodesView {
     const { history } = this;
-    const { height, atMs } = this.#newest;
+    const height = this.#newestRead;
+    const [peak] = this.replicas.map(({ reader }) => reader.peak).sort((a, b) => b.height - a.height || a.atMs - b.atMs);
     const last = Math.min(height, (history.fork?.height ?? height) + SHOWN_AFTER_FORK);
     const heights = range(SHOWN_HEIGHTS, last - SHOWN_HEIGHTS + 1).filter((each) => each > 0);
     return {
       isRunning: true,
+      hasPositions: this.system.position !== undefined,
       nodes: this.nodes.filter(({ isTwin, process }) => !isTwin || process !== "down").map(({ view }) => view),
       links: this.relays.links,
       isArranging: this.isArranging,
@@ -137,7 +142,7 @@ export class Supervisor implements Owner {
       blocks: heights.map((each) => ({ height: each, hashes: history.hashesAt(each) })),
       fork: history.fork,
       evidence: history.evidence,
-      quietMs: this.system.idles ? null : performance.now() - atMs,
+      quietMs: this.system.idles || peak === undefined ? null : performance.now() - peak.atMs,
       events: this.#events,
     };
   }
@@ -146,7 +151,9 @@ export class Supervisor implements Owner {
   async submit(operation: string, withinMs: number) {
     if (this.system.submit === undefined)
       throw new ClusterError("refused", `the file for ${this.system.title} has no submit(); see docs/node-files.md`);
-    const usable = this.connected.filter(({ process, height, failure }) => process === "running" && height !== null && !failure);
+    const usable = this.connected.filter(
+      ({ process, height, hasHalted }) => process === "running" && height !== null && !hasHalted,
+    );
     const newestFirst = usable.sort((a, b) => (b.height ?? 0) - (a.height ?? 0));
     const chosen = newestFirst.find(this.isHonest) ?? newestFirst[0];
     if (chosen === undefined) throw new ClusterError("no-answer", "no replica can take a request");

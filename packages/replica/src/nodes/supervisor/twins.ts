@@ -3,7 +3,7 @@ import { distinct, type QuorumSystem, range, stakeOf, without } from "@bft/core"
 import { ClusterError } from "../../errors.js";
 import type { Fact } from "../history.js";
 import type { Node } from "../interface.js";
-import type { NodeProcess } from "./node-process.js";
+import { type NodeProcess, requireFreePorts } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
 
 // A twin is a second, unchanged process with the key of a replica (Bano et al., "Twins: BFT Systems Made Robust").
@@ -93,7 +93,12 @@ class Attempts {
     // A replica with a twin is no longer judged, so it gets none in vain.
     const obstacle = this.#obstacle(this.#copies.filter((copy) => !copy.isTwin));
     if (obstacle !== null) throw new ClusterError("refused", `no twin can sign now, because ${obstacle}`);
-    for (const twin of this.#copies) if (twin.isTwin && (!twin.isUp || twin.failure !== null)) await this.#startTwin(twin);
+    const twins = this.#copies.filter((copy) => copy.isTwin && (!copy.isUp || copy.failure !== null));
+    for (const twin of twins) {
+      await twin.end("SIGKILL");
+      await requireFreePorts(twin.node);
+    }
+    for (const twin of twins) await this.#startTwin(twin);
     await this.#wait(() => this.#copies.every(({ process }) => process === "running"), this.#request.withinMs);
     for (let attempt = 1; !this.#isOver(); attempt++) {
       await this.#nextHeight();
@@ -110,7 +115,6 @@ class Attempts {
 
   async #startTwin(twin: NodeProcess): Promise<void> {
     const { replica, dir } = twin.node;
-    await twin.end("SIGKILL");
     await this.#cluster.replicas[replica]?.copyTo(dir);
     await twin.reader.call("setUpTwin", [], this.#request.withinMs);
     this.#cluster.record({ kind: "twin", replica });
@@ -191,8 +195,9 @@ class Attempts {
 
   #obstacle(copies = this.#copies): string | null {
     const { connected } = this.#cluster;
-    const working = connected.filter(({ failure }) => failure === null);
-    const lost = copies.find(({ isUp, failure }) => !isUp || failure !== null);
+    const working = connected.filter(({ hasHalted }) => !hasHalted);
+    const lost = copies.find(({ isUp, hasHalted }) => !isUp || hasHalted);
+    if (lost?.failure === null && lost.view.whyDown !== null) return `${lost.name} is down: ${lost.view.whyDown}`;
     if (lost !== undefined) return `${lost.name} ${lost.failure === null ? `is ${lost.process}` : `has failed: ${lost.failure}`}`;
     if (!this.#cluster.isQuorum(working)) return "too few replicas work together to make a block";
     const alone = copies.find((copy) => !copy.isTwin && !connected.includes(copy));

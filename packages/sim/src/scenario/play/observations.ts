@@ -44,6 +44,8 @@ async function observeExecuted(upTo: string | number, wanted: boolean, on: Selec
   const statuses = await situation.stage.look();
   const up = (await situation.select(on)).filter((id) => statuses[id]);
   if (up.length === 0) return ALL_DOWN;
+  const unread = up.filter((id) => statuses[id]?.lastExecuted === null);
+  if (unread.length > 0) return { holds: false, saw: `the height of ${replicasText(unread)} cannot be read` };
   const lastOf = (id: number) => statuses[id]?.lastExecuted ?? 0;
   const saw = up.map((id) => `replica ${id} has executed up to ${lastOf(id)}`).join(", ");
   return { holds: up.every((id) => lastOf(id) >= seq === wanted), saw: `${saw} (checked: sequence number ${seq})` };
