@@ -82,7 +82,7 @@ export default command({
       const result = await searchProtocol({ ...order, onProgress: (text) => line.update(text) }).finally(() => line.clear());
       const transcript = result.found && folder.write(`${name}.txt`, result.found.transcript);
       const story = result.found && storyFor(result.found.plan);
-      output.lines(story === null ? result.closing : storyAndVerdict(story));
+      output.lines(story === null ? result.closing : storyAndVerdict(story, true));
       if (transcript !== null) output.lines(findingLines(result, transcript));
       const { isInterrupted: interrupted, elapsedMs, processorMs } = result;
       const violation = result.found?.violation ?? null;
