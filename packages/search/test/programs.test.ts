@@ -69,7 +69,7 @@ describe("the search for programs @long", () => {
   it("finds no fork in a correct engine, although twins, lies and restarts take effect", () => {
     const { found, search } = searched(
       protocolOf("correct", () => new SmallTendermint()),
-      20,
+      60,
     );
     expect(found).to.equal(null);
     expect(search.target.counts.program.lies).to.include.keys("twin", "false-round");
