@@ -57,7 +57,8 @@ describe("the npm package @long", () => {
 
   it("contains no source maps or tests", () => {
     const files = readdirSync(join(dir, "node_modules", "bft-cli"), { recursive: true }).map(String);
-    expect(files.filter((file) => /\.map$|test/.test(file))).to.deep.equal([]);
+    const ofTestCommand = /bundle\/(test-worker\.js|commands\/test(\/(index|merge)\.js)?)$/;
+    expect(files.filter((file) => /\.map$|test/.test(file) && !ofTestCommand.test(file))).to.deep.equal([]);
   });
 
   it("contains the licenses of all bundled libraries and of the page's font", () => {

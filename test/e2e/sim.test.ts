@@ -56,7 +56,9 @@ describe("bft sim @long", () => {
   it("bft sim run finds no violation with at most f liars", async () => {
     const seeds = ["--seeds", "2", "--from", "7", "--f", "1", "--set", "size=full"];
     const { code, stdout, stderr } = await lab.run("sim", "run", ...seeds, "--jobs", "1");
-    expect({ code, stderr }, stdout).to.deep.equal({ code: 0, stderr: "" });
+    // On a slow machine, the command also logs its progress.
+    const warnings = stderr.replace(/^\d of 2 seeds · no violation · .*\n/gm, "");
+    expect({ code, warnings }, stdout).to.deep.equal({ code: 0, warnings: "" });
     expect(stdout).to.match(/^no violation in seeds 7 to 8\n/);
     const summary = JSON.parse(readFileSync(latest("summary.json"), "utf8")) as Summary;
     expect(summary.done).to.equal(2);
