@@ -12,7 +12,9 @@ describe("a protocol from bft new @long", () => {
   });
   after(() => lab.close());
 
-  for (const file of readdirSync(inProject("packages", "cli", "bundle", "protocols")))
+  // The folder also has the kept run of each published flaw.
+  const files = readdirSync(inProject("packages", "cli", "bundle", "protocols")).filter((file) => !file.endsWith(".txt"));
+  for (const file of files)
     it(`passes its own test, and loads without a warning (${file})`, async () => {
       const [like = "", ending] = file.split(".");
       await lab.ok("new", "protocol", file, ...(like === "paxos" ? [] : ["--like", like]));
