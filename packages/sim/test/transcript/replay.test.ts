@@ -79,13 +79,13 @@ function outcome(transcript: Transcript, module?: CustomProtocol): string {
 }
 
 describe("the replay of a kept finding @long", () => {
-  const NOT_SENT = /^replica \d has not sent /;
   const OFF_COURSE = /^by [\d.]+ ms, the replicas have had other messages or timeouts/;
 
   for (const [name, without, afterRepair] of [
     // The repaired dBFT has a stall of its own.
     ["dbft", ["liveness"], /^(passed$|replica \d has not sent |by \d+ ms)/],
-    ["ibft", [], NOT_SENT],
+    // If the script of the stall ends before the repair changes a message, the cluster recovers after it.
+    ["ibft", [], /^(passed$|replica \d has not sent )/],
     ["aleo-commit", ["same-leaders"], /^passed$/],
     ["mysticeti-jump", [], /^(replica \d has not sent |by \d+ ms)/],
   ] as const)
