@@ -84,8 +84,8 @@ describe("the replay of a kept finding @long", () => {
   for (const [name, without, afterRepair] of [
     // The repaired dBFT has a stall of its own.
     ["dbft", ["liveness"], /^(passed$|replica \d has not sent |by \d+ ms)/],
-    // If the script of the stall ends before the repair changes a message, the cluster recovers after it.
-    ["ibft", [], /^(passed$|replica \d has not sent )/],
+    // The repaired IBFT follows the whole script of this stall, and then recovers.
+    ["ibft", [], /^passed$/],
     ["aleo-commit", ["same-leaders"], /^passed$/],
     ["mysticeti-jump", [], /^(replica \d has not sent |by \d+ ms)/],
   ] as const)
