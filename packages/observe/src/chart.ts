@@ -105,6 +105,8 @@ export interface Mark {
   readonly lane: number | null;
   readonly kind: MarkKind;
   readonly text: string;
+  /** For a chart that has no room for `text`. */
+  readonly brief?: string;
   /** The main thing in `text`: the answer of `answered`, the view of `entered-view`, the batch of `executed`. */
   readonly subject?: string;
   /** Only for `evidence`: the replica that has lied. */

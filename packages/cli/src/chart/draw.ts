@@ -126,7 +126,7 @@ function explainLoss(message: Transmission, lanes: readonly Lane[], snapshots: r
   else if (fault !== undefined) message.because = `its link has faults (${fault})`;
 }
 
-type Description = readonly [kind: MarkKind, text: string, fields?: Pick<Mark, "subject" | "accused">];
+type Description = readonly [kind: MarkKind, text: string, fields?: Pick<Mark, "brief" | "subject" | "accused">];
 type Describe<Event> = (event: Event, words: ProtocolWords) => Description | null;
 
 type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<EventOf<Kind>> };
@@ -136,7 +136,11 @@ function executionMark(accounts: Accounts): Describe<EventOf<"executed">> {
   return ({ seq, digest, requests: [first, ...others] }, { noOp }) => {
     const account = accounts.get(seq);
     const name = account === undefined ? noOp : batchName(account, digest);
-    const mark = (subject: string, rest = ""): Description => ["executed", `executes ${seq}: ${subject}${rest}`, { subject }];
+    const mark = (subject: string, rest = ""): Description => [
+      "executed",
+      `executes ${seq}: ${subject}${rest}`,
+      { subject, brief: `executes ${subject}` },
+    ];
     if (first === undefined) return mark(digest === EMPTY_DIGEST ? noOp : `${name}, which changes nothing`);
     const results = resultsText(first.results);
     if ((account?.batches.length ?? 0) > 1) return mark(name, ` → ${results}`);
@@ -145,9 +149,15 @@ function executionMark(accounts: Accounts): Describe<EventOf<"executed">> {
   };
 }
 
+const lieMark = (event: TraceEvent): Description => ["lies", untimedEventText(event), { brief: "starts to lie" }];
+
 const MARKS: Marks = {
   sent: ({ statement }) => (statement.kind === "commit" ? ["prepared", `has prepared ${statement.seq}`] : null),
-  answered: ({ results }) => ["answered", `receives its answer: ${resultsText(results)}`, { subject: resultsText(results) }],
+  answered: ({ results }) => [
+    "answered",
+    `receives its answer: ${resultsText(results)}`,
+    { subject: resultsText(results), brief: "receives its answer" },
+  ],
   "fell-back": "note",
   "checkpoint-stable": ({ seq }, words) => ["checkpoint", `${words.checkpoint} ${seq} ${words.checkpointDone}`],
   "state-installed": ({ seq }) => ["checkpoint", `installs the state at ${seq}`],
@@ -155,6 +165,7 @@ const MARKS: Marks = {
   "view-change-started": ({ view, because }, words) => [
     "wants-view",
     `wants ${words.view} ${viewName(view)}: ${withoutIds(because)}`,
+    { brief: `wants ${words.view} ${viewName(view)}` },
   ],
   "view-entered": ({ view }, words) => {
     const subject = `${words.view} ${viewName(view)}`;
@@ -162,16 +173,20 @@ const MARKS: Marks = {
   },
   started: ({ lastExecuted }) => ["started", `starts at ${lastExecuted}`],
   crashed: () => ["crashed", "stops"],
-  broke: "crashed",
+  broke: (event) => ["crashed", untimedEventText(event), { brief: "stops because of a bug" }],
   "power-lost": "note",
   "disk-lost": "note",
   abstaining: "note",
   "votes-again": "note",
-  behaves: (event) => [event.behaviour === null ? "honest" : "lies", untimedEventText(event)],
+  behaves: (event) => (event.behaviour === null ? ["honest", untimedEventText(event)] : lieMark(event)),
   "client-restarted": "note",
-  "client-behaves": "lies",
+  "client-behaves": lieMark,
   evidence: ({ accused }) => ["evidence", `has evidence against replica ${accused}`, { accused }],
-  "link-fault": (event) => ["link", untimedEventText({ ...event, fault: event.fault && storedFaultInWords(event.fault) })],
+  "link-fault": (event) => [
+    "link",
+    untimedEventText({ ...event, fault: event.fault && storedFaultInWords(event.fault) }),
+    { brief: "its links change" },
+  ],
   fault: "note",
   healed: () => ["note", "the network heals"],
 };

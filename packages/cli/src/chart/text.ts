@@ -143,11 +143,9 @@ function toneOf({ lying }: ChartMessage): Tone {
   return lying ? "lying" : "plain";
 }
 
-function markNote({ kind, text, subject = "" }: Mark, room: number): Span {
+function markNote({ kind, text, brief = text }: Mark, room: number): Span {
   const whole = printable(text);
-  // What was executed matters more than its number and its result.
-  const short = kind === "executed" ? `executes ${printable(subject)}` : whole.replace(/: .*/s, "");
-  return span(whole.length > room ? short : whole, MARK_LOOKS[kind].tone);
+  return span(whole.length > room ? printable(brief) : whole, MARK_LOOKS[kind].tone);
 }
 
 function messagesNote(messages: Group<ChartMessage>, room: number): Span {

@@ -6,6 +6,8 @@ import {
   PLAIN_EXPLANATIONS,
   PLAIN_WORDS,
   type Protocol,
+  requestsText,
+  resultsText,
   type Signed,
   type UntimedEvent,
   untimedEventText,
@@ -231,9 +233,9 @@ function programText(event: UntimedEvent): string | null {
     case "started":
       return `starts: executed ${event.lastExecuted}`;
     case "executed":
-      return untimedEventText(event).replace(/ in view 0: \w+/, ":");
+      return `executes ${event.seq}: ${requestsText(event.requests)}`;
     case "replied":
-      return untimedEventText(event).replace(/ in view 0$/, "");
+      return `replies to client ${event.client} #${event.timestamp}: ${resultsText(event.results)} at ${event.seq}`;
     case "delivered":
     case "lost":
       return untimedEventText({ ...event, message: event.message.replace(" view 0 ", " ") });

@@ -363,13 +363,13 @@ export function untimedEventText(untimed: UntimedEvent | Report): string {
   return text.replace(unsafe, (sign) => quoted(sign).slice(1, -1)).trimEnd();
 }
 
-function requestsText(requests: readonly ExecutedRequest[]): string {
+export function requestsText(requests: readonly ExecutedRequest[]): string {
   const textOf = ({ client, timestamp, operations, results }: ExecutedRequest) =>
     `client ${client} #${timestamp} ${operations.map(quoted).join(", ")} = ${resultsText(results)}`;
   return requests.map(textOf).join("; ") || "nothing";
 }
 
-function resultsText(results: readonly OperationResult[]): string {
+export function resultsText(results: readonly OperationResult[]): string {
   const texts = results.map(({ ok, value }) => {
     if (!ok) return `refused (${quoted(value ?? "")})`;
     return value === null ? "no value" : quoted(value);
