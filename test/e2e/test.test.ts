@@ -1,4 +1,4 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect } from "chai";
@@ -67,6 +67,23 @@ describe("bft test @long", function () {
     const repaired = await verdictOf(0, "./mine.ts", "--budget", "1s", "--jobs", "2");
     expect(repaired.absent.map(({ id }) => id)).to.have.members(stalls.map(({ id }) => id));
     expect(repaired.replays).to.have.length(findings.length);
+  });
+
+  it("lists a broken invariant with its values, and passes once it is known", async () => {
+    const unlocked = "unlocked: (all) => all.every(({ memory }) => memory.lockedRound < 0)";
+    plant({ ids: [], from: '  tolerates: "lies",', to: `  tolerates: "lies",\n  invariants: { ${unlocked} },` });
+    const test = ["./mine.ts", "--folder", "invariants"];
+    const search = lab.spawn("test", ...test, "--budget", "8m", "--jobs", "1", "--seed", "1");
+    const ended = finished(search);
+    const kept = join(lab.dir, "invariants", "findings");
+    const isSaved = () => existsSync(kept) && readdirSync(kept).some((name) => name.endsWith(".txt"));
+    while (!isSaved() && search.exitCode === null) await setTimeout(100);
+    search.kill("SIGKILL");
+    await ended;
+    const { findings } = await verdictOf(1, ...test, "--replay-only");
+    expect(findings[0]?.what).to.match(/invariant unlocked is broken.*lockedRound = \d/);
+    writeFileSync(join(lab.dir, "invariants", "known.txt"), findings.map(({ id }) => `${id} locks are fine\n`).join(""));
+    await verdictOf(0, ...test, "--replay-only");
   });
 
   it("passes for a correct DAG, but not while a killed shard is missing", async () => {

@@ -82,13 +82,13 @@ export class Findings {
     return { file, outcome: outcomeOf(replay), reason: stale && `from line ${stale.line} on: ${stale.reason}` };
   }
 
-  /** Saves harm at once, so that it outlasts a killed process. */
+  /** Saves a finding at once, so that it outlasts a killed process. One of our inner rules might need no entry. */
   add(sighting: Sighting): void {
     const group = this.#groupOf(sighting, null);
     group.runs += 1;
     if (group.isKept) return;
     if (sizeOf(sighting.plan) < sizeOf(group.sighting.plan)) group.sighting = sighting;
-    if (group.runs === 1 && !isLead(group.checker)) this.#save(group);
+    if (group.runs === 1 && riskOf(group.checker) === null) this.#save(group);
   }
 
   #groupOf(sighting: Sighting, keptFile: string | null): Group {

@@ -21,6 +21,11 @@ function omitting(...kinds: readonly Action["kind"][]): (plan: Plan) => Plan {
   return (plan) => ({ ...plan, actions: plan.actions.filter(({ kind }) => !kinds.includes(kind)) });
 }
 
+function isLie(action: Action): boolean {
+  if (action.kind === "behave") return action.behaviour !== "silent" && action.behaviour !== null;
+  return action.kind === "tell" || action.kind === "cue";
+}
+
 /** How to take each kind of fault out of a plan. */
 const FAULTS: Readonly<Record<string, (plan: Plan) => Plan>> = {
   "lying clients": (plan) => ({ ...plan, lyingClients: [] }),
@@ -31,7 +36,8 @@ const FAULTS: Readonly<Record<string, (plan: Plan) => Plan>> = {
     ...(plan.heal.trials && { heal: { ...plan.heal, trials: [] } }),
   }),
   lies: (plan) => ({
-    ...omitting("tell", "cue", "behave")(plan),
+    ...plan,
+    actions: plan.actions.filter((action) => !isLie(action)),
     liars: plan.liars.map((liar) => (liar.behaviour === "on-cue" ? liar : { ...liar, behaviour: "silent" })),
   }),
 };
@@ -64,7 +70,8 @@ function needsOf(whole: Plan, { symptom, violation }: Symptom): readonly string[
 /** A stall runs until its time is up. So a long limit is cut to this share, but not below so many status intervals. */
 const BRIEF = { share: 1 / 12, intervals: 100 };
 
-function withBriefLimit(plan: Plan): Plan {
+/** For trying changes to a stall that is confirmed. A stall within this limit proves nothing by itself. */
+export function withBriefLimit(plan: Plan): Plan {
   const intervalMs = Math.max(plan.settings.statusIntervalMs, plan.network.delayMsMax);
   const withinMs = Math.max(BRIEF.share * plan.heal.withinMs, BRIEF.intervals * intervalMs);
   return isSteered(plan) || withinMs > plan.heal.withinMs / 2 ? plan : { ...plan, heal: { ...plan.heal, withinMs } };
@@ -78,18 +85,19 @@ export function symptomOf(plan: Plan): Symptom | null {
   const harm = harmOf(violation.checker);
   if (harm === "stall") return { violation, symptom: stallIn(new Plot(plan, recording, violation)) };
   if (harm === "fork") return { violation, symptom: forkIn(new Plot(plan, recording, violation)) };
-  return { violation, symptom: harm === "crash" ? crashIn(violation) : `${violation.checker} is violated` };
+  return { violation, symptom: harm === "crash" ? crashIn(violation, recording) : `${violation.checker} is violated` };
 }
 
 const ERROR_LENGTH_MAX = 200;
 
 /** The error, and for a panic the function in which it has happened. */
-function crashIn({ what }: Violation): string {
-  const [first = "", ...more] = what.split("\n");
+function crashIn({ what, replicas }: Violation, { events }: Recording): string {
+  const broke = events.filter((event) => event.kind === "broke").findLast(({ replica }) => replicas.includes(replica));
+  const [first = "", ...more] = (broke?.program?.did ?? broke?.error ?? what).split("\n");
   // A program's last lines can also be those of its log.
   const at = more.findLastIndex((line) => /^\s*([\w.]*(Error|Exception)\b|panic: |fatal error: |thread '.*panicked)/.test(line));
   const call = more.slice(at + 1).find((line) => !/^\s*(goroutine |\[signal |panic\b|runtime\.)/.test(line));
-  const error = at < 0 ? first.replace(/^.*?stopped because of a bug: /, "") : truthy([more[at], call]).join(" ");
+  const error = at < 0 ? first : truthy([more[at], call]).join(" ");
   return error
     .replace(/\S*[\\/]/g, "")
     .replace(/\b(0x[\da-f]+|[\da-f]{8,}|\d+)\b/gi, "N")
@@ -98,14 +106,28 @@ function crashIn({ what }: Violation): string {
     .slice(0, ERROR_LENGTH_MAX);
 }
 
+/** How the first leader of a DAG is decided on which correct replicas differ. */
+function disputeIn(plot: Plot): string {
+  const decisions = plot.events.filter((event) => event.kind === "leader-decided").filter(({ replica }) => !plot.lies(replica));
+  const commits = decisions.filter(({ block }) => block !== null).sort((a, b) => a.round - b.round);
+  for (const commit of commits) {
+    const other = decisions.find(({ round, block }) => round === commit.round && block !== commit.block);
+    if (other === undefined) continue;
+    if (other.block !== null) return "replicas commit different blocks of one leader";
+    const isWithLater = commits.some(({ tick, round }) => tick === commit.tick && round > commit.round);
+    return `a replica skips a leader that another one commits ${isWithLater ? "together with a later leader" : "by itself"}`;
+  }
+  return "replicas commit the same leaders, but execute different batches";
+}
+
 function forkIn(plot: Plot): string {
+  if (plot.protocol.hasLinks) return disputeIn(plot);
   const digests = distinct(plot.executions.map(({ digest }) => digest));
   const votes = plot.messages.filter(({ from, phase }) => !plot.lies(from) && (phase ?? 0) > 0);
   const last = Math.max(...distinct(votes.map(({ phase }) => phase ?? 0)));
   const [one = [], other = []] = digests.map((digest) =>
     votes.filter((vote) => vote.digest === digest && vote.phase === last).map(({ view }) => view),
   );
-  if (plot.protocol.hasLinks) return "replicas execute different batches";
   if (one.length === 0 || other.length === 0) return "no final vote of a correct replica is seen for an executed batch";
   return `two batches get final votes in ${one.some((view) => other.includes(view)) ? "the same view" : "different views"}`;
 }

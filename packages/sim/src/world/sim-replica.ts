@@ -290,7 +290,7 @@ export abstract class SimReplica {
       this.world.onStep?.({ process: this.process, replica: this.id, machine, input, honest: [dropped] });
       return this.#carryOut(dropped, input);
     }
-    if (!this.up) return;
+    if (!this.up) return this.world.onStep?.({ process: this.process, replica: this.id, machine, input, honest: [] });
     if (this.world.detail) this.tell(this.world.protocol.core.telling.ofInput(input, this.id, cluster.replicas));
     if (this.isLying && input.kind === "message" && this.world.hasChanges) this.earlier.hear(input.signed);
     const all = this.orBreak(() => machine.step(input));
