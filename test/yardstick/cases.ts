@@ -94,7 +94,7 @@ export const SAMPLE = [
   ...["paxos-promise-from-later-height", "tendermint-lock-round-less-height", "pbft-repeats-one-number"],
   ...["tendermint-prevote-restarts-timer", "minimmit-any-block-cancels-timer", "hotstuff-commit-across-one-gap"],
   ...["hotstuff-timeout-certificate-unlocks", "tendermint-nil-polka-unlocks", "pbft-new-proposal-clears-proof"],
-  ...["minimmit-parent-of-any-view", "certificate-for-another-number", "primary-vouches-twice-in-certificate"],
+  ...["minimmit-parent-of-any-view", "mysticeti-undecided-anchor", "cordial-asks-the-final-leader"],
   ...["aleo-commit", "mysticeti-jump", "bullshark-weak-links-count", "mysticeti-counts-heads", "bullshark-commits-with-f-votes"],
   ...["engine-oldest-lock", "engine-any-polka-unlocks", "engine-forgets-its-lock"],
 ];

@@ -34,6 +34,8 @@ describe("the search's benchmark", () => {
     ["hotstuff-timeout-certificate-unlocks", "a proposal that gets votes against a lock", false],
     ["jolteon-volatile-timeout", "a vote after a timeout that a restart has erased", false],
     ["sailfish-stale-novotes", "an old certificate in the block of a DAG", false],
+    ["mysticeti-undecided-anchor", "a DAG that passes over an undecided anchor", false],
+    ["cordial-asks-the-final-leader", "a DAG that asks the wrong later leader", false],
   ] as const)
     it(`finds ${what} @long`, () => {
       const protocol = `./found-${name}.js`;

@@ -15,6 +15,7 @@ import { SlowLinks } from "./samplers/slow-links.js";
 import { Walks } from "./samplers/walk.js";
 import { programSearchFor, viewSearchFor } from "./targets/index.js";
 import { Swarm } from "./tuning/swarm.js";
+import { TUNING } from "./tuning/table.js";
 
 /** By default, the complete search has only one liar. */
 export interface SearchOptions extends SampleOptions {
@@ -91,7 +92,7 @@ export class Portfolio {
 
     if (bound === null) return;
     if (aloneMs === undefined && usesRuntime)
-      this.#add("slow-links", from(laterMs, tuning.singleSteps), new SlowLinks(plan, tuning.slowLinks));
+      this.#add("slow-links", from(laterMs, TUNING.portfolio.singleSteps), new SlowLinks(plan, tuning.slowLinks));
     const quickMs = usesRuntime && options.hasHelp === true ? tuning.quickMs.withHelp : tuning.quickMs.alone;
     const share = (elapsedMs: number) => {
       if (aloneMs !== undefined) return Number(elapsedMs < aloneMs);

@@ -5,6 +5,8 @@ import { SmallTendermint } from "../../sim/test/program/small-tendermint.js";
 import { protocolOf } from "../../sim/test/program/support.js";
 import type { Target } from "../src/driver/contract.js";
 import { GuidedSearch } from "../src/driver/guided.js";
+import { FOCUSED } from "../src/tuning/styles.js";
+import { Swarm } from "../src/tuning/swarm.js";
 
 const OPTIONS = { seed: 1, mayGrow: true };
 
@@ -38,6 +40,12 @@ describe("the contract of the searches", () => {
     const withLiars = programSearchFor(program, { without: ["liveness"] }, OPTIONS);
     expect(neverSeenIn(withLiars, programSearchFor(program, {}, { seed: 1, liars: 0 }))).to.deep.equal([]);
   }).timeout(600_000);
+
+  it("draws the same rates, whichever other ones an idea or a style replaces", () => {
+    const { dag } = new Swarm(1).tuningOf(5);
+    expect(new Swarm(1, ["skewed-timers"]).tuningOf(5, FOCUSED).dag).to.deep.equal(dag);
+    expect(new Swarm(1).tuningOf(6).dag).not.to.deep.equal(dag);
+  });
 
   it("refuses a target that uses a fault which it says it can't", () => {
     const search = searchWith((_, attempt) => {

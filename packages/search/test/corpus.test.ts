@@ -39,8 +39,16 @@ describe("a search with a corpus", () => {
   it("keeps a bounded number of routes, and passes on those that it has had no time for", () => {
     const corpus = new Corpus([]);
     statesWith(corpus, 1, 300);
-    expect(corpus.best).to.have.length(200);
+    expect(corpus.best).to.have.length(50);
     expect(new Corpus(corpus.best).best).to.deep.equal(corpus.best);
+  });
+
+  it("prefers the groups that have taken longest to reach, also in later searches", () => {
+    const first = new Corpus([]);
+    const last = statesWith(first, 1, 300).at(-1);
+    const second = new Corpus(first.best.slice(0, 1));
+    expect(statesWith(second, 2, 100)).to.include(last);
+    expect(second.best[0]).to.deep.equal(first.best[0]);
   });
 
   it("stays near the route of a stale finding, and ignores one of an unknown variant", () => {

@@ -1,7 +1,7 @@
 import { addProtocol } from "@bft/core/protocols";
 import { harmOf } from "@bft/observe";
 import { type Finding, viewSearchFor } from "@bft/search";
-import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
+import { type Pins, parseTranscript, simulate, symptomOf, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import bullshark from "../../core/src/protocols/one-file/bullshark.js";
 import mysticeti from "../../core/src/protocols/one-file/mysticeti.js";
@@ -30,6 +30,7 @@ describe("the search round by round", () => {
   it("finds the fork of aleo-commit, its transcript repeats it, and the repair survives it @long", () => {
     const { found } = searched({ protocol: added("aleo-commit", false), replicas: 4 }, 5_000);
     expectFork(found);
+    expect(symptomOf(found.plan)?.symptom).to.equal("a replica skips a leader that another one commits by itself");
     const parsed = parseTranscript(
       writeTranscript({ purpose: "a fork", plan: found.plan, violated: found.violation.checker, trace: null }),
     );

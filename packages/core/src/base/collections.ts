@@ -19,7 +19,10 @@ export function getOrCreate<K, V>(map: { get(key: K): V | undefined; set(key: K,
 }
 
 export function range(count: number, first = 0): number[] {
-  return Array.from({ length: count }, (_, index) => first + index);
+  // `Array.from` is far slower, and the searches call this in their inner loops.
+  const numbers: number[] = [];
+  for (let index = 0; index + 1 <= count; index++) numbers.push(first + index);
+  return numbers;
 }
 
 export function without<T>(items: readonly T[], ...gone: readonly T[]): T[] {

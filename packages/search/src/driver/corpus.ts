@@ -26,26 +26,30 @@ export class Corpus {
   readonly leads: Route[];
   /** How many of the waiting routes have been played. */
   recalled = 0;
-  readonly #groups = new Map<string, Remembered[]>();
+  readonly #groups = new Map<string, Remembered>();
 
   constructor(earlier: readonly Remembered[], leads: readonly Route[] = []) {
     this.waiting = bestOf(earlier);
     this.leads = [...leads];
   }
 
-  /** Each group keeps its shortest runs, and of those the latest. @param share that of the route's variant */
-  offer(route: Route, { name, weight, depth }: Omit<Score, "cell">, share: number): void {
-    if (route.moves.length > TUNING.corpus.movesMax) return;
-    const group = getOrCreate(this.#groups, `${route.variant} ${name}`, () => []);
-    if (group.some((each) => each.route === route)) return;
-    group.unshift({ route, worth: (share * weight) / (TUNING.archive.depthOffset + depth) ** 2 });
-    group.sort((a, b) => b.worth - a.worth).splice(TUNING.corpus.groupMax);
+  /**
+   * Keeps the shortest route to each group. The next search finds common groups sooner than it can repeat a route, so
+   * a group is worth as much as it has cost to reach.
+   * @param cost the tries so far, times the share of the route's variant
+   * @param earlier the route's worth in an earlier search, or 0
+   */
+  offer(route: Route, { name, weight, depth }: Omit<Score, "cell">, cost: number, earlier: number): void {
+    const key = `${route.variant} ${name}`;
+    const known = this.#groups.get(key);
+    if (route.moves.length > (known?.route.moves.length ?? TUNING.corpus.movesMax)) return;
+    const worth = known?.worth ?? Math.max(earlier, (cost * weight) / (TUNING.archive.depthOffset + depth) ** 2);
+    this.#groups.set(key, { route, worth });
   }
 
-  /** What the next search should begin with. Each further route of a group is worth less. */
+  /** What the next search should begin with. */
   get best(): readonly Remembered[] {
-    const ranked = (group: readonly Remembered[]) => group.map(({ route, worth }, i) => ({ route, worth: worth / (i + 1) }));
-    return bestOf([...this.waiting, ...[...this.#groups.values()].flatMap(ranked)]);
+    return bestOf([...this.waiting, ...this.#groups.values()]);
   }
 }
 

@@ -3,7 +3,7 @@ import { Random } from "@bft/lies";
 import { Swarm } from "../tuning/swarm.js";
 import { type Changes, TUNING } from "../tuning/table.js";
 import type { Target, Try } from "./contract.js";
-import type { Corpus, Move, Route } from "./corpus.js";
+import type { Corpus, Move, Remembered } from "./corpus.js";
 import type { Finding } from "./finding.js";
 import type { SampleOptions } from "./options.js";
 import type { Choice, Kept, Pool } from "./pool.js";
@@ -26,6 +26,7 @@ export class RoutedTries<State> {
   readonly #random: Random;
   readonly #swarms = new Map<number, Swarm>();
   readonly #recalls = this.#recallAll();
+  #tries = 0;
 
   constructor(loop: Loop<State>, corpus: Corpus, options: SampleOptions) {
     this.#loop = loop;
@@ -35,6 +36,7 @@ export class RoutedTries<State> {
   }
 
   next(): Finding | null {
+    this.#tries += 1;
     const recall = this.#random.chance(TUNING.corpus.recall) ? this.#recalls.next() : null;
     return recall?.done === false ? recall.value : this.#playNew(this.#loop.choose());
   }
@@ -42,7 +44,7 @@ export class RoutedTries<State> {
   #playNew({ pool, from, seeksLivelock }: Choice<State>): Finding | null {
     const seed = this.#random.below(2 ** 32);
     const move = { seed, swarm: this.#options.seed, rates: from.rates, seeksLivelock, from: from.origin?.nth ?? 0 };
-    return this.#play(pool, from.origin && from, move, false).found;
+    return this.#play(pool, from.origin && from, move, null).found;
   }
 
   /** Makes one try in each step. */
@@ -50,17 +52,20 @@ export class RoutedTries<State> {
     const { leads, waiting } = this.#corpus;
     const played = new Map<string, Played<State>>();
     for (const route of leads.splice(0)) {
-      const nearby = yield* this.#recall(route, played);
+      const nearby = yield* this.#recall({ route, worth: 0 }, played);
       for (let i = 0; i < TUNING.corpus.triesNearLead && nearby.length > 0; i++) yield this.#playNew(this.#random.pick(nearby));
     }
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      yield* this.#recall(next.route, played);
+      yield* this.#recall(next, played);
       this.#corpus.recalled += 1;
     }
   }
 
   /** Returns the states on the way. With other code, a route can end early. @param played routes share beginnings */
-  *#recall({ variant, moves }: Route, played: Map<string, Played<State>>): Generator<Finding | null, Choice<State>[]> {
+  *#recall(
+    { route: { variant, moves }, worth }: Remembered,
+    played: Map<string, Played<State>>,
+  ): Generator<Finding | null, Choice<State>[]> {
     const pool = this.#loop.pools.find((each) => this.#nameOfPool(each) === variant);
     if (pool === undefined) return [];
     const way: Choice<State>[] = [];
@@ -70,8 +75,9 @@ export class RoutedTries<State> {
       if (index > 0 && start === undefined) break;
       const seeksLivelock = start?.seeksLivelock === true || (move.seeksLivelock && pool.variant.livelocks > 0);
       const key = JSON.stringify([variant, moves.slice(0, index + 1)]);
+      const earlier = index === moves.length - 1 ? worth : 0;
       const isNew = !played.has(key);
-      const result = getOrCreate(played, key, () => this.#play(pool, start?.from, { ...move, seeksLivelock }, true));
+      const result = getOrCreate(played, key, () => this.#play(pool, start?.from, { ...move, seeksLivelock }, earlier));
       reached = result.reached;
       way.push(...reached);
       if (isNew) yield result.found;
@@ -79,8 +85,10 @@ export class RoutedTries<State> {
     return way;
   }
 
-  /** @param start undefined for a new run */
-  #play(pool: Pool<State>, start: Kept<State> | undefined, move: Move, isRecall: boolean): Played<State> {
+  /** @param start undefined for a new run. @param earlier what a repeated try was worth, or null for a new one */
+  #play(pool: Pool<State>, start: Kept<State> | undefined, move: Move, earlier: number | null): Played<State> {
+    const isRecall = earlier !== null;
+    const cost = this.#tries * pool.variant.share();
     const { rates, seeksLivelock } = move;
     const random = new Random(move.seed, "try");
     const swarm = getOrCreate(this.#swarms, move.swarm, () => new Swarm(move.swarm, this.#options.withoutIdeas));
@@ -101,13 +109,13 @@ export class RoutedTries<State> {
       tuning,
       reached: (state, score) => {
         const isNew = pool.archive.add(keep(state, false), score);
-        if (isNew) this.#corpus.offer(route, score, pool.variant.share());
+        if (isNew) this.#corpus.offer(route, score, cost, earlier ?? 0);
         // A target can go further from a new state, and the first try might have done so.
         return isNew || isRecall;
       },
       stalled: (state, length, cell) => {
         pool.stalls.add(keep(state, true), length, cell);
-        this.#corpus.offer(route, { name: `stall ${length}`, weight: length ** 2, depth: 0 }, pool.variant.share());
+        this.#corpus.offer(route, { name: `stall ${length}`, weight: length ** 2, depth: 0 }, cost, earlier ?? 0);
       },
     });
     return { found: found && { ...found, route }, reached };

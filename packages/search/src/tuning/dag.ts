@@ -4,15 +4,16 @@ import { ANY, HIGH, LOW } from "./rates.js";
 export const dag = {
   /** Shares of the tries. A threshold can be right for four equal replicas, and wrong for others. */
   variants: { smallest: 12, withoutLiars: 2, spareReplicas: 1, unevenStakes: 3, twoLiars: 0.5 },
+  /** Shares of each cluster's tries. They give each aim about the same time, because a try with endings is long. */
+  aims: { disorder: 0.3, bivalence: 0.2, livelock: 0.5 },
+
   tries: {
     /** Begins a new run, because the archive's first rounds might all be alike. */
     fresh: 0.05,
-    /** Looks for a livelock instead of a fork. */
-    timely: 0.3,
     /** Keeps most choices of the last round. A replica must often miss the same blocks for several rounds. */
     sameStrategy: ANY,
     /** Lets the simulator check that the cluster recovers. That costs as much as a hundred rounds. */
-    inspect: 0.002,
+    inspect: 0.004,
     /** Rounds in a row. The effect of a choice shows only some rounds later. */
     rounds: 3,
     /** Keeps one strategy for so many rounds: enough for each side of a lasting partition to commit. */
@@ -22,6 +23,15 @@ export const dag = {
     roundsMax: 12,
     /** Each refuted suspicion pauses its kind for this many more rounds. A real replica often recovers by resending. */
     pauseRounds: 100,
+  },
+
+  endings: {
+    /** In the round before the endings, only one replica is late, and liars lie only as leaders. */
+    outcast: HIGH,
+    /** With four replicas, each one is unheard in one ending. */
+    most: 4,
+    /** Enough to skip one leader and to commit the next, with waves of three rounds. */
+    roundsMax: 9,
   },
 
   network: {
@@ -51,10 +61,6 @@ export const dag = {
   },
 
   outcast: {
-    /** In such a run, one replica in each round is late, and liars lie only as leaders. */
-    begins: ANY,
-    /** Otherwise, the run goes on with all kinds of disorder. */
-    goesOn: 0.95,
     /** The outcast is the leader, if the round has one. That sets the number of its votes. */
     isLeader: ANY,
     /** Or else it stays the same, so that later leaders have no path to its vote. */
@@ -93,12 +99,8 @@ export const dag = {
   score: {
     /** A replica has committed what another one has not. Each further round gives the other a chance to disagree. */
     loneCommit: 4,
-    /** An undecided block of a liar has links that are accepted only because of what it shows in another field. */
-    excused: 16,
     /** The rules for undecided leaders are the subtle ones, so the weight grows with their number, up to this. */
     undecidedMax: 7,
-    /** The leaders of so many later rounds can decide about a leader. */
-    leadersAhead: 3,
   },
 
   timely: {
@@ -107,5 +109,7 @@ export const dag = {
     overdueMs: 30,
     /** So many rounds for each replica without a commit are a livelock. Correct protocols need about two. */
     turns: 8,
+    /** The factor for a run's weight with each further round. */
+    growth: 1.25,
   },
 };

@@ -53,9 +53,7 @@ export const stalls = {
 /** corpus.ts and routes.ts: what `bft test` takes over from earlier searches. */
 export const corpus = {
   /** Each route must be played again before it is of use, so more would eat up a short search. */
-  routesMax: 200,
-  /** The most routes to states with the same score. */
-  groupMax: 8,
+  routesMax: 50,
   /** This bounds the size of a route. */
   movesMax: 64,
   /** That a try repeats a route, while some wait. The rest is for new runs, however slow the protocol is. */

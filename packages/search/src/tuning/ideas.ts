@@ -24,9 +24,10 @@ export const IDEAS = {
   "focused-views": {
     tries: { focus: 0 },
     machines: { focus: 0 },
-    dag: { outcast: { begins: 0 } },
+    dag: { endings: { outcast: 0 } },
     programs: { setting: { focus: [1] } },
   },
+  endings: { ...NO_OTHERS, dag: { aims: { bivalence: 0 } } },
   lookahead: { ...NO_OTHERS, lookahead: { rate: 0 } },
   "link-faults": {
     network: { faultRates: [0], faultRatesInPartition: [0] },
@@ -38,7 +39,7 @@ export const IDEAS = {
     network: { split: { first: 0, later: 0 }, isolate: 0 },
     machines: { allPresent: 1 },
     dag: { network: { partition: 0 } },
-    programs: { round: { voices: { split: 0 }, leaderVoices: { split: 0 } } },
+    programs: { round: { voices: { split: 0 }, leaderVoices: { split: 0 }, split: { twinLeader: 0, correctLeader: 0 } } },
   },
   "lone-decision": {
     network: { isolateAhead: 0, keepSecret: 0, lostAfterDecision: ["nothing"], firstReceiver: 0 },
@@ -50,7 +51,7 @@ export const IDEAS = {
     network: { delay: 0, lateArrival: 0 },
     machines: { lateArrival: 0 },
     dag: { network: { sleeper: 0, latestFirst: 0 } },
-    programs: { setting: { late: [0] } },
+    programs: { setting: { late: [0] }, moves: { oldVotes: 0, mixedRounds: 0 } },
   },
   "skewed-timers": {
     timers: { onlyOne: { withLiars: 0, withoutLiars: 0 }, allButOne: 0, shortestFirst: 1, outOfOrder: 0 },
@@ -60,6 +61,7 @@ export const IDEAS = {
   },
   crashes: {
     restarts: { between: 0, within: 0 },
+    variants: { restarting: 0 },
     machines: { restart: 0, crash: 0, loseDisk: 0 },
     dag: {},
     programs: { setting: { restarts: [0] }, runs: { brief: { faults: [{ lies: 1, restarts: 0 }] } } },
@@ -77,15 +79,20 @@ export const IDEAS = {
   },
   forgeries: {
     forgeries: { rates: [0], ofProposals: 0, talkative: 0 },
+    lookahead: { forgeries: { ofLeader: 0, ofOthers: 0, unasked: 0 } },
     machines: { forgeryRates: [0] },
     dag: { liars: { forges: 0, relinks: 0, relinksIfTempted: 0 } },
-    programs: { setting: { lies: [0] }, moves: { challenge: 0 } },
+    programs: {
+      setting: { lies: [0] },
+      moves: { challenge: 0 },
+      runs: { brief: { faults: [{ lies: 0, restarts: 1, aimedRestarts: 0 }] } },
+    },
   },
   "timely-adversary": {
     tries: { synchronous: 0, livelocks: 0 },
     liars: { lateness: { asynchronous: 0, synchronous: [0] } },
     machines: { synchronous: 0 },
-    dag: { tries: { timely: 0 } },
+    dag: { aims: { livelock: 0 } },
     programs: {},
   },
   "timer-attacks": { ...NO_OTHERS, portfolio: { slowLinks: [] }, tries: { postpone: 0, hurry: 0, hurryTogether: 0 } },

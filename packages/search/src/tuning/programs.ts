@@ -1,4 +1,4 @@
-import { ANY, HIGH, LOW, RARE } from "./rates.js";
+import { ANY, type Changed, HIGH, LOW, RARE } from "./rates.js";
 
 /** What the adversary wants from a round. */
 export const AIMS = ["nothing", "hidden-quorum", "lone-lock", "many-locks", "lone-decision", "decision"] as const;
@@ -84,18 +84,18 @@ const setting = {
 /** round.ts: the weights of the aims, by what earlier rounds of the height have left. The others have `otherAim`. */
 const aims = {
   /** No value has had a quorum. */
-  open: { "hidden-quorum": 1.5, "lone-lock": 4, "lone-decision": 2.5 },
+  open: { "hidden-quorum": LOW, "lone-lock": HIGH, "lone-decision": ANY },
   /** Only this round's value has. A later leader might bring a rival. */
-  same: { nothing: 3, "lone-lock": 2, "lone-decision": 2 },
+  same: { nothing: ANY, "lone-lock": ANY, "lone-decision": ANY },
   /** Another value has. If this one is decided, the next round must choose between two locks. */
-  rival: { nothing: 0.2, "lone-lock": 5, "lone-decision": 6 },
+  rival: { "lone-lock": HIGH, "lone-decision": HIGH },
   /** Several values have, or the run aims at a forgotten lock, which needs no rival lock. */
-  ripe: { "lone-lock": 2, "lone-decision": 6 },
+  ripe: { "lone-lock": LOW, "lone-decision": HIGH },
   /** One replica has decided this value. The others must not, or the chance of a fork is over. */
-  decided: { nothing: 6, "lone-decision": 0 },
+  decided: { nothing: HIGH, "lone-decision": 0 },
   /** One replica has decided, and the messages don't tell whether it was this value. */
-  unknown: { nothing: 2, "hidden-quorum": 0, "lone-decision": 0, decision: 7 },
-} satisfies Readonly<Record<string, Partial<Aims>>>;
+  unknown: { nothing: LOW, "hidden-quorum": 0, "lone-decision": 0, decision: HIGH },
+} satisfies Readonly<Record<string, Changed<Aims>>>;
 
 /** round.ts: who hears whom. */
 const round = {
@@ -108,17 +108,17 @@ const round = {
   /** That the copies of a twin swap their roles. Usually, one learns of quorums, and the other has no lock to show. */
   swapCopies: LOW,
   /** Who hears which copy: all the same one, each replica one of them, or everybody both. */
-  voices: { one: 4, split: 1, both: 1 },
+  voices: { one: HIGH, split: LOW, both: LOW },
   /** The same if the twin leads. Two proposals are what a quorum is for. */
-  leaderVoices: { one: 3, split: 2, both: 1 },
+  leaderVoices: { one: HIGH, split: ANY, both: LOW },
   /** That a split leaves one replica alone with one copy, so that the other side is a quorum. */
   loneSide: ANY,
   /** In a run with aimed restarts: that the round has two sides, between which one replica restarts. */
   split: { twinLeader: HIGH, correctLeader: LOW },
   /** Who misses the proposal. Where rounds end by votes for nil, somebody has to cast one. */
   blind: {
-    withNil: { copy: 2, correct: 2, both: 3, nobody: 0.3 },
-    withoutNil: { copy: 0, correct: 1, both: 0, nobody: 5 },
+    withNil: { copy: ANY, correct: ANY, both: HIGH, nobody: RARE },
+    withoutNil: { copy: 0, correct: LOW, both: 0, nobody: HIGH },
   },
   /** That such a replica still sees the quorum, and then the proposal too. Engines reach that lock by another path. */
   blindLocker: LOW,
@@ -128,7 +128,7 @@ const round = {
   /** That the others get all votes but one, and not none. That shows whether they count correctly. */
   nearMiss: LOW,
   /** Whose round change is not heard: that of the latest lock, of any replica, or nobody's. */
-  unheard: { latest: 4, any: 1, nobody: 1 },
+  unheard: { latest: HIGH, any: LOW, nobody: LOW },
   /** That round changes come in another order than they were sent. A wrong choice often takes the first or last. */
   shuffle: ANY,
   /** That the votes overtake the proposal on their way to one replica. */
@@ -141,7 +141,7 @@ const round = {
   /** That all hear a lie, and not only one replica. */
   lieToAll: HIGH,
   /** The weight of an aim that `aims` does not name. */
-  otherAim: 0.7,
+  otherAim: 0.1,
 } as const;
 
 /** adversary.ts: what it does besides. */
@@ -162,7 +162,7 @@ const moves = {
   /** That a liar lies about all its messages of a round, and not about one type. */
   lieThroughout: ANY,
   /** That a liar which proposes after a lone decision tries all lies. Otherwise, its true proposal might be a rival. */
-  challenge: ANY,
+  challenge: HIGH,
   /** That it then brings back a value that was locked, if there is one, and not a new value. */
   oldLock: HIGH,
   /** That the victims restart after each of their steps in a round. */

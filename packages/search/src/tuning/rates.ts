@@ -39,14 +39,14 @@ function isGroup(entry: unknown): entry is Readonly<Record<string, unknown>> {
   return typeof entry === "object" && entry !== null && !Array.isArray(entry) && !(entry instanceof Rate);
 }
 
-/** @param place gives a place within a range, from 0 to 1 */
-export function drawn<T>(table: T, place: () => number): Drawn<T> {
-  function draw(entry: unknown): unknown {
-    if (entry instanceof Rate) return entry.min + place() * (entry.max - entry.min);
-    if (Array.isArray(entry)) return entry.map(draw);
-    return isGroup(entry) ? mapFields(entry, draw) : entry;
+/** @param place gives a place within a range, from 0 to 1, for a name such as `.network.delay` */
+export function drawn<T>(table: T, place: (name: string) => number): Drawn<T> {
+  function draw(entry: unknown, name: string): unknown {
+    if (entry instanceof Rate) return entry.min + place(name) * (entry.max - entry.min);
+    if (Array.isArray(entry)) return entry.map((item, index) => draw(item, `${name}.${index}`));
+    return isGroup(entry) ? mapFields(entry, (part, field) => draw(part, `${name}.${field}`)) : entry;
   }
-  return draw(table) as Drawn<T>;
+  return draw(table, "") as Drawn<T>;
 }
 
 export function changed<T>(table: T, changes: Changed<T>): T {

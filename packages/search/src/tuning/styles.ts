@@ -64,8 +64,14 @@ export const RESTARTING: Changes = {
   restarts: { within: HIGH, all: HIGH },
 };
 
+/** For machines, which have no variant for restarts. */
+export const FOCUSED_WITH_RESTARTS: Changes = { ...FOCUSED, restarts: { within: LOW } };
+
 const onlyPartitions = { faultRates: [0], lateArrival: 0, retransmission: 0, restart: 0, crash: 0 };
 
 /** For machines: long forks need many views in a row that no link fault, late message or crash spoils. */
 export const ONLY_PARTITIONS: Changes = { machines: onlyPartitions, restarts: { within: 0 } };
-export const FOCUSED_PARTITIONS: Changes = { ...FOCUSED, machines: { ...FOCUSED.machines, ...onlyPartitions } };
+export const FOCUSED_PARTITIONS: Changes = {
+  ...FOCUSED,
+  machines: { ...FOCUSED.machines, ...onlyPartitions },
+};

@@ -26,7 +26,7 @@ export class Swarm {
   /** @param style other numbers for some views (styles.ts). They can't switch an idea on again. */
   tuningOf(member: number, style = USUAL): Tuning {
     const { table, members } = getOrCreate(this.#styles, style, () => ({ table: this.#tableFor(style), members: [] }));
-    members[member] ??= this.#draw(table, new Random(this.#seed, `rates ${member}`));
+    members[member] ??= this.#draw(table, member);
     return members[member];
   }
 
@@ -34,7 +34,9 @@ export class Swarm {
     return this.#without.reduce((table, idea) => changed(table, IDEAS[idea]), changed(TABLE, style));
   }
 
-  #draw(table: typeof TABLE, random: Random): Tuning {
-    return drawn(table, this.#without.includes("drawn-rates") ? () => 0.5 : () => random.next());
+  /** Each rate is drawn by its name, so a style, a switch or a new rate leaves the others as they are. */
+  #draw(table: typeof TABLE, member: number): Tuning {
+    const isFixed = this.#without.includes("drawn-rates");
+    return drawn(table, (name) => (isFixed ? 0.5 : new Random(this.#seed, `${member}${name}`).next()));
   }
 }

@@ -31,8 +31,6 @@ export interface Snapshot {
   readonly gst: Readonly<{ at: number; round: number }> | null;
   /** The replica whose blocks were the only late ones in the last round (network.ts). */
   readonly outcast: number | null;
-  /** The latest round in which a liar has made its links acceptable with another field, or 0 (liars.ts). */
-  readonly excusedRound: number;
   readonly brokenInvariants: Broken;
 }
 
@@ -48,7 +46,6 @@ export function beginningOf(setting: DagSetting, liars: readonly number[]): Snap
     now: 0,
     gst: null,
     outcast: null,
-    excusedRound: 0,
     brokenInvariants: [],
   };
 }
@@ -63,7 +60,6 @@ export class DagCluster {
   outcast: number | null;
   /** True if the rules of a correct replica have thrown, or have made two blocks for a round. */
   isSuspicious = false;
-  excusedRound: number;
   /** Whether the liars repeat what correct replicas say outside of blocks. */
   liarsCopy = false;
   /** Called after a correct replica has got a message or a timeout, with the kinds of messages that it has sent. */
@@ -78,21 +74,20 @@ export class DagCluster {
   #brokenInvariants: Broken;
   readonly #states = () => this.correct.map((node) => node.forInvariants());
 
-  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast, excusedRound, brokenInvariants }: Snapshot) {
+  constructor({ setting, liars, nodes, requests, steps, now, gst, outcast, brokenInvariants }: Snapshot) {
     this.setting = setting;
     this.liars = liars;
     this.nodes = nodes.map((each) => new DagNode(setting, each));
     this.now = now;
     this.gst = gst;
     this.outcast = outcast;
-    this.excusedRound = excusedRound;
     this.#requests = [...requests];
     this.#earlier = steps;
     this.#brokenInvariants = brokenInvariants;
   }
 
   snapshot(): Snapshot {
-    const { setting, liars, now, gst, outcast, excusedRound } = this;
+    const { setting, liars, now, gst, outcast } = this;
     this.#earlier = [...this.#earlier, this.#steps];
     this.#steps = [];
     return {
@@ -104,7 +99,6 @@ export class DagCluster {
       now,
       gst,
       outcast,
-      excusedRound,
       brokenInvariants: this.#brokenInvariants,
     };
   }

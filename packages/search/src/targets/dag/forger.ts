@@ -20,10 +20,10 @@ export class DagForger {
   /** The message with another value in one field. The protocol might refuse it. Null if the liar has no value. */
   changed(truth: Message, mayChange: (field: string, type: FieldType) => boolean = () => true): Message | null {
     const random = this.#random;
-    const { setting, used } = this.#cluster;
+    const { setting } = this.#cluster;
     // The runtime places a block by its round and its links, and liars.ts changes those links.
     const isPlace = (field: string, type: FieldType) =>
-      hasLinks(type) || (field === "round" && setting.linked.includes(truth.kind));
+      areLinks(type) || (field === "round" && setting.linked.includes(truth.kind));
     const fields = [...(setting.table.get(truth.kind)?.fields ?? [])].filter((each) => !isPlace(...each) && mayChange(...each));
     if (fields.length === 0) return null;
     const held = [...this.#liar.state.heard, ...this.#liar.dag.blocks.values()];
@@ -36,7 +36,6 @@ export class DagForger {
     const [field, type] = random.pick(fields);
     const value = new Inventor(setting.table, stock, random).value(type, field, truth[field]);
     if (value === undefined || value === truth[field]) return null;
-    used.add("reused-values");
     return { ...truth, [field]: value };
   }
 
@@ -67,10 +66,10 @@ export class DagForger {
   }
 }
 
-function hasLinks(declared: FieldType): boolean {
+/** Whether this is a link or a list of links. Those within a record are values like any other. */
+function areLinks(declared: FieldType): boolean {
   const type = withoutNull(declared);
-  if (type.is === "list") return hasLinks(type.of);
-  return type === LINK || (type.is === "record" && [...type.fields.values()].some(hasLinks));
+  return type === LINK || (type.is === "list" && type.of === LINK);
 }
 
 function certificatesIn(value: unknown): readonly Certified[] {

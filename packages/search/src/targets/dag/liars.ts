@@ -48,25 +48,26 @@ export function prepareLiars(cluster: DagCluster, { group, isolated, isOutcast }
 function falsified(cluster: DagCluster, node: DagNode, truth: Message, random: Random, rates: Rates): readonly Message[] {
   const forger = new DagForger(cluster, node, random);
   const forged = random.chance(rates.forges) ? forger.changed(truth) : null;
+  if (forged !== null) cluster.used.add("reused-values");
   let lie = forged !== null && node.accepts(forged, node.id) ? forged : truth;
   const further: Message[] = [];
   for (const [name, declared] of cluster.setting.table.get(truth.kind)?.fields ?? []) {
     const type = withoutNull(declared);
     const isAccepted = (value: unknown) => node.accepts({ ...lie, [name]: value }, node.id);
-    if (truth[name] === null) continue;
-    if (type.is === "list" && type.of === LINK) {
+    if (type.is === "list" && type.of === LINK && truth[name] !== null) {
       // Links that are refused might pass with an excuse in another field, such as an old certificate.
       const excuse = forger.changed(lie, (_, other) => withoutNull(other).is !== "batch");
       const passes = (links: readonly Link[]) =>
         isAccepted(links) || (excuse !== null && node.accepts({ ...excuse, [name]: links }, node.id));
+      const leader = leaderToEvade(cluster, node, truth["round"]);
       const links =
-        evading(cluster, node, truth[name], passes) ?? relinked(node, truth["round"], truth[name], passes, random, rates);
+        (leader && evading(node, leader, truth[name], passes)) ??
+        relinked(node, truth["round"], truth[name], passes, random, rates);
       const needsExcuse = excuse !== null && !isAccepted(links);
-      if (needsExcuse) cluster.excusedRound = truth["round"];
       lie = { ...(needsExcuse ? excuse : lie), [name]: links };
     }
     if (type !== LINK || !random.chance(rates.oddLinks)) continue;
-    const others = knownUpTo(node, truth["round"]).filter((link) => link.id !== truth[name].id && isAccepted(link));
+    const others = knownUpTo(node, truth["round"]).filter((link) => link.id !== truth[name]?.id && isAccepted(link));
     if (others.length > 0) further.push({ ...lie, [name]: random.pick(others) });
   }
   return [lie, ...further];
@@ -76,15 +77,22 @@ function knownUpTo({ dag }: DagNode, round: number): readonly Link[] {
   return [...dag.blocks.values()].filter((block) => block.round <= round).map(({ link }) => link);
 }
 
-/** Links without any path to a leader that only some replicas have committed. Null unless `accepts` allows them. */
+type Leader = Omit<Link, "id">;
+
+/** The leader that only some replicas have committed. Or else, if the liar leads this round, one that has votes. */
+function leaderToEvade({ correct, ahead, gst }: DagCluster, node: DagNode, round: number): Leader | undefined {
+  const committed = correct.find(({ id }) => id === ahead[0])?.dag.position.leader;
+  if (committed !== undefined || gst !== null || node.leaderOf(round) !== node.id) return committed;
+  return [...node.dag.blocks.values()].findLast((block) => block.round < round - 1 && node.leaderOf(block.round) === block.from);
+}
+
+/** Links without any path to this leader. Null unless `accepts` allows them. */
 function evading(
-  { correct, ahead }: DagCluster,
   { dag }: DagNode,
+  leader: Leader,
   truth: readonly Link[],
   isAccepted: (links: readonly Link[]) => boolean,
 ): readonly Link[] | null {
-  const leader = correct.find(({ id }) => id === ahead[0])?.dag.position.leader;
-  if (leader === undefined) return null;
   const isUnaware = (block: AnyBlock) => !dag.history(block, leader.round).some(({ from }) => from === leader.from);
   const blocks = [...dag.blocks.values()];
   const links = truth.flatMap((link) => {

@@ -1,7 +1,6 @@
 import { range, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
-import type { Tuning } from "../../tuning/table.js";
 import type { DagCluster } from "./cluster.js";
 import type { DagNode, Sent } from "./node.js";
 
@@ -39,22 +38,22 @@ export interface Obstacles {
   readonly isOutcast: boolean;
 }
 
-export function obstaclesOf(cluster: DagCluster, strategy: Strategy): Obstacles {
-  const random = strategy.choice(`outcast in ${cluster.round}`);
-  const tuning = strategy.tuning.dag;
-  const odds = cluster.round === 0 ? tuning.outcast.begins : cluster.outcast === null ? 0 : tuning.outcast.goesOn;
-  return cluster.gst === null && random.chance(odds) ? outcastIn(cluster, random, tuning) : mixtureIn(cluster, strategy);
+/** Nobody hears these replicas, and nothing else goes wrong. */
+export function isolating(isolated: readonly number[]): Obstacles {
+  const [victim = 0] = isolated;
+  return { isolated, loner: null, group: [], victim, deprived: [], lateKind: null, sleeper: null, isOutcast: true };
 }
 
 /**
  * One replica's blocks are late for all others, all but one, or only one. That leaves leader after leader with one vote
  * more or less than a threshold, which any further disorder would spoil.
  */
-function outcastIn(
+export function outcastIn(
   { correct, loneCommitters: isolated, setting, round, outcast }: DagCluster,
-  random: Random,
-  tuning: Tuning["dag"],
+  strategy: Strategy,
 ): Obstacles {
+  const random = strategy.choice("outcast");
+  const tuning = strategy.tuning.dag;
   const ids = range(setting.plan.replicas);
   const leader = random.chance(tuning.outcast.isLeader) ? correct[0]?.leaderOf(round) : null;
   const victim = isolated[0] ?? leader ?? (random.chance(tuning.outcast.stays) ? outcast : null) ?? random.pick(ids);
@@ -64,19 +63,12 @@ function outcastIn(
       ? others.length
       : random.pick([1, others.length - 1, others.length]);
   const deprived = isolated.length > 0 ? [] : random.sample(others, count);
-  return {
-    isolated,
-    loner: null,
-    group: [],
-    victim,
-    deprived,
-    lateKind: random.chance(tuning.network.allKindsLate) ? null : (setting.linked.at(-1) ?? null),
-    sleeper: null,
-    isOutcast: true,
-  };
+  const lateKind = random.chance(tuning.network.allKindsLate) ? null : (setting.linked.at(-1) ?? null);
+  return { ...isolating(isolated), victim, deprived, lateKind };
 }
 
-function mixtureIn({ correct, ahead, setting, round, gst }: DagCluster, strategy: Strategy): Obstacles {
+/** All kinds of disorder at once. */
+export function mixtureIn({ correct, ahead, setting, round, gst }: DagCluster, strategy: Strategy): Obstacles {
   const ids = range(setting.plan.replicas);
   const tuning = strategy.tuning.dag;
   const maybe = <T>(name: "loner" | "partition" | "sleeper", draw: (random: Random) => T) => {

@@ -10,7 +10,6 @@ import {
   inOrder,
   leaderAt,
   type ReplicaState,
-  range,
   stakeOf,
   type Tally,
   Timers,
@@ -40,8 +39,8 @@ interface State {
   timers: readonly Timer[];
   requests: readonly Batch[];
   executed: readonly Batch[];
-  /** The round of the last leader that it has skipped, or 0. */
-  skipped: number;
+  /** The leaders that it has committed. */
+  leaders: readonly AnyBlock[];
   /** The round of its last block. */
   round: number;
   /** What the rules have last given `replica.view`. */
@@ -60,7 +59,7 @@ const VOLATILE = { heard: [], timers: [], requests: [], waiting: [] };
 export const UNSIGNED = { payload: new Uint8Array(), signature: new Uint8Array() };
 
 export function newNode(id: number, replicas: number): NodeSnapshot {
-  const state = { ...VOLATILE, memory: [], told: [], executed: [], skipped: 0, round: 0, view: 0, due: [] };
+  const state = { ...VOLATILE, memory: [], told: [], executed: [], leaders: [], round: 0, view: 0, due: [] };
   return { id, state, dag: new Dag(replicas, ({ commands }) => commands.length > 0) };
 }
 
@@ -228,10 +227,8 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
   }
 
   commit(leader: AnyBlock): void {
-    const next = this.dag.committed + 1;
-    this.state.skipped =
-      range(leader.round - next, next).findLast((round) => this.leaderOf(round) !== null) ?? this.state.skipped;
     const batches = this.dag.commit(leader).map(({ batch }) => batch ?? this.nothing);
+    this.state.leaders = [...this.state.leaders, leader];
     this.state.executed = [...this.state.executed, ...batches];
     this.state.requests = this.state.requests.filter((batch) => !batches.includes(batch));
     this.#changes += 1;

@@ -3,7 +3,7 @@ import type { Strategy } from "../../driver/strategy.js";
 import { TUNING } from "../../tuning/table.js";
 import type { DagCluster } from "./cluster.js";
 import { prepareLiars } from "./liars.js";
-import { obstaclesOf, type Treatment, treatmentsOf } from "./network.js";
+import { type Obstacles, type Treatment, treatmentsOf } from "./network.js";
 import type { DagNode, Sent } from "./node.js";
 
 const TIMELY = TUNING.dag.timely;
@@ -24,15 +24,14 @@ export class Round {
   }
 
   /** Returns false if no correct replica gets any further, even with all messages of the others and all timers. */
-  play(): boolean {
+  play(obstacles: Obstacles): boolean {
     const cluster = this.#cluster;
     const isTimely = cluster.gst !== null;
     if (isTimely) this.#passTime(cluster.now + TIMELY.roundMs);
     else cluster.now += 1;
-    const obstacles = obstaclesOf(cluster, this.#strategy);
     cluster.outcast = obstacles.isOutcast ? obstacles.victim : null;
     prepareLiars(cluster, obstacles, this.#strategy);
-    if (!isTimely) this.#restartAndRequest();
+    if (!isTimely) this.#restartAndRequest(obstacles);
     const treatments = treatmentsOf(cluster, obstacles, this.#strategy);
     if (!isTimely && !obstacles.isOutcast) this.#armRestarts(treatments);
     const forAll = (move: (each: Treatment) => boolean) => treatments.filter(move, this).length > 0;
@@ -45,11 +44,11 @@ export class Round {
     return cluster.round > this.#round;
   }
 
-  #restartAndRequest(): void {
+  #restartAndRequest({ isOutcast }: Obstacles): void {
     const cluster = this.#cluster;
     const { restarts, dag } = this.#strategy.tuning;
     const random = this.#strategy.choice("restart");
-    if (random.chance(restarts.between)) cluster.restart(random.pick(cluster.correct));
+    if (!isOutcast && random.chance(restarts.between)) cluster.restart(random.pick(cluster.correct));
     const requests = this.#strategy.choice("requests");
     for (const node of cluster.nodes) if (requests.chance(dag.network.request) || cluster.round === 0) cluster.request(node);
   }

@@ -10,6 +10,8 @@ import { Strategy } from "../../driver/strategy.js";
 import { RESTARTING } from "../../tuning/styles.js";
 import type { Tuning } from "../../tuning/table.js";
 import { beginningOf, DagCluster, type Snapshot } from "./cluster.js";
+import { canBeBivalent, Endings, unheardInEndings } from "./endings.js";
+import { isolating, mixtureIn, outcastIn } from "./network.js";
 import { Round } from "./round.js";
 import { fingerprintOf, forkScoreOf } from "./score.js";
 import { scriptOf, timelyScriptOf } from "./script.js";
@@ -52,28 +54,34 @@ export class DagTarget implements Target<Reached> {
   #hasHiddenState = false;
 
   /** @throws RangeError if the options are invalid */
-  constructor(pins: Pins, allowed: Allowed, { dag: { tries, variants: shares } }: Tuning) {
-    const variants = variantsOf(pins, allowed, shares).map((variant) => ({
-      name: "usual",
-      share: () => variant.share,
-      newRun: tries.fresh,
-      livelocks: allowed.checksLiveness ? tries.timely : 0,
-      begin: (random: Random) => beginningIn(variant, random),
-    }));
+  constructor(pins: Pins, allowed: Allowed, { dag: { tries, aims, variants: shares } }: Tuning) {
+    const clusters = variantsOf(pins, allowed, shares);
+    const variantsFor = (aim: keyof typeof aims): Variant<Reached>[] =>
+      clusters.map((cluster) => ({
+        name: aim,
+        share: () => aims[aim] * cluster.share,
+        newRun: tries.fresh,
+        // A commit can be inevitable some rounds before it happens. Unlike stalls.ts, the archive leaves such runs.
+        livelocks: 0,
+        begin: (random) => beginningIn(cluster, random),
+      }));
+    const disorder = variantsFor("disorder");
     // A snapshot lacks the variables of the rules, so these runs are played in one piece.
-    const restarting = { name: "restarting", share: () => (this.#hasHiddenState ? shares.smallest : 0), newRun: 1, livelocks: 0 };
-    this.variants = [...variants, { ...(variants[0] as Variant<Reached>), ...restarting }];
+    const restarting = { name: "restarting", share: () => (this.#hasHiddenState ? shares.smallest : 0), newRun: 1 };
+    this.variants = [
+      ...disorder,
+      ...variantsFor("bivalence"),
+      ...(allowed.checksLiveness ? variantsFor("livelock") : []),
+      { ...(disorder[0] as Variant<Reached>), ...restarting },
+    ];
     this.pauseViews = tries.pauseRounds;
     this.#allowed = allowed;
   }
 
   play(from: Reached, attempt: Try<Reached>): Finding | null {
     const { snapshot } = from;
-    if (attempt.seeksLivelock) {
-      // A timely run can begin with the disorder that an asynchronous one has left.
-      const start = hasCommitted(snapshot) ? { snapshot: beginningOf(snapshot.setting, snapshot.liars) } : from;
-      return this.#playTimely(start, attempt);
-    }
+    if (attempt.variant === "bivalence") return this.#playWithEndings(snapshot, attempt);
+    if (attempt.variant === "livelock") return this.#playTimely(from, attempt);
     if (attempt.random.chance(attempt.tuning().dag.tries.inspect)) return this.#checkRecovery(snapshot, attempt);
     return this.#playAsynchronous(from, attempt);
   }
@@ -88,12 +96,15 @@ export class DagTarget implements Target<Reached> {
     const usualRounds = steady === null ? tries.rounds : tries.steadyRounds;
     const rounds = isRestarting ? tries.roundsMax : usualRounds;
     let { strategy } = from;
-    // A lone commit is rare, so the try goes on until the others have decided, too.
-    for (let played = 0; played < rounds || (cluster.outcast !== null && cluster.loneCommitters.length > 0); played++) {
+    for (let played = 0; played < rounds; played++) {
       strategy = steady ?? strategyAfter(strategy, random, tuning);
       const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
       if (cluster.hasFork) return attempt.suspect(`fork ${attempt.variant}`, () => this.#confirm(snapshot));
-      if (cluster.isSuspicious) return attempt.doubt(`contradiction ${attempt.variant}`, () => this.#confirm(snapshot));
+      const contradiction = cluster.isSuspicious
+        ? attempt.doubt(`contradiction ${attempt.variant}`, () => this.#confirm(snapshot))
+        : null;
+      if (contradiction !== null) return contradiction;
+      cluster.isSuspicious = false;
       if (!hasMoved) return attempt.doubt("stuck", () => this.#checkRecovery(snapshot, attempt));
       if (cluster.round >= tries.roundsMax) return this.#checkInvariants(attempt, snapshot);
       attempt.reached(
@@ -106,13 +117,45 @@ export class DagTarget implements Target<Reached> {
     return null;
   }
 
+  /** Plays one round. If the state is new, its endings show whether it is bivalent (endings.ts). */
+  #playWithEndings(from: Snapshot, attempt: Try<Reached>): Finding | null {
+    const { random } = attempt;
+    const tuning = attempt.tuning();
+    const { outcast, most, roundsMax } = tuning.dag.endings;
+    const cluster = new DagCluster(from);
+    const strategy = new Strategy(random, undefined, tuning);
+    const obstaclesIn = random.chance(outcast) ? outcastIn : mixtureIn;
+    const { snapshot, hasMoved } = playRound(cluster, strategy, attempt, obstaclesIn(cluster, strategy));
+    if (cluster.hasFork) return attempt.suspect("fork in an ending", () => this.#confirm(snapshot));
+    const [round, cell] = [cluster.round, fingerprintOf(cluster)];
+    if (!hasMoved || round >= tuning.dag.tries.roundsMax) return null;
+    if (!attempt.reached({ snapshot }, { depth: round, cell, name: "any", weight: 1 })) return null;
+    if (!canBeBivalent(cluster)) return null;
+
+    const endings = new Endings(cluster);
+    for (const unheard of unheardInEndings(snapshot, random, most)) {
+      const ending = new DagCluster(snapshot);
+      for (let played = 0; played < roundsMax; played++) {
+        const end = playRound(ending, new Strategy(random, undefined, tuning), attempt, isolating(unheard));
+        if (ending.hasFork) return attempt.suspect("fork in an ending", () => this.#confirm(end.snapshot));
+        if (!end.hasMoved || endings.isOver(ending, unheard)) break;
+      }
+    }
+    const rounds = endings.bivalentRounds;
+    // The square makes up for the archive's preference for short runs.
+    if (rounds > 0) attempt.reached({ snapshot }, { depth: round, cell, name: `bivalent ${rounds}`, weight: (1 + rounds) ** 2 });
+    return this.#checkInvariants(attempt, snapshot);
+  }
+
   #playTimely(from: Reached, attempt: Try<Reached>): Finding | null {
     const tuning = attempt.tuning();
     const cluster = new DagCluster(from.snapshot);
     let { strategy } = from;
-    for (let played = 0; played < tuning.dag.tries.rounds; played++) {
-      // The requests arrive in the first round.
-      if (cluster.round > 0) cluster.gst ??= { at: cluster.now + 1, round: cluster.round };
+    const { tries, timely } = tuning.dag;
+    // The requests arrive in the first round. Further rounds before GST leave more disorder.
+    const roundsBeforeGst = cluster.gst === null ? 1 + attempt.random.below(tries.steadyRounds) : 0;
+    for (let played = 0; played < roundsBeforeGst + tries.rounds; played++) {
+      if (played === roundsBeforeGst) cluster.gst ??= { at: cluster.now + 1, round: cluster.round };
       strategy = strategyAfter(strategy, attempt.random, tuning);
       const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
       const { round, gst } = cluster;
@@ -123,9 +166,12 @@ export class DagTarget implements Target<Reached> {
       if (!hasMoved) return attempt.doubt("stuck after GST", () => this.#checkRecovery(snapshot, attempt));
       if (gst === null) continue;
       const length = round - gst.round;
-      if (length >= tuning.dag.timely.turns * snapshot.setting.plan.replicas)
+      if (length >= timely.turns * snapshot.setting.plan.replicas)
         return attempt.suspect("livelock", () => livelockIn(snapshot, gst.at, length));
-      attempt.stalled({ snapshot, strategy }, length, fingerprintOf(cluster));
+      attempt.reached(
+        { snapshot, strategy },
+        { depth: 0, cell: fingerprintOf(cluster), name: `${length}`, weight: timely.growth ** length },
+      );
     }
     return null;
   }
@@ -162,8 +208,8 @@ function strategyAfter(last: Strategy | undefined, random: Random, tuning: Tunin
   return new Strategy(random, random.chance(tuning.dag.tries.sameStrategy) ? last : undefined, tuning);
 }
 
-function playRound(cluster: DagCluster, strategy: Strategy, attempt: Try<Reached>) {
-  const hasMoved = new Round(cluster, strategy).play();
+function playRound(cluster: DagCluster, strategy: Strategy, attempt: Try<Reached>, obstacles = mixtureIn(cluster, strategy)) {
+  const hasMoved = new Round(cluster, strategy).play(obstacles);
   const { liars, gst, setting, round, used } = cluster;
   attempt.played(1, { depth: round, replicas: setting.plan.replicas });
   attempt.used([

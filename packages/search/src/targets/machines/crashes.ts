@@ -86,7 +86,9 @@ export class Crashes {
     );
     const isDue = this.#cluster.isUp(node) && this.#restarts.isDue(node.id, cause.kind === "timer-fired", said);
     if (isDue) this.#cluster.carryOut(this.#crashOf(node, 0));
-    if (isDue && said.length > 0) this.#cluster.used.add("restarts-after-promises");
+    const hasVoted = this.#cluster.processes.protocol.words.phases.some(({ name }) => said.includes(name));
+    const hasPromised = hasVoted || effects.some(({ kind }) => kind === "view-change-started");
+    if (isDue && hasPromised) this.#cluster.used.add("restarts-after-promises");
     this.#restartAll();
     return isDue && this.#restarts.tempts;
   }

@@ -46,9 +46,10 @@ export class MachineLiars {
     const forger = this.#forger;
     const place = forger?.placeOf(truth) ?? null;
     if (forger === null || place === null || !this.#deceivedAbout(truth.kind).includes(receiver)) return truth;
-    this.#cluster.used.add("reused-values");
     const forge = () => forger.instead(truth, this.#strategy.choice(`forged ${truth.kind}`));
-    return getOrCreate(this.#forgeries, place, forge) ?? truth;
+    const lie = getOrCreate(this.#forgeries, place, forge);
+    if (lie !== null) this.#cluster.used.add("reused-values");
+    return lie ?? truth;
   }
 
   /** Messages that no rule has asked for, with their receivers. */

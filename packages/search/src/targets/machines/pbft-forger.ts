@@ -72,8 +72,22 @@ export class PbftForger {
     return message.kind === "new-view" ? this.#newView(signer.id, message, random) : null;
   }
 
-  /** Each liar asks for a later view: the next one, one that a liar leads, or the last one that there is. */
   unasked(view: number, random: Random): readonly Signed[] {
+    return [...this.#viewChangesAfter(view, random), ...(random.chance(this.#anyValue) ? this.#recombined(random) : [])];
+  }
+
+  /** For each kind, the liars repeat an earlier message with one field from another one, of any age. */
+  #recombined(random: Random): readonly Signed[] {
+    const kinds = [...this.#heard.values()].filter(({ length }) => length > 0);
+    return kinds.flatMap((heard) => {
+      const [field, value] = random.pick(Object.entries(random.pick(heard).message));
+      const lie = { ...random.pick(heard).message, [field]: value };
+      return this.#liars.map((liar) => this.#sign(liar, lie));
+    });
+  }
+
+  /** Each liar asks for a later view: the next one, one that a liar leads, or the last one that there is. */
+  #viewChangesAfter(view: number, random: Random): readonly Signed[] {
     const led = range(this.#processes.plan.replicas, view + 2).filter((later) => this.#liars.includes(this.#primaryOf(later)));
     const newView = random.pick([view + 1, random.pick(led), VIEWS_PER_EPOCH - 1]) as View;
     return this.#liars.map((liar) => this.#sign(liar, emptyViewChange(newView)));

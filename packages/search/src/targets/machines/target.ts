@@ -9,7 +9,7 @@ import type { Allowed } from "../../driver/options.js";
 import { DELAY_MS_MAX, planFor, TIMERS_MAX, withTimeLimit } from "../../driver/plan.js";
 import { Strategy } from "../../driver/strategy.js";
 import { type Processes, processesOf } from "../../replicas/processes.js";
-import { FOCUSED, FOCUSED_PARTITIONS, ONLY_PARTITIONS } from "../../tuning/styles.js";
+import { FOCUSED_PARTITIONS, FOCUSED_WITH_RESTARTS, ONLY_PARTITIONS } from "../../tuning/styles.js";
 import type { Changes, Tuning } from "../../tuning/table.js";
 import { AsynchronousMachineView, type MachineRun } from "./asynchronous.js";
 import { MachineCluster } from "./cluster.js";
@@ -218,5 +218,5 @@ function finished({ afterGst, down = [] }: Schedule, run: MachineRun): { plan: P
 function drawStyle({ random, tuning, variant }: Try<Schedule>, { processes }: Schedule): Changes | undefined {
   const isFocused = processes.protocol.toleratesLies && random.chance(tuning().machines.focus);
   if (hasOnlyPartitions(variant)) return isFocused ? FOCUSED_PARTITIONS : ONLY_PARTITIONS;
-  return isFocused ? FOCUSED : undefined;
+  return isFocused ? FOCUSED_WITH_RESTARTS : undefined;
 }

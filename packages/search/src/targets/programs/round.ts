@@ -21,7 +21,7 @@ export type Verdict = "passes" | (typeof REASONS)[number] | number;
 type Witnesses = Readonly<Record<"lockers" | "deciders", Ids | null>>;
 
 /**
- * A round whose two quorums have only the target in common.
+ * A round whose two sides have only the target in common.
  * It restarts after its message in `phase`, and changes sides.
  */
 type Split = Readonly<{ sides: Sides; phase: number }>;
@@ -111,6 +111,17 @@ export class Round {
       return;
     const random = this.strategy.choice("sides");
     const sides = sidesAround(this.#setting, this.target, (ids) => shuffled(ids, random));
+    if (this.#isLedByTwin && this.happens("outvoted", this.#tuning.loneSide)) {
+      // The others decide without the target, which must then accept a value that it has not voted for.
+      const [first, second] = sides;
+      const joining = first.filter((id) => correct.includes(id));
+      this.split = {
+        sides: [without(first, ...joining), [...second, ...joining]],
+        phase: random.below(habits.phases.length - 1),
+      };
+      this.#witnesses = { lockers: null, deciders: null };
+      return;
+    }
     this.split = { sides, phase: this.#isLedByTwin ? random.below(habits.phases.length) : 0 };
     this.#witnesses = { lockers: null, deciders: [this.target, ...sides[0].filter((id) => correct.includes(id))] };
   }
@@ -123,6 +134,8 @@ export class Round {
     // Some engines leave a round only after a quorum of last votes, for whatever values.
     const endsRound = message.phase === habits.phases.length - 1 && correct.includes(message.from);
     if (!endsRound && (message.isLie || isSecond(message.from)) !== isSecond(to)) return "secret";
+    // A certificate would spare the target from counting the votes itself.
+    if (to === this.target && this.hasChangedSides && message.phase < 0) return MOMENT_MS;
     return isVote ? this.#vote(message, to) : "passes";
   }
 

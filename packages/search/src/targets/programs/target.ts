@@ -1,7 +1,7 @@
 import { distinct } from "@bft/core";
 import type { Random } from "@bft/lies";
 import { isLead } from "@bft/observe";
-import type { Action, Pins, Plan } from "@bft/sim";
+import { type Action, type Pins, type Plan, withBriefLimit } from "@bft/sim";
 import { type ProgramProtocol, RECYCLE } from "@bft/sim/program";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";
@@ -165,9 +165,14 @@ function withoutRecovery(plan: Plan): Plan {
 function plainer(whole: Finding, leftOut: readonly string[]): Finding {
   let best = whole;
   const isEarly = whole.violation.at < whole.plan.heal.at;
+  const isStall = whole.violation.checker === "liveness";
+  const shortened = (plan: Plan) => {
+    if (isStall) return withBriefLimit(plan);
+    return isEarly ? withoutRecovery(plan) : plan;
+  };
   const attempt = (change: (plan: Plan) => Plan) => {
     const plan = change(best.plan);
-    const found = JSON.stringify(plan) === JSON.stringify(best.plan) ? null : failing(isEarly ? withoutRecovery(plan) : plan);
+    const found = JSON.stringify(plan) === JSON.stringify(best.plan) ? null : failing(shortened(plan));
     if (found?.violation.checker === whole.violation.checker && !isLiarsCrash(found)) best = { ...found, plan };
   };
   const omitting = (isOmitted: (action: Action) => boolean) => (plan: Plan) => ({
@@ -179,5 +184,7 @@ function plainer(whole: Finding, leftOut: readonly string[]): Finding {
   attempt(omitting(({ kind }) => kind === "behave"));
   attempt((plan) => omitting(({ kind }) => kind === "cue")({ ...plan, liars: [] }));
   attempt(({ without: _, ...plan }) => (leftOut.length === 0 ? plan : { ...plan, without: leftOut }));
-  return best;
+  if (!isStall || best === whole) return best;
+  const lasting = failing(best.plan);
+  return lasting?.violation.checker === "liveness" ? lasting : whole;
 }
