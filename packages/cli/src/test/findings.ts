@@ -48,11 +48,10 @@ export class Findings {
     return this.#listed.map(({ sighting }) => sighting.id);
   }
 
-  /** One of our inner rules needs no entry if another entry shows the harm that follows. A user's invariant has one. */
   get #listed(): readonly Group[] {
     const groups = [...this.#groups.values()];
-    const explained = groups.flatMap(({ leads }) => leads).filter((checker) => riskOf(checker) !== null);
-    return groups.filter(({ isKept, checker }) => isKept || !explained.includes(checker));
+    const kindOf = ({ checker, leads, sighting }: Group) => ({ checker, leads, needs: sighting.needs });
+    return groups.filter((group) => group.isKept || !groups.some((other) => explains(kindOf(other), kindOf(group))));
   }
 
   async replayKept(stopped: () => boolean, onFile: (file: string) => void): Promise<void> {
@@ -149,6 +148,16 @@ export class Findings {
     writeWhole(path.join(this.#folder, file), text);
     return text;
   }
+}
+
+type Kind = Pick<Entry, "checker" | "leads" | "needs">;
+
+/**
+ * One of our inner rules needs no entry if another entry shows the harm that follows. If it needs a fault that this
+ * harm doesn't, it can be another mistake. A user's invariant always has an entry.
+ */
+export function explains(harm: Kind, { checker, needs }: Kind): boolean {
+  return riskOf(checker) !== null && harm.leads.includes(checker) && needs.every((fault) => harm.needs.includes(fault));
 }
 
 /** A script with random faults is short, but explains little. */

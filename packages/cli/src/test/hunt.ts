@@ -28,6 +28,8 @@ export interface HuntNews {
   readonly routes: readonly Remembered[];
   readonly recalled: number;
   readonly skipped: number;
+  /** True if it has not finished its last run. */
+  readonly isStuck?: boolean;
 }
 
 function idOf({ violation: { checker }, symptom, needs }: Signature): string {

@@ -78,7 +78,11 @@ export async function runTest(order: TestOrder, context: Context): Promise<Repor
     tried: triedIn(news),
     ...gapsOf(plan, survey),
     unused: truthy(news.map(({ unused }) => unused)),
-    obstacles: truthy([survey.program?.different]),
+    obstacles: truthy([
+      survey.program?.different,
+      news.some(({ isStuck }) => isStuck) &&
+        "a run did not end, minutes after the budget; look for an endless loop in the protocol",
+    ]),
     endedAt: Date.now(),
     processorMs: Math.round(processorMs()),
   };

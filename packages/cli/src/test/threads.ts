@@ -1,4 +1,4 @@
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { merged } from "@bft/search";
 import { bundled } from "../command-line/bundled.js";
@@ -8,6 +8,8 @@ import { Hunt, type HuntNews, type HuntOrder, type Sighting } from "./hunt.js";
 /** Signals and the news of other threads wait at most this long. */
 const SLICE_MS = 20;
 const NEWS_EVERY_MS = 500;
+/** The time for the other threads' last runs. On a busy machine, one stall takes minutes. */
+const FINISH_MS = 240_000;
 
 /** Who follows a search. */
 export interface Listener {
@@ -28,11 +30,13 @@ export async function huntInThreads(
   );
   const sightings: Sighting[] = [];
   const failures: unknown[] = [];
+  const working = new Set(others.keys());
   const workers = others.map((workerData, index) =>
     new Worker(bundled("test-worker.js"), { workerData })
       .on("error", (error) => failures.push(error))
-      .on("message", (message: HuntNews | Sighting) => {
-        if ("id" in message) sightings.push(message);
+      .on("message", (message: HuntNews | Sighting | "finished") => {
+        if (message === "finished") working.delete(index);
+        else if ("id" in message) sightings.push(message);
         else news[index] = message;
       }),
   );
@@ -47,10 +51,17 @@ export async function huntInThreads(
       listener.onNews([hunt.news, ...news]);
       toldMs = performance.now();
     } while (performance.now() < endMs && !listener.stopped() && failures.length === 0);
+    // A thread might be confirming a finding.
+    for (const worker of workers) worker.postMessage("finish");
+    const lastMs = performance.now() + FINISH_MS;
+    while (working.size > 0 && performance.now() < lastMs && !listener.stopped() && failures.length === 0) {
+      await setTimeout(SLICE_MS);
+      sightings.splice(0).forEach(listener.onSighting);
+    }
   } finally {
     await Promise.all(workers.map((worker) => worker.terminate()));
   }
   sightings.forEach(listener.onSighting);
   if (failures.length > 0) throw failures[0];
-  return [hunt.news, ...news];
+  return [hunt.news, ...news.map((each, index) => ({ ...each, isStuck: working.has(index) && !listener.stopped() }))];
 }

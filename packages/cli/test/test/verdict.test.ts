@@ -4,6 +4,7 @@ import path from "node:path";
 import { range } from "@bft/core";
 import { expect } from "chai";
 import { CorpusFiles } from "../../src/test/corpus-files.js";
+import { explains } from "../../src/test/findings.js";
 import { junitOf } from "../../src/test/junit.js";
 import { knownIn } from "../../src/test/known.js";
 import type { Entry, Replay, Report } from "../../src/test/report.js";
@@ -136,8 +137,19 @@ describe("the folder of bft test", () => {
       .entries())
       search.save([routeOf(i)]);
     const next = new CorpusFiles(folder);
-    expect(next.routes).to.have.length(64);
+    expect(readdirSync(path.join(folder, "corpus"))).to.have.length(64);
+    expect(next.routes).to.have.length(50);
     next.save(next.routes);
     expect(readdirSync(path.join(folder, "corpus"))).to.have.length(1);
+  });
+});
+
+describe("a broken inner rule in bft test", () => {
+  const fork = { checker: "agreement", leads: ["finality", "invariant:mine"], needs: ["lies"] };
+  const isHidden = (checker: string, ...needs: string[]) => explains(fork, { checker, leads: [], needs });
+
+  it("has no entry beside its harm, unless it needs another fault or is the user's own", () => {
+    expect([isHidden("finality"), isHidden("finality", "lies")]).to.deep.equal([true, true]);
+    expect([isHidden("finality", "restarts"), isHidden("decisions"), isHidden("invariant:mine")]).not.to.include(true);
   });
 });
