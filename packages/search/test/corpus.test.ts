@@ -26,6 +26,15 @@ function statesWith(corpus: Corpus, seed: number, tries: number): readonly strin
   return states;
 }
 
+/** Notes each route with its state's score, which includes the fingerprint. */
+class Noting extends Corpus {
+  readonly offers: [Route, object][] = [];
+
+  override offer(route: Route, score: object): void {
+    this.offers.push([route, score]);
+  }
+}
+
 describe("a search with a corpus", () => {
   it("reaches the states of an earlier search again, with another seed", () => {
     const first = new Corpus([]);
@@ -61,15 +70,15 @@ describe("a search with a corpus", () => {
 
   for (const protocol of ["tendermint", "pbft", "bullshark"])
     it(`gets the same scores from the routes of ${protocol} again @long`, () => {
-      const scoresIn = (corpus: Corpus, seed: number, isDone: (tries: number) => boolean) => {
+      const offersIn = (corpus: Noting, seed: number, isDone: (tries: number) => boolean) => {
         const search = viewSearchFor({ protocol, f: 1 }, { seed, corpus });
         for (let tries = 0; !isDone(tries); tries++) search.next();
-        return corpus.best.map((each) => JSON.stringify(each));
+        return corpus.offers;
       };
-      const first = new Corpus([]);
-      const [best] = scoresIn(first, 1, (tries) => tries === 20);
-      const second = new Corpus(first.best.slice(0, 1));
-      expect(scoresIn(second, 2, () => second.recalled === 1)).to.include(best);
+      const first = new Noting([]);
+      const [route, score] = offersIn(first, 1, (tries) => tries === 20).at(-1) as Noting["offers"][0];
+      const second = new Noting([{ route, worth: 1 }]);
+      expect(offersIn(second, 2, () => second.recalled === 1)).to.deep.include([route, score]);
     }).timeout(120_000);
 });
 

@@ -1,3 +1,4 @@
+import { FLAWED } from "@bft/core/flaws";
 import { addProtocol } from "@bft/core/protocols";
 import { harmOf } from "@bft/observe";
 import { type Finding, viewSearchFor } from "@bft/search";
@@ -36,6 +37,17 @@ describe("the search round by round", () => {
     );
     expect(parsed.ok && simulate(parsed.transcript.plan).violation).to.deep.equal(found.violation);
     expect(simulate({ ...found.plan, protocol: added("aleo-commit", true) }).violation).to.equal(null);
+  });
+
+  it("finds that fork, with the same symptom, if the protocol doesn't name its leaders @long", () => {
+    const aleo = FLAWED["aleo-commit"]?.(false) as unknown as typeof bullshark;
+    const start = (replica: Parameters<typeof aleo.start>[0]) => {
+      const { leaderOf: _, ...rules } = aleo.start(replica);
+      return rules;
+    };
+    addProtocol("./no-leaders.js", { ...aleo, start });
+    const { plan } = searched({ protocol: "./no-leaders.js", replicas: 4 }, 5_000).found;
+    expect(symptomOf(plan)?.symptom).to.equal("a replica skips a leader that another one commits by itself");
   });
 
   it("finds 30 timely rounds without a commit in mysticeti-jump, in which the repair commits @long", () => {

@@ -110,10 +110,14 @@ function crashIn({ what, replicas }: Violation, { events }: Recording): string {
 function disputeIn(plot: Plot): string {
   const decisions = plot.events.filter((event) => event.kind === "leader-decided").filter(({ replica }) => !plot.lies(replica));
   const commits = decisions.filter(({ block }) => block !== null).sort((a, b) => a.round - b.round);
+  const installs = plot.events.filter((event) => event.kind === "state-installed");
   for (const commit of commits) {
-    const other = decisions.find(({ round, block }) => round === commit.round && block !== commit.block);
-    if (other === undefined) continue;
-    if (other.block !== null) return "replicas commit different blocks of one leader";
+    const inRound = commits.filter(({ round }) => round === commit.round);
+    if (inRound.some(({ block }) => block !== commit.block)) return "replicas commit different blocks of one leader";
+    // Only a protocol that names its leaders reports its skips. A replica that installs a state passes leaders, too.
+    const passing = commits.filter(({ round }) => round > commit.round).map(({ replica }) => replica);
+    const isPassed = without(passing, ...[...inRound, ...installs].map(({ replica }) => replica)).length > 0;
+    if (!isPassed && !decisions.some(({ round, block }) => round === commit.round && block === null)) continue;
     const isWithLater = commits.some(({ tick, round }) => tick === commit.tick && round > commit.round);
     return `a replica skips a leader that another one commits ${isWithLater ? "together with a later leader" : "by itself"}`;
   }

@@ -1,6 +1,7 @@
 import { ascending, range } from "@bft/core";
 import type { Random } from "@bft/lies";
 import { sampleWithin } from "@bft/sim";
+import { TUNING } from "../../tuning/table.js";
 import type { DagCluster, Snapshot } from "./cluster.js";
 
 // A state is bivalent if a leader can still be decided in two ways (Fischer, Lynch and Paterson, JACM '85). A fork is
@@ -11,7 +12,10 @@ import type { DagCluster, Snapshot } from "./cluster.js";
 export function canBeBivalent({ round, correct }: DagCluster): boolean {
   return correct.some((node) => {
     const { committed } = node.dag;
-    return range(round - committed - 1, committed + 1).some((earlier) => node.leaderOf(earlier) !== null);
+    const isLed = (each: number) => node.leaderOf(each) !== null;
+    // A protocol need not name its leaders.
+    const namesLeaders = range(TUNING.dag.tries.roundsMax, 1).some(isLed);
+    return range(round - committed - 1, committed + 1).some((earlier) => !namesLeaders || isLed(earlier));
   });
 }
 

@@ -31,7 +31,7 @@ export class Round {
     else cluster.now += 1;
     cluster.outcast = obstacles.isOutcast ? obstacles.victim : null;
     prepareLiars(cluster, obstacles, this.#strategy);
-    if (!isTimely) this.#restartAndRequest(obstacles);
+    if (!isTimely) this.#restartAndRequest();
     const treatments = treatmentsOf(cluster, obstacles, this.#strategy);
     if (!isTimely && !obstacles.isOutcast) this.#armRestarts(treatments);
     const forAll = (move: (each: Treatment) => boolean) => treatments.filter(move, this).length > 0;
@@ -44,11 +44,11 @@ export class Round {
     return cluster.round > this.#round;
   }
 
-  #restartAndRequest({ isOutcast }: Obstacles): void {
+  #restartAndRequest(): void {
     const cluster = this.#cluster;
     const { restarts, dag } = this.#strategy.tuning;
     const random = this.#strategy.choice("restart");
-    if (!isOutcast && random.chance(restarts.between)) cluster.restart(random.pick(cluster.correct));
+    if (random.chance(restarts.between)) cluster.restart(random.pick(cluster.correct));
     const requests = this.#strategy.choice("requests");
     for (const node of cluster.nodes) if (requests.chance(dag.network.request) || cluster.round === 0) cluster.request(node);
   }

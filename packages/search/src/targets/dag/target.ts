@@ -11,7 +11,7 @@ import { RESTARTING } from "../../tuning/styles.js";
 import type { Tuning } from "../../tuning/table.js";
 import { beginningOf, DagCluster, type Snapshot } from "./cluster.js";
 import { canBeBivalent, Endings, unheardInEndings } from "./endings.js";
-import { isolating, mixtureIn, outcastIn } from "./network.js";
+import { isolating, mixtureIn, type Obstacles, outcastIn } from "./network.js";
 import { Round } from "./round.js";
 import { fingerprintOf, forkScoreOf } from "./score.js";
 import { scriptOf, timelyScriptOf } from "./script.js";
@@ -41,6 +41,8 @@ const FREEDOMS: Freedoms = {
 
 /** A snapshot, and the strategy of the round that has led to it. */
 export type Reached = Readonly<{ snapshot: Snapshot; strategy?: Strategy }>;
+
+type Checked = Readonly<{ snapshot: Snapshot; found: Finding | null; goesOn: boolean }>;
 
 /** Plays protocols with links round by round, around the runtime's own `Dag`. */
 export class DagTarget implements Target<Reached> {
@@ -98,21 +100,13 @@ export class DagTarget implements Target<Reached> {
     let { strategy } = from;
     for (let played = 0; played < rounds; played++) {
       strategy = steady ?? strategyAfter(strategy, random, tuning);
-      const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
-      if (cluster.hasFork) return attempt.suspect(`fork ${attempt.variant}`, () => this.#confirm(snapshot));
-      const contradiction = cluster.isSuspicious
-        ? attempt.doubt(`contradiction ${attempt.variant}`, () => this.#confirm(snapshot))
-        : null;
-      if (contradiction !== null) return contradiction;
-      cluster.isSuspicious = false;
-      if (!hasMoved) return attempt.doubt("stuck", () => this.#checkRecovery(snapshot, attempt));
-      if (cluster.round >= tries.roundsMax) return this.#checkInvariants(attempt, snapshot);
+      const { snapshot, found, goesOn } = this.#playChecked(cluster, strategy, attempt, mixtureIn(cluster, strategy));
+      if (!goesOn || cluster.round >= tries.roundsMax) return found;
       attempt.reached(
         { snapshot, strategy },
         favouring(snapshot.brokenInvariants, { ...forkScoreOf(cluster, score), cell: fingerprintOf(cluster) }),
       );
-      const broken = this.#checkInvariants(attempt, snapshot);
-      if (broken !== null) return broken;
+      if (found !== null) return found;
     }
     return null;
   }
@@ -125,26 +119,38 @@ export class DagTarget implements Target<Reached> {
     const cluster = new DagCluster(from);
     const strategy = new Strategy(random, undefined, tuning);
     const obstaclesIn = random.chance(outcast) ? outcastIn : mixtureIn;
-    const { snapshot, hasMoved } = playRound(cluster, strategy, attempt, obstaclesIn(cluster, strategy));
-    if (cluster.hasFork) return attempt.suspect("fork in an ending", () => this.#confirm(snapshot));
-    const [round, cell] = [cluster.round, fingerprintOf(cluster)];
-    if (!hasMoved || round >= tuning.dag.tries.roundsMax) return null;
-    if (!attempt.reached({ snapshot }, { depth: round, cell, name: "any", weight: 1 })) return null;
-    if (!canBeBivalent(cluster)) return null;
+    const { snapshot, found, goesOn } = this.#playChecked(cluster, strategy, attempt, obstaclesIn(cluster, strategy));
+    if (!goesOn || cluster.round >= tuning.dag.tries.roundsMax) return found;
+    const place = { depth: cluster.round, cell: fingerprintOf(cluster) };
+    const keep = (name: string, weight: number) =>
+      attempt.reached({ snapshot }, favouring(snapshot.brokenInvariants, { ...place, name, weight }));
+    const isNew = keep("any", 1);
+    if (found !== null || !isNew || !canBeBivalent(cluster)) return found;
 
     const endings = new Endings(cluster);
     for (const unheard of unheardInEndings(snapshot, random, most)) {
       const ending = new DagCluster(snapshot);
       for (let played = 0; played < roundsMax; played++) {
-        const end = playRound(ending, new Strategy(random, undefined, tuning), attempt, isolating(unheard));
-        if (ending.hasFork) return attempt.suspect("fork in an ending", () => this.#confirm(end.snapshot));
-        if (!end.hasMoved || endings.isOver(ending, unheard)) break;
+        const end = this.#playChecked(ending, new Strategy(random, undefined, tuning), attempt, isolating(unheard));
+        if (end.found !== null) return end.found;
+        if (!end.goesOn || endings.isOver(ending, unheard)) break;
       }
     }
     const rounds = endings.bivalentRounds;
     // The square makes up for the archive's preference for short runs.
-    if (rounds > 0) attempt.reached({ snapshot }, { depth: round, cell, name: `bivalent ${rounds}`, weight: (1 + rounds) ** 2 });
-    return this.#checkInvariants(attempt, snapshot);
+    if (rounds > 0) keep(`bivalent ${rounds}`, (1 + rounds) ** 2);
+    return null;
+  }
+
+  /** Plays a round before GST. A run can go on after a contradiction or a broken invariant, but not after a fork. */
+  #playChecked(cluster: DagCluster, strategy: Strategy, attempt: Try<Reached>, obstacles: Obstacles): Checked {
+    const { snapshot, hasMoved } = playRound(cluster, strategy, attempt, obstacles);
+    const confirm = () => this.#confirm(snapshot);
+    if (cluster.hasFork) return { snapshot, found: attempt.suspect(`fork ${attempt.variant}`, confirm), goesOn: false };
+    let found = cluster.isSuspicious ? attempt.doubt(`contradiction ${attempt.variant}`, confirm) : null;
+    cluster.isSuspicious = false;
+    if (!hasMoved) found ??= attempt.doubt("stuck", () => this.#checkRecovery(snapshot, attempt));
+    return { snapshot, found: found ?? this.#checkInvariants(attempt, snapshot), goesOn: hasMoved };
   }
 
   #playTimely(from: Reached, attempt: Try<Reached>): Finding | null {
@@ -157,7 +163,7 @@ export class DagTarget implements Target<Reached> {
     for (let played = 0; played < roundsBeforeGst + tries.rounds; played++) {
       if (played === roundsBeforeGst) cluster.gst ??= { at: cluster.now + 1, round: cluster.round };
       strategy = strategyAfter(strategy, attempt.random, tuning);
-      const { snapshot, hasMoved } = playRound(cluster, strategy, attempt);
+      const { snapshot, hasMoved } = playRound(cluster, strategy, attempt, mixtureIn(cluster, strategy));
       const { round, gst } = cluster;
       if (gst !== null && cluster.hasFork) return attempt.suspect("timely fork", () => timelyForkIn(snapshot, gst.at));
       const broken = this.#checkInvariants(attempt, snapshot);
@@ -208,7 +214,7 @@ function strategyAfter(last: Strategy | undefined, random: Random, tuning: Tunin
   return new Strategy(random, random.chance(tuning.dag.tries.sameStrategy) ? last : undefined, tuning);
 }
 
-function playRound(cluster: DagCluster, strategy: Strategy, attempt: Try<Reached>, obstacles = mixtureIn(cluster, strategy)) {
+function playRound(cluster: DagCluster, strategy: Strategy, attempt: Try<Reached>, obstacles: Obstacles) {
   const hasMoved = new Round(cluster, strategy).play(obstacles);
   const { liars, gst, setting, round, used } = cluster;
   attempt.played(1, { depth: round, replicas: setting.plan.replicas });
