@@ -1,4 +1,4 @@
-import { areAlike, firstWith, isObject, stakeIn, type Tally, without, withoutNull } from "@bft/core";
+import { areAlike, firstWith, isObject, stakeIn, type Tally, without, withoutNull, mapFields } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { Inventor, type Random } from "@bft/lies";
 import type { Tuning } from "../../tuning/table.js";
@@ -243,7 +243,22 @@ export class Forger {
     const seqOf = (part: unknown) => Number((part instanceof Certificate && part[seqField]) || 0);
     const isNext = message[seqField] === seqOf(before) + 1 && (before !== null || random.chance(followNull));
     if (isNext && (value instanceof Certificate || before instanceof Certificate)) following[seqField] = seqOf(value) + 1;
-    return following;
+    return before instanceof Certificate ? { ...following, ...this.#namesOfParent(message, before, value) } : following;
+  }
+
+  /** A block can also name its parent by a hash, and repeat its view. This gives those fields for another parent. */
+  #namesOfParent(message: Message, before: Certificate, after: unknown): Fields {
+    const { hashed, viewField, seqField } = this.#setting;
+    const parent = after instanceof Certificate ? after : null;
+    const names: Record<string, unknown> = {};
+    for (const [field, value] of Object.entries(message)) {
+      if (field === viewField || field === seqField) continue;
+      if (value === before[viewField]) names[field] = parent?.[viewField] ?? 0;
+      const header = typeof value === "string" ? hashed.get(value) : undefined;
+      if (isObject(header) && areAlike(Object.keys(header), header, before))
+        names[field] = parent && this.#setting.hash(mapFields(header, (_, name) => parent[name]));
+    }
+    return names;
   }
 
   /** If a field is a hash of other fields, such as the id of a block, this computes it again. */
@@ -252,6 +267,8 @@ export class Forger {
     for (const [field, value] of Object.entries(message)) {
       const hashed = typeof value === "string" ? this.#setting.hashed.get(value) : undefined;
       if (!isObject(hashed) || !Object.keys(hashed).every((name) => name in message)) continue;
+      // A parent's header has the same fields as its child, among them this one. No message has its own hash.
+      if (field in hashed) continue;
       const parts = Object.fromEntries(Object.keys(hashed).map((name) => [name, message[name]]));
       lie = { ...lie, [field]: this.#setting.hash(parts) };
     }
