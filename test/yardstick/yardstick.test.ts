@@ -33,6 +33,7 @@ describe("the search's benchmark", () => {
     ["minimmit-any-block-cancels-timer", "a liar that cancels the timers of the others", true],
     ["hotstuff-timeout-certificate-unlocks", "a proposal that gets votes against a lock", false],
     ["jolteon-volatile-timeout", "a vote after a timeout that a restart has erased", false],
+    ["jolteon-compares-heights", "a block that extends an old certificate, and names it by a hash", false],
     ["sailfish-stale-novotes", "an old certificate in the block of a DAG", false],
     ["mysticeti-undecided-anchor", "a DAG that passes over an undecided anchor", false],
     ["cordial-asks-the-final-leader", "a DAG that asks the wrong later leader", false],
