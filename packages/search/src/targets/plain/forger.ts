@@ -1,4 +1,4 @@
-import { areAlike, firstWith, isObject, stakeIn, type Tally, without, withoutNull, mapFields } from "@bft/core";
+import { areAlike, firstWith, isObject, mapFields, stakeIn, type Tally, without, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { Inventor, type Random } from "@bft/lies";
 import type { Tuning } from "../../tuning/table.js";
