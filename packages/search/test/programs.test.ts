@@ -134,7 +134,8 @@ describe("the search for programs @long", () => {
       };
       return { ask, end() {} };
     };
-    const { search } = searched(protocolOf("resets", leaking), 5);
+    // With this seed, the repeated run has a twin.
+    const { search } = searched(protocolOf("resets", leaking), 5, SAFETY, { seed: 2 });
     // One for the declaration, five for the runs, and five new ones for the repetition.
     expect(starts).to.equal(11);
     expect(search.target.counts.program.different).to.include('a variable outlives "init"');
