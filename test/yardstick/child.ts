@@ -12,12 +12,18 @@ import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import { compileLess } from "../../packages/cli/src/sim/engine.js";
 import type { Simulator } from "../mutants/modules.js";
 import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
-import { processorMs, type Result, type Trial } from "./table.js";
+import type { Result, Trial } from "./table.js";
 
 const { subject, contender, seed, limitMs, untilHarm } = JSON.parse(process.argv[2] as string) as Trial;
 
 function load<Module>(file: string): Promise<Module> {
   return import(pathToFileURL(join(contender.checkout, file)).href);
+}
+
+/** With this clock, the searches share their time in the same way on a busy machine. */
+function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1_000;
 }
 
 /** As `bft sim explore --jobs 1` does it. */

@@ -14,12 +14,6 @@ export type Trial = Readonly<{ subject: Case; contender: Contender; seed: number
  */
 export type Result = Readonly<{ ms: number; found: string | null; leadMs?: number | undefined }>;
 
-/** With this clock, the searches share their time in the same way on a busy machine. */
-export function processorMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
-}
-
 /** `2/3 4.1 s`: how often something was found, and the geometric mean of the times. */
 export function cellOf(results: readonly Result[]): string {
   const found = results.filter((result) => result.found !== null);

@@ -1,6 +1,5 @@
 import { Random } from "@bft/lies";
 import type { Pins, Plan } from "@bft/sim";
-import { Corpus } from "./driver/corpus.js";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";
 import { merged, type Survey } from "./driver/survey.js";
@@ -75,8 +74,7 @@ export class Campaign {
   #beginAfresh(turn: number): void {
     this.#ended = merged([this.#ended, this.#searches.get("fresh")?.first.survey ?? {}]);
     const seed = seedFor(this.#options.seed, `fresh ${this.#begun++}`);
-    // An empty corpus gives the findings their routes.
-    const options = { ...this.#options, seed, bound: null, corpus: new Corpus([]) };
+    const options = { ...this.#options, seed, bound: null, leads: [] };
     this.#searches.set("fresh", new HarmSearch(this.#pins, options, this.#searchedMs));
     this.#turns.set("fresh", turn);
   }

@@ -1,7 +1,6 @@
 export { Campaign, seedFor } from "./campaign.js";
 export { explore } from "./complete/search.js";
-export { bestOf, Corpus, type Remembered, type Route } from "./driver/corpus.js";
-export type { Finding } from "./driver/finding.js";
+export type { Finding, Route } from "./driver/finding.js";
 export { FREEDOMS, type Freedom } from "./driver/freedoms.js";
 export { planFor } from "./driver/plan.js";
 export { merged, type ProgramSurvey, type Progress, type Survey } from "./driver/survey.js";

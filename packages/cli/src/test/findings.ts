@@ -2,15 +2,15 @@ import path from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { distinct } from "@bft/core";
 import { harmOf, isLead, riskOf } from "@bft/observe";
-import { orNull, readJson } from "@bft/replica";
+import { natural, orNull, readJson } from "@bft/replica";
 import { hasRandomNetwork, keptTranscript, type Plan, parseTranscript, simulate, symptomOf, writeTranscript } from "@bft/sim";
+import * as v from "valibot";
 import { allowService } from "../command-line/custom-code.js";
 import { whyUnreadable } from "../command-line/errors.js";
 import { violationLines } from "../explore/finding-lines.js";
 import { outcomeOf, replayed } from "../sim/outcome.js";
 import { isFolder, transcriptsIn } from "../sim/regression.js";
 import { shrunk } from "../sim/shrinking.js";
-import { ROUTE } from "./corpus-files.js";
 import { pathsIn, readBounded, writeWhole } from "./folder.js";
 import { type Sighting, type StaleFinding, sightingOf } from "./hunt.js";
 import type { Entry, Replay } from "./report.js";
@@ -19,6 +19,9 @@ const TRANSCRIPT_BYTES_MAX = 64 << 20;
 const SHRINK_RUNS = 500;
 /** A comment in a transcript. */
 const ROUTE_MARK = "# route of the search: ";
+const MOVES_MAX = 1_000;
+const MOVE = v.object({ seed: natural, swarm: natural, rates: natural, seeksLivelock: v.boolean(), from: natural });
+const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });
 
 /** All findings with one signature. */
 interface Group extends Pick<Entry, "checker" | "file" | "runs"> {

@@ -15,16 +15,16 @@ export function folderFor(protocol: string): string {
   return path.join("bft-test", protocol.replace(/[^\w.-]+/g, "-").slice(-NAME_LENGTH_MAX));
 }
 
-export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "corpus" | "shards", string>> {
+export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards", string>> {
   const at = (name: string) => path.join(folder, name);
-  return { findings: at("findings"), known: at("known.txt"), corpus: at("corpus"), shards: at("shards") };
+  return { findings: at("findings"), known: at("known.txt"), shards: at("shards") };
 }
 
 /** Creates the files that a user expects there, unless they exist. */
 export function prepareFolder(folder: string): void {
   const templates = {
     [pathsIn(folder).known]: "# Findings that don't fail bft test. Each line has the id of one, and then the reason.\n",
-    [path.join(folder, ".gitignore")]: "/corpus\n/shards\n*.new-*\n",
+    [path.join(folder, ".gitignore")]: "/shards\n*.new-*\n",
   };
   for (const [file, text] of Object.entries(templates)) if (!existsSync(file)) writeWhole(file, text);
 }

@@ -1,6 +1,6 @@
 import { sha256 } from "@bft/lies";
 import { harmOf } from "@bft/observe";
-import { Campaign, Corpus, type Finding, type Remembered, type Route, type SearchOptions, type Survey } from "@bft/search";
+import { Campaign, type Finding, type Route, type SearchOptions, type Survey } from "@bft/search";
 import { type Pins, type Plan, type Signature, signatureOf } from "@bft/sim";
 import { unusedIn } from "../command-line/custom-code.js";
 import { explaining, type PinTexts } from "../sim/subject.js";
@@ -17,7 +17,6 @@ export interface HuntOrder {
   readonly texts: PinTexts;
   readonly options: SearchOptions;
   readonly budgetMs: number;
-  readonly remembered: readonly Remembered[];
   readonly stale: readonly StaleFinding[];
 }
 
@@ -25,8 +24,6 @@ export interface HuntOrder {
 export interface HuntNews {
   readonly survey: Survey;
   readonly unused: Unused | null;
-  readonly routes: readonly Remembered[];
-  readonly recalled: number;
   readonly skipped: number;
   /** True if it has not finished its last run. */
   readonly isStuck?: boolean;
@@ -44,22 +41,18 @@ export function sightingOf({ plan, violation, route }: Omit<Finding, "cycle">): 
 /** The search of one thread. */
 export class Hunt {
   readonly #protocol: string | undefined;
-  readonly #corpus: Corpus;
   readonly #campaign: Campaign;
 
-  constructor(pins: Pins, { options, remembered, stale }: HuntOrder) {
+  constructor(pins: Pins, { options, stale }: HuntOrder) {
     const leads = stale.flatMap(({ route }) => route ?? []);
     const plans = stale.map(({ plan }) => plan);
-    const corpus = new Corpus(remembered, leads);
     this.#protocol = pins.protocol;
-    this.#corpus = corpus;
-    this.#campaign = explaining("the search", () => new Campaign(pins, { ...options, corpus }, plans, () => performance.now()));
+    this.#campaign = explaining("the search", () => new Campaign(pins, { ...options, leads }, plans, () => performance.now()));
   }
 
   get news(): HuntNews {
-    const { best, recalled } = this.#corpus;
     const { survey, repeats } = this.#campaign;
-    return { survey, unused: unusedIn(this.#protocol), routes: best, recalled, skipped: repeats.skipped };
+    return { survey, unused: unusedIn(this.#protocol), skipped: repeats.skipped };
   }
 
   work(ms: number, onSighting: (sighting: Sighting) => void): void {

@@ -18,12 +18,8 @@ export function signatureText({ symptom, needs }: Entry): string {
   return needs.length === 0 ? symptom : `${symptom}; needs ${listed(needs)}`;
 }
 
-export function triedText({ views, runs, remembered }: Verdict["tried"]): string {
-  const parts = truthy([
-    views > 0 && `${compact(views)} views or rounds`,
-    runs > 0 && counted(runs, "other run"),
-    remembered > 0 && counted(remembered, "remembered run"),
-  ]);
+export function triedText({ views, runs }: Verdict["tried"]): string {
+  const parts = truthy([views > 0 && `${compact(views)} views or rounds`, runs > 0 && counted(runs, "other run")]);
   return parts.join(", ") || "nothing";
 }
 

@@ -49,7 +49,7 @@ export const REPORT = v.object({
   isInterrupted: v.boolean(),
   replays: list(REPLAY),
   findings: list(ENTRY),
-  tried: v.object({ views: natural, runs: natural, remembered: natural, unconfirmed: natural, unexamined: natural }),
+  tried: v.object({ views: natural, runs: natural, unconfirmed: natural, unexamined: natural }),
   notTried: list(text),
   notTested: list(text),
   /** Of each thread. */

@@ -4,7 +4,7 @@ import { FREEDOMS, merged, planFor, type SearchOptions, type Survey, seedFor } f
 import type { Plan } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
 import { programNamed } from "../command-line/custom-code.js";
-import { type Shard, shardOf } from "../experiment/shard.js";
+import type { Shard } from "../experiment/shard.js";
 import { notTriedIn } from "../explore/lines.js";
 import { processorMs } from "../explore/processor-time.js";
 import { limitsOf, phaseLines, UNLISTED, unusedLiesIn } from "../explore/program-lines.js";
@@ -14,7 +14,6 @@ import { ProgressLine } from "../sim/lines.js";
 import { explaining, type PinTexts, pinsOf } from "../sim/subject.js";
 import { timeSpan } from "../terminal/text.js";
 import { withinBudget } from "../user-code/supervised.js";
-import { CorpusFiles } from "./corpus-files.js";
 import { Findings } from "./findings.js";
 import { codeOf, prepareFolder } from "./folder.js";
 import type { HuntNews, HuntOrder } from "./hunt.js";
@@ -36,7 +35,6 @@ export interface TestOrder {
 }
 
 const SEED_MAX = 1_000_000;
-const SAVE_EVERY_MS = 5_000;
 /** The supervisor, which ends code that blocks, waits this much longer. On a busy machine, one stall takes minutes. */
 const GRACE_MS = 300_000;
 /** Shrinking comes on top of the budget. */
@@ -88,22 +86,17 @@ export async function runTest(order: TestOrder, context: Context): Promise<Repor
   };
 }
 
-async function search(order: TestOrder & { seed: number }, findings: Findings, line: ProgressLine, { output, signals }: Context) {
+async function search(order: TestOrder & { seed: number }, findings: Findings, line: ProgressLine, { signals }: Context) {
   const { texts, faults, budgetMs, jobs, seed, known } = order;
   const shard = order.shard?.index ?? 1;
-  const corpus = new CorpusFiles(order.folder);
-  output.warn(...corpus.notes);
   const orderFor = (thread: number): HuntOrder => ({
     texts,
     budgetMs,
     stale: findings.stale,
-    remembered: shardOf(corpus.routes, { index: thread + 1, of: jobs }),
     // The complete search would do the same everywhere.
     options: { ...faults, seed: seedFor(seed, `${shard} ${thread}`), bound: shard === 1 && thread === 0 ? USUAL_BOUND : null },
   });
-  const save = (all: readonly HuntNews[]) => corpus.save(all.flatMap(({ routes }) => routes));
   const beganMs = performance.now();
-  let savedMs = Number.NEGATIVE_INFINITY;
   const news = await huntInThreads(orderFor(0), range(jobs).slice(1).map(orderFor), {
     stopped: signals().stopped,
     onSighting: (sighting) => findings.add(sighting),
@@ -112,12 +105,8 @@ async function search(order: TestOrder & { seed: number }, findings: Findings, l
       const fresh = findings.ids.filter((id) => !known.has(id)).length;
       const counts = `${fresh} new, ${findings.ids.length - fresh} known`;
       line.update(() => `${timeSpan(elapsedMs)} of ${timeSpan(budgetMs)} · ${counts} · ${triedText(triedIn(all))}`);
-      if (elapsedMs - savedMs < SAVE_EVERY_MS) return;
-      savedMs = elapsedMs;
-      save(all);
     },
   });
-  save(news);
   return news;
 }
 
@@ -126,7 +115,6 @@ function triedIn(news: readonly HuntNews[]): Report["tried"] {
   return {
     views: viewByView?.views ?? 0,
     runs: randomRuns + randomPlans + crashRuns + slowRuns,
-    remembered: sum(news, ({ recalled }) => recalled),
     unexamined: sum(news, ({ skipped }) => skipped),
     unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
   };

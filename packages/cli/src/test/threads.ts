@@ -25,9 +25,7 @@ export async function huntInThreads(
   listener: Listener,
 ): Promise<readonly HuntNews[]> {
   const hunt = new Hunt(await pinsOf(order.texts), order);
-  const news = others.map(
-    ({ remembered }): HuntNews => ({ survey: merged([]), unused: null, routes: remembered, recalled: 0, skipped: 0 }),
-  );
+  const news = others.map((): HuntNews => ({ survey: merged([]), unused: null, skipped: 0 }));
   const sightings: Sighting[] = [];
   const failures: unknown[] = [];
   const working = new Set(others.keys());

@@ -37,7 +37,6 @@ export function verdictOf({ reports, missing }: Gathered, known: ReadonlyMap<str
   const tried = {
     views: total("views"),
     runs: total("runs"),
-    remembered: total("remembered"),
     unconfirmed: total("unconfirmed"),
     unexamined: total("unexamined"),
   };

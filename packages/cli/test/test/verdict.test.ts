@@ -1,9 +1,7 @@
-import { appendFileSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { range } from "@bft/core";
 import { expect } from "chai";
-import { CorpusFiles } from "../../src/test/corpus-files.js";
 import { explains } from "../../src/test/findings.js";
 import { junitOf } from "../../src/test/junit.js";
 import { knownIn } from "../../src/test/known.js";
@@ -25,7 +23,7 @@ const STALL: Entry = {
   transcript: "script",
   story: [],
 };
-const NOTHING = { views: 0, runs: 0, remembered: 0, unconfirmed: 0, unexamined: 0 };
+const NOTHING = { views: 0, runs: 0, unconfirmed: 0, unexamined: 0 };
 const CLEAN: Report = {
   test: { protocol: "pbft", code: null, release: "1", options: "", seed: 7 },
   shard: null,
@@ -87,7 +85,6 @@ describe("the folder of bft test", () => {
     saveReport(folder, shard, { ...CLEAN, shard, ...report });
   }
   const merge = () => verdictOf(gather([folder], expect.fail), new Map(), folder);
-  const routeOf = (worth: number) => ({ route: { variant: `${worth}`, moves: [] }, worth });
 
   it("has known findings as people type and save them", () => {
     for (const content of [`# c\r\n\r\n  ${ID}:\tsee #4 \r\n`, Buffer.from(`\ufeff${ID.toUpperCase()} see #4`, "utf16le")])
@@ -120,27 +117,6 @@ describe("the folder of bft test", () => {
   it("gets the transcripts of a report, but only among the findings", () => {
     saveFindings(folder, [{ ...CLEAN, findings: [STALL, { ...STALL, id: "other", file: "../known.txt" }] }]);
     expect(readdirSync(folder, { recursive: true })).to.deep.equal(["findings", path.join("findings", STALL.file)]);
-  });
-
-  it("keeps the other routes if one is damaged, and says so", () => {
-    new CorpusFiles(folder).save([routeOf(1)]);
-    const [name = ""] = readdirSync(path.join(folder, "corpus"));
-    appendFileSync(path.join(folder, "corpus", name), '{"route":');
-    const { routes, notes } = new CorpusFiles(folder);
-    expect(routes).to.deep.equal([routeOf(1)]);
-    expect(notes.join()).to.include(`${name}: 1 of 2`);
-  });
-
-  it("has a bounded number of files with routes, which the next search joins", () => {
-    for (const [i, search] of range(70)
-      .map(() => new CorpusFiles(folder))
-      .entries())
-      search.save([routeOf(i)]);
-    const next = new CorpusFiles(folder);
-    expect(readdirSync(path.join(folder, "corpus"))).to.have.length(64);
-    expect(next.routes).to.have.length(50);
-    next.save(next.routes);
-    expect(readdirSync(path.join(folder, "corpus"))).to.have.length(1);
   });
 });
 

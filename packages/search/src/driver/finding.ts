@@ -1,7 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { type Plan, simulate } from "@bft/sim";
-import type { Route } from "./corpus.js";
 
 /** A run in which the ordinary simulator has seen a rule break. */
 export interface Finding {
@@ -9,7 +8,7 @@ export interface Finding {
   readonly violation: Violation;
   /** For a stall: two views in which the replicas remember the same, apart from the numbers of views. */
   readonly cycle: Readonly<{ from: number; to: number }> | null;
-  /** Set by a search view by view that has a corpus. */
+  /** Set by a search view by view of `bft test`. */
   readonly route?: Route | undefined;
 }
 
@@ -17,3 +16,16 @@ export function failing(plan: Plan, onEvent: ((event: TraceEvent) => void) | nul
   const { violation } = simulate(plan, onEvent);
   return violation && { plan, violation, cycle: null };
 }
+
+/** One try: its seed, and its rates, which are a member of the swarm with the seed `swarm`. */
+export interface Move {
+  readonly seed: number;
+  readonly swarm: number;
+  readonly rates: number;
+  readonly seeksLivelock: boolean;
+  /** From which of the previous try's states this one goes on. */
+  readonly from: number;
+}
+
+/** The tries that have led to a state. They name no message, so they give a valid run of a changed protocol, too. */
+export type Route = Readonly<{ variant: string; moves: readonly Move[] }>;

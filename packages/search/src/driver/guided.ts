@@ -30,7 +30,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
 
   constructor(options: SampleOptions, targetFor: (common: Tuning) => Played) {
-    const { seed, withoutIdeas, corpus } = options;
+    const { seed, withoutIdeas, leads } = options;
     const random = new Random(seed, "view by view");
     this.#random = random;
     this.#repeats = options.repeats;
@@ -43,7 +43,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
       stalls: new Stalls(random, common, this.target.burst),
     }));
     const loop = { target: this.target, pools: this.#pools, choose: () => this.#choose(), tryOf: this.#tryOf.bind(this) };
-    this.#routed = corpus && new RoutedTries(loop, corpus, options);
+    this.#routed = leads && new RoutedTries(loop, leads, options);
   }
 
   get counts(): Partial<Survey> {

@@ -2,7 +2,7 @@ import { mostFaulty } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Pins } from "@bft/sim";
 import type { Idea } from "../tuning/ideas.js";
-import type { Corpus } from "./corpus.js";
+import type { Route } from "./finding.js";
 import { planFor } from "./plan.js";
 import type { Repeats } from "./repeats.js";
 
@@ -15,8 +15,8 @@ export interface SampleOptions {
   readonly crashes?: number | undefined;
   /** Whether the search may also try a higher f. */
   readonly mayGrow?: boolean | undefined;
-  /** The search view by view begins with its routes, and adds its own. It then draws other runs than without one. */
-  readonly corpus?: Corpus | undefined;
+  /** The search view by view begins near these routes. If this is set, it draws other runs, and findings get routes. */
+  readonly leads?: readonly Route[];
   /** Set if the search goes on after its findings. */
   readonly repeats?: Repeats;
   /** For measurements. */

@@ -1,13 +1,13 @@
 import type { Archive } from "./archive.js";
 import type { Variant } from "./contract.js";
-import type { Route } from "./corpus.js";
+import type { Route } from "./finding.js";
 import type { Stalls } from "./stalls.js";
 
 /** A state, and the member of the swarm whose rates have led to it. */
 export interface Kept<State> {
   readonly state: State;
   readonly rates: number;
-  /** Only with a corpus: the state is the `nth` that the last try of this route has reached. */
+  /** Only in routes.ts: the state is the `nth` that the last try of this route has reached. */
   readonly origin?: Readonly<{ route: Route; nth: number }>;
 }
 

@@ -21,12 +21,12 @@ export class NearbyPlans implements Search {
   }
 
   get isOver(): boolean {
-    return this.#runs >= TUNING.corpus.triesNearLead * this.#plans.length;
+    return this.#runs >= TUNING.stale.triesNearLead * this.#plans.length;
   }
 
   next(): Finding | null {
     const random = this.#random;
-    const { omitted, lost } = TUNING.corpus.nearby;
+    const { omitted, lost } = TUNING.stale.nearby;
     const plan = this.#plans[this.#runs++ % this.#plans.length] as Plan;
     const rate = random.pick(omitted);
     return failing({

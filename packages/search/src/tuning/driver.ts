@@ -50,13 +50,9 @@ export const stalls = {
   longest: 0.5,
 };
 
-/** corpus.ts and routes.ts: what `bft test` takes over from earlier searches. */
-export const corpus = {
-  /** Each route must be played again before it is of use, so more would eat up a short search. */
-  routesMax: 50,
-  /** This bounds the size of a route. */
-  movesMax: 64,
-  /** That a try repeats a route, while some wait. The rest is for new runs, however slow the protocol is. */
+/** routes.ts: how `bft test` searches from the findings whose scripts no longer apply. */
+export const stale = {
+  /** That a try is near such a finding, while some wait. The rest is for new runs, however slow the protocol is. */
   recall: 0.5,
   /** The tries near each finding whose script no longer applies. */
   triesNearLead: 200,
