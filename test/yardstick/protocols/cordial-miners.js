@@ -17,7 +17,9 @@ export default {
   start(replica) {
     const { dag } = replica;
     const my = replica.remember({ round: 0, busyRound: 0 });
-    const leaderOf = (round) => (round % 3 === 1 ? replica.leaderAt((round + 2) / 3) : null);
+    // Not `replica.leaderAt`, so that the benchmark can run this file with releases that lack it.
+    const leaderOfWave = (wave) => wave % replica.replicas;
+    const leaderOf = (round) => (round % 3 === 1 ? leaderOfWave((round + 2) / 3) : null);
     const at = (round) => dag.at("block", round);
     const leadersAt = (round) => at(round).filter(({ from }) => from === leaderOf(round));
     const isQuorum = (blocks) => new Set(blocks.map(({ from }) => from)).size >= replica.quorum;
@@ -77,7 +79,7 @@ export default {
       if (complete === null) return;
       const round = Math.min(complete + 1, Math.max(my.round + 1, firstOpen()));
       replica.view = Math.max(my.round, complete);
-      replica.leader = replica.leaderAt(Math.max(1, Math.ceil(replica.view / 3)));
+      replica.leader = leaderOfWave(Math.max(1, Math.ceil(replica.view / 3)));
       const isIdle = !replica.isBusy && dag.pending.length === 0;
       if (round <= my.round || (isIdle && dag.top < round)) return;
       const isPaced = isIdle && round > Math.max(complete, my.busyRound + 4);

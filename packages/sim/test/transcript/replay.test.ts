@@ -68,8 +68,8 @@ function firstOf(search: { next(): Finding | null }): Finding {
   return expect.fail("nothing was found");
 }
 
-const foundIn = (module: CustomProtocol, pins: Pins = {}) =>
-  firstOf(viewSearchFor({ protocol: pathOf(module), f: 1, replicas: 4, ...pins }, { seed: 1 }));
+const foundIn = (module: CustomProtocol, pins: Pins = {}, seed = 1) =>
+  firstOf(viewSearchFor({ protocol: pathOf(module), f: 1, replicas: 4, ...pins }, { seed }));
 
 /** The violated rule, the reason why the script no longer applies, or "passed". */
 function outcome(transcript: Transcript, module?: CustomProtocol): string {
@@ -81,17 +81,17 @@ function outcome(transcript: Transcript, module?: CustomProtocol): string {
 describe("the replay of a kept finding @long", () => {
   const OFF_COURSE = /^by [\d.]+ ms, the replicas have had other messages or timeouts/;
 
-  for (const [name, without, afterRepair] of [
+  for (const [name, without, afterRepair, seed] of [
     // The repaired dBFT has a stall of its own.
     ["dbft", ["liveness"], /^(passed$|replica \d has not sent |by \d+ ms)/],
-    // The repaired IBFT follows the whole script of this stall, and then recovers.
-    ["ibft", [], /^passed$/],
+    // The repaired IBFT follows the whole script of this stall, and then recovers. It leaves the script of seed 1.
+    ["ibft", [], /^passed$/, 2],
     ["aleo-commit", ["same-leaders"], /^passed$/],
     ["mysticeti-jump", [], /^(replica \d has not sent |by \d+ ms)/],
   ] as const)
     it(`shows the flaw of ${name} after a new field and with other timeouts, but not after its repair`, () => {
       const module = flawed(name);
-      const transcript = kept(foundIn(module, { without }));
+      const transcript = kept(foundIn(module, { without }, seed));
       expect(writeTranscript({ ...transcript, trace: null })).to.not.match(/(deliver|tells \d:) [0-9a-f]{16}/);
       for (const changed of [module, withField(module), withTimeouts(module, 2), withTimeouts(module, 0.5)])
         expect(outcome(transcript, changed)).to.equal(transcript.violated);
@@ -113,8 +113,8 @@ describe("the replay of a kept finding @long", () => {
         return { ask: (line) => change(engine.ask(line)), end() {} };
       });
     const slower = (factor: number) => (answer: string) => answer.replace(/(?<="ms":)\d+/g, (ms) => `${Number(ms) * factor}`);
-    // Not every finding shows all outcomes: that of seed 1 takes another course after the repair, and no longer applies.
-    const transcript = kept(firstOf(programSearchFor(install(false), { without: ["liveness"] }, { seed: 2 })));
+    // Not every finding shows all outcomes: some take another course after the repair, or need no timer.
+    const transcript = kept(firstOf(programSearchFor(install(false), { without: ["liveness"] }, { seed: 1 })));
     install(false, (answer) => answer.replaceAll('"body":{', '"body":{"version":2,'));
     expect(outcome(transcript)).to.equal("agreement");
     install(false, slower(5));
