@@ -37,7 +37,7 @@ function triesOf(target: Target<unknown>, seed: number, leads: readonly Route[],
       },
     }),
   );
-  return range(count).map(() => ({ route: search.next()?.route as Route, cell: cells.splice(0)[0] }));
+  return range(count).map(() => ({ route: search.next()?.route as Route, cell: cells[0], cells: cells.splice(0) }));
 }
 
 describe("the route of a finding", () => {
@@ -52,7 +52,9 @@ describe("the route of a finding", () => {
     it(`leads to the same state of ${protocol} again, with another seed @long`, () => {
       const tries = triesOf(targetOf(protocol), 1, [], 30);
       const last = tries.findLast(({ route, cell }) => route.moves.length > 1 && cell !== undefined) ?? expect.fail("no route");
-      expect(triesOf(targetOf(protocol), 2, [last.route], 30)).to.deep.include(last);
+      // A repeated try can go further, because all of its states count as new.
+      const cut = (each: typeof last) => ({ ...each, cells: each.cells.slice(0, last.cells.length) });
+      expect(triesOf(targetOf(protocol), 2, [last.route], 30).map(cut)).to.deep.include(last);
     }).timeout(120_000);
 });
 

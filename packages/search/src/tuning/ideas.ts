@@ -95,7 +95,11 @@ export const IDEAS = {
     dag: { aims: { livelock: 0 } },
     programs: {},
   },
-  "timer-attacks": { ...NO_OTHERS, portfolio: { slowLinks: [] }, tries: { postpone: 0, hurry: 0, hurryTogether: 0 } },
+  "timer-attacks": {
+    ...NO_OTHERS,
+    portfolio: { slowLinks: [] },
+    tries: { postpone: 0, hurry: 0, hurryTogether: 0, firstAttacks: 0 },
+  },
   "larger-clusters": {
     variants: { spareReplicas: 0, twoLiars: 0 },
     machines: { variants: { larger: 0 } },

@@ -25,6 +25,8 @@ export const tries = {
   hurry: RARE,
   /** The same for several liars, which can pass a threshold that one can't. */
   hurryTogether: ANY,
+  /** The liars take this many first chances for each of these attacks. Most flaws of timers show in any view. */
+  firstAttacks: 16,
   /** To check that the cluster recovers from a snapshot. A new one is far more likely to be a stall. */
   recovery: { ofNew: 0.25, ofKnown: 0.03 },
   /** That correct replicas stop for good at GST. A silent liar already has that effect. */

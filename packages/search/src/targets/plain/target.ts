@@ -60,6 +60,7 @@ export class PlainTarget implements Target<Snapshot> {
   readonly burst: number;
   readonly #allowed: Allowed;
   readonly #invariants = new InvariantFindings();
+  readonly #attacks: Record<TimerAttack, number> = { postpone: 0, hurry: 0 };
   #nextInspection: number;
   #views = 0;
   /** Whether the protocol has been seen to keep something outside of `remember()`. */
@@ -155,8 +156,10 @@ export class PlainTarget implements Target<Snapshot> {
     const { liars } = from.roles;
     const attack = liars.includes(leaderIn(from)) ? "postpone" : "hurry";
     const rate = attack === "hurry" && liars.length > 1 ? tries.hurryTogether : tries[attack];
-    if (isNew && liars.length > 0 && attempt.random.chance(rate))
+    if (isNew && liars.length > 0 && (attempt.random.chance(rate) || this.#attacks[attack] < tries.firstAttacks)) {
+      this.#attacks[attack] += 1;
       return this.#playSynchronous(attempt, afterGst(from, []), attack);
+    }
     const isChecked = attempt.random.chance(isNew ? tries.recovery.ofNew : tries.recovery.ofKnown);
     return isChecked ? this.#checkRecovery(attempt, from, this.#crashed(attempt, from.roles)) : null;
   }
