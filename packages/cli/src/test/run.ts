@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { range, sum, truthy } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
 import { FREEDOMS, merged, planFor, type SearchOptions, type Survey, seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
@@ -62,7 +63,11 @@ export async function runTest(order: TestOrder, context: Context): Promise<Repor
     return withinBudget(budgetMs + GRACE_MS, () => search({ ...order, seed }, findings, line, context));
   }).finally(() => line.clear());
   const isInterrupted = stopped();
-  await findings.shrink(Math.min(SHRINKING.share * budgetMs, SHRINKING.msMax), stopped);
+  const shrinkingMs = Math.min(SHRINKING.share * budgetMs, SHRINKING.msMax);
+  const entries = await withinBudget(shrinkingMs + GRACE_MS, async () => {
+    await findings.shrink(shrinkingMs, stopped);
+    return findings.finish(order.known);
+  });
 
   const survey = merged(news.map((each) => each.survey));
   return {
@@ -72,7 +77,7 @@ export async function runTest(order: TestOrder, context: Context): Promise<Repor
     seed,
     isInterrupted,
     replays: findings.replays,
-    findings: findings.finish(order.known),
+    findings: entries,
     tried: triedIn(news),
     ...gapsOf(plan, survey),
     unused: truthy(news.map(({ unused }) => unused)),
@@ -123,8 +128,13 @@ function triedIn(news: readonly HuntNews[]): Report["tried"] {
 function gapsOf(plan: Plan, survey: Survey): Pick<Report, "notTried" | "notTested"> {
   const program = programNamed(plan.protocol);
   const lies = program === null || survey.program === undefined ? [] : unusedLiesIn(program, survey.program);
+  const lacksSlowLinks = program === null && protocolNamed(plan.protocol).usesRuntime === true && survey.slowRuns === 0;
   return {
-    notTried: [...notTriedIn({ survey, plan }).map(({ fault }) => FREEDOMS[fault]), ...lies.map((name) => `the lie ${name}`)],
+    notTried: truthy([
+      ...notTriedIn({ survey, plan }).map(({ fault }) => FREEDOMS[fault]),
+      lacksSlowLinks && "slow links",
+      ...lies.map((name) => `the lie ${name}`),
+    ]),
     notTested: [
       ...(plan.without ?? []).map((name) => `what ${name} would find`),
       ...(program === null ? [] : [...limitsOf(program), ...(program.declared?.notTested ?? [UNLISTED])]),

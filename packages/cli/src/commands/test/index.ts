@@ -37,7 +37,7 @@ export default command({
     ),
     shard: shardFlag({ summary: "be one of several searches, such as the third of forty; each has the whole budget" }),
     junit: junitFlag,
-    folder: textFlag("where findings and promising runs are kept (default: bft-test/<name>, beside the protocol)", "<folder>"),
+    folder: textFlag("where findings are kept (default: bft-test/<name>, beside the protocol)", "<folder>"),
     ...clusterFlags,
   },
   run(context) {

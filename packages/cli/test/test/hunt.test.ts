@@ -1,0 +1,54 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { FLAWED } from "@bft/core/flaws";
+import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import { expect } from "chai";
+import { Findings } from "../../src/test/findings.js";
+import { prepareFolder } from "../../src/test/folder.js";
+import { Hunt, type HuntOrder, type Sighting } from "../../src/test/hunt.js";
+import { huntInThreads } from "../../src/test/threads.js";
+
+const orderFor = (protocol: string): HuntOrder => ({
+  texts: { protocol, f: "1" },
+  options: { seed: 1, bound: null },
+  budgetMs: 0,
+  stale: [],
+});
+
+describe("the search of bft test", () => {
+  const listener = { stopped: () => false, onSighting() {}, onNews() {} };
+  let folder: string;
+  beforeEach(() => {
+    folder = mkdtempSync(path.join(tmpdir(), "bft-hunt-"));
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  it("waits for a thread that is still busy at the end of the budget", async () => {
+    const [, other] = await huntInThreads(orderFor("raft"), [orderFor("raft")], listener);
+    expect(other?.isStuck).to.equal(false);
+  });
+
+  it("reports a thread that has not finished in time", async () => {
+    const [, other] = await huntInThreads(orderFor("raft"), [orderFor("raft")], listener, 0);
+    expect(other?.isStuck).to.equal(true);
+  });
+
+  it("gets the route of a kept finding whose script no longer applies", async () => {
+    const protocol = "./routed.ts";
+    addProtocol(protocol, FLAWED["dbft"]?.(false) as CustomProtocol);
+    const hunt = new Hunt({ protocol, f: 1, without: ["liveness"] }, orderFor(protocol));
+    const routed: Sighting[] = [];
+    while (routed.length === 0) hunt.work(0, (each) => each.route && routed.push(each));
+    const sighting = routed[0] as Sighting;
+    prepareFolder(folder);
+    const first = new Findings(folder, protocol, []);
+    first.add(sighting);
+    const file = path.join(folder, "findings", `${first.finish(new Map())[0]?.file}`);
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll("\n", "\r\n"));
+
+    const later = new Findings(folder, "tendermint", []);
+    await later.replayKept(listener.stopped, () => {});
+    expect(later.stale.map(({ route }) => route)).to.deep.equal([sighting.route]);
+  });
+});
