@@ -2,8 +2,10 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { type Finding, viewSearchFor } from "@bft/search";
+import { drawPlan, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { MUTANTS } from "../mutants/catalogue/index.js";
+import { inProject } from "../support/project.js";
 import { CASES, FLAWED, type Flawed, moduleOf, SAMPLE } from "./cases.js";
 import { cellOf, comparisonOf } from "./table.js";
 
@@ -47,6 +49,12 @@ describe("the search's benchmark", () => {
       expect(found).not.to.equal(null);
       expect(found?.violation.checker === "liveness").to.equal(isStall);
     }).timeout(600_000);
+
+  it("lets a liar collude in a DAG whose blocks have both a batch and a certificate", async () => {
+    const protocol = "./colluding-sailfish.js";
+    addProtocol(protocol, (await import(inProject("test", "yardstick", "protocols", "sailfish.js"))).default);
+    expect(simulate(drawPlan(1, { protocol, f: 1, liars: 1, size: "small", behaviour: "collude" })).violation).to.equal(null);
+  });
 
   it("tells a difference from chance, and an unclear result from no difference", () => {
     const times = (...all: number[]) => all.map((ms) => ({ ms, found: null }));

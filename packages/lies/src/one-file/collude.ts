@@ -1,20 +1,23 @@
 import {
   type AnyBlock,
   blockOf,
+  Certified,
   getOrCreate,
+  isObject,
   LatestMap,
   LINK,
   linkedKindsOf,
   type MessageTable,
+  mapFields,
   objectOf,
   type ProtocolMessage,
   type ReplicaId,
   type Signed,
   without,
 } from "@bft/core";
-import { type Batch, makeBatch } from "@bft/core/pbft";
+import { Batch, makeBatch } from "@bft/core/pbft";
 import { type Behaviour, type Effects, inHalves, type Liar } from "../lie.js";
-import { batchOf, isOwn, read, type Said, write } from "./said.js";
+import { batchOf, Certificate, isOwn, read, type Said, write } from "./said.js";
 import { Speaker } from "./speaker.js";
 
 /**
@@ -36,7 +39,7 @@ export function colluding(liar: Liar): Behaviour {
 
   function blockBy(author: number, said: Said, { epoch }: ProtocolMessage): AnyBlock {
     const seat = (author + config.replicas - (epoch % config.replicas)) % config.replicas;
-    return blockOf(table, epoch, seat, said, ports.hash);
+    return blockOf(table, epoch, seat, forBlockId(said) as Said, ports.hash);
   }
 
   /** Waits for a block of each half. A half that got its copy first would pass it on to the other. */
@@ -93,4 +96,11 @@ export function colluding(liar: Liar): Behaviour {
     const isRequest = input.signed.kind === "request" && input.via.role === "client";
     return [...rest, ...(isRequest ? liar.send(halves.flat(), input.signed) : answer(input.signed))];
   };
+}
+
+/** Replaces the liar's certificates by those of the runtime. They need no votes, which don't count for a block's id. */
+function forBlockId(value: unknown): unknown {
+  if (value instanceof Certificate) return new Certified(value.proof.name, Object.keys(value.common), value.common, []);
+  if (Array.isArray(value)) return value.map(forBlockId);
+  return isObject(value) && !(value instanceof Batch) ? mapFields(value, forBlockId) : value;
 }
