@@ -37,7 +37,7 @@ export type { Evaluation, RuleCall } from "./story/slice.js";
 export type * from "./story/story.js";
 export { STORY_SIZE, storyFrom, storyOf } from "./story/tell.js";
 export { formatterFor } from "./transcript/event.js";
-export { keptTranscript } from "./transcript/keep.js";
+export { changeablePlan, keptTranscript } from "./transcript/keep.js";
 export { replayOf } from "./transcript/replay.js";
 export { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "./transcript/transcript.js";
 export type { Step } from "./world/environment.js";

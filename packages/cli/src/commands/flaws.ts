@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import path from "node:path";
 import { shellWord } from "@bft/replica";
-import { storyOf } from "@bft/sim";
+import { changeablePlan, storyOf } from "@bft/sim";
 import { command } from "../command-line/command.js";
 import { CliError, didYouMean, misuse } from "../command-line/errors.js";
 import { durationFlag, fileFlag, numberFlag, optionalArg, switchFlag } from "../command-line/flags.js";
@@ -81,7 +81,7 @@ export default command({
       const order = { ...limitsOf(flaw, file, isRepaired), budgetMs, seed, jobs, stopped };
       const result = await searchProtocol({ ...order, onProgress: (text) => line.update(text) }).finally(() => line.clear());
       const transcript = result.found && folder.write(`${name}.txt`, result.found.transcript);
-      const story = result.found && storyFor(result.found.plan);
+      const story = result.found && storyFor(changeablePlan(result.found.plan, result.found.violation));
       output.lines(story === null ? result.closing : storyAndVerdict(story, true));
       if (transcript !== null) output.lines(findingLines(result, transcript));
       const { isInterrupted: interrupted, elapsedMs, processorMs } = result;

@@ -1,5 +1,6 @@
 import { truthy } from "@bft/core";
 import type { Finding } from "@bft/search";
+import { changeablePlan } from "@bft/sim";
 import { isProgram } from "../command-line/custom-code.js";
 import { panicLines, verdictLine } from "../sim/lines.js";
 import { storyAndVerdict, storyFor } from "../sim/story.js";
@@ -8,7 +9,7 @@ import { cycleText } from "./lines.js";
 
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */
 export function violationLines(found: Finding, showsAll = false): readonly Line[] {
-  const story = storyFor(found.plan);
+  const story = storyFor(changeablePlan(found.plan, found.violation));
   const cycle = story === null && cycleText(found);
   return truthy([
     ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),

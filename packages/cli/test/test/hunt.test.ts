@@ -3,10 +3,15 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import { HarmSearch } from "@bft/search";
+import { keptTranscript, signatureOf } from "@bft/sim";
 import { expect } from "chai";
+import { inProject } from "../../../../test/support/project.js";
+import { violationLines } from "../../src/explore/finding-lines.js";
+import { lineText } from "../../src/terminal/line.js";
 import { Findings } from "../../src/test/findings.js";
 import { prepareFolder } from "../../src/test/folder.js";
-import { Hunt, type HuntOrder, type Sighting } from "../../src/test/hunt.js";
+import { Hunt, type HuntOrder, type Sighting, sightingOf } from "../../src/test/hunt.js";
 import { huntInThreads } from "../../src/test/threads.js";
 
 const orderFor = (protocol: string): HuntOrder => ({
@@ -32,6 +37,22 @@ describe("the search of bft test", () => {
   it("reports a thread that has not finished in time", async () => {
     const [, other] = await huntInThreads(orderFor("raft"), [orderFor("raft")], listener, 0);
     expect(other?.isStuck).to.equal(true);
+  });
+
+  it("gives a finding the id of its transcript, even if a lie quotes votes that only a restart has caused @long", async () => {
+    const protocol = "./forgets-its-lock.js";
+    const source = readFileSync(inProject("test", "yardstick", "protocols", "jolteon.js"), "utf8");
+    const forgetful = source.replaceAll("my.high", "high").replace("const my =", "let high = null; const my =");
+    addProtocol(protocol, (await import(`data:text/javascript,${encodeURIComponent(forgetful)}`)).default);
+    const search = new HarmSearch({ protocol, f: 1 }, { seed: 5, bound: null, mayGrow: true }, () => 0);
+    let found = search.step();
+    while (found === null) found = search.step();
+    const { plan, violation } = found;
+    const { id, needs } = sightingOf(found);
+    expect(needs).to.include("restarts");
+    expect(sightingOf({ plan: keptTranscript("", plan, violation).plan, violation }).id).to.equal(id);
+    expect(violationLines(found).map(lineText).join(" ")).to.match(/Replica \d restarts/);
+    expect(signatureOf(plan, violation).needs, "this seed must give such a lie").to.deep.equal(["lies"]);
   });
 
   it("gets the route of a kept finding whose script no longer applies", async () => {

@@ -120,7 +120,9 @@ export function disjointQuorumsOf(plot: Plot, names: Names, firsts: readonly Exe
     const why = plot.plan.stakes
       ? stakeText(plot, [step, other])
       : `among ${countText(plot.replicas)} replicas, quorums of ${sizes} are too small`;
-    const text = `${stepText(names, step)} But ${rival} in ${names.view(other.sample.view)}. The two groups share ${shared}: ${why}.`;
+    // A leader can also act on one report that brings it a certificate.
+    const doubt = second.sample.phase ? "" : " That is no flaw if the proposal rests on a certificate instead.";
+    const text = `${stepText(names, step)} But ${rival} in ${names.view(other.sample.view)}. The two groups share ${shared}: ${why}.${doubt}`;
     return { ...causeIn(plot, names, step, text), views: [first.sample.view, second.sample.view] };
   }
   return null;

@@ -20,6 +20,16 @@ export function keptTranscript(purpose: string, found: Plan, violation: Violatio
   return worded.course === undefined ? keep(found) : worded;
 }
 
+/**
+ * Call this before you try changes to a finding's plan. A lie in bytes keeps the votes of correct replicas inside it,
+ * even if they never cast them in the changed run. A lie in words can use only votes that were sent.
+ */
+export function changeablePlan(found: Plan, { checker }: Violation): Plan {
+  if (!found.actions.some((action) => action.kind === "tell" && "payload" in action)) return found;
+  const worded = inWords(found);
+  return simulate(worded).violation?.checker === checker ? worded : found;
+}
+
 /** Names the messages of the script by what they say, and leaves out the lines that name none. */
 function inWords(plan: Plan): Plan {
   const rehearsal = new World(plan, () => {}, false);

@@ -1,5 +1,5 @@
 import { shellWord } from "@bft/replica";
-import { hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
+import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
 import { command } from "../../command-line/command.js";
 import { isProgram } from "../../command-line/custom-code.js";
 import { CliError } from "../../command-line/errors.js";
@@ -48,7 +48,8 @@ export default command({
     const caught = signals();
     output.note(`${name}: `, ...verdictLine(violation));
     const runsMax = flags.runs ?? (isProgram(whole.protocol) && violation.checker === "liveness" ? RUNS.slow : RUNS.usual);
-    const { plan, runs, minimal, interrupted } = await shrunk(whole, violation, runsMax, caught).finally(caught.dispose);
+    const start = changeablePlan(whole, violation);
+    const { plan, runs, minimal, interrupted } = await shrunk(start, violation, runsMax, caught).finally(caught.dispose);
     const last = simulate(plan).violation ?? violation;
     const { trace, ...kept } = keptTranscript(`${last.what} (shrunk from ${name})`, plan, last);
     const { violated } = kept;
