@@ -48,7 +48,7 @@ export class Campaign {
   }
 
   get survey(): Survey {
-    return merged([...[...this.#searches.values()].map(({ first }) => first.survey), this.#ended]);
+    return merged([...[...this.#searches.values()].map(({ survey }) => survey), this.#ended]);
   }
 
   /** Works for a moment. `onFinding` also gets broken inner rules, and its time counts for the lane that has found. */
@@ -72,7 +72,7 @@ export class Campaign {
   }
 
   #beginAfresh(turn: number): void {
-    this.#ended = merged([this.#ended, this.#searches.get("fresh")?.first.survey ?? {}]);
+    this.#ended = merged([this.#ended, this.#searches.get("fresh")?.survey ?? {}]);
     const seed = seedFor(this.#options.seed, `fresh ${this.#begun++}`);
     const options = { ...this.#options, seed, bound: null, leads: [] };
     this.#searches.set("fresh", new HarmSearch(this.#pins, options, this.#searchedMs));

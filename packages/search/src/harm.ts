@@ -1,5 +1,6 @@
 import { Checks, harmOf, isLead, type Violation } from "@bft/observe";
 import { factsOf, invariantsOf, type Pins, type Plan, simulate } from "@bft/sim";
+import { merged, type Survey } from "./driver/survey.js";
 import { type Found, Portfolio, type SearchOptions } from "./portfolio.js";
 
 /** A finding that ends in harm, or at a limit. Its plan leaves out the checkers of the inner rules that it breaks. */
@@ -36,6 +37,11 @@ export class HarmSearch {
     this.#options = options;
     this.#now = now;
     this.#beganMs = now();
+  }
+
+  /** What both searches have tried. */
+  get survey(): Survey {
+    return merged([this.first.survey, this.#second?.survey ?? {}]);
   }
 
   /** True if more time would change nothing. */

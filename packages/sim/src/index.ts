@@ -32,7 +32,7 @@ export { accountFor } from "./story/account.js";
 export type { Tracer } from "./story/quotes.js";
 export { Recording } from "./story/record.js";
 export { rowsOf } from "./story/rows.js";
-export { type Signature, signatureOf, symptomOf, withBriefLimit } from "./story/signature.js";
+export { possibleNeeds, type Signature, signatureOf, symptomOf, withBriefLimit } from "./story/signature.js";
 export type { Evaluation, RuleCall } from "./story/slice.js";
 export type * from "./story/story.js";
 export { STORY_SIZE, storyFrom, storyOf } from "./story/tell.js";

@@ -13,6 +13,7 @@ import { isFolder, transcriptsIn } from "../sim/regression.js";
 import { shrunk } from "../sim/shrinking.js";
 import { pathsIn, readBounded, writeWhole } from "./folder.js";
 import { type Sighting, type StaleFinding, sightingOf } from "./hunt.js";
+import { whyKnown } from "./known.js";
 import type { Entry, Replay } from "./report.js";
 
 const TRANSCRIPT_BYTES_MAX = 64 << 20;
@@ -47,8 +48,10 @@ export class Findings {
     this.#without = without;
   }
 
-  get ids(): readonly string[] {
-    return this.#listed.map(({ sighting }) => sighting.id);
+  count(known: ReadonlyMap<string, string>): Readonly<Record<"new" | "known", number>> {
+    const all = this.#listed;
+    const { length } = all.filter((group) => isKnown(group, known));
+    return { new: all.length - length, known: length };
   }
 
   get #listed(): readonly Group[] {
@@ -138,7 +141,7 @@ export class Findings {
     return this.#listed.map((group) => {
       const { sighting, isKept, ...counts } = group;
       const { id, symptom, needs, violation } = sighting;
-      const story = known.has(id) ? [] : violationLines({ ...sighting, cycle: null });
+      const story = isKnown(group, known) ? [] : violationLines({ ...sighting, cycle: null });
       const texts = { transcript: isKept ? null : this.#save(group), story };
       return { id, harm: harmOf(group.checker), symptom, needs, what: violation.what, ...counts, ...texts };
     });
@@ -151,6 +154,10 @@ export class Findings {
     writeWhole(path.join(this.#folder, file), text);
     return text;
   }
+}
+
+function isKnown({ sighting, checker }: Group, known: ReadonlyMap<string, string>): boolean {
+  return whyKnown({ ...sighting, checker }, known) !== null;
 }
 
 type Kind = Pick<Entry, "checker" | "leads" | "needs">;

@@ -1,10 +1,9 @@
-import { sha256 } from "@bft/lies";
-import { harmOf } from "@bft/observe";
 import { Campaign, type Finding, type Route, type SearchOptions, type Survey } from "@bft/search";
 import { changeablePlan, type Pins, type Plan, type Signature, signatureOf } from "@bft/sim";
 import { unusedIn } from "../command-line/custom-code.js";
 import { explaining, type PinTexts } from "../sim/subject.js";
 import type { Unused } from "../user-code/simulated-module.js";
+import { idOf } from "./known.js";
 
 /** A finding with its signature. */
 export type Sighting = Signature & Readonly<{ id: string; plan: Plan; route: Route | undefined }>;
@@ -29,14 +28,10 @@ export interface HuntNews {
   readonly isStuck?: boolean;
 }
 
-function idOf({ violation: { checker }, symptom, needs }: Signature): string {
-  return `${harmOf(checker) ?? "rule"}-${sha256(JSON.stringify([checker, symptom, needs])).slice(0, 8)}`;
-}
-
 export function sightingOf({ plan: found, violation, route }: Omit<Finding, "cycle">): Sighting {
   const plan = changeablePlan(found, violation);
   const signature = signatureOf(plan, violation);
-  return { ...signature, id: idOf(signature), plan, route };
+  return { ...signature, id: idOf({ ...signature, checker: violation.checker }), plan, route };
 }
 
 /** The search of one thread. */

@@ -1,11 +1,34 @@
 import { existsSync } from "node:fs";
+import { sha256 } from "@bft/lies";
+import { harmOf } from "@bft/observe";
+import { possibleNeeds } from "@bft/sim";
 import { CliError, whyUnreadable } from "../command-line/errors.js";
 import { pathsIn, readBounded } from "./folder.js";
+import type { Entry } from "./report.js";
 
 const BYTES_MAX = 1 << 20;
-const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8})(?:\.txt)?(?:[\s:,;#]+(.*))?$/is;
+const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt)?(?:[\s:,;#]+(.*))?$/is;
 
-/** The reason for each finding that the user has marked as known, by its id. @throws CliError */
+/** After an id, this also marks the findings that differ only in the faults that they need. */
+export const ANY_FAULTS = "*";
+
+type Identity = Pick<Entry, "checker" | "symptom" | "needs">;
+
+export function idOf({ checker, symptom, needs }: Identity): string {
+  return `${harmOf(checker) ?? "rule"}-${sha256(JSON.stringify([checker, symptom, needs])).slice(0, 8)}`;
+}
+
+/** All marks that would make this finding known. */
+export function marksOf(finding: Identity & Pick<Entry, "id">): readonly string[] {
+  return [finding.id, ...possibleNeeds().map((needs) => idOf({ ...finding, needs }) + ANY_FAULTS)];
+}
+
+/** Null if the finding is new. */
+export function whyKnown(finding: Identity & Pick<Entry, "id">, known: ReadonlyMap<string, string>): string | null {
+  return marksOf(finding).flatMap((mark) => known.get(mark) ?? [])[0] ?? null;
+}
+
+/** The user's reason for each mark: an id, perhaps with `ANY_FAULTS`. @throws CliError */
 export function knownIn(folder: string): ReadonlyMap<string, string> {
   const file = pathsIn(folder).known;
   const known = new Map<string, string>();

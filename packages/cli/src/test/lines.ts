@@ -4,6 +4,7 @@ import { neverRanText } from "../explore/never-ran.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { compact, counted, timeSpan } from "../terminal/text.js";
 import { pathsIn } from "./folder.js";
+import { ANY_FAULTS, marksOf } from "./known.js";
 import type { Entry, Replay } from "./report.js";
 import type { Absent, Verdict } from "./verdict.js";
 
@@ -53,6 +54,11 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
   const hasSearched = tried.views + tried.runs > 0;
   const scope = shards === null ? "" : `, in ${shards.done.length} of ${counted(shards.of, "shard")}`;
   const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
+  const related = findings.find(
+    (entry) =>
+      entry.known === null && findings.some((other) => other !== entry && marksOf(other).includes(entry.id + ANY_FAULTS)),
+  );
+  const markAll = related === undefined ? "" : `; ${related.id}${ANY_FAULTS} also marks those that only need other faults`;
   return [
     [span(...OUTCOMES[outcome]), span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`)],
     ...rows("new", fresh, "bad"),
@@ -71,7 +77,7 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ...rows("never ran", [neverRan !== null && neverRanText(neverRan)]),
     ...rows("not tried", [hasSearched && notTried.join(", ")]),
     ...rows("not tested", notTested),
-    ...rows("next", [fresh.length > 0 && mark]),
+    ...rows("next", [fresh.length > 0 && mark + markAll]),
   ];
 }
 

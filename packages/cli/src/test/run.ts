@@ -107,8 +107,8 @@ async function search(order: TestOrder & { seed: number }, findings: Findings, l
     onSighting: (sighting) => findings.add(sighting),
     onNews(all) {
       const elapsedMs = performance.now() - beganMs;
-      const fresh = findings.ids.filter((id) => !known.has(id)).length;
-      const counts = `${fresh} new, ${findings.ids.length - fresh} known`;
+      const found = findings.count(known);
+      const counts = `${found.new} new, ${found.known} known`;
       line.update(() => `${timeSpan(elapsedMs)} of ${timeSpan(budgetMs)} · ${counts} · ${triedText(triedIn(all))}`);
     },
   });

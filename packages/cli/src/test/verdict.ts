@@ -2,6 +2,7 @@ import path from "node:path";
 import { distinct, groupBy, sum, truthy } from "@bft/core";
 import { type NeverRan, neverRanIn } from "../explore/never-ran.js";
 import { pathsIn } from "./folder.js";
+import { ANY_FAULTS, marksOf, whyKnown } from "./known.js";
 import type { Entry, Replay, Report } from "./report.js";
 
 /** The reports that belong together, and why each other shard doesn't count. */
@@ -31,7 +32,8 @@ export interface Verdict
 export function verdictOf({ reports, missing }: Gathered, known: ReadonlyMap<string, string>, folder: string): Verdict {
   const [{ test, shard, isProgram, notTested }] = reports;
   const located = <T extends { file: string }>(each: T): T => ({ ...each, file: path.join(pathsIn(folder).findings, each.file) });
-  const findings = entriesOf(reports).map((entry) => ({ ...located(entry), known: known.get(entry.id) ?? null }));
+  const findings = entriesOf(reports).map((entry) => ({ ...located(entry), known: whyKnown(entry, known) }));
+  const seen = new Set(findings.flatMap(marksOf));
   const replays = replaysOf(reports).map(located);
   const total = (name: keyof Report["tried"]) => sum(reports, (report) => report.tried[name]);
   const tried = {
@@ -57,7 +59,7 @@ export function verdictOf({ reports, missing }: Gathered, known: ReadonlyMap<str
     seeds: distinct(reports.map(({ seed }) => seed)),
     shards: shard && { of: shard.of, done: reports.flatMap((report) => report.shard?.index ?? []), missing },
     findings,
-    absent: [...known].flatMap(([id, reason]) => (findings.some((each) => each.id === id) ? [] : absentOf(id, reason, replays))),
+    absent: [...known].flatMap(([id, reason]) => (seen.has(id) ? [] : absentOf(id, reason, replays))),
     replays,
     tried,
     notTried: reports[0].notTried.filter((fault) => reports.every(({ notTried }) => notTried.includes(fault))),
@@ -103,7 +105,7 @@ function whyReplaysAreTooFew(replays: readonly Replay[]): string | null {
 }
 
 function absentOf(id: string, reason: string, replays: readonly Replay[]): Absent {
-  const own = replays.filter(({ file }) => path.basename(file).startsWith(id));
+  const own = replays.filter(({ file }) => path.basename(file).startsWith(id.replace(ANY_FAULTS, "")));
   return { id, reason, state: own.length > 0 && own.every(({ outcome }) => outcome === "passed") ? "gone" : "not-seen" };
 }
 

@@ -4,7 +4,7 @@ import path from "node:path";
 import { expect } from "chai";
 import { explains } from "../../src/test/findings.js";
 import { junitOf } from "../../src/test/junit.js";
-import { knownIn } from "../../src/test/known.js";
+import { idOf, knownIn } from "../../src/test/known.js";
 import type { Entry, Replay, Report } from "../../src/test/report.js";
 import { gather, saveFindings, saveReport } from "../../src/test/shards.js";
 import { verdictOf } from "../../src/test/verdict.js";
@@ -51,6 +51,16 @@ describe("the verdict of bft test", () => {
     expect(judged({ findings: [STALL] }, ID).outcome).to.equal("passed");
   });
 
+  it("knows a finding that needs other faults only if the id has a star, and never one with another symptom", () => {
+    const like = (change: Partial<Entry>) => ({ findings: [{ ...STALL, ...change, id: idOf({ ...STALL, ...change }) }] });
+    const [id, related] = [idOf(STALL), like({ needs: ["restarts", "lies"] })];
+    expect(judged(related, id).outcome).to.equal("failed");
+    expect(judged(related, `${id}*`)).to.deep.include({ outcome: "passed", absent: [] });
+    for (const other of [{ symptom: "a > b" }, { checker: "agreement" }])
+      expect(judged(like(other), `${id}*`).outcome).to.equal("failed");
+    expect(judged(replayedAs("passed"), `${ID}*`).absent[0]?.state).to.equal("gone");
+  });
+
   it("doesn't pass where it hasn't looked", () => {
     for (const report of [{ tried: NOTHING }, { tried: NOTHING, ...replayedAs("stale") }, replayedAs("unreadable")])
       expect(judged(report).outcome).to.equal("incomplete");
@@ -89,6 +99,7 @@ describe("the folder of bft test", () => {
   it("has known findings as people type and save them", () => {
     for (const content of [`# c\r\n\r\n  ${ID}:\tsee #4 \r\n`, Buffer.from(`\ufeff${ID.toUpperCase()} see #4`, "utf16le")])
       expect(knownFrom(content)).to.deep.equal([[ID, "see #4"]]);
+    expect(knownFrom(`${ID}* see #4`)).to.deep.equal([[`${ID}*`, "see #4"]]);
   });
 
   it("refuses a known finding without an id or a reason, and a repeated one", () => {

@@ -42,6 +42,11 @@ const FAULTS: Readonly<Record<string, (plan: Plan) => Plan>> = {
   }),
 };
 
+/** Every value that `needs` can have. */
+export function possibleNeeds(): readonly Signature["needs"][] {
+  return Object.keys(FAULTS).reduce<string[][]>((all, fault) => all.flatMap((needs) => [needs, [...needs, fault]]), [[]]);
+}
+
 /** Runs a plan that has ended with this violation, and again for each kind of fault in it. */
 export function signatureOf(whole: Plan, violation: Violation): Signature {
   for (const plan of violation.checker === "liveness" ? distinct([withBriefLimit(whole), whole]) : [whole]) {
