@@ -85,7 +85,7 @@ describe("a cluster on several machines, after a change of the members @long", (
 
   it("shows itself to another operator, whose folder is from before the change", async () => {
     const status = await lab.ok("status", "--dir", join(lab.dir, "colleague"));
-    expect(status).to.match(/serves: 4 of 4 up, quorum 3\n$/);
+    expect(status, status).to.match(/serves: 4 of 4 up, quorum 3\n$/);
   });
 
   it("tells an operator who repeats an interrupted command that the change has taken effect", async () => {

@@ -18,7 +18,7 @@ const ALONE = { share: 0.5, ms: 1_000 };
  * rule, none gets past it. So a second search without the checkers of inner rules soon gets half of the time.
  */
 export class HarmSearch {
-  /** The search that has begun. It counts what was tried. */
+  /** The search that has begun. */
   readonly first: Portfolio;
   /** The first finding that is only a lead. */
   lead: Found | null = null;

@@ -9,7 +9,7 @@ import type { Entry } from "./report.js";
 const BYTES_MAX = 1 << 20;
 const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt)?(?:[\s:,;#]+(.*))?$/is;
 
-/** After an id, this also marks the findings that differ only in the faults that they need. */
+/** After the id of a stall, this also marks the stalls that differ only in the faults that they need. */
 export const ANY_FAULTS = "*";
 
 type Identity = Pick<Entry, "checker" | "symptom" | "needs">;
@@ -20,6 +20,7 @@ export function idOf({ checker, symptom, needs }: Identity): string {
 
 /** All marks that would make this finding known. */
 export function marksOf(finding: Identity & Pick<Entry, "id">): readonly string[] {
+  if (harmOf(finding.checker) !== "stall") return [finding.id];
   return [finding.id, ...possibleNeeds().map((needs) => idOf({ ...finding, needs }) + ANY_FAULTS)];
 }
 
@@ -39,6 +40,7 @@ export function knownIn(folder: string): ReadonlyMap<string, string> {
     const [, word, reason = ""] = LINE.exec(line) ?? [];
     const id = word?.toLowerCase();
     if (id === undefined) throw refusal("a line must begin with the id of a finding, such as stall-0123abcd, or with #");
+    if (id.endsWith(ANY_FAULTS) && !id.startsWith("stall-")) throw refusal(`only a stall can have a star; remove it from ${id}`);
     if (reason === "") throw refusal(`${id} has no reason; write it after the id`);
     if (known.has(id)) throw refusal(`${id} is there twice; remove one of its lines`);
     known.set(id, reason.replace(/\s+/g, " "));

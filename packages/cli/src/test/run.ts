@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { FREEDOMS, merged, planFor, type SearchOptions, type Survey, seedFor } from "@bft/search";
+import { FREEDOMS, merged, planFor, type SearchOptions, SLOW_RUNS, type Survey, seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
 import { programNamed } from "../command-line/custom-code.js";
@@ -128,7 +128,7 @@ function triedIn(news: readonly HuntNews[]): Report["tried"] {
 function gapsOf(plan: Plan, survey: Survey): Pick<Report, "notTried" | "notTested"> {
   const program = programNamed(plan.protocol);
   const lies = program === null || survey.program === undefined ? [] : unusedLiesIn(program, survey.program);
-  const lacksSlowLinks = program === null && protocolNamed(plan.protocol).usesRuntime === true && survey.slowRuns === 0;
+  const lacksSlowLinks = program === null && protocolNamed(plan.protocol).usesRuntime === true && survey.slowRuns < SLOW_RUNS;
   return {
     notTried: truthy([
       ...notTriedIn({ survey, plan }).map(({ fault }) => FREEDOMS[fault]),

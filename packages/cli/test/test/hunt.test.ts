@@ -46,7 +46,8 @@ describe("the search of bft test", () => {
     addProtocol(protocol, (await import(`data:text/javascript,${encodeURIComponent(forgetful)}`)).default);
     const search = new HarmSearch({ protocol, f: 1 }, { seed: 5, bound: null, mayGrow: true }, () => 0);
     let found = search.step();
-    while (found === null) found = search.step();
+    for (let i = 0; i < 10_000 && found === null; i++) found = search.step();
+    if (found === null) expect.fail("nothing was found");
     const { plan, violation } = found;
     const { id, needs } = sightingOf(found);
     expect(needs).to.include("restarts");
@@ -60,7 +61,7 @@ describe("the search of bft test", () => {
     addProtocol(protocol, FLAWED["dbft"]?.(false) as CustomProtocol);
     const hunt = new Hunt({ protocol, f: 1, without: ["liveness"] }, orderFor(protocol));
     const routed: Sighting[] = [];
-    while (routed.length === 0) hunt.work(0, (each) => each.route && routed.push(each));
+    for (let i = 0; i < 10_000 && routed.length === 0; i++) hunt.work(0, (each) => each.route && routed.push(each));
     const sighting = routed[0] as Sighting;
     prepareFolder(folder);
     const first = new Findings(folder, protocol, []);

@@ -104,6 +104,7 @@ describe("the folder of bft test", () => {
 
   it("refuses a known finding without an id or a reason, and a repeated one", () => {
     expect(() => knownFrom("\nstall all of them")).to.throw("line 2: a line must begin with the id");
+    expect(() => knownFrom("fork-0123abcd* a")).to.throw("only a stall can have a star");
     expect(() => knownFrom(`${ID}:`)).to.throw("has no reason");
     expect(() => knownFrom(`${ID} a\n${ID} b`)).to.throw("is there twice");
   });

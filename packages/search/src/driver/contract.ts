@@ -52,6 +52,8 @@ export interface Try<State> {
   readonly seeksLivelock: boolean;
   /** True if the search goes on after findings. A shortened run must then not turn into a more common finding. */
   readonly goesOn: boolean;
+  /** True if this repeats a try of an earlier search (routes.ts). */
+  readonly isRecall?: boolean;
   readonly random: Random;
   /** The views that all tries have played. */
   readonly views: number;

@@ -86,7 +86,7 @@ export class RoutedTries<State> {
     const found = this.#loop.target.play(from.state, {
       ...this.#loop.tryOf({ pool, from, seeksLivelock }),
       // A target's periodic inspection must not take the place of a repeated try.
-      ...(isRecall && { views: 0 }),
+      ...(isRecall && { views: 0, isRecall }),
       random,
       tuning,
       // A target can go further from a new state, and the first try might have done so.

@@ -1,8 +1,11 @@
 import type { Plan } from "@bft/sim";
 import type { Search } from "../driver/contract.js";
 import { type Finding, failing } from "../driver/finding.js";
+import { TUNING } from "../tuning/table.js";
 
 const TIMEOUT_MS = 200;
+/** Only the last runs have links that are slower than a timeout. */
+export const SLOW_RUNS = TUNING.portfolio.slowLinks.length;
 
 /** Runs without a fault, in which all messages are so slow that the protocol must let its timeouts grow. */
 export class SlowLinks implements Search {

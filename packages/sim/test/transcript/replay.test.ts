@@ -68,8 +68,8 @@ function firstOf(search: { next(): Finding | null }): Finding {
   return expect.fail("nothing was found");
 }
 
-const foundIn = (module: CustomProtocol, pins: Pins = {}, seed = 1) =>
-  firstOf(viewSearchFor({ protocol: pathOf(module), f: 1, replicas: 4, ...pins }, { seed }));
+const foundIn = (module: CustomProtocol, pins: Pins = {}) =>
+  firstOf(viewSearchFor({ protocol: pathOf(module), f: 1, replicas: 4, ...pins }, { seed: 1 }));
 
 /** The violated rule, the reason why the script no longer applies, or "passed". */
 function outcome(transcript: Transcript, module?: CustomProtocol): string {
@@ -81,17 +81,17 @@ function outcome(transcript: Transcript, module?: CustomProtocol): string {
 describe("the replay of a kept finding @long", () => {
   const OFF_COURSE = /^by [\d.]+ ms, the replicas have had other messages or timeouts/;
 
-  for (const [name, without, afterRepair, seed] of [
+  for (const [name, without, afterRepair] of [
     // The repaired dBFT has a stall of its own.
     ["dbft", ["liveness"], /^(passed$|replica \d has not sent |by \d+ ms)/],
-    // The repaired IBFT follows the whole script of this stall, and then recovers. It leaves the script of seed 1.
-    ["ibft", [], /^passed$/, 2],
+    // The repaired IBFT follows the whole script of this stall, and then recovers.
+    ["ibft", [], /^passed$/],
     ["aleo-commit", ["same-leaders"], /^passed$/],
     ["mysticeti-jump", [], /^(replica \d has not sent |by \d+ ms)/],
   ] as const)
     it(`shows the flaw of ${name} after a new field and with other timeouts, but not after its repair`, () => {
       const module = flawed(name);
-      const transcript = kept(foundIn(module, { without }, seed));
+      const transcript = kept(foundIn(module, { without }));
       expect(writeTranscript({ ...transcript, trace: null })).to.not.match(/(deliver|tells \d:) [0-9a-f]{16}/);
       for (const changed of [module, withField(module), withTimeouts(module, 2), withTimeouts(module, 0.5)])
         expect(outcome(transcript, changed)).to.equal(transcript.violated);
