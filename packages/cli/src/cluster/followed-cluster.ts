@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { stakeOf } from "@bft/core";
 import {
   AdminClient,
   ClusterClient,
@@ -68,15 +69,23 @@ export async function followed(dir: string, config: ClusterConfig): Promise<Clus
   }
 }
 
-/** True if no replica answers as a member, and at least one says that it belongs to another cluster. */
-async function hasEndedElsewhere(dir: string, { replicas }: ClusterConfig): Promise<boolean> {
-  const answers = replicas.map(({ id }) => AdminClient.use(dir, id, async () => undefined));
-  try {
-    await Promise.any(answers);
-    return false;
-  } catch (all) {
-    return (all as AggregateError).errors.some(
-      (error) => error instanceof UnreachableError && error.reason === "told-handshake-cluster",
-    );
-  }
+/**
+ * True if at most f replicas answer as members, and at least one says that it belongs to another cluster.
+ * One answer is too few, because a replaced replica still answers for a moment after the change.
+ */
+function hasEndedElsewhere(dir: string, config: ClusterConfig): Promise<boolean> {
+  return new Promise((resolve) => {
+    const members: number[] = [];
+    const hasMovedOn = async (id: number) => {
+      try {
+        await AdminClient.use(dir, id, async () => undefined);
+        members.push(id);
+        if (stakeOf(config, members) > config.faults) resolve(false);
+        return false;
+      } catch (error) {
+        return error instanceof UnreachableError && error.reason === "told-handshake-cluster";
+      }
+    };
+    void Promise.all(config.replicas.map(({ id }) => hasMovedOn(id))).then((all) => resolve(all.includes(true)));
+  });
 }
