@@ -31,11 +31,24 @@ async function newPage(browser: Browser, url: string, width = 1280, height = 800
 const textOf = (page: Page, selector: string) =>
   page.evaluate(`document.querySelector(${JSON.stringify(selector)}).textContent`) as Promise<string>;
 
+const drawn = (page: Page) =>
+  page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))))");
+
+/** Until its next frame, the page has the layout for the old size. */
+async function resize(page: Page, width: number, height: number): Promise<void> {
+  await page.setViewport({ width, height });
+  await drawn(page);
+}
+
 /** Takes every step of a chapter, and skips what happens in between. */
 async function completeChapter(page: Page, chapter: number): Promise<void> {
   await page.locator(`.chapters button:nth-child(${chapter})`).click();
   await page.waitForSelector(`.chapters button:nth-child(${chapter})[aria-current]`);
-  while ((await page.$(".explanation")) === null) {
+  for (;;) {
+    // Find and click at once, because the next step takes this button's place when the playback ends.
+    await page.evaluate("document.querySelector('.skip')?.click()");
+    await page.waitForFunction("document.querySelector('.skip') === null");
+    if ((await page.$(".explanation")) !== null) return;
     const text = await textOf(page, ".action button");
     await page.locator(".action button").click();
     await page.waitForFunction(`document.querySelector('.action button')?.textContent !== ${JSON.stringify(text)}`);
@@ -99,6 +112,7 @@ describe("bft play @long", () => {
     await page.locator(".endings button:nth-of-type(3)").click();
     await page.waitForFunction("location.hash.includes('protocol=raft')");
     await page.keyboard.press("End");
+    await drawn(page);
     await page.waitForFunction("document.querySelector('.skip') === null");
     const other = await newPage(browser, page.url());
     const [here, there] = await Promise.all([page, other.page].map((each) => textOf(each, ".world svg")));
@@ -163,21 +177,17 @@ describe("bft play @long", () => {
     });
     after(() => page?.close());
 
-    const drawn = () =>
-      page.evaluate("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done))))");
-
     /** Returns what can't be seen at this moment. `places` gets the position of the picture at each size. */
     async function unseen(sizes: readonly string[], places = new Map<string, Set<string>>()): Promise<readonly string[]> {
       const found: string[] = [];
       for (const size of sizes) {
         const [width = 0, height = 0] = size.split("x").map(Number);
-        await page.setViewport({ width, height });
-        await drawn();
+        await resize(page, width, height);
         for (let isLast = false; !isLast; ) {
           found.push(...((await page.evaluate(UNSEEN)) as string[]).map((each) => `${size}: ${each}`));
           isLast = (await page.evaluate("document.querySelector('.next > .primary')?.textContent")) !== "Next";
           if (!isLast) await page.keyboard.press("PageDown");
-          await drawn();
+          await drawn(page);
         }
         const place = await page.evaluate("JSON.stringify(document.querySelector('.world').getBoundingClientRect())");
         places.set(size, new Set([...(places.get(size) ?? []), place as string]));
@@ -186,8 +196,7 @@ describe("bft play @long", () => {
     }
 
     it("notices what is outside the window, covered or cut off", async () => {
-      await page.setViewport({ width: 1280, height: 720 });
-      await drawn();
+      await resize(page, 1280, 720);
       for (const [selector, style, complaint] of [
         [".action", "position: relative; top: 700px", / is outside the window/],
         [".action", "position: relative; top: 700px", /^the button .* can't be clicked/],
@@ -219,7 +228,7 @@ describe("bft play @long", () => {
           if (isOver) continue;
           await page.keyboard.press("PageDown");
           await page.keyboard.press("End");
-          await drawn();
+          await drawn(page);
         }
         const diagram = await page.evaluate(
           "[...document.querySelectorAll('.lanes .muted')].map((e) => e.textContent).join(' ')",
@@ -234,6 +243,7 @@ describe("bft play @long", () => {
         const run = new URLSearchParams({ protocol, f: "1", seed: "1", at: "99999" });
         for (const order of orders) run.append("do", order);
         await page.evaluate(`location.hash = ${JSON.stringify(`#${run}`)}`);
+        await drawn(page);
         await page.waitForSelector(".endings");
         expect(await unseen(SMALL)).to.deep.equal([]);
       });
@@ -257,11 +267,12 @@ describe("bft play @long", () => {
     await page.evaluate(readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
     for (const size of ["390 light", "768 dark", "1280 light", "1920 dark", "1280 projected"]) {
       const [width, look = ""] = size.split(" ");
-      await page.setViewport({ width: Number(width), height: 900 });
+      await resize(page, Number(width), 900);
       await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value: look }]);
       if (look === "projected") {
         await page.keyboard.press("p");
         await page.waitForSelector(".projected");
+        await drawn(page);
       }
       expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth"), `sideways at ${size}`).to.be.at.most(0);
       const { violations } = (await page.evaluate("axe.run()")) as {
