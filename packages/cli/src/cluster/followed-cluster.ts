@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { stakeOf } from "@bft/core";
 import {
   AdminClient,
   ClusterClient,
@@ -8,9 +7,11 @@ import {
   configVersion,
   isSpread,
   loadCluster,
+  quorumsOf,
   UnreachableError,
 } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
+import { type Answer, hasMovedOn } from "./moved-on.js";
 
 /**
  * Keeps the configuration up to date for a command that keeps running while the members change (docs/adr/0077).
@@ -56,9 +57,11 @@ const CHANGE_TIMEOUT_MS = 5_000;
  * Updates the configuration in `dir` if somebody has changed the members from another copy of the operator's folder.
  */
 export async function followed(dir: string, config: ClusterConfig): Promise<ClusterConfig> {
-  if (!isSpread(config) || !existsSync(new ClusterPaths(dir).operatorKey) || !(await hasEndedElsewhere(dir, config)))
-    return config;
-  const client = await ClusterClient.open(dir);
+  if (!isSpread(config) || !existsSync(new ClusterPaths(dir).operatorKey)) return config;
+  if (!(await hasMovedOn(quorumsOf(config), (id) => answerOf(dir, id)))) return config;
+  const client = await ClusterClient.open(dir).catch(() => null);
+  // The command might need no client. If it does, it reports why it can't have one.
+  if (client === null) return config;
   try {
     return await followed(dir, await client.nextCluster(config.clusterId, CHANGE_TIMEOUT_MS));
   } catch {
@@ -69,23 +72,11 @@ export async function followed(dir: string, config: ClusterConfig): Promise<Clus
   }
 }
 
-/**
- * True if at most f replicas answer as members, and at least one says that it belongs to another cluster.
- * One answer is too few, because a replaced replica still answers for a moment after the change.
- */
-function hasEndedElsewhere(dir: string, config: ClusterConfig): Promise<boolean> {
-  return new Promise((resolve) => {
-    const members: number[] = [];
-    const hasMovedOn = async (id: number) => {
-      try {
-        await AdminClient.use(dir, id, async () => undefined);
-        members.push(id);
-        if (stakeOf(config, members) > config.faults) resolve(false);
-        return false;
-      } catch (error) {
-        return error instanceof UnreachableError && error.reason === "told-handshake-cluster";
-      }
-    };
-    void Promise.all(config.replicas.map(({ id }) => hasMovedOn(id))).then((all) => resolve(all.includes(true)));
-  });
+async function answerOf(dir: string, id: number): Promise<Answer> {
+  try {
+    await AdminClient.use(dir, id, async () => undefined);
+    return "member";
+  } catch (error) {
+    return error instanceof UnreachableError && error.reason === "told-handshake-cluster" ? "moved" : "none";
+  }
 }
