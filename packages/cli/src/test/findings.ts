@@ -21,7 +21,14 @@ const SHRINK_RUNS = 500;
 /** A comment in a transcript. */
 const ROUTE_MARK = "# route of the search: ";
 const MOVES_MAX = 1_000;
-const MOVE = v.object({ seed: natural, swarm: natural, rates: natural, seeksLivelock: v.boolean(), from: natural });
+const MOVE = v.object({
+  seed: natural,
+  swarm: natural,
+  rates: natural,
+  seeksLivelock: v.boolean(),
+  from: natural,
+  isForced: v.optional(v.boolean()),
+});
 const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });
 
 /** All findings with one signature. */

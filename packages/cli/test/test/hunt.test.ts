@@ -62,7 +62,9 @@ describe("the search of bft test", () => {
     const hunt = new Hunt({ protocol, f: 1, without: ["liveness"] }, orderFor(protocol));
     const routed: Sighting[] = [];
     for (let i = 0; i < 10_000 && routed.length === 0; i++) hunt.work(0, (each) => each.route && routed.push(each));
-    const sighting = routed[0] as Sighting;
+    const found = routed[0] ?? expect.fail("nothing was found");
+    const { variant, moves } = found.route ?? expect.fail("no route");
+    const sighting = { ...found, route: { variant, moves: moves.flatMap((move) => [move, { ...move, isForced: true }]) } };
     prepareFolder(folder);
     const first = new Findings(folder, protocol, []);
     first.add(sighting);

@@ -52,13 +52,13 @@ export interface Try<State> {
   readonly seeksLivelock: boolean;
   /** True if the search goes on after findings. A shortened run must then not turn into a more common finding. */
   readonly goesOn: boolean;
-  /** True if this repeats a try of an earlier search (routes.ts). */
-  readonly isRecall?: boolean;
   readonly random: Random;
   /** The views that all tries have played. */
   readonly views: number;
   /** The rates of this run. @param style one of tuning/styles.ts */
   tuning(style?: Changes): Tuning;
+  /** Whether to attack against the dice: `isDue`, or in a repeated try (routes.ts) its first answer. Ask once. */
+  forces(isDue: boolean): boolean;
   /** Counts views. `depth` is the length of their run. */
   played(views: number, run: { readonly depth: number; readonly replicas: number }): void;
   /** Call this when a fault has happened. A lie also counts if it was tried on the rules, and they refused it. */

@@ -25,6 +25,8 @@ export interface Move {
   readonly seeksLivelock: boolean;
   /** From which of the previous try's states this one goes on. */
   readonly from: number;
+  /** The answer of `Try.forces`, which the seed doesn't tell. */
+  readonly isForced?: boolean | undefined;
 }
 
 /** The tries that have led to a state. They name no message, so they give a valid run of a changed protocol, too. */

@@ -76,7 +76,8 @@ export class RoutedTries<State> {
     const swarm = getOrCreate(this.#swarms, move.swarm, () => new Swarm(move.swarm, this.#options.withoutIdeas));
     const tuning = (style?: Changes) => swarm.tuningOf(rates, style);
     const from = start ?? { state: pool.variant.begin(random, tuning()), rates };
-    const route = { variant: this.#nameOfPool(pool), moves: [...(start?.origin?.route.moves ?? []), move] };
+    const made = { ...move };
+    const route = { variant: this.#nameOfPool(pool), moves: [...(start?.origin?.route.moves ?? []), made] };
     const reached: Choice<State>[] = [];
     const keep = (state: State, isStall: boolean): Kept<State> => {
       const kept = { state, rates, origin: { route, nth: reached.length } };
@@ -86,9 +87,13 @@ export class RoutedTries<State> {
     const found = this.#loop.target.play(from.state, {
       ...this.#loop.tryOf({ pool, from, seeksLivelock }),
       // A target's periodic inspection must not take the place of a repeated try.
-      ...(isRecall && { views: 0, isRecall }),
+      ...(isRecall && { views: 0 }),
       random,
       tuning,
+      forces: (isDue) => {
+        if (isDue && !isRecall) made.isForced = true;
+        return made.isForced === true;
+      },
       // A target can go further from a new state, and the first try might have done so.
       reached: (state, score) => pool.archive.add(keep(state, false), score) || isRecall,
       stalled: (state, length, cell) => pool.stalls.add(keep(state, true), length, cell),

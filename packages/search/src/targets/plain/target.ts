@@ -156,8 +156,8 @@ export class PlainTarget implements Target<Snapshot> {
     const { liars } = from.roles;
     const attack = liars.includes(leaderIn(from)) ? "postpone" : "hurry";
     const rate = attack === "hurry" && liars.length > 1 ? tries.hurryTogether : tries[attack];
-    const isDue = attempt.isRecall !== true && this.#attacks[attack] < tries.firstAttacks;
-    if (isNew && liars.length > 0 && (attempt.random.chance(rate) || isDue)) {
+    const isDue = this.#attacks[attack] < tries.firstAttacks;
+    if (isNew && liars.length > 0 && (attempt.random.chance(rate) || attempt.forces(isDue))) {
       this.#attacks[attack] += 1;
       return this.#playSynchronous(attempt, afterGst(from, []), attack);
     }
