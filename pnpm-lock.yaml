@@ -92,6 +92,9 @@ importers:
       '@babel/types':
         specifier: 7.29.20
         version: 7.29.20
+      '@bft/cluster':
+        specifier: workspace:*
+        version: link:../cluster
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -104,9 +107,15 @@ importers:
       '@bft/lies':
         specifier: workspace:*
         version: link:../lies
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
       '@bft/net':
         specifier: workspace:*
         version: link:../net
+      '@bft/nodes':
+        specifier: workspace:*
+        version: link:../nodes
       '@bft/observe':
         specifier: workspace:*
         version: link:../observe
@@ -137,9 +146,6 @@ importers:
       chalk:
         specifier: 6.0.1
         version: 6.0.1
-      fast-string-width:
-        specifier: 3.0.2
-        version: 3.0.2
       ink:
         specifier: 8.0.0
         version: 8.0.0(@types/react@19.3.4)(react@19.3.1)
@@ -169,6 +175,33 @@ importers:
         specifier: 5.1.0
         version: 5.1.0(bare-buffer@3.7.1)(bare-events@2.9.2)(bare-url@2.5.8)
 
+  packages/cluster:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
+      '@bft/net':
+        specifier: workspace:*
+        version: link:../net
+      '@bft/nodes':
+        specifier: workspace:*
+        version: link:../nodes
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
+      '@bft/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@bft/sim':
+        specifier: workspace:*
+        version: link:../sim
+      fast-string-width:
+        specifier: 3.0.2
+        version: 3.0.2
+
   packages/core:
     dependencies:
       cbor-x:
@@ -180,6 +213,9 @@ importers:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
       '@bft/net':
         specifier: workspace:*
         version: link:../net
@@ -195,12 +231,12 @@ importers:
       '@bft/lies':
         specifier: workspace:*
         version: link:../lies
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
       '@bft/observe':
         specifier: workspace:*
         version: link:../observe
-      '@bft/replica':
-        specifier: workspace:*
-        version: link:../replica
       '@bft/search':
         specifier: workspace:*
         version: link:../search
@@ -220,6 +256,33 @@ importers:
         specifier: 2.5.0
         version: 2.5.0
 
+  packages/modules:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/net':
+        specifier: workspace:*
+        version: link:../net
+      '@humanwhocodes/momoa':
+        specifier: 3.3.13
+        version: 3.3.13
+      acorn:
+        specifier: 8.19.0
+        version: 8.19.0
+      acorn-walk:
+        specifier: 8.3.5
+        version: 8.3.5
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
+      magic-string:
+        specifier: 1.4.5
+        version: 1.4.5
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
+
   packages/net:
     dependencies:
       '@bft/core':
@@ -237,6 +300,24 @@ importers:
       sodium-native:
         specifier: 5.1.0
         version: 5.1.0(bare-buffer@3.7.1)(bare-events@2.9.2)(bare-url@2.5.8)
+
+  packages/nodes:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
+      '@bft/net':
+        specifier: workspace:*
+        version: link:../net
+      '@bft/replica':
+        specifier: workspace:*
+        version: link:../replica
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
 
   packages/observe:
     dependencies:
@@ -277,24 +358,12 @@ importers:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
       '@bft/net':
         specifier: workspace:*
         version: link:../net
-      '@humanwhocodes/momoa':
-        specifier: 3.3.13
-        version: 3.3.13
-      acorn:
-        specifier: 8.19.0
-        version: 8.19.0
-      acorn-walk:
-        specifier: 8.3.5
-        version: 8.3.5
-      esbuild:
-        specifier: 0.28.2
-        version: 0.28.2
-      magic-string:
-        specifier: 1.4.5
-        version: 1.4.5
       pino:
         specifier: 10.4.0
         version: 10.4.0

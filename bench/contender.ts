@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { orNull } from "@bft/replica";
+import { orNull } from "@bft/modules";
 import type { Servers } from "./servers.js";
 
 /** A closed loop: each answer is followed by the next call. */

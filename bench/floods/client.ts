@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterClient, ClusterError, DEFAULT_LIMITS } from "@bft/replica";
+import { ClusterError } from "@bft/modules";
+import { ClusterClient, DEFAULT_LIMITS } from "@bft/replica";
 import { requestOf } from "./requests.js";
 
 /**

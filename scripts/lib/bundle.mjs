@@ -23,14 +23,14 @@ const external = ["sodium-native", "esbuild", "typescript", "ts-node", "tsx", "r
 const types = {
   "client.d.ts": "cli/dist/client.d.ts",
   "lie.d.ts": "lies/dist/lie-interface.d.ts",
-  "node.d.ts": "replica/dist/nodes/interface.d.ts",
-  "service.d.ts": "replica/dist/user-service/interface.d.ts",
+  "node.d.ts": "nodes/dist/interface.d.ts",
+  "service.d.ts": "modules/dist/user-service/interface.d.ts",
 };
 
 /** `bft new node` copies these. */
 const nodeFiles = {
-  "nodes/cometbft.ts": "replica/src/nodes/systems/cometbft.ts",
-  "nodes/etcd.ts": "replica/src/nodes/systems/etcd.ts",
+  "nodes/cometbft.ts": "nodes/src/systems/cometbft.ts",
+  "nodes/etcd.ts": "nodes/src/systems/etcd.ts",
 };
 
 /** The renderer for PNG images, and its font, which has the same widths as Helvetica. */
@@ -81,7 +81,7 @@ function commandFiles() {
 const rarelyNeeded = {
   certificate: { imported: /\/certificate\.js$/, from: "packages/net/src/certificate.ts" },
   "prom-client": { imported: /^prom-client$/, from: "packages/replica/node_modules/prom-client/index.js" },
-  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/replica/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
+  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/modules/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
 };
 
 /**
@@ -164,7 +164,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     out: path.relative(path.join(cli, "src"), file).replace(/\.tsx?$/, ""),
   });
   const watchdog = { in: inRoot("packages", "grader", "src", "watchdog.ts"), out: "watchdog" };
-  const instrument = { in: inRoot("packages", "replica", "src", "user-module", "instrument.ts"), out: "instrument" };
+  const instrument = { in: inRoot("packages", "modules", "src", "user-module", "instrument.ts"), out: "instrument" };
   const made = await Promise.all([
     bundleOnce({
       outdir,

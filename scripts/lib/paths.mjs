@@ -10,7 +10,22 @@ export function inRoot(...parts) {
   return path.join(root, ...parts);
 }
 
-export const packageNames = ["core", "net", "replica", "observe", "lies", "sim", "search", "play", "gateway", "grader", "cli"];
+export const packageNames = [
+  "core",
+  "net",
+  "modules",
+  "replica",
+  "nodes",
+  "observe",
+  "lies",
+  "sim",
+  "search",
+  "cluster",
+  "play",
+  "gateway",
+  "grader",
+  "cli",
+];
 
 /**
  * Lists all files in a folder and its subfolders, as paths relative to the folder. Does not follow links.

@@ -41,7 +41,7 @@ export async function liesPage() {
 
 /** Returns a page in Markdown with all reasons that `bft explain` can explain. */
 export async function reasonsPage() {
-  const { NET_REASONS, reasonText } = await load("cli", "dist", "explain", "reasons.js");
+  const { NET_REASONS, reasonText } = await load("cluster", "dist", "explain", "reasons.js");
   const [first, ...others] = await protocols();
   /** @param {string} title @param {Protocol | undefined} protocol @param {object} reasons */
   const section = (title, protocol, reasons) => {

@@ -1,7 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { ClusterClient, ClusterError, loadCluster } from "@bft/replica";
+import { ClusterError } from "@bft/modules";
+import { ClusterClient, loadCluster } from "@bft/replica";
 import { expect } from "chai";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 

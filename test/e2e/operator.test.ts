@@ -1,5 +1,10 @@
 import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { checkClients } from "@bft/cluster/check/history";
+import { checkTrace } from "@bft/cluster/check/trace";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { factsOf } from "@bft/cluster/model/model";
+import { newModel } from "@bft/cluster/model/observe";
 import { leavesOf } from "@bft/core";
 import {
   ClusterPaths,
@@ -12,11 +17,6 @@ import {
   traceNow,
 } from "@bft/replica";
 import { expect } from "chai";
-import { checkClients } from "../../packages/cli/src/check/history.js";
-import { checkTrace } from "../../packages/cli/src/check/trace.js";
-import type { Cluster } from "../../packages/cli/src/cluster/cluster.js";
-import { factsOf } from "../../packages/cli/src/cluster/model/model.js";
-import { newModel } from "../../packages/cli/src/cluster/model/observe.js";
 import { freePorts } from "../../packages/replica/src/ports.js";
 import { Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";

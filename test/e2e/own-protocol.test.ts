@@ -2,7 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { allowCustomModules } from "../../packages/cli/src/command-line/custom-code.js";
+import { allowCustomModules } from "../../packages/cli/src/user-code/custom-code.js";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Program, ProgramError } from "@bft/sim/program";
 import { transformSync } from "esbuild";
-import { commandFor, directCommand } from "../../packages/cli/src/grade/command.js";
+import { commandFor, directCommand } from "../../packages/cli/src/user-code/program-command.js";
 import type { Programs } from "../../packages/grader/src/programs.js";
 import { inProject } from "../support/project.js";
 

@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { namesIn } from "@bft/replica";
+import { namesIn } from "@bft/modules";
 import { expect } from "chai";
 import type { Verdict } from "../../packages/cli/src/test/verdict.js";
 import { plainEnvironment } from "./environment.js";

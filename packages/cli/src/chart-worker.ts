@@ -1,8 +1,8 @@
 import { parentPort } from "node:worker_threads";
+import { reasonOf } from "@bft/cluster/base/errors";
 import { loadCluster } from "@bft/replica";
 import { chartLines } from "./chart/text.js";
 import { chartOf } from "./chart/trace.js";
-import { reasonOf } from "./command-line/errors.js";
 import type { ChartAnswer, ChartRequest } from "./dashboard/command-runner.js";
 
 /** Runs in a worker thread, because reading the traces can freeze the dashboard for over a second. */

@@ -4,15 +4,8 @@
 import { resolve } from "node:path";
 import { inspect } from "node:util";
 import { isReconfiguration, NO_OPERATION } from "@bft/core";
-import {
-  CallError,
-  Calls,
-  FolderClient,
-  followExecuted,
-  mightTakeEffect,
-  ClusterClient as ReplicaClient,
-  ClusterError as ReplicaError,
-} from "@bft/replica";
+import { ClusterError as ReplicaError } from "@bft/modules";
+import { CallError, Calls, FolderClient, followExecuted, mightTakeEffect, ClusterClient as ReplicaClient } from "@bft/replica";
 
 /** Options for `connect`. */
 export interface ConnectOptions {

@@ -2,8 +2,8 @@ import { setImmediate } from "node:timers/promises";
 import { parentPort } from "node:worker_threads";
 import { measure } from "@bft/sim/perf";
 import { workloadOf } from "./bench/workload.js";
-import { allowCustomModules, allowService } from "./command-line/custom-code.js";
 import type { Measured, Task } from "./experiment/pool.js";
+import { allowCustomModules, allowService } from "./user-code/custom-code.js";
 
 /** A worker thread of `bft experiment`. */
 allowCustomModules();

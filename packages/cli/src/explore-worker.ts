@@ -1,10 +1,10 @@
 import { setImmediate } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
 import { HarmSearch } from "@bft/search";
-import { unusedIn } from "./command-line/custom-code.js";
 import type { HelperNews, HelperOrder } from "./explore/searching.js";
 import { UnconfirmedRuns } from "./explore/unconfirmed.js";
 import { pinsOf } from "./sim/subject.js";
+import { unusedIn } from "./user-code/custom-code.js";
 
 const REPORT_EVERY_MS = 200;
 

@@ -4,7 +4,7 @@ import { Config, Errors, run } from "@oclif/core";
 import { explainError } from "./command-line/explain-error.js";
 import { writeError } from "./command-line/output.js";
 import { refusePastedSigns } from "./command-line/pasted.js";
-import { rowsFor } from "./terminal/text.js";
+import { rowsFor } from "./terminal/rows.js";
 
 let argv = process.argv.slice(2);
 if (argv[0] === "help") argv = [...argv.slice(1), "--help"];

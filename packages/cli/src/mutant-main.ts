@@ -1,9 +1,9 @@
 import { once } from "node:events";
-import { CliError, reasonOf } from "./command-line/errors.js";
+import { CliError, reasonOf } from "@bft/cluster/base/errors";
+import { acceptSupervisor } from "./command-line/supervised.js";
 import type { Fate } from "./mutants/report.js";
 import { Trial, type TrialNews, type TrialOrder } from "./mutants/trial.js";
 import { compileLess } from "./sim/engine.js";
-import { acceptSupervisor } from "./user-code/supervised.js";
 
 /** A process of `bft test --mutants`. It searches one copy, and the command then ends it (mutants/process.ts). */
 const [order] = (await once(process, "message")) as [TrialOrder];

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { type AttackOptions, attackOf, measureSlowdown } from "@bft/sim";
-import { allowCustomModules } from "./command-line/custom-code.js";
+import { allowCustomModules } from "./user-code/custom-code.js";
 
 /** A worker thread of `bft sim slowdown`. */
 allowCustomModules();

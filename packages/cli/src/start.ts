@@ -1,5 +1,5 @@
-import { acceptSupervisor, SUPERVISED } from "./user-code/supervised.js";
-import { needsSupervisor, supervise } from "./user-code/supervisor.js";
+import { acceptSupervisor, SUPERVISED } from "./command-line/supervised.js";
+import { needsSupervisor, supervise } from "./command-line/supervisor.js";
 
 // bin/bft.js runs this program. It loads little, because a supervisor needs none of the commands.
 const argv = process.argv.slice(2);

@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { runSupervisor } from "@bft/replica/supervisor";
+import { runSupervisor } from "@bft/nodes/supervisor";
 
 // `bft up --node` runs this program, which runs the nodes and their relays.
 const { values } = parseArgs({ options: { dir: { type: "string" } } });

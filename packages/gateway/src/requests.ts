@@ -1,16 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CallQueue, type OperationResult, sum, utf8Length } from "@bft/core";
+import { ClusterError, reasonOf } from "@bft/modules";
 import {
   type ClusterClient,
   type ClusterConfig,
-  ClusterError,
   canWrite,
   type FolderClient,
   mightTakeEffect,
   NoQuorumError,
   quorumOf,
   ReplacedError,
-  reasonOf,
 } from "@bft/replica";
 import { type Expiry, expiryOf } from "./expiry.js";
 

@@ -1,4 +1,5 @@
-import { type ClusterConfig, ClusterError, ReplacedError } from "@bft/replica";
+import { ClusterError } from "@bft/modules";
+import { type ClusterConfig, ReplacedError } from "@bft/replica";
 import { expect } from "chai";
 import { expiryOf } from "../src/expiry.js";
 import { healthOf, Requests } from "../src/requests.js";

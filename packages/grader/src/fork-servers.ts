@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { range } from "@bft/core";
-import { shellWord } from "@bft/replica";
+import { shellWord } from "@bft/modules";
 import { type Program, ProgramError } from "@bft/sim/program";
 import { filesOf } from "./limits.js";
 

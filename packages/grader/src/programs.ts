@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
 import { jsonIn } from "@bft/core";
-import { orNull } from "@bft/replica";
+import { orNull } from "@bft/modules";
 import {
   FIRST_LINE,
   HangError,

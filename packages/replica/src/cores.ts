@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { posix } from "node:path";
-import { orNull } from "./errors.js";
+import { orNull } from "@bft/modules";
 
 /** Gives the text of a file, or null. */
 type Read = (file: string) => string | null;

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, createServer, isIPv4, isIPv6, type NetConnectOpts, type Server, type Socket } from "node:net";
 import { range } from "@bft/core";
-import { ClusterError, reasonOf, systemCode } from "./errors.js";
+import { ClusterError, reasonOf, systemCode } from "@bft/modules";
 
 export const LOOPBACK = "127.0.0.1";
 

@@ -1,4 +1,5 @@
-import { ClusterClient, ClusterError } from "@bft/replica";
+import { ClusterError } from "@bft/modules";
+import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
 import { until } from "../../support/lab.js";
 import { LiarLab, NO_VIEW_CHANGE } from "./support/liar-lab.js";

@@ -1,11 +1,11 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { counted, exact } from "@bft/cluster/base/text";
 import { jsonIn, median } from "@bft/core";
-import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
-import { counted, exact } from "../terminal/text.js";
 
 /** Measures two commands in turn, so that other programs disturb both equally. */
 export async function compareCommands(commands: readonly string[], rounds: number, output: Output): Promise<void> {

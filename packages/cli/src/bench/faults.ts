@@ -1,14 +1,14 @@
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { replicasNamed } from "@bft/cluster/base/text";
+import { type Cluster, isHere } from "@bft/cluster/folder/cluster";
+import type { ClusterModel } from "@bft/cluster/model/model";
 import type { Staked } from "@bft/core";
-import { ClusterError, dirFlag } from "@bft/replica";
+import { ClusterError, dirFlag } from "@bft/modules";
 import type { Fault } from "@bft/sim/faults";
 import { parseTimedFault, type TimedFault, withIds } from "@bft/sim/perf";
-import { type Cluster, isHere } from "../cluster/cluster.js";
-import type { ClusterModel } from "../cluster/model/model.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import { behaviourNamed } from "../faults/behaviours.js";
 import { makeFault, refuseElsewhere, whenPossible } from "../faults/faults.js";
 import { planPartition } from "../faults/link-faults.js";
-import { replicasNamed } from "../terminal/text.js";
 
 export function parsePlannedFault(
   text: string,

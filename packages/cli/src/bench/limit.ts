@@ -1,4 +1,4 @@
-import { counted } from "../terminal/text.js";
+import { counted } from "@bft/cluster/base/text";
 
 /** Shares are numbers from 0 to 1. */
 export interface LimitFacts {

@@ -1,8 +1,8 @@
+import { blocks, compact, counted, exact, fit, replicasNamed, shorten, timeSpan } from "@bft/cluster/base/text";
 import { clamp, range, truthy } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { authWarning } from "../cluster/unauthenticated.js";
+import { authWarning } from "../status/unauthenticated.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { blocks, compact, counted, exact, fit, replicasNamed, shorten, timeSpan } from "../terminal/text.js";
 import type { BenchReport } from "./run.js";
 
 const LABEL = 18;

@@ -1,10 +1,11 @@
+import { requestKey } from "@bft/cluster/account/request-key";
+import { liesShownBy } from "@bft/cluster/model/dag";
 import { groupBy, type TraceEvent } from "@bft/core";
 import { type Account, batchName, falsehoodOf, Ledger, liesIn, resultsText, rulesOf } from "@bft/observe/account";
 import type { Lane } from "@bft/observe/chart";
-import { liesShownBy } from "../cluster/model/dag.js";
 import type { Arranged } from "./arrange.js";
 import type { Transmission } from "./pairing.js";
-import { type ChartFacts, requestKey } from "./selection.js";
+import type { ChartFacts } from "./selection.js";
 
 /** The accounts of the charted numbers. */
 export type Accounts = ReadonlyMap<number, Account>;

@@ -1,8 +1,9 @@
+import { requestKey } from "@bft/cluster/account/request-key";
 import { getOrCreate, groupBy, type TraceEvent } from "@bft/core";
 import { type Band, PHASES, type Phase, type Row } from "@bft/observe/chart";
 import { isOfView, phaseName } from "./chart.js";
 import type { Collected } from "./collect.js";
-import { type EventOf, requestIn, requestKey, type Scope, topicOf } from "./selection.js";
+import { type EventOf, requestIn, type Scope, topicOf } from "./selection.js";
 
 export type Placed = { readonly event: TraceEvent; readonly row: number };
 

@@ -1,3 +1,5 @@
+import { counted, plural } from "@bft/cluster/base/text";
+import { faultWords } from "@bft/cluster/model/links";
 import {
   ascending,
   EMPTY_DIGEST,
@@ -16,8 +18,6 @@ import { wordsOf } from "@bft/core/protocols";
 import { SOUND_LINK } from "@bft/net";
 import { batchName, resultsText } from "@bft/observe/account";
 import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/observe/chart";
-import { faultWords } from "../cluster/model/links.js";
-import { counted, plural } from "../terminal/text.js";
 import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.js";
 import { type Arranged, arrange, processOf } from "./arrange.js";
 import { type Collected, collect, EVENTS_MAX, type ReplicaSnapshot } from "./collect.js";

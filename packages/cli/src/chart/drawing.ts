@@ -1,7 +1,7 @@
+import { glyphs, shorten } from "@bft/cluster/base/text";
 import type { MarkKind } from "@bft/observe/chart";
 import { type Attributes, round, tag, title, xmlText } from "../picture/markup.js";
 import type { Tone } from "../terminal/line.js";
-import { glyphs, shorten } from "../terminal/text.js";
 import type { Outcome } from "./chart.js";
 
 export const INK = "#1a1f26";

@@ -1,7 +1,7 @@
+import { widthOf } from "@bft/cluster/base/text";
 import type { Band, Chart } from "@bft/observe/chart";
 import { tag } from "../picture/markup.js";
 import { pointsIn } from "../picture/size.js";
-import { widthOf } from "../terminal/text.js";
 import { rolesOf } from "./chart.js";
 import { INK, PAPER, type Point, type Segment, textAt } from "./drawing.js";
 

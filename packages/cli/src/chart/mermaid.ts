@@ -1,6 +1,6 @@
+import { prefixed, printable } from "@bft/cluster/base/text";
 import { groupBy } from "@bft/core";
 import type { Chart, ChartMessage, Mark } from "@bft/observe/chart";
-import { prefixed, printable } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, rolesOf } from "./chart.js";
 
 export function chartMermaid(chart: Chart): string {

@@ -1,10 +1,11 @@
+import { requestKey } from "@bft/cluster/account/request-key";
 import { getOrCreate, operationsText, type Statement, type TraceEvent, truthy } from "@bft/core";
 import { Arrivals, resultsText } from "@bft/observe/account";
 import { type ChartMessage, type Fate, type Lane, PHASES, type Phase } from "@bft/observe/chart";
 import type { Arranged } from "./arrange.js";
 import { phaseName } from "./chart.js";
 import { obstacleOn, snapshotAfter, UNKNOWN } from "./collect.js";
-import { type EventOf, requestIn, requestKey, type Topic, topicOf } from "./selection.js";
+import { type EventOf, requestIn, type Topic, topicOf } from "./selection.js";
 
 /** A message whose fate can still change. `request` names the request that it submits or answers. */
 export type Transmission = { -readonly [Field in keyof ChartMessage]: ChartMessage[Field] } & { readonly request?: string };

@@ -1,3 +1,4 @@
+import { requestKey } from "@bft/cluster/account/request-key";
 import { ascending, EMPTY_DIGEST, type ExecutedRequest, getOrCreate, type Statement, sum, type TraceEvent } from "@bft/core";
 import { gistOf, hasGist, placeInRound } from "@bft/observe/account";
 import type { Chart, Phase } from "@bft/observe/chart";
@@ -21,10 +22,6 @@ const EMPTY_MAX = 8;
 export type EventOf<Kind extends TraceEvent["kind"]> = Extract<TraceEvent, { kind: Kind }>;
 
 export type Replay = (observe: (event: TraceEvent) => void) => void;
-
-export function requestKey({ client, timestamp }: { readonly client: number; readonly timestamp: number }): string {
-  return `client ${client}#${timestamp}`;
-}
 
 export function requestIn(event: TraceEvent): string | null {
   if (event.kind === "took") return event.timestamp === null ? null : `${event.signer}#${event.timestamp}`;

@@ -1,8 +1,8 @@
+import { counted, glyphs, prefixed, printable, shorten } from "@bft/cluster/base/text";
 import { clamp, distinct, groupBy, listed, runsOf, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { Chart, ChartMessage, Lane, Mark, Phase, Row } from "@bft/observe/chart";
 import { fitLine, type Line, lineWidth, merged, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { counted, glyphs, prefixed, printable, shorten } from "../terminal/text.js";
 import { fateText, isConsequence, OUTCOMES, outcomeOf, outcomesOf, uptimeOf } from "./chart.js";
 import { MARK_LOOKS } from "./drawing.js";
 

@@ -1,11 +1,12 @@
+import { CliError } from "@bft/cluster/base/errors";
+import { plural } from "@bft/cluster/base/text";
+import { type Cluster, clusterAt, clustersIn, crashedIn } from "@bft/cluster/folder/cluster";
+import { collectFiles } from "@bft/cluster/folder/collect";
 import { listed, stakesField, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
+import { shellWord } from "@bft/modules";
 import type { Chart } from "@bft/observe/chart";
-import { ClusterTrace, type MergedHeader, readMerged, shellWord, type TraceWindow, traceNow } from "@bft/replica";
-import { type Cluster, clusterAt, clustersIn, crashedIn } from "../cluster/cluster.js";
-import { collectFiles } from "../cluster/collect.js";
-import { CliError } from "../command-line/errors.js";
-import { plural } from "../terminal/text.js";
+import { ClusterTrace, type MergedHeader, readMerged, type TraceWindow, traceNow } from "@bft/replica";
 import { drawChart } from "./draw.js";
 import type { Selection, TraceContents } from "./selection.js";
 

@@ -1,8 +1,9 @@
+import { counted, fit } from "@bft/cluster/base/text";
+import { type CheckLine, type CheckReport, NOT_TESTED, wordFor } from "@bft/cluster/check/report";
+import { meaningOf, PROMISES, titleOf } from "@bft/cluster/check/rules";
 import { listed, truthy, without } from "@bft/core";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { counted, fit } from "../terminal/text.js";
-import { type CheckLine, type CheckReport, limitLines, NOT_TESTED, TONES, whyLines, wordFor } from "./lines.js";
-import { meaningOf, PROMISES, titleOf } from "./rules.js";
+import { limitLines, TONES, whyLines } from "./lines.js";
 
 /**
  * The verdict about a cluster, for people. It shows the promises and what is wrong, on one screen.

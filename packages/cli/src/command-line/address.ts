@@ -1,6 +1,6 @@
 import { isIPv4, isIPv6 } from "node:net";
+import { misuse } from "@bft/cluster/base/errors";
 import { isLoopback } from "@bft/replica";
-import { misuse } from "./errors.js";
 
 export interface Address {
   readonly host: string;

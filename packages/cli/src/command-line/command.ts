@@ -1,12 +1,13 @@
+import { CliError, refuseIfUnrunnable } from "@bft/cluster/base/errors";
+import { type AnyCluster, type Cluster, refuseIfEnded } from "@bft/cluster/folder/cluster";
+import { followed } from "@bft/cluster/folder/followed-cluster";
+import { ClusterError, refusalOf } from "@bft/modules";
 import { KeyFileError } from "@bft/net";
-import { ClusterError, hasEnded, loadCluster, refusalOf } from "@bft/replica";
-import { nodesIn } from "@bft/replica/nodes";
+import { nodesIn } from "@bft/nodes";
+import { hasEnded, loadCluster } from "@bft/replica";
 import { Command, Flags, type Interfaces } from "@oclif/core";
-import { type AnyCluster, type Cluster, refuseIfEnded } from "../cluster/cluster.js";
-import { followed } from "../cluster/followed-cluster.js";
-import { catchSignals, type Signals } from "../terminal/signals.js";
-import { CliError, refuseIfUnrunnable } from "./errors.js";
 import { Output } from "./output.js";
+import { catchSignals, type Signals } from "./signals.js";
 
 const jsonFlag = Flags.boolean({
   summary: "print JSON, one object per line; errors are {error: {code, message}}",

@@ -1,7 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
-import { prefixed } from "../terminal/text.js";
-import { didYouMean } from "./errors.js";
-import { COMMANDS, COMMANDS_FOR_REPLICAS, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.js";
+import { prefixed } from "@bft/cluster/base/text";
+import { COMMANDS, COMMANDS_FOR_REPLICAS, didYouMean, FLAGS, OPERATIONS, ownWord, synonym } from "./other-words.js";
 
 export interface ErrorReport {
   readonly code: string;

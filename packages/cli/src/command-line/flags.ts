@@ -1,11 +1,12 @@
 import { statSync } from "node:fs";
+import { misuse } from "@bft/cluster/base/errors";
 import { isCustomModule, viewNamed } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { orNull, shellWord } from "@bft/modules";
+import { NODE_NAMES } from "@bft/nodes";
 import { parseDuration } from "@bft/observe";
-import { CLIENTS_MAX, FAULTS_MAX, orNull, shellWord } from "@bft/replica";
-import { NODE_NAMES } from "@bft/replica/nodes";
+import { CLIENTS_MAX, FAULTS_MAX } from "@bft/replica";
 import { Args, Flags, type Interfaces } from "@oclif/core";
-import { misuse } from "./errors.js";
 
 type Setting = "helpValue" | "helpGroup" | "hidden" | "exclusive" | "dependsOn" | "aliases";
 type Other<Default = undefined> = Partial<Pick<Interfaces.OptionFlag<string>, Setting>> & { readonly default?: Default };

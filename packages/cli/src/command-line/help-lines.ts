@@ -1,8 +1,8 @@
+import { widthOf } from "@bft/cluster/base/text";
 import { truthy } from "@bft/core";
 import type { Command } from "@oclif/core";
 import { asTyped, PROGRAM } from "../terminal/commands.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { widthOf } from "../terminal/text.js";
 
 type Row = readonly [name: string, text: string];
 type Commands = readonly Command.Loadable[];

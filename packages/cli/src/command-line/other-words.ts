@@ -1,3 +1,4 @@
+import { prefixed } from "@bft/cluster/base/text";
 import { nearest } from "@bft/core";
 
 /** Maps each of our words to the words that other tools use for the same thing. */
@@ -57,4 +58,8 @@ export function synonym(word: string, known: readonly string[], others: OtherWor
 
 export function ownWord(word: string, known: readonly string[], others: OtherWords = {}): string | null {
   return known.find((own) => own === word.toLowerCase()) ?? synonym(word, known, others) ?? nearest(word, known);
+}
+
+export function didYouMean(word: string, known: readonly string[], prefix = "", others: OtherWords = {}): string {
+  return prefixed(`; did you mean ${prefix}`, ownWord(word, known, others));
 }

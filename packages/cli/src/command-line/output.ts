@@ -1,9 +1,9 @@
 import { openSync, writeFileSync } from "node:fs";
-import path from "node:path";
+import { CliError, whyUnwritable } from "@bft/cluster/base/errors";
+import { printable } from "@bft/cluster/base/text";
 import { asTyped } from "../terminal/commands.js";
 import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";
-import { printable, rowsFor, wantsAscii } from "../terminal/text.js";
-import { CliError, whyUnwritable } from "./errors.js";
+import { rowsFor, wantsAscii } from "../terminal/rows.js";
 
 /**
  * Writes the answer to stdout, and notes to stderr.
@@ -80,11 +80,6 @@ export function writeError(message: string): void {
 
 export function writeRows(text: string): void {
   process.stdout.write(rowsFor(process.stdout, text));
-}
-
-export function fromHere(file: string): string {
-  const near = path.relative(process.cwd(), file);
-  return near.startsWith("..") ? file : near;
 }
 
 export function writingTo<T>(where: string, flag: string, act: () => T): T {

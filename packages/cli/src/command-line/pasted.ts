@@ -1,4 +1,4 @@
-import { misuse } from "./errors.js";
+import { misuse } from "@bft/cluster/base/errors";
 
 /** Word processors, chats and web pages put these lookalikes of ASCII signs into commands. */
 const DASH = "[\\u2010-\\u2015\\u2212\\ufe58\\ufe63\\uff0d]";

@@ -1,6 +1,6 @@
+import { CliError } from "@bft/cluster/base/errors";
 import { allowCode, clusterExists } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
-import { CliError } from "../command-line/errors.js";
 
 export default folderCommand({
   summary: "let bft run the code in another user's cluster folder",

@@ -1,14 +1,15 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { addressText, type Backup, isSpread, openLifeline, shellWord, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
-import { type Cluster, parseReplicaId, runningReplicas } from "../cluster/cluster.js";
-import { killAll, startAll, stopAll } from "../cluster/replicas.js";
+import { CliError } from "@bft/cluster/base/errors";
+import { compact } from "@bft/cluster/base/text";
+import { type Cluster, parseReplicaId, runningReplicas } from "@bft/cluster/folder/cluster";
+import { shellWord } from "@bft/modules";
+import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
-import { CliError } from "../command-line/errors.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { toolsIn } from "../init/deployment.js";
-import { compact } from "../terminal/text.js";
+import { killAll, startAll, stopAll } from "../running/replicas.js";
 import { lockCluster } from "../up/lock.js";
 
 export default clusterCommand({

@@ -1,3 +1,4 @@
+import { misuse } from "@bft/cluster/base/errors";
 import { isCustomModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { compareCommands } from "../bench/compare.js";
@@ -6,11 +7,7 @@ import { benchPlot, plotFormatOf } from "../bench/plot.js";
 import { benchCsv, benchExitCode, benchLines } from "../bench/report.js";
 import { runBench } from "../bench/run.js";
 import { KEY_DISTRIBUTIONS } from "../bench/workload.js";
-import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
-import { noteUnauthenticated, refuseIdleCrypto } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { loadOwnProtocol } from "../command-line/custom-code.js";
-import { misuse } from "../command-line/errors.js";
 import {
   authFlag,
   choiceFlag,
@@ -28,7 +25,10 @@ import {
 import { outputWidth, saveFile } from "../command-line/output.js";
 import { COLUMN_MM } from "../picture/size.js";
 import { plotFile } from "../picture/vega.js";
+import { startTemporaryCluster } from "../running/temporary-cluster.js";
+import { noteUnauthenticated, refuseIdleCrypto } from "../status/unauthenticated.js";
 import { serviceToReplicate } from "../up/custom-service.js";
+import { loadOwnProtocol } from "../user-code/custom-code.js";
 
 function withFresh<Flag extends { summary?: string }>(flag: Flag): Flag {
   return { ...flag, summary: `with --fresh: ${flag.summary}`, dependsOn: ["fresh"] };

@@ -1,16 +1,17 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { idsOf } from "@bft/cluster/base/text";
+import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { lookAt } from "@bft/cluster/look/look";
+import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
+import { currentPrimary, isLying } from "@bft/cluster/model/model";
+import { liarsTurns } from "@bft/cluster/model/turns";
 import { truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { clusterExists, dirFlag, shellWord } from "@bft/replica";
+import { dirFlag, shellWord } from "@bft/modules";
+import { clusterExists } from "@bft/replica";
 import { UNFIT } from "@bft/sim/program";
-import { isNodes, refuseIfStopped } from "../cluster/cluster.js";
-import { excessOf, faultWarnings } from "../cluster/model/fault-count.js";
-import { currentPrimary, isLying } from "../cluster/model/model.js";
-import { liarsTurns } from "../cluster/model/turns.js";
-import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { allowCustomModules, allowProgram } from "../command-line/custom-code.js";
-import { misuse } from "../command-line/errors.js";
 import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import {
@@ -28,11 +29,11 @@ import {
 } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
 import { behave } from "../faults/faults.js";
+import { listNodeLies, makeNodesLie } from "../faults/node-lies.js";
 import { replicasIn } from "../faults/roles.js";
-import { listNodeLies, makeNodesLie } from "../nodes/byzantine.js";
 import { explaining } from "../sim/subject.js";
-import { lookAt } from "../status/status.js";
-import { idsOf } from "../terminal/text.js";
+import { noteUnauthenticated } from "../status/unauthenticated.js";
+import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
 
 export default folderCommand({
   summary: "turn replicas or a client into liars",

@@ -1,16 +1,16 @@
-import { dirFlag } from "@bft/replica";
-import { askNodes } from "@bft/replica/nodes";
-import { checkCluster } from "../check/check.js";
-import { checkHistoryFile, historyLines } from "../check/history-file.js";
-import { SEARCH_MS } from "../check/limits.js";
-import { checkExitCode, checkLines } from "../check/lines.js";
+import { checkCluster } from "@bft/cluster/check/check";
+import { checkHistoryFile } from "@bft/cluster/check/history-file";
+import { SEARCH_MS } from "@bft/cluster/check/limits";
+import { judgeNodes } from "@bft/cluster/check/nodes/check";
+import { isNodes, quorumsOfAny } from "@bft/cluster/folder/cluster";
+import { dirFlag } from "@bft/modules";
+import { askNodes } from "@bft/nodes";
+import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
-import { isNodes, quorumsOfAny } from "../cluster/cluster.js";
-import { authWarning } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
-import { judgeNodes, nodesCheckLines } from "../nodes/check.js";
+import { authWarning } from "../status/unauthenticated.js";
 
 export default folderCommand({
   summary: "check whether the cluster has behaved correctly so far",

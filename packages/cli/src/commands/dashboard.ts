@@ -1,8 +1,7 @@
-import { shellWord } from "@bft/replica";
-import { isNodes, parseReplicaId } from "../cluster/cluster.js";
-import { noteUnauthenticated } from "../cluster/unauthenticated.js";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { isNodes, parseReplicaId } from "@bft/cluster/folder/cluster";
+import { shellWord } from "@bft/modules";
 import { folderCommand } from "../command-line/command.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import {
   choiceFlag,
   durationFlag,
@@ -16,6 +15,7 @@ import {
 import { type Output, saveFile } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
 import { pages, type Size } from "../dashboard/state.js";
+import { noteUnauthenticated } from "../status/unauthenticated.js";
 
 export default folderCommand({
   summary: "watch and control a running cluster",

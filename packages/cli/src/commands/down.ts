@@ -1,9 +1,10 @@
-import { dirFlag, replicaHere } from "@bft/replica";
-import { isHere, isOnSeveralHosts } from "../cluster/cluster.js";
-import { stopAll } from "../cluster/replicas.js";
+import { CliError } from "@bft/cluster/base/errors";
+import { replicasNamed } from "@bft/cluster/base/text";
+import { isHere, isOnSeveralHosts } from "@bft/cluster/folder/cluster";
+import { dirFlag } from "@bft/modules";
+import { replicaHere } from "@bft/replica";
 import { anyClusterCommand } from "../command-line/command.js";
-import { CliError } from "../command-line/errors.js";
-import { replicasNamed } from "../terminal/text.js";
+import { stopAll } from "../running/replicas.js";
 import { requestDown, waitUntilUpEnds } from "../up/lock.js";
 
 export default anyClusterCommand({

@@ -1,10 +1,10 @@
+import { explainIn } from "@bft/cluster/explain/explain";
+import { reasonText } from "@bft/cluster/explain/reasons";
+import { subjectOf } from "@bft/cluster/explain/subject";
 import { clusterCommand } from "../command-line/command.js";
 import { optionalArg } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
-import { explainIn } from "../explain/explain.js";
 import { explainLines } from "../explain/lines.js";
-import { reasonText } from "../explain/reasons.js";
-import { subjectOf } from "../explain/subject.js";
 import { paragraph } from "../terminal/line.js";
 
 export default clusterCommand({

@@ -1,9 +1,11 @@
 import path from "node:path";
-import { shellWord, usableCores } from "@bft/replica";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { shellWord } from "@bft/modules";
+import { usableCores } from "@bft/replica";
 import { changeablePlan, storyOf } from "@bft/sim";
 import { command } from "../command-line/command.js";
-import { CliError, didYouMean, misuse } from "../command-line/errors.js";
 import { durationFlag, fileFlag, numberFlag, optionalArg, switchFlag } from "../command-line/flags.js";
+import { didYouMean } from "../command-line/other-words.js";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { foundText, harmFields, hasSearched, nextSteps } from "../explore/lines.js";
 import { type SearchResult, searchProtocol } from "../explore/searching.js";

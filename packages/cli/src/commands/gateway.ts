@@ -1,12 +1,12 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
+import { misuse } from "@bft/cluster/base/errors";
+import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
 import { addressText, ClusterClient, FolderClient, serviceInUse } from "@bft/replica";
-import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
-import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
-import { misuse } from "../command-line/errors.js";
 import { durationFlag, fileFlag, portFlag, textFlag, tokenFlag } from "../command-line/flags.js";
+import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { span } from "../terminal/line.js";
 
 const TIMEOUT_MS = 10_000;

@@ -1,7 +1,7 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { refuseNewMembers } from "@bft/cluster/folder/stakes";
 import { FAULTS_MAX } from "@bft/replica";
-import { refuseNewMembers } from "../cluster/stakes.js";
 import { clusterCommand } from "../command-line/command.js";
-import { misuse } from "../command-line/errors.js";
 import { faultsFlag, textFlag } from "../command-line/flags.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
 

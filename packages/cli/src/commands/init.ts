@@ -1,7 +1,9 @@
 import path from "node:path";
+import { counted } from "@bft/cluster/base/text";
 import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup, shellWord } from "@bft/replica";
+import { shellWord } from "@bft/modules";
+import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup } from "@bft/replica";
 import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import {
@@ -17,7 +19,6 @@ import {
 import { MAIN_FILES, TOOLS, writeDeployment } from "../init/deployment.js";
 import { hostsOf, startCommands } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
-import { counted } from "../terminal/text.js";
 import { serviceToReplicate } from "../up/custom-service.js";
 import { warnOfDifferences } from "../user-code/differences.js";
 

@@ -1,7 +1,7 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { dirFlag } from "@bft/modules";
 import { LINK_DELAY_MS_MAX } from "@bft/net";
-import { dirFlag } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
-import { misuse } from "../command-line/errors.js";
 import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
 import { concluded, directionsOf, impair, linkLines } from "../faults/link-faults.js";
 

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { CliError, misuse } from "@bft/cluster/base/errors";
 import { distinct, listed } from "@bft/core";
-import { packageTypeIn } from "@bft/replica";
-import { NODE_NAMES } from "@bft/replica/nodes";
+import { packageTypeIn } from "@bft/modules";
+import { NODE_NAMES } from "@bft/nodes";
 import { Args } from "@oclif/core";
 import { bundled } from "../command-line/bundled.js";
 import { command } from "../command-line/command.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import { choiceFlag, requiredArg } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { FLAW_NAMES } from "../flaws/catalogue.js";

@@ -1,4 +1,4 @@
-import { dirFlag } from "@bft/replica";
+import { dirFlag } from "@bft/modules";
 import { anyClusterCommand } from "../command-line/command.js";
 import { listArg, switchFlag } from "../command-line/flags.js";
 import { concluded, partition, partitionLines, planPartition } from "../faults/link-faults.js";

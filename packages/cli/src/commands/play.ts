@@ -3,16 +3,16 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { type Cluster, refuseIfStopped } from "../cluster/cluster.js";
+import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { folderCommand } from "../command-line/command.js";
-import { allowCustomModules, allowProgram } from "../command-line/custom-code.js";
 import { fileFlag, numberFlag, portFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, writingTo } from "../command-line/output.js";
+import { catchSignals } from "../command-line/signals.js";
 import { programPage } from "../grade/chart.js";
 import { startLiveServer } from "../play/live-server.js";
 import { labPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
-import { catchSignals } from "../terminal/signals.js";
+import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
 
 const CHAPTERS = 8;
 

@@ -1,4 +1,4 @@
-import { parseReplicaId } from "../cluster/cluster.js";
+import { parseReplicaId } from "@bft/cluster/folder/cluster";
 import { clusterCommand } from "../command-line/command.js";
 import { replicaArg, textFlag } from "../command-line/flags.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";

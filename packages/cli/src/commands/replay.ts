@@ -1,11 +1,11 @@
-import { beforeOf, beforeText, parseReplicaId } from "../cluster/cluster.js";
-import { collectFiles } from "../cluster/collect.js";
-import { noteUnauthenticated } from "../cluster/unauthenticated.js";
+import { beforeOf, beforeText, parseReplicaId } from "@bft/cluster/folder/cluster";
+import { collectFiles } from "@bft/cluster/folder/collect";
 import { clusterCommand } from "../command-line/command.js";
 import { NUMBER_MAX, numberFlag, replicaArg, switchFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
 import { inputLines, LISTED_MAX, listInputs, listLines, replayTo } from "../replay/input.js";
 import { replayAll, replayExitCode, replayJson, replayLines } from "../replay/replay.js";
+import { noteUnauthenticated } from "../status/unauthenticated.js";
 
 const LISTED = 20;
 

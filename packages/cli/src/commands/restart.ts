@@ -1,12 +1,12 @@
-import { isNodes } from "../cluster/cluster.js";
-import { replayNotes } from "../cluster/replicas.js";
+import { prefixed } from "@bft/cluster/base/text";
+import { isNodes } from "@bft/cluster/folder/cluster";
 import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
 import { restart } from "../faults/faults.js";
 import { replicasIn } from "../faults/roles.js";
 import { warnOfExcess } from "../faults/warning.js";
+import { replayNotes } from "../running/replicas.js";
 import { span } from "../terminal/line.js";
-import { prefixed } from "../terminal/text.js";
 
 export default anyClusterCommand({
   summary: "start a replica, or restart it if it is running",

@@ -1,24 +1,21 @@
 import { existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { parseReplicaId } from "@bft/cluster/folder/cluster";
+import { ClusterError, dirFlag, namesIn, shellWord } from "@bft/modules";
 import { ListenError } from "@bft/net";
 import {
   type ClusterConfig,
-  ClusterError,
   ClusterPaths,
-  dirFlag,
   loadCluster,
-  namesIn,
   readSuperblock,
   replicaKeyFiles,
   replicaProcess,
   replicasIn,
-  shellWord,
 } from "@bft/replica";
 import { type LocalSettings, openReplica, textLog } from "@bft/replica/process";
-import { parseReplicaId } from "../cluster/cluster.js";
 import { addressOf, requireToken } from "../command-line/address.js";
 import { folderCommand } from "../command-line/command.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import { listFlag, textFlag, tokenFlag } from "../command-line/flags.js";
 import { liesIn } from "../run/lies.js";
 import { narrator } from "../run/narrator.js";

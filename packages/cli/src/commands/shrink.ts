@@ -1,7 +1,7 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { refuseNewMembers } from "@bft/cluster/folder/stakes";
 import { protocolNamed } from "@bft/core/protocols";
-import { refuseNewMembers } from "../cluster/stakes.js";
 import { clusterCommand } from "../command-line/command.js";
-import { misuse } from "../command-line/errors.js";
 import { faultsFlag } from "../command-line/flags.js";
 import { ABOUT_CHANGE, changeMembers } from "../members/change.js";
 

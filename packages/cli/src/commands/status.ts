@@ -1,8 +1,8 @@
+import { lookUntilSure } from "@bft/cluster/look/look";
 import { anyClusterCommand } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
-import { nodesStatusJson, nodesStatusLines } from "../nodes/lines.js";
+import { nodesStatusJson, nodesStatusLines } from "../status/nodes.js";
 import { statusJson, statusLines } from "../status/report.js";
-import { lookUntilSure } from "../status/status.js";
 
 export default anyClusterCommand({
   summary: "show the state of each replica, and whether the cluster is working",

@@ -1,15 +1,15 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { explainUnanswered } from "@bft/cluster/explain/explain";
+import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
 import { crowdingOf, isSpread, NoQuorumError, type SubmitOutcome } from "@bft/replica";
-import { type Cluster, isNodes } from "../cluster/cluster.js";
-import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import { folderCommand } from "../command-line/command.js";
-import { misuse } from "../command-line/errors.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
-import { explainUnanswered } from "../explain/explain.js";
 import { shortLines } from "../explain/lines.js";
-import { submitToNodes } from "../nodes/submit.js";
+import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
 import { insteadOf, refuseSlips } from "../submit/mistyped.js";
+import { submitToNodes } from "../submit/nodes.js";
 import {
   findingLines,
   outcomeLines,

@@ -1,13 +1,11 @@
+import { beforeOf, beforeText, clusterAt } from "@bft/cluster/folder/cluster";
+import { collectFiles } from "@bft/cluster/folder/collect";
 import { isCustomModule } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
-import { shellWord } from "@bft/replica";
+import { shellWord } from "@bft/modules";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
-import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../chart/trace-output.js";
-import { beforeOf, beforeText, clusterAt } from "../cluster/cluster.js";
-import { collectFiles } from "../cluster/collect.js";
 import { folderCommand } from "../command-line/command.js";
-import { loadOwnProtocol } from "../command-line/custom-code.js";
 import {
   choiceFlag,
   fileFlag,
@@ -20,6 +18,8 @@ import {
 } from "../command-line/flags.js";
 import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
+import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../trace/trace-output.js";
+import { loadOwnProtocol } from "../user-code/custom-code.js";
 
 export default folderCommand({
   summary: "show who sent what to whom, as a message sequence chart",

@@ -1,5 +1,4 @@
-import { stakesFrom } from "../cluster/stakes.js";
-import { refuseIdleCrypto } from "../cluster/unauthenticated.js";
+import { stakesFrom } from "@bft/cluster/folder/stakes";
 import { folderCommand } from "../command-line/command.js";
 import {
   authFlag,
@@ -11,6 +10,7 @@ import {
   switchFlag,
   textFlag,
 } from "../command-line/flags.js";
+import { refuseIdleCrypto } from "../status/unauthenticated.js";
 import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
 const { protocol, ...rareSettings } = settingFlags;

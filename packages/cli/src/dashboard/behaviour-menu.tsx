@@ -1,8 +1,8 @@
+import { charactersOf, fit, glyphs } from "@bft/cluster/base/text";
 import { trustsLeader } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
 import { instructiveFirst } from "../faults/behaviours.js";
 import { type Line, span } from "../terminal/line.js";
-import { charactersOf, fit, glyphs } from "../terminal/text.js";
 import { Fitting, firstShown, type Height, Rows, remarks, section } from "./sections/parts.js";
 import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
 

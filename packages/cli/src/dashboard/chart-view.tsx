@@ -1,6 +1,6 @@
-import type { ClusterModel } from "../cluster/model/model.js";
+import { clockTime } from "@bft/cluster/base/text";
+import type { ClusterModel } from "@bft/cluster/model/model";
 import { type Line, lineText, span } from "../terminal/line.js";
-import { clockTime } from "../terminal/text.js";
 import { Fitting, field, type Height, Rows, Scrolled, section, Texts } from "./sections/parts.js";
 import type { DashboardState, DrawnChart } from "./state.js";
 

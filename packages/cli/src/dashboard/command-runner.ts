@@ -1,18 +1,18 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import { askNodes } from "@bft/replica/nodes";
+import { reasonOf } from "@bft/cluster/base/errors";
+import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import { exampleOperations } from "@bft/cluster/folder/examples";
+import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { faultWarnings } from "@bft/cluster/model/fault-count";
+import type { Tone } from "@bft/cluster/model/tone";
+import { askNodes } from "@bft/nodes";
 import type { Fault } from "@bft/sim/faults";
-import { type AnyCluster, type Cluster, isNodes } from "../cluster/cluster.js";
-import { faultWarnings } from "../cluster/model/fault-count.js";
 import { bundled } from "../command-line/bundled.js";
-import { reasonOf } from "../command-line/errors.js";
 import { answerOf } from "../command-line/worker.js";
 import { makeFault } from "../faults/faults.js";
-import { receiptText, submitToNode } from "../nodes/submit.js";
-import { BRIEFLY_MS, lookAt } from "../status/status.js";
-import { exampleOperations } from "../submit/mistyped.js";
+import { receiptText, submitToNode } from "../submit/nodes.js";
 import { clientOnDemand, outcomeSentence } from "../submit/submit.js";
-import type { Tone } from "../terminal/line.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;

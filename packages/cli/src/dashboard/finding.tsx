@@ -1,13 +1,14 @@
+import { glyphs, printable } from "@bft/cluster/base/text";
+import { TICK_MS } from "@bft/cluster/look/watch-replicas";
 import { viewName } from "@bft/core";
 import { type Account, stepsOf } from "@bft/observe/account";
 import { accountFor, type Plan, type Story } from "@bft/sim";
 import { Box, useApp, useInput, useWindowSize } from "ink";
 import { useEffect, useState } from "react";
+import { svgScreen } from "../picture/svg-screen.js";
 import { gridLines, legendLines } from "../sim/grid.js";
 import { bodyLines, causeLines, headlineLines } from "../sim/story.js";
 import { type Line, lineText, span } from "../terminal/line.js";
-import { svgScreen } from "../terminal/svg-screen.js";
-import { glyphs, printable } from "../terminal/text.js";
 import { figureRows, replayLines } from "./figure/figure.js";
 import { afterKey, noReplay, played, type Replay, stepped } from "./figure/replay.js";
 import { linesOf } from "./picture.js";
@@ -15,7 +16,6 @@ import { pressesOf, renderScreen, useJobControl } from "./run-dashboard.js";
 import { Keys } from "./screen.js";
 import { Fitting, Heading, Rows, Scrolled } from "./sections/parts.js";
 import type { Press, Size } from "./state.js";
-import { TICK_MS } from "./watcher.js";
 
 // The dashboard for a simulated run that has gone wrong. Its first page is the replay that a live request gets.
 

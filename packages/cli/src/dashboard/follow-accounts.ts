@@ -1,11 +1,11 @@
+import { followHistories, roundTripsAfter } from "@bft/cluster/account/histories";
+import { LiveAccounts } from "@bft/cluster/account/live-accounts";
+import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import { collectFiles } from "@bft/cluster/folder/collect";
+import { lastExecutedBy } from "@bft/cluster/model/model";
 import { distinct } from "@bft/core";
 import type { Account } from "@bft/observe/account";
 import { AdminClient, ClusterPaths, isSpread, traceNow } from "@bft/replica";
-import { followHistories, roundTripsAfter } from "../account/histories.js";
-import { LiveAccounts } from "../account/live-accounts.js";
-import { type AnyCluster, type Cluster, isNodes } from "../cluster/cluster.js";
-import { collectFiles } from "../cluster/collect.js";
-import { lastExecutedBy } from "../cluster/model/model.js";
 import type { DashboardAction, DashboardState } from "./state.js";
 
 /** A look that takes longer means that the cluster is busy. The dashboard then rests, and shows only a sample. */

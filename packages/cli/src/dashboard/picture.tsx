@@ -1,12 +1,13 @@
 import { setTimeout } from "node:timers/promises";
 import { styledCharsFromTokens, tokenize } from "@alcalzone/ansi-tokenize";
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { TICK_MS, watchCluster } from "@bft/cluster/look/watch-replicas";
+import { factsOf } from "@bft/cluster/model/model";
+import { newModel } from "@bft/cluster/model/observe";
 import { renderToString } from "ink";
 import type { ReactNode } from "react";
-import type { AnyCluster } from "../cluster/cluster.js";
-import { factsOf } from "../cluster/model/model.js";
-import { newModel } from "../cluster/model/observe.js";
+import { type Frame, svgFilm, svgScreen } from "../picture/svg-screen.js";
 import { type Line, merged, span, styles, type Tone } from "../terminal/line.js";
-import { type Frame, svgFilm, svgScreen } from "../terminal/svg-screen.js";
 import { chartedSlot } from "./chart-view.js";
 import { chartDrawer } from "./command-runner.js";
 import { stepped } from "./figure/replay.js";
@@ -14,7 +15,6 @@ import { followAccounts } from "./follow-accounts.js";
 import { dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
 import { type DashboardState, type FirstView, initialState, type Size } from "./state.js";
-import { TICK_MS, watchCluster } from "./watcher.js";
 
 export interface PictureOptions {
   readonly size: Size;

@@ -1,12 +1,12 @@
-import type { AnyCluster } from "../cluster/cluster.js";
-import { emptyFeed, entryText } from "../cluster/model/feed.js";
-import { factsOf, hasNotReported } from "../cluster/model/model.js";
-import { newModel, observe } from "../cluster/model/observe.js";
-import { toneOf, verdictOf } from "../cluster/model/verdict.js";
+import { clockTime, prefixed } from "@bft/cluster/base/text";
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { watchCluster } from "@bft/cluster/look/watch-replicas";
+import { emptyFeed, entryText } from "@bft/cluster/model/feed";
+import { factsOf, hasNotReported } from "@bft/cluster/model/model";
+import { newModel, observe } from "@bft/cluster/model/observe";
+import { toneOf, verdictOf } from "@bft/cluster/model/verdict";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
-import { clockTime, prefixed } from "../terminal/text.js";
-import { watchCluster } from "./watcher.js";
 
 /** Identical reports from several replicas within this time are printed as one line. */
 const GATHER_MS = 400;

@@ -1,19 +1,20 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
+import { asciiOf, charactersOf } from "@bft/cluster/base/text";
+import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
+import { watchCluster } from "@bft/cluster/look/watch-replicas";
+import { factsOf } from "@bft/cluster/model/model";
+import { newModel } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
 import { type Key, render, useApp, useInput, usePaste } from "ink";
 import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
-import { type AnyCluster, isNodes } from "../cluster/cluster.js";
-import { factsOf } from "../cluster/model/model.js";
-import { newModel } from "../cluster/model/observe.js";
 import { painter, wantsColour } from "../terminal/line.js";
-import { asciiOf, charactersOf, wantsAscii } from "../terminal/text.js";
+import { wantsAscii } from "../terminal/rows.js";
 import { chartDrawer, commandRunner } from "./command-runner.js";
 import { followAccounts } from "./follow-accounts.js";
 import { type DashboardStore, dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
 import { Paint } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press } from "./state.js";
-import { watchCluster } from "./watcher.js";
 
 const SLOW_FRAME_MS = 20;
 

@@ -1,10 +1,10 @@
+import type { AccountNews } from "@bft/cluster/account/live-accounts";
+import type { ClusterModel } from "@bft/cluster/model/model";
+import type { WatchAction } from "@bft/cluster/model/observe";
 import type { BehaviourInfo } from "@bft/lies";
 import type { Account } from "@bft/observe/account";
 import type { Fault } from "@bft/sim/faults";
 import type { Key } from "ink";
-import type { AccountNews } from "../account/live-accounts.js";
-import type { ClusterModel } from "../cluster/model/model.js";
-import type { WatchAction } from "../cluster/model/observe.js";
 import type { Line } from "../terminal/line.js";
 import { noReplay, type Replay } from "./figure/replay.js";
 

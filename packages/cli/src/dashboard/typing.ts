@@ -1,6 +1,6 @@
+import { charactersOf, printable, widthOf } from "@bft/cluster/base/text";
 import { clamp } from "@bft/core";
 import { type Line, span } from "../terminal/line.js";
-import { charactersOf, printable, widthOf } from "../terminal/text.js";
 import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
 
 type Typing = Extract<Mode, { kind: "typing" }>;

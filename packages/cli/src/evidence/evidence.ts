@@ -1,25 +1,25 @@
 import { readFileSync, statSync } from "node:fs";
+import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
+import { clockTime, counted, replicasNamed } from "@bft/cluster/base/text";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { refuseUnsigned, unsignedKinds } from "@bft/cluster/folder/unsigned";
 import { distinct, groupBy, truthy, viewName } from "@bft/core";
 import type { Rule } from "@bft/core/evidence";
 import { wordsOf } from "@bft/core/protocols";
+import { decodeText, jsonProblem } from "@bft/modules";
 import {
   type ClusterConfig,
   ClusterPaths,
   crossExamine,
-  decodeText,
   EvidenceFolder,
-  jsonProblem,
   type KeptProof,
   PROOF_BYTES_MAX,
   type ProofFileVerdict,
   parseClusterConfig,
   verifyProofText,
 } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
-import { refuseUnsigned, unsignedKinds } from "../cluster/unauthenticated.js";
-import { CliError, whyUnreadable } from "../command-line/errors.js";
 import { type Line, span } from "../terminal/line.js";
-import { clockTime, counted, replicasNamed, wrapped } from "../terminal/text.js";
+import { wrapped } from "../terminal/rows.js";
 
 export function gatherEvidence({ dir, config }: Cluster): EvidenceReport {
   const folder = new EvidenceFolder(new ClusterPaths(dir).evidence, config);

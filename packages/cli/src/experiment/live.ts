@@ -1,4 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { CliError } from "@bft/cluster/base/errors";
+import { counted, timeSpan } from "@bft/cluster/base/text";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { listed, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
@@ -19,13 +23,9 @@ import {
 } from "@bft/sim/perf";
 import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
 import { workloadOf } from "../bench/workload.js";
-import type { Cluster } from "../cluster/cluster.js";
-import { startTemporaryCluster } from "../cluster/temporary-cluster.js";
-import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { makeFault, whenPossible } from "../faults/faults.js";
-import { BRIEFLY_MS, lookAt } from "../status/status.js";
-import { counted, timeSpan } from "../terminal/text.js";
+import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import { serviceToReplicate } from "../up/custom-service.js";
 import type { Store } from "./store.js";
 

@@ -1,9 +1,9 @@
+import { counted } from "@bft/cluster/base/text";
 import { ascending, distinct, groupBy, truthy } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, type PlotName } from "@bft/sim/perf";
 import type { TopLevelSpec } from "vega-lite";
 import { axisFor, NUMBER, PLOT_STYLE, panelWidth, RIGHT, seriesLooks, stacked, titled } from "../picture/plot-style.js";
-import { counted } from "../terminal/text.js";
 import {
   byAmount,
   clusterKey,

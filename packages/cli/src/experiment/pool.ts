@@ -1,7 +1,7 @@
+import { CliError, reasonOf } from "@bft/cluster/base/errors";
 import { usableCores } from "@bft/replica";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
 import { bundled } from "../command-line/bundled.js";
-import { CliError, reasonOf } from "../command-line/errors.js";
 import { numberFlag } from "../command-line/flags.js";
 import { type Thread, ThreadPool } from "../command-line/worker.js";
 

@@ -1,5 +1,6 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
+import { counted, exact } from "@bft/cluster/base/text";
 import { titleOf } from "@bft/core/protocols";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
@@ -7,7 +8,6 @@ import { COLUMN_MM } from "../picture/size.js";
 import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
 import { type Line, span } from "../terminal/line.js";
 import { column, csvText, tableLines } from "../terminal/table.js";
-import { counted, exact } from "../terminal/text.js";
 import { plotOf } from "./plots.js";
 import type { Store } from "./store.js";
 import {

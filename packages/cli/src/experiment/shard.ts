@@ -1,5 +1,5 @@
+import { misuse } from "@bft/cluster/base/errors";
 import { Flags } from "@oclif/core";
-import { misuse } from "../command-line/errors.js";
 
 /** `index` counts from 1. */
 export type Shard = Readonly<{ index: number; of: number }>;

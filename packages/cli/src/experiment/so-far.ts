@@ -1,7 +1,7 @@
 import path from "node:path";
+import { counted } from "@bft/cluster/base/text";
 import { type Experiment, type Part, partsOf } from "@bft/sim/perf";
 import type { Output } from "../command-line/output.js";
-import { counted } from "../terminal/text.js";
 import { linesOf, SO_FAR, tableOf, writeFiles } from "./report.js";
 import type { Store } from "./store.js";
 

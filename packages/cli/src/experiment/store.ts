@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { CliError, misuse, whyUnreadable } from "@bft/cluster/base/errors";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
+import { comparableCode, decodeText, namesIn, orNull, shellWord } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import { accept, type Parsed, refuse } from "@bft/observe";
-import { comparableCode, decodeText, namesIn, orNull, shellWord } from "@bft/replica";
 import {
   type Experiment,
   type Figures,
@@ -16,11 +17,10 @@ import {
   settingOf,
   visitRuns,
 } from "@bft/sim/perf";
-import { allowCustomModules } from "../command-line/custom-code.js";
-import { CliError, misuse, whyUnreadable } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.js";
 import { explaining } from "../sim/subject.js";
+import { allowCustomModules } from "../user-code/custom-code.js";
 import type { Measured } from "./pool.js";
 import type { Row } from "./summary.js";
 

@@ -1,3 +1,4 @@
+import { counted } from "@bft/cluster/base/text";
 import { groupBy, listed } from "@bft/core";
 import { protocolNamed, titleOf } from "@bft/core/protocols";
 import {
@@ -15,7 +16,6 @@ import {
   sizesOf,
   sumOf,
 } from "@bft/sim/perf";
-import { counted } from "../terminal/text.js";
 
 export interface Row {
   readonly run: Run;

@@ -1,11 +1,11 @@
+import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import type { Explanation, ReplicaProgress } from "@bft/cluster/explain/explain";
+import { KINDS, type Point, type Refusal } from "@bft/cluster/explain/situation";
+import type { Upcoming } from "@bft/cluster/explain/upcoming";
+import { isDag } from "@bft/cluster/model/dag";
 import { groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { isDag } from "../cluster/model/dag.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan } from "../terminal/text.js";
-import type { Explanation, ReplicaProgress } from "./explain.js";
-import { KINDS, type Point, type Refusal } from "./situation.js";
-import type { Upcoming } from "./upcoming.js";
 
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;

@@ -1,5 +1,5 @@
+import { exact } from "@bft/cluster/base/text";
 import type { Survey } from "@bft/search";
-import { exact } from "../terminal/text.js";
 
 /**
  * A search below these counts is too short to mean anything. More is no proof, so they only mark what is surely thin.

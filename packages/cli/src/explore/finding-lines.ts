@@ -1,10 +1,10 @@
 import { truthy } from "@bft/core";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
-import { isProgram } from "../command-line/custom-code.js";
 import { panicLines, verdictLine } from "../sim/lines.js";
 import { storyAndVerdict, storyFor } from "../sim/story.js";
 import { type Line, span } from "../terminal/line.js";
+import { isProgram } from "../user-code/custom-code.js";
 import { cycleText } from "./lines.js";
 
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */

@@ -1,11 +1,11 @@
+import { misuse } from "@bft/cluster/base/errors";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { faultsOf } from "@bft/sim/perf";
 import type { Interfaces } from "@oclif/core";
-import { programNamed } from "../command-line/custom-code.js";
-import { misuse } from "../command-line/errors.js";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { pinFlags, withoutFlag } from "../sim/flags.js";
 import { type PinTexts, pinsOf, pinTextsOf } from "../sim/subject.js";
+import { programNamed } from "../user-code/custom-code.js";
 
 const REPLICAS_MAX = 7;
 

@@ -1,16 +1,16 @@
+import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { listed, truthy, without } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
+import { shellWord } from "@bft/modules";
 import { harmOf, invariantIn } from "@bft/observe";
-import { shellWord } from "@bft/replica";
 import { type Finding, FREEDOMS, type Freedom, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
 import { invariantsOf, type Plan } from "@bft/sim";
-import { isProgram, programNamed } from "../command-line/custom-code.js";
 import { outputWidth } from "../command-line/output.js";
+import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { compact, counted, timeSpan } from "../terminal/text.js";
+import { isProgram, programNamed } from "../user-code/custom-code.js";
 import { effortOf, type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "./effort.js";
 import { type NeverRan, neverRanText } from "./never-ran.js";
-import { gapsIn, liesText, notTestedLines } from "./program-lines.js";
 
 /** What a search has done. `plan` is its smallest cluster. */
 export interface Searched {

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { sum, truthy } from "@bft/core";
-import { orNull } from "@bft/replica";
+import { orNull } from "@bft/modules";
 
 /** Linux counts these times in hundredths of a second. */
 const TICK_MS = 10;

@@ -1,6 +1,6 @@
+import { counted } from "@bft/cluster/base/text";
 import { sha256 } from "@bft/lies";
 import { type Plan, writeTranscript } from "@bft/sim";
-import { counted } from "../terminal/text.js";
 
 /** One cause usually gives many such runs, so a command saves only the first ones. */
 export const UNCONFIRMED_MAX = 10;

@@ -1,12 +1,13 @@
+import { asMisuse, CliError } from "@bft/cluster/base/errors";
+import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/model";
 import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { dirFlag, shellWord } from "@bft/replica";
-import { type ClusterModel, currentPrimary, isLying } from "../cluster/model/model.js";
-import { allowCustomModules, isProgram } from "../command-line/custom-code.js";
-import { asMisuse, CliError, didYouMean } from "../command-line/errors.js";
+import { dirFlag, shellWord } from "@bft/modules";
+import { didYouMean } from "../command-line/other-words.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
+import { allowCustomModules, isProgram } from "../user-code/custom-code.js";
 import type { ClientLies } from "./client-lies.js";
 
 type Behaviours = readonly BehaviourInfo[];

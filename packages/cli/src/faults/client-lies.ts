@@ -1,12 +1,13 @@
 import { randomInt } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { lookAt } from "@bft/cluster/look/look";
+import type { ClusterModel } from "@bft/cluster/model/model";
 import { type ClientEffect, type ClientInput, groupBy, range, type Staked, sameItems, stakeOf } from "@bft/core";
 import type { Reply } from "@bft/core/pbft";
 import { createClientBehaviour, Random, THIEF } from "@bft/lies";
-import { ClusterClient, ClusterError, rulesForClients } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
-import type { ClusterModel } from "../cluster/model/model.js";
-import { lookAt } from "../status/status.js";
+import { ClusterError } from "@bft/modules";
+import { ClusterClient, rulesForClients } from "@bft/replica";
 
 const REQUESTS_AT_ONCE = 10;
 /** Replicas often ignore a liar, so the replies might never come. */

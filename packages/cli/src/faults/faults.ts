@@ -1,11 +1,24 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { CliError } from "@bft/cluster/base/errors";
+import { replicasNamed } from "@bft/cluster/base/text";
+import {
+  type AnyCluster,
+  type Cluster,
+  groupOf,
+  isHere,
+  isNodes,
+  isOnSeveralHosts,
+  refuseIfStopped,
+  runningReplicas,
+} from "@bft/cluster/folder/cluster";
+import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { isCustomModule } from "@bft/core";
+import { builtModule, dirFlag } from "@bft/modules";
+import { askNodes, type NodeCluster } from "@bft/nodes";
 import type { Parsed } from "@bft/observe";
 import {
   AdminClient,
-  builtModule,
   ClusterPaths,
-  dirFlag,
   isSpread,
   killReplica,
   refuseIfRunningElsewhere,
@@ -16,28 +29,14 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
-import { askNodes, type NodeCluster } from "@bft/replica/nodes";
 import type { Fault } from "@bft/sim/faults";
 import { faultAt, type Selector } from "@bft/sim/perf";
-import {
-  type AnyCluster,
-  type Cluster,
-  groupOf,
-  isHere,
-  isNodes,
-  isOnSeveralHosts,
-  refuseIfStopped,
-  runningReplicas,
-} from "../cluster/cluster.js";
-import type { StartReport } from "../cluster/replicas.js";
 import { REPLICA_COMMAND } from "../command-line/bundled.js";
-import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
-import { signTwice } from "../nodes/faults.js";
-import { BRIEFLY_MS, lookAt } from "../status/status.js";
-import { replicasNamed } from "../terminal/text.js";
+import type { StartReport } from "../running/replicas.js";
 import { heal, impair, linksBetween, partition, planPartition } from "./link-faults.js";
 import { type Meant, replicasIn } from "./roles.js";
+import { signTwice } from "./twins.js";
 import { warnOfExcess } from "./warning.js";
 
 const POLL_MS = 50;

@@ -1,24 +1,16 @@
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { type AnyCluster, groupOf, isNodes, type Members, parseReplicaId, refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { faultWords } from "@bft/cluster/model/links";
 import { ascending, groupBy } from "@bft/core";
+import { ClusterError, dirFlag } from "@bft/modules";
 import type { LinkFault, LinkImpairment } from "@bft/net";
-import {
-  AdminClient,
-  accessTo,
-  ClusterError,
-  dirFlag,
-  type LinkChange,
-  NotOperatorError,
-  replicaProcess,
-  UnreachableError,
-} from "@bft/replica";
-import { askNodes } from "@bft/replica/nodes";
+import { askNodes } from "@bft/nodes";
+import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
 import { allGroups } from "@bft/sim/faults";
-import { type AnyCluster, groupOf, isNodes, type Members, parseReplicaId, refuseIfStopped } from "../cluster/cluster.js";
-import { faultWords } from "../cluster/model/links.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
-import { whyNoNodeLink } from "../nodes/faults.js";
 import { type Line, span } from "../terminal/line.js";
-import { idsOf, replicasNamed, replicasThat } from "../terminal/text.js";
+import { whyNoNodeLink } from "./twins.js";
 import { warnOfExcess } from "./warning.js";
 
 type Links = readonly Readonly<Record<"from" | "to", number>>[];

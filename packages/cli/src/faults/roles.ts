@@ -1,11 +1,11 @@
+import { CliError } from "@bft/cluster/base/errors";
+import { idsOf } from "@bft/cluster/base/text";
+import { type AnyCluster, idsIn, isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { lookAt } from "@bft/cluster/look/look";
+import { currentPrimary, type Observation } from "@bft/cluster/model/model";
+import { leaderIn } from "@bft/cluster/model/nodes";
 import { wordsOf } from "@bft/core/protocols";
-import { dirFlag } from "@bft/replica";
-import { type AnyCluster, idsIn, isNodes, refuseIfStopped } from "../cluster/cluster.js";
-import { currentPrimary, type Observation } from "../cluster/model/model.js";
-import { leaderIn } from "../cluster/model/nodes.js";
-import { CliError } from "../command-line/errors.js";
-import { lookAt } from "../status/status.js";
-import { idsOf } from "../terminal/text.js";
+import { dirFlag } from "@bft/modules";
 
 const LEADER = /^(primary|leader|proposer)$/i;
 const NOUN = /^(replica|node)s?$/i;

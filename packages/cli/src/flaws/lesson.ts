@@ -1,5 +1,5 @@
 import { replicasDo } from "@bft/core";
-import { shellWord } from "@bft/replica";
+import { shellWord } from "@bft/modules";
 import type { Beat, Story } from "@bft/sim";
 import { gridLines, legendLines } from "../sim/grid.js";
 import { causeLines, headlineLines, sentenceLines } from "../sim/story.js";

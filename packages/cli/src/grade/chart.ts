@@ -1,3 +1,5 @@
+import { requestKey } from "@bft/cluster/account/request-key";
+import { counted } from "@bft/cluster/base/text";
 import { groupBy, operationsText, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import type { Chart, Row } from "@bft/observe/chart";
@@ -7,9 +9,8 @@ import { type Placed, processOf } from "../chart/arrange.js";
 import { UNKNOWN } from "../chart/collect.js";
 import { chartOfRows } from "../chart/draw.js";
 import { inOwnWords } from "../chart/pairing.js";
-import { type EventOf, requestIn, requestKey, requestsByKey } from "../chart/selection.js";
+import { type EventOf, requestIn, requestsByKey } from "../chart/selection.js";
 import { chartPage } from "../play/page.js";
-import { counted } from "../terminal/text.js";
 
 const [FIRST_MAX, LAST_MAX] = [200, 200];
 

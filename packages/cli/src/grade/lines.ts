@@ -1,7 +1,7 @@
+import { counted } from "@bft/cluster/base/text";
 import { sum } from "@bft/core";
 import type { Choice, TestResult } from "@bft/grader";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
-import { counted } from "../terminal/text.js";
 import { type Grade, pointsOf } from "./reports.js";
 
 export function testLines(result: TestResult, program: string, { world, seed }: Choice, columns: number): readonly Line[] {

@@ -1,3 +1,4 @@
+import { counted } from "@bft/cluster/base/text";
 import { groupBy, type TraceEvent } from "@bft/core";
 import { type Grading, NOT_LIED_TO, planOf, type TestResult, testOf } from "@bft/grader";
 import type { Violation } from "@bft/observe";
@@ -5,7 +6,6 @@ import { lyingReplicas, type Plan, shrinkSteps } from "@bft/sim";
 import { judge, liesIn } from "@bft/sim/program";
 import { storyFor, storyLines } from "../sim/story.js";
 import { fitLine, type Line, paragraph, span } from "../terminal/line.js";
-import { counted } from "../terminal/text.js";
 import { chartOfWorld } from "./chart.js";
 
 const [PRINTS_SHOWN, MESSAGES_SHOWN] = [100, 8];

@@ -1,8 +1,8 @@
+import { compact, counted } from "@bft/cluster/base/text";
 import { listed, truthy } from "@bft/core";
 import type { SimulationStats } from "@bft/sim";
 import { type ProgramProtocol, TWIN } from "@bft/sim/program";
 import { type Line, span } from "../terminal/line.js";
-import { compact, counted } from "../terminal/text.js";
 
 /** What a search has really tested in a program, so that "no violation" is not taken for more than it is. */
 export class Tested {

@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
+import { misuse } from "@bft/cluster/base/errors";
 import { OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
-import { misuse } from "../command-line/errors.js";
 
 /**
  * To build the image, Docker reads the whole folder around the Dockerfile.

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { namesIn, type ReplicaDriver } from "@bft/replica";
+import { namesIn } from "@bft/modules";
+import type { ReplicaDriver } from "@bft/replica";
 import type { Address } from "../command-line/address.js";
 import { composeFile, DOCKERFILE, IMAGE_FOLDER, kubernetesFile } from "./containers.js";
 

@@ -1,7 +1,8 @@
 import { isIPv6 } from "node:net";
-import { addressText, isLoopback, OPERATOR_FOLDER, type ReplicaDriver, shellWord } from "@bft/replica";
+import { misuse } from "@bft/cluster/base/errors";
+import { shellWord } from "@bft/modules";
+import { addressText, isLoopback, OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
 import { type Address, addressOf } from "../command-line/address.js";
-import { misuse } from "../command-line/errors.js";
 import { IMAGE_FOLDER } from "./containers.js";
 
 /** A program can listen on these addresses, but they do not name a machine. */

@@ -1,10 +1,14 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { counted, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { type Cluster, newMembers, refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { collectParts } from "@bft/cluster/folder/collect";
+import { refuseNewMembers } from "@bft/cluster/folder/stakes";
+import { ClusterError, dirFlag } from "@bft/modules";
 import {
   addressText,
   adoptInHostFolders,
   type ClusterConfig,
-  ClusterError,
   clientsToEnd,
-  dirFlag,
   forgetNewcomers,
   isSpread,
   loadCluster,
@@ -18,14 +22,9 @@ import {
   stepsTo,
   stopReplica,
 } from "@bft/replica";
-import { type Cluster, newMembers, refuseIfStopped } from "../cluster/cluster.js";
-import { collectParts } from "../cluster/collect.js";
-import { refuseNewMembers } from "../cluster/stakes.js";
 import { REPLICA_COMMAND } from "../command-line/bundled.js";
-import { misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { hostsOf } from "../init/hosts.js";
-import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import { changeAlone } from "../up/lock.js";
 import { isDone, type NewHost, readyHosts, sizeAfter } from "./hosts.js";
 import { caughtUp, type Notes, presentIn } from "./present.js";

@@ -1,5 +1,7 @@
 import { existsSync, renameSync } from "node:fs";
 import path from "node:path";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import type { Cluster } from "@bft/cluster/folder/cluster";
 import { range, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { PrincipalKey } from "@bft/net";
@@ -18,9 +20,7 @@ import {
   replicaKeyFiles,
   replicaProcess,
 } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
 import type { Address } from "../command-line/address.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import { toolsIn, writeUnit } from "../init/deployment.js";
 import { startCommands } from "../init/hosts.js";
 import { span } from "../terminal/line.js";

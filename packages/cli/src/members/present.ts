@@ -1,13 +1,13 @@
 import { setTimeout } from "node:timers/promises";
+import { CliError } from "@bft/cluster/base/errors";
+import { idsOf, replicasThat } from "@bft/cluster/base/text";
+import { type Cluster, newMembers } from "@bft/cluster/folder/cluster";
+import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { currentPrimary } from "@bft/cluster/model/model";
 import { without } from "@bft/core";
 import type { ClusterConfig, ReplicaStatus } from "@bft/replica";
-import { type Cluster, newMembers } from "../cluster/cluster.js";
-import { currentPrimary } from "../cluster/model/model.js";
-import { CliError } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
-import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { span } from "../terminal/line.js";
-import { idsOf, replicasThat } from "../terminal/text.js";
 
 const LOOK_EVERY_MS = 250;
 const LOOKS_MAX = 12;

@@ -1,7 +1,8 @@
-import { shellWord, usableCores } from "@bft/replica";
+import { misuse } from "@bft/cluster/base/errors";
+import { shellWord } from "@bft/modules";
+import { usableCores } from "@bft/replica";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
-import { misuse } from "../command-line/errors.js";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, writeRows } from "../command-line/output.js";
 import { type Shard, shardOf } from "../experiment/shard.js";

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
 import type { Plan } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
-import { CliError, whyUnreadable } from "../command-line/errors.js";
 import { pathsIn, writeWhole } from "../test/folder.js";
 import { keptFilesIn, parseKept, readKept } from "../test/kept.js";
 import type { Report } from "./report.js";

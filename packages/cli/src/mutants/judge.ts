@@ -1,6 +1,6 @@
+import { withoutFiller } from "@bft/cluster/base/text";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
 import { changeablePlan, type Plan, possibleNeeds, simulate } from "@bft/sim";
-import { withoutFiller } from "../terminal/text.js";
 import { sightingOf } from "../test/hunt.js";
 import { ANY_FAULTS, idOf } from "../test/known.js";
 import type { Fate } from "./report.js";

@@ -1,9 +1,9 @@
 import path from "node:path";
+import { compact, counted, prefixed, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
+import { shellWord } from "@bft/modules";
 import { riskOf } from "@bft/observe";
-import { shellWord } from "@bft/replica";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { compact, counted, prefixed, timeSpan } from "../terminal/text.js";
 import type { Mutant, Recipe } from "./mutant.js";
 import { type Fate, isSurvivor, type Result, type Searched, type State, totalOf } from "./report.js";
 import type { Schedule } from "./schedule.js";

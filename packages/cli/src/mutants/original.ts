@@ -1,9 +1,9 @@
 import { readFileSync, realpathSync } from "node:fs";
+import { misuse, reasonOf } from "@bft/cluster/base/errors";
 import { isCustomModule } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { bundleOf, shellWord } from "@bft/replica";
-import { isProgram, loadOwnProtocol } from "../command-line/custom-code.js";
-import { misuse, reasonOf } from "../command-line/errors.js";
+import { bundleOf, shellWord } from "@bft/modules";
+import { isProgram, loadOwnProtocol } from "../user-code/custom-code.js";
 import type { Recipes } from "./changes/recipes.js";
 import { KINDS, type Mutant, type Recipe } from "./mutant.js";
 

@@ -1,6 +1,6 @@
+import { CliError } from "@bft/cluster/base/errors";
 import { range } from "@bft/core";
 import { seedFor } from "@bft/search";
-import { CliError } from "../command-line/errors.js";
 import { USUAL_BOUND } from "../explore/searching.js";
 import { tryInProcess } from "./process.js";
 import { combined, type Fate, isOpen, UNTESTED } from "./report.js";

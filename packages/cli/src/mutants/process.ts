@@ -1,8 +1,8 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
+import { timeSpan } from "@bft/cluster/base/text";
 import { bundled } from "../command-line/bundled.js";
-import { timeSpan } from "../terminal/text.js";
-import type { News } from "../user-code/supervised.js";
+import type { News } from "../command-line/supervised.js";
 import { type Fate, UNTESTED } from "./report.js";
 import type { Flaw, TrialNews, TrialOrder } from "./trial.js";
 

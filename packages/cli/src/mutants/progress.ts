@@ -1,5 +1,6 @@
+import { asciiOf, counted, glyphs, timeSpan } from "@bft/cluster/base/text";
 import { ProgressLine } from "../sim/lines.js";
-import { asciiOf, counted, glyphs, timeSpan, wantsAscii } from "../terminal/text.js";
+import { wantsAscii } from "../terminal/rows.js";
 import type { Candidate, Passes } from "./passes.js";
 import { type Fate, isSurvivor } from "./report.js";
 

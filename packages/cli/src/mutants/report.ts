@@ -1,5 +1,5 @@
 import { objectOf, sum } from "@bft/core";
-import { natural } from "@bft/replica";
+import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../experiment/shard.js";
 import { MUTANT } from "./mutant.js";

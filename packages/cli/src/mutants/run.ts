@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import path from "node:path";
-import { bundleWith } from "@bft/replica";
+import { bundleWith } from "@bft/modules";
 import type { SearchOptions } from "@bft/search";
 import type { Context } from "../command-line/command.js";
 import { type Shard, shardOf } from "../experiment/shard.js";

@@ -1,5 +1,5 @@
+import { CliError } from "@bft/cluster/base/errors";
 import { distinct, range, truthy } from "@bft/core";
-import { CliError } from "../command-line/errors.js";
 import { codeOf } from "../test/code.js";
 import { reportsIn } from "../test/shards.js";
 import { resultsIn } from "./files.js";

@@ -1,11 +1,11 @@
 import { setImmediate } from "node:timers/promises";
-import type { Bundle } from "@bft/replica";
+import type { Bundle } from "@bft/modules";
 import { Campaign, merged, type SearchOptions } from "@bft/search";
 import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
-import { allowBundle, allowService } from "../command-line/custom-code.js";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
 import { sightingOf } from "../test/hunt.js";
 import { triedIn } from "../test/run.js";
+import { allowBundle, allowService } from "../user-code/custom-code.js";
 import { faultlessPlans } from "./faultless.js";
 import { endingOf, type Failure, mightBeKnown, sameFailureOf } from "./judge.js";
 import { PROBE } from "./mutant.js";

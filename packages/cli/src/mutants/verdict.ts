@@ -1,7 +1,7 @@
+import { counted } from "@bft/cluster/base/text";
 import { objectOf, truthy } from "@bft/core";
 import { shardOf } from "../experiment/shard.js";
 import { shortfallOf } from "../explore/effort.js";
-import { counted } from "../terminal/text.js";
 import { isSurvivor, type Report, type Result, STATES, type State } from "./report.js";
 
 /** The report of one command, or those of all shards as one. */

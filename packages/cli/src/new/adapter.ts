@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { CliError, misuse } from "@bft/cluster/base/errors";
 import { bundled } from "../command-line/bundled.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 

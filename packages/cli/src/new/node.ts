@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
+import { misuse } from "@bft/cluster/base/errors";
 import { listed } from "@bft/core";
-import { NODE_NAMES } from "@bft/replica/nodes";
+import { NODE_NAMES } from "@bft/nodes";
 import { bundled } from "../command-line/bundled.js";
-import { misuse } from "../command-line/errors.js";
 import { withTypes } from "./typescript.js";
 
 /** The files of `bft new node` by name, and the commands to try. */

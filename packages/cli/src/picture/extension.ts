@@ -1,4 +1,4 @@
-import { type CliError, misuse } from "../command-line/errors.js";
+import { type CliError, misuse } from "@bft/cluster/base/errors";
 
 /** `known` is a list such as `.svg or .png`. */
 export function unknownExtension(flag: string, file: string, known: string): CliError {

@@ -1,4 +1,4 @@
-import { printable } from "../terminal/text.js";
+import { printable } from "@bft/cluster/base/text";
 
 export type Attributes = Readonly<Record<string, string | number | null>>;
 

@@ -1,18 +1,18 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
+import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
+import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { isCustomModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { behaviourOf } from "@bft/lies";
+import { builtModule, runnable } from "@bft/modules";
 import type { Violation } from "@bft/observe";
 import type { Chart } from "@bft/observe/chart";
 import { factsOf, type Recording } from "@bft/play";
-import { builtModule, runnable } from "@bft/replica";
 import type { Story } from "@bft/sim";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
-import { refuseWebPage } from "../cluster/stakes.js";
 import { bundled } from "../command-line/bundled.js";
-import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 
 const PAGE_FILE = bundled("play.html");

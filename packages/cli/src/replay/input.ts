@@ -1,9 +1,10 @@
+import { CliError } from "@bft/cluster/base/errors";
+import { counted, fit, missingText, printable, shorten } from "@bft/cluster/base/text";
 import { type Effect, type Input, type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { dirFlag, inputOf, markKind, type ReplayDivergence, type ReplayWish, recordedParts, replayReplica } from "@bft/replica";
-import { CliError } from "../command-line/errors.js";
+import { dirFlag } from "@bft/modules";
+import { inputOf, markKind, type ReplayDivergence, type ReplayWish, recordedParts, replayReplica } from "@bft/replica";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { counted, fit, missingText, printable, shorten } from "../terminal/text.js";
 import { effectText, identityOf, inputText, kindsText, notDoneText, nothingRecorded } from "./replay.js";
 
 export const LISTED_MAX = 10_000;

@@ -1,10 +1,11 @@
+import { CliError } from "@bft/cluster/base/errors";
+import { clockTime, counted, printable, timeSpan } from "@bft/cluster/base/text";
+import { isHere } from "@bft/cluster/folder/cluster";
 import { type Effect, type Input, replicaId, runsOf, sum, untimedEventText, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { dirFlag, type ReplayedLife, type ReplayedReplica, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
-import { isHere } from "../cluster/cluster.js";
-import { CliError } from "../command-line/errors.js";
+import { dirFlag } from "@bft/modules";
+import { type ReplayedLife, type ReplayedReplica, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { clockTime, counted, printable, timeSpan } from "../terminal/text.js";
 
 /** @throws CliError if nothing is recorded, ClusterError if the replica's key or service cannot be used */
 export function replayAll(request: ReplayWish, onLife: (life: number) => void): ReplayReport {

@@ -1,7 +1,8 @@
 import { randomInt } from "node:crypto";
 import type { Signed } from "@bft/core";
 import { behaviourOf, lieOf, Random, readLiesWith } from "@bft/lies";
-import { ClusterPaths, defaultExportOf, type ReplicaProcessOptions, readCode } from "@bft/replica/process";
+import { defaultExportOf } from "@bft/modules";
+import { ClusterPaths, type ReplicaProcessOptions, readCode } from "@bft/replica/process";
 
 /** A liar keeps at least this many of the latest small messages, to repeat them after the members have changed. */
 const HEARD_MAX = 64;

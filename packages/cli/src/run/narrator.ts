@@ -1,11 +1,11 @@
+import { clockTime } from "@bft/cluster/base/text";
+import { boundText } from "@bft/cluster/folder/stakes";
+import { emptyFeed, entryText, withEvent } from "@bft/cluster/model/feed";
 import { titleOf } from "@bft/core/protocols";
 import { addressText, type ClusterConfig, type ReplicaEvent, resultsDependOn, whyUnreachable } from "@bft/replica";
 import type { ReplicaProcess } from "@bft/replica/process";
-import { emptyFeed, entryText, withEvent } from "../cluster/model/feed.js";
-import { boundText } from "../cluster/stakes.js";
 import type { Output } from "../command-line/output.js";
 import { span, type Tone } from "../terminal/line.js";
-import { clockTime } from "../terminal/text.js";
 
 const LOOK_EVERY_MS = 1000;
 /** There can be thousands of these events per second. */

@@ -1,17 +1,17 @@
+import { misuse } from "@bft/cluster/base/errors";
 import type { ProtocolName } from "@bft/core";
-import { askNodes, createNodes, loadSystem } from "@bft/replica/nodes";
+import { askNodes, createNodes, loadSystem } from "@bft/nodes";
 import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
-import { startTemporary, startTemporaryCluster } from "../cluster/temporary-cluster.js";
 import type { Context } from "../command-line/command.js";
-import { allowCustomModules, allowProgram, allowService } from "../command-line/custom-code.js";
-import { misuse } from "../command-line/errors.js";
 import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
-import { nodeStage, whyNotOnNodes } from "../nodes/stage.js";
+import { startTemporary, startTemporaryCluster } from "../running/temporary-cluster.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
 import { serviceToReplicate } from "../up/custom-service.js";
+import { allowCustomModules, allowProgram, allowService } from "../user-code/custom-code.js";
 import { loadScenario } from "./load.js";
+import { nodeStage, whyNotOnNodes } from "./node-stage.js";
 import { realStage } from "./real-stage.js";
 
 const COLUMNS = 110;

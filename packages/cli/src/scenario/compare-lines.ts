@@ -1,9 +1,10 @@
+import { counted, fit, printable, replicasNamed, shorten, timeSpan } from "@bft/cluster/base/text";
+import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, listed, median, range, stakesField } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Divergence, type Outcome, operationsText, resultText } from "@bft/sim/scenario";
-import { boundText } from "../cluster/stakes.js";
 import { type Line, paragraph, type Span, span } from "../terminal/line.js";
-import { counted, fit, printable, replicasNamed, shorten, timeSpan, wrapped } from "../terminal/text.js";
+import { wrapped } from "../terminal/rows.js";
 import { agreementText, entryLines, outcomeLines, VERDICTS, worstOf } from "./lines.js";
 
 export function figuresOf({ requests, cost, violations }: Outcome): Figures {

@@ -1,9 +1,9 @@
+import { counted, fit, replicasNamed } from "@bft/cluster/base/text";
+import { sizeText } from "@bft/cluster/folder/stakes";
 import { listed } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { type Entry, executedText, type Outcome, type Scenario, type Stage } from "@bft/sim/scenario";
-import { sizeText } from "../cluster/stakes.js";
 import { type Line, paragraph, type Span, span, type Tone } from "../terminal/line.js";
-import { counted, fit, replicasNamed } from "../terminal/text.js";
 
 /** The widths of columns. */
 const NUMBER = 3;

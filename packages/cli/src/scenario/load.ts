@@ -1,11 +1,12 @@
 import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { decodeText } from "@bft/replica";
+import { CliError, misuse, reasonOf, whyUnreadable } from "@bft/cluster/base/errors";
+import { counted, printable } from "@bft/cluster/base/text";
+import { decodeText } from "@bft/modules";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
 import { bundled } from "../command-line/bundled.js";
-import { CliError, didYouMean, misuse, reasonOf, whyUnreadable } from "../command-line/errors.js";
-import { counted, printable } from "../terminal/text.js";
+import { didYouMean } from "../command-line/other-words.js";
 
 export const FILE_BYTES_MAX = 1 << 20;
 const PROBLEMS_MAX = 10;

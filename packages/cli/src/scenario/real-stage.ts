@@ -1,18 +1,19 @@
 import { setTimeout } from "node:timers/promises";
+import { CliError } from "@bft/cluster/base/errors";
+import { SETTLE_MS } from "@bft/cluster/check/check";
+import { checkClients } from "@bft/cluster/check/history";
+import { judgeTrace } from "@bft/cluster/check/trace";
+import { type Cluster, clustersIn } from "@bft/cluster/folder/cluster";
+import { lookAt } from "@bft/cluster/look/look";
 import { getOrCreate, type MachineStatus, sum, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ClusterClient, ClusterError, ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
+import { ClusterError } from "@bft/modules";
+import { ClusterClient, ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
 import type { Answer, Stage } from "@bft/sim/scenario";
-import { SETTLE_MS } from "../check/check.js";
-import { checkClients } from "../check/history.js";
-import { judgeTrace } from "../check/trace.js";
-import { type Cluster, clustersIn } from "../cluster/cluster.js";
-import type { TemporaryCluster } from "../cluster/temporary-cluster.js";
-import { CliError } from "../command-line/errors.js";
 import { makeFault } from "../faults/faults.js";
 import { withOtherMembers } from "../members/change.js";
-import { lookAt } from "../status/status.js";
+import type { TemporaryCluster } from "../running/temporary-cluster.js";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
 const ANSWER_TIMEOUT_MS = 10 * 60_000;

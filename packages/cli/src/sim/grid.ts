@@ -1,7 +1,8 @@
+import { fit, printable, widthOf } from "@bft/cluster/base/text";
 import { range, sum } from "@bft/core";
 import type { Grid, Tone, Words } from "@bft/sim";
 import { type Line, type Tone as LineTone, paragraph, span } from "../terminal/line.js";
-import { fit, printable, widthOf, wrapped } from "../terminal/text.js";
+import { wrapped } from "../terminal/rows.js";
 
 export const TONES: Readonly<Record<Tone, LineTone>> = {
   plain: "plain",

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from "node:events";
+import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "@bft/cluster/base/errors";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
-import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "../command-line/errors.js";
 import { ThreadPool } from "../command-line/worker.js";
 import { compileLess } from "./engine.js";
 import { flagsToRepeat, type PinTexts } from "./subject.js";

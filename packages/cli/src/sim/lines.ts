@@ -1,10 +1,10 @@
+import { compact, counted, fit, printable, shorten, timeSpan } from "@bft/cluster/base/text";
+import { boundText } from "@bft/cluster/folder/stakes";
 import { groupBy, isCustomModule, listed, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats } from "@bft/sim";
-import { boundText } from "../cluster/stakes.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { compact, counted, fit, printable, shorten, timeSpan } from "../terminal/text.js";
 import type { HuntProgress } from "./hunt.js";
 
 const EVERY_MS = 200;

@@ -1,6 +1,6 @@
+import { printable } from "@bft/cluster/base/text";
 import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
 import { type Line, span } from "../terminal/line.js";
-import { printable } from "../terminal/text.js";
 import { explaining } from "./subject.js";
 
 /** The line of its file from which a script no longer applies. */

@@ -1,16 +1,16 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { counted, printable } from "@bft/cluster/base/text";
 import { distinct, mapFields, truthy } from "@bft/core";
-import { orNull, shellWord } from "@bft/replica";
+import { orNull, shellWord } from "@bft/modules";
 import type { Plan, Transcript } from "@bft/sim";
-import { programNamed } from "../command-line/custom-code.js";
 import type { Output } from "../command-line/output.js";
-import { notTestedField, notTestedLines } from "../explore/program-lines.js";
 import { span } from "../terminal/line.js";
-import { counted, printable } from "../terminal/text.js";
+import { programNamed } from "../user-code/custom-code.js";
 import { verdictLine } from "./lines.js";
 import { outcomeFields, outcomeOf, replayed, STALE_HINT, staleLine } from "./outcome.js";
+import { notTestedField, notTestedLines } from "./program-lines.js";
 import { storyWidth } from "./story.js";
 import { subjectOf } from "./subject.js";
 

@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
+import { orNull } from "@bft/modules";
 import type { Violation } from "@bft/observe";
-import { orNull } from "@bft/replica";
 import { type Plan, PROBES, shrinkSteps, simulate } from "@bft/sim";
-import type { Signals } from "../terminal/signals.js";
+import type { Signals } from "../command-line/signals.js";
 import { ProgressLine, sizeText } from "./lines.js";
 
 export interface Shrinking {

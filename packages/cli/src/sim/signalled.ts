@@ -1,7 +1,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import type { Violation } from "@bft/observe";
 import { type Plan, simulate } from "@bft/sim";
-import { programNamed, renewPrograms } from "../command-line/custom-code.js";
+import { programNamed, renewPrograms } from "../user-code/custom-code.js";
 import type { SeedRunner } from "./hunt.js";
 
 // At its time limit, a CI service signals all processes of a job. A user's program then seems to crash.

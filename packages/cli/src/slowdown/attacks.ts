@@ -1,6 +1,6 @@
+import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
 import { type Attack, type AttackOptions, attackOf, type Slowdown } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
-import { CliError, misuse, reasonOf } from "../command-line/errors.js";
 import { ThreadPool } from "../command-line/worker.js";
 import { compileLess } from "../sim/engine.js";
 

@@ -1,7 +1,7 @@
+import { counted, exact, timeSpan } from "@bft/cluster/base/text";
 import { truthy } from "@bft/core";
 import { type Attack, type Slowdown, WAIT_MIN_MS } from "@bft/sim";
 import { type Line, paragraph, span } from "../terminal/line.js";
-import { counted, exact, timeSpan } from "../terminal/text.js";
 import { isFinding, type Measured } from "./attacks.js";
 
 /** The worst attack of one kind of culprit, and the commands that show it again. */

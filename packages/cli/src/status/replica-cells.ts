@@ -1,6 +1,4 @@
-import { stakeOfOne, sum, truthy, viewName } from "@bft/core";
-import { DEFAULT_PROTOCOL, trustsLeader, wordsOf } from "@bft/core/protocols";
-import type { ReplicaStatus } from "@bft/replica";
+import { compact, glyphs } from "@bft/cluster/base/text";
 import {
   type ClusterModel,
   type Convictions,
@@ -9,10 +7,12 @@ import {
   rateOf,
   type ShownState,
   stateOf,
-} from "../cluster/model/model.js";
+} from "@bft/cluster/model/model";
+import { stakeOfOne, sum, truthy, viewName } from "@bft/core";
+import { DEFAULT_PROTOCOL, trustsLeader, wordsOf } from "@bft/core/protocols";
+import type { ReplicaStatus } from "@bft/replica";
 import { type Span, span, type Tone } from "../terminal/line.js";
 import { type ColumnOf, column, columnsThatFit } from "../terminal/table.js";
-import { compact, glyphs } from "../terminal/text.js";
 
 const looks: Readonly<Partial<Record<ShownState, readonly [sign: string, tone: Tone]>>> = {
   primary: [glyphs.primary, "primary"],

@@ -1,17 +1,17 @@
+import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/cluster/base/text";
+import { heldBy, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
+import { absenceDetail } from "@bft/cluster/model/absence";
+import { isDag } from "@bft/cluster/model/dag";
+import { linksByFault, ONLY_OPERATOR } from "@bft/cluster/model/links";
+import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "@bft/cluster/model/model";
+import { toneOf, type Verdict, verdictOf } from "@bft/cluster/model/verdict";
 import { sum, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
-import { absenceDetail } from "../cluster/model/absence.js";
-import { isDag } from "../cluster/model/dag.js";
-import { linksByFault, ONLY_OPERATOR } from "../cluster/model/links.js";
-import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "../cluster/model/model.js";
-import { toneOf, type Verdict, verdictOf } from "../cluster/model/verdict.js";
-import { heldBy, sizeText, stakeNote } from "../cluster/stakes.js";
-import { authWarning } from "../cluster/unauthenticated.js";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
-import { compact, countsText, prefixed, printable, replicasNamed } from "../terminal/text.js";
 import { replicaColumns } from "./replica-cells.js";
+import { authWarning } from "./unauthenticated.js";
 import { strandedLines, upgradeLines } from "./upgrade.js";
 
 export function statusLines(model: ClusterModel, width: number): readonly Line[] {

@@ -1,11 +1,11 @@
+import { replicasNamed } from "@bft/cluster/base/text";
+import { heldBy } from "@bft/cluster/folder/stakes";
+import { type ClusterModel, isHonest, lastExecutedBy, type Reporter } from "@bft/cluster/model/model";
+import type { Verdict } from "@bft/cluster/model/verdict";
 import { epochOf, without } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
-import { dirFlag } from "@bft/replica";
-import { type ClusterModel, isHonest, lastExecutedBy, type Reporter } from "../cluster/model/model.js";
-import type { Verdict } from "../cluster/model/verdict.js";
-import { heldBy } from "../cluster/stakes.js";
+import { dirFlag } from "@bft/modules";
 import { type Line, span } from "../terminal/line.js";
-import { replicasNamed } from "../terminal/text.js";
 
 // What `bft status` says about a cluster that an earlier release has left behind.
 

@@ -1,15 +1,15 @@
 import { setTimeout } from "node:timers/promises";
+import { followHistories } from "@bft/cluster/account/histories";
+import { LiveAccounts } from "@bft/cluster/account/live-accounts";
+import { idsOf } from "@bft/cluster/base/text";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { collectFiles } from "@bft/cluster/folder/collect";
+import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { dagOf, isDag, liesShownBy } from "@bft/cluster/model/dag";
+import { forkWarnings } from "@bft/cluster/model/fault-count";
+import { isLying } from "@bft/cluster/model/model";
 import { type Finding, isComplete } from "@bft/observe/account";
 import { ClusterPaths, type SubmitOutcome } from "@bft/replica";
-import { followHistories } from "../account/histories.js";
-import { LiveAccounts } from "../account/live-accounts.js";
-import type { Cluster } from "../cluster/cluster.js";
-import { collectFiles } from "../cluster/collect.js";
-import { dagOf, isDag, liesShownBy } from "../cluster/model/dag.js";
-import { forkWarnings } from "../cluster/model/fault-count.js";
-import { isLying } from "../cluster/model/model.js";
-import { BRIEFLY_MS, lookAt } from "../status/status.js";
-import { idsOf } from "../terminal/text.js";
 
 /** A deceived replica needs a moment to learn the decision, and its trace another one to show that. */
 const WAIT_MS_MAX = 2500;

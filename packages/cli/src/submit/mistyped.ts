@@ -1,32 +1,14 @@
+import { misuse } from "@bft/cluster/base/errors";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { exampleOperations, quoted, submitToTry } from "@bft/cluster/folder/examples";
 import { SERVICES } from "@bft/core";
-import { dirFlag, serviceInUse } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
-import { misuse } from "../command-line/errors.js";
+import { dirFlag } from "@bft/modules";
+import { serviceInUse } from "@bft/replica";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";
 
 /** How many arguments each operation needs. */
 type Forms = ReadonlyMap<string, number>;
-
-/** A user's service can bring its own examples. */
-const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
-  kv: ["set x 1"],
-  counter: ["add 1"],
-  bank: ["open ann 100", "balance ann"],
-};
-
-export function exampleOperations({ dir, config }: Cluster): readonly string[] {
-  return serviceInUse(dir, config).examples ?? EXAMPLES[config.service] ?? [];
-}
-
-export function submitToTry(cluster: Cluster): string {
-  const [example] = exampleOperations(cluster);
-  return `bft submit${dirFlag(cluster.dir)} ${example === undefined ? '"<operation>"' : quoted(example)}`;
-}
-
-function quoted(operation: string): string {
-  return /["$`\\!]/.test(operation) ? `'${operation.replaceAll("'", "'\\''")}'` : `"${operation}"`;
-}
 
 /** Stops only what is evidently not what the user meant. The service decides about everything else. */
 export function refuseSlips({ dir, config }: Cluster, operations: readonly string[]): void {

@@ -1,24 +1,17 @@
 import { addAbortSignal, type Readable } from "node:stream";
+import { CliError } from "@bft/cluster/base/errors";
+import { counted, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { type Cluster, refuseIfStopped, runningReplicas } from "@bft/cluster/folder/cluster";
+import { stakeNote } from "@bft/cluster/folder/stakes";
+import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { verdictOf } from "@bft/cluster/model/verdict";
 import { amountText, type OperationResult, requestText, stakeOf, truthy, viewName, without } from "@bft/core";
 import { isProtocol, protocolNamed, trustsLeader, wordsOf } from "@bft/core/protocols";
+import { LineDecoder, TextError } from "@bft/modules";
 import type { Finding } from "@bft/observe/account";
-import {
-  ClusterClient,
-  LineDecoder,
-  quorumOf,
-  rulesForClients,
-  type SubmitOptions,
-  type SubmitOutcome,
-  TextError,
-} from "@bft/replica";
-import { type Cluster, refuseIfStopped, runningReplicas } from "../cluster/cluster.js";
-import { verdictOf } from "../cluster/model/verdict.js";
-import { stakeNote } from "../cluster/stakes.js";
-import { CliError } from "../command-line/errors.js";
+import { ClusterClient, quorumOf, rulesForClients, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
 import { refuseOddSpace } from "../command-line/pasted.js";
-import { BRIEFLY_MS, lookAt } from "../status/status.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { counted, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "../terminal/text.js";
 import { ALL_WELL, type Standing } from "./lies.js";
 
 /**

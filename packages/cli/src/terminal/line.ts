@@ -1,7 +1,8 @@
+import { asciiOf, cut, printable, widthOf } from "@bft/cluster/base/text";
 import { sum } from "@bft/core";
 import chalk from "chalk";
 import { asTyped, piecesOf } from "./commands.js";
-import { asciiOf, cut, printable, widthOf, wrapped } from "./text.js";
+import { wrapped } from "./rows.js";
 
 export type Tone = keyof typeof styles;
 

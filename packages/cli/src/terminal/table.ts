@@ -1,5 +1,5 @@
+import { fit } from "@bft/cluster/base/text";
 import { type Line, lineWidth, type Span, span } from "./line.js";
-import { fit } from "./text.js";
 
 const GAP = span("  ");
 

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { CliError, reasonOf, refuseIfUnrunnable } from "../command-line/errors.js";
+import { CliError, reasonOf, refuseIfUnrunnable } from "@bft/cluster/base/errors";
 import { fileFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, saveFile, writingTo } from "../command-line/output.js";
 import { lineText } from "../terminal/line.js";

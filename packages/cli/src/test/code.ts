@@ -2,8 +2,8 @@ import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { sha256 } from "@bft/lies";
-import { comparableCode, orNull, portableCode } from "@bft/replica";
-import { namesFile, wordsIn } from "./places.js";
+import { comparableCode, orNull, portableCode } from "@bft/modules";
+import { namesFile, wordsIn } from "../sim/places.js";
 import type { Report } from "./report.js";
 
 const isFile = (word: string) => orNull(() => statSync(word).isFile()) === true;

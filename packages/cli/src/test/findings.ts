@@ -1,22 +1,22 @@
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { whyUnreadable } from "@bft/cluster/base/errors";
 import { distinct, truthy } from "@bft/core";
+import { natural, orNull, readJson } from "@bft/modules";
 import { harmOf, isLead, riskOf } from "@bft/observe";
-import { natural, orNull, readJson } from "@bft/replica";
 import { DOES_NOT_REPEAT, hasRandomNetwork, keptTranscript, type Plan, simulate, symptomOf, writeTranscript } from "@bft/sim";
 import * as v from "valibot";
-import { allowService, latestCrashIn, programNamed, renewPrograms } from "../command-line/custom-code.js";
-import { whyUnreadable } from "../command-line/errors.js";
 import { violationLines } from "../explore/finding-lines.js";
 import { UNCONFIRMED_MAX, type UnconfirmedFile, type UnconfirmedRun, unconfirmedFile } from "../explore/unconfirmed.js";
 import { outcomeOf, replayed } from "../sim/outcome.js";
+import { nameInTranscript, placesShortener } from "../sim/places.js";
 import { shrunk } from "../sim/shrinking.js";
 import { isAboutToStop } from "../sim/signalled.js";
+import { allowService, latestCrashIn, programNamed, renewPrograms } from "../user-code/custom-code.js";
 import { pathsIn, saveUnconfirmed, writeWhole } from "./folder.js";
 import { type Sighting, type StaleFinding, sightingOf } from "./hunt.js";
 import { fileNameFor, formerIdsOf, keptFilesIn, parseKept, readKept, SYMPTOM_MARK } from "./kept.js";
 import { whyKnown } from "./known.js";
-import { nameInTranscript, placesShortener } from "./places.js";
 import type { Entry, Replay } from "./report.js";
 
 const SHRINK_RUNS = 500;

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { decodeText, namesIn, unfinishedFor } from "@bft/replica";
+import { decodeText, namesIn, unfinishedFor } from "@bft/modules";
 import { writingTo } from "../command-line/output.js";
 import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 

@@ -1,10 +1,10 @@
 import { harmOf } from "@bft/observe";
 import { Campaign, type Finding, type Route, type SearchOptions, type Survey } from "@bft/search";
 import { changeablePlan, type Pins, type Plan, type Signature, signatureOf } from "@bft/sim";
-import { latestCrashIn, renewPrograms, unusedIn } from "../command-line/custom-code.js";
 import { Overtime, UNFINISHED_STALL } from "../explore/overtime.js";
 import { type UnconfirmedRun, UnconfirmedRuns } from "../explore/unconfirmed.js";
 import { explaining, type PinTexts } from "../sim/subject.js";
+import { latestCrashIn, renewPrograms, unusedIn } from "../user-code/custom-code.js";
 import type { Unused } from "../user-code/simulated-module.js";
 import { idOf } from "./known.js";
 

@@ -1,10 +1,10 @@
 import path from "node:path";
 import { shortfallText, TOO_SHORT } from "../explore/effort.js";
 import { xmlText } from "../picture/markup.js";
+import { titleOf } from "../sim/places.js";
 import { type Line, lineText, span } from "../terminal/line.js";
 import { pathsIn } from "./folder.js";
 import { absentText, entryLines, signatureText, summaryLines } from "./lines.js";
-import { titleOf } from "./places.js";
 import type { Verdict } from "./verdict.js";
 
 const WIDTH = 120;

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { distinct } from "@bft/core";
-import { orNull } from "@bft/replica";
+import { orNull } from "@bft/modules";
 import { parseTranscript, type Transcript, withoutDetails } from "@bft/sim";
 import { pathsIn, readBounded } from "./folder.js";
 import type { Sighting } from "./hunt.js";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
+import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
 import { sha256 } from "@bft/lies";
 import { harmOf } from "@bft/observe";
 import { possibleNeeds } from "@bft/sim";
-import { CliError, whyUnreadable } from "../command-line/errors.js";
 import { pathsIn, readBounded } from "./folder.js";
 import type { Entry } from "./report.js";
 

@@ -1,10 +1,10 @@
+import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, isCustomModule, listed, truthy } from "@bft/core";
-import { shellWord } from "@bft/replica";
+import { shellWord } from "@bft/modules";
 import { shortfallText, TOO_SHORT } from "../explore/effort.js";
 import { neverRanText } from "../explore/never-ran.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { compact, counted, timeSpan } from "../terminal/text.js";
 import { pathsIn } from "./folder.js";
 import { ANY_FAULTS, marksOf } from "./known.js";
 import type { Entry, Replay } from "./report.js";

@@ -1,4 +1,4 @@
-import { natural } from "@bft/replica";
+import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../experiment/shard.js";
 import { styles, type Tone } from "../terminal/line.js";

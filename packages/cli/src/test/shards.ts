@@ -1,15 +1,15 @@
 import { existsSync, rmSync } from "node:fs";
 import path from "node:path";
+import { CliError } from "@bft/cluster/base/errors";
 import { groupBy, listed, truthy, without } from "@bft/core";
-import { namesIn, orNull, readJson } from "@bft/replica";
+import { namesIn, orNull, readJson } from "@bft/modules";
 import type { GenericSchema } from "valibot";
-import { CliError } from "../command-line/errors.js";
 import { writingTo } from "../command-line/output.js";
 import type { Shard } from "../experiment/shard.js";
+import { fileBeside } from "../sim/places.js";
 import { codeToCompare } from "./code.js";
 import { pathsIn, readBounded, saveUnconfirmed, writeWhole } from "./folder.js";
 import { fileNameFor, keptFilesIn, readKept } from "./kept.js";
-import { fileBeside } from "./places.js";
 import { type Entry, REPORT, type Report } from "./report.js";
 import { isOfSameProtocol, sortReports } from "./sorting.js";
 import { entriesOf, type Gathered, unconfirmedIn } from "./verdict.js";

@@ -2,10 +2,10 @@ import { setImmediate, setTimeout } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { merged } from "@bft/search";
 import { bundled } from "../command-line/bundled.js";
+import { tellSupervisor } from "../command-line/supervised.js";
 import type { UnconfirmedRun } from "../explore/unconfirmed.js";
 import { isAboutToStop } from "../sim/signalled.js";
 import { pinsOf } from "../sim/subject.js";
-import { tellSupervisor } from "../user-code/supervised.js";
 import { Hunt, type HuntNews, type HuntOrder, type Sighting } from "./hunt.js";
 
 /** Signals and the news of other threads wait at most this long. */

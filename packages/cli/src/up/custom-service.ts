@@ -1,21 +1,10 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { CliError } from "@bft/cluster/base/errors";
+import { fromHere } from "@bft/cluster/base/text";
 import { isCustomModule, SERVICES } from "@bft/core";
-import {
-  type BuiltService,
-  builtModule,
-  type ClusterConfig,
-  ClusterPaths,
-  changedSource,
-  comparableCode,
-  dirFlag,
-  orNull,
-  shellWord,
-  sourcesInUse,
-  splitOrigin,
-} from "@bft/replica";
-import { CliError } from "../command-line/errors.js";
-import { fromHere } from "../command-line/output.js";
+import { type BuiltService, builtModule, comparableCode, dirFlag, orNull, shellWord, splitOrigin } from "@bft/modules";
+import { type ClusterConfig, ClusterPaths, changedSource, sourcesInUse } from "@bft/replica";
 import { inspectedService } from "../user-code/differences.js";
 
 export async function serviceToReplicate(service: string): Promise<string | BuiltService> {

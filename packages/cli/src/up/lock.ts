@@ -1,9 +1,10 @@
 import { existsSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { ClusterPaths, dirFlag, holdLifeline, loadCluster, lockHolder, orNull, takeLock } from "@bft/replica";
-import type { Cluster } from "../cluster/cluster.js";
-import { CliError } from "../command-line/errors.js";
+import { CliError } from "@bft/cluster/base/errors";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { dirFlag, orNull } from "@bft/modules";
+import { ClusterPaths, holdLifeline, loadCluster, lockHolder, takeLock } from "@bft/replica";
 
 const UP_ENDS_WITHIN_MS = 10_000;
 const END_POLL_MS = 20;

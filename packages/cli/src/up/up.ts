@@ -1,6 +1,11 @@
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { type AnyCluster, isNodes, quorumsOfAny, refuseIfEnded } from "@bft/cluster/folder/cluster";
+import { submitToTry } from "@bft/cluster/folder/examples";
+import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
 import {
   adviceAbout,
   faultyStake,
@@ -13,9 +18,9 @@ import {
   whyNoStakes,
 } from "@bft/core";
 import { type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
+import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
 import {
   type Backup,
-  builtModule,
   type ClusterChanges,
   type ClusterConfig,
   ClusterPaths,
@@ -25,8 +30,6 @@ import {
   convertFormat2,
   createCluster,
   DEFAULT_TIMEOUTS,
-  defaultExportOf,
-  dirFlag,
   isMadeFrom,
   isOfOneMachine,
   isSpread,
@@ -36,27 +39,21 @@ import {
   replicaProcess,
   replicasIn,
   restoreBackup,
-  shellWord,
   whyNotRead,
 } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
-import { type AnyCluster, isNodes, quorumsOfAny, refuseIfEnded } from "../cluster/cluster.js";
-import { killAll, type StartOutcome, type StartReport, startAll, startReport, stopAll } from "../cluster/replicas.js";
-import { boundText, heldBy, stakeNote } from "../cluster/stakes.js";
-import { noteUnauthenticated } from "../cluster/unauthenticated.js";
 import type { Context } from "../command-line/command.js";
-import { CliError, misuse } from "../command-line/errors.js";
 import { numberFlag, switchFlag } from "../command-line/flags.js";
-import { fromHere, type Output } from "../command-line/output.js";
+import type { Output } from "../command-line/output.js";
+import type { Signals } from "../command-line/signals.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
-import { type NodesRequest, prepareNodes } from "../nodes/up.js";
-import { submitToTry } from "../submit/mistyped.js";
+import { killAll, type StartOutcome, type StartReport, startAll, startReport, stopAll } from "../running/replicas.js";
+import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { span } from "../terminal/line.js";
-import type { Signals } from "../terminal/signals.js";
-import { counted, idsOf, replicasNamed, timeSpan } from "../terminal/text.js";
 import { warnOfDifferences } from "../user-code/differences.js";
 import { protocolChanged, serviceToReplicate, sourceChanged } from "./custom-service.js";
 import { lockCluster, watchDown } from "./lock.js";
+import { type NodesRequest, prepareNodes } from "./nodes.js";
 
 /** So many liars have thousands of routes for their blocks (docs/dag.md). */
 const MANY_LIARS = 5;

@@ -1,6 +1,7 @@
 import { isMainThread } from "node:worker_threads";
-import { type BuiltService, type Bundle, buildUserService, bundleOf, orNull, UserModule } from "@bft/replica";
-import { reasonOf } from "../command-line/errors.js";
+import { reasonOf } from "@bft/cluster/base/errors";
+import { type BuiltService, type Bundle, bundleOf, orNull, UserModule } from "@bft/modules";
+import { buildUserService } from "@bft/replica";
 import { SimulatedGlobals } from "./globals.js";
 import { parser } from "./parser.js";
 import { type OnWarning, warn } from "./reports.js";

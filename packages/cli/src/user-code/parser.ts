@@ -1,5 +1,5 @@
 import { createRequire } from "node:module";
-import type { Inspector, Instrumented, NamedFunction, Probed } from "@bft/replica";
+import type { Inspector, Instrumented, NamedFunction, Probed } from "@bft/modules";
 import { bundled } from "../command-line/bundled.js";
 
 interface Parser extends Inspector {

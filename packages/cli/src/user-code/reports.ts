@@ -1,5 +1,5 @@
 import { BroadcastChannel, isMainThread } from "node:worker_threads";
-import { CliError } from "../command-line/errors.js";
+import { CliError } from "@bft/cluster/base/errors";
 
 type Report = Readonly<{ warning: string } | { failure: string }>;
 

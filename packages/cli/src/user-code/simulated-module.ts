@@ -1,14 +1,14 @@
+import { reasonOf } from "@bft/cluster/base/errors";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { type Bundle, bundleOf, type Instrumented, type NamedFunction, type Position, UserModule } from "@bft/replica";
+import { type Bundle, bundleOf, type Instrumented, type NamedFunction, type Position, UserModule } from "@bft/modules";
 import type { Interruptible } from "@bft/search";
 import type { Crash } from "@bft/sim";
-import { reasonOf } from "../command-line/errors.js";
+import { tellSupervisor } from "../command-line/supervised.js";
 import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
 import { parser } from "./parser.js";
 import { abandon, type OnWarning, warn } from "./reports.js";
 import { Slicer } from "./slicer.js";
-import { tellSupervisor } from "./supervised.js";
 import { Watch } from "./watch.js";
 
 /** The kinds of messages that no replica has sent, and the statements that have not run. */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { orNull, type Statement } from "@bft/replica";
+import { orNull, type Statement } from "@bft/modules";
 import type { Evaluation, RuleCall } from "@bft/sim";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { distinct } from "@bft/core";
+import { tellSupervisor } from "../command-line/supervised.js";
 import { abandon } from "./reports.js";
-import { tellSupervisor } from "./supervised.js";
 
 /** A rule usually takes microseconds. */
 const CALL_MS_MAX = 4_000;

@@ -6,7 +6,7 @@ import { drawChart } from "../../src/chart/draw.js";
 import { gridLines } from "../../src/dashboard/figure/grid.js";
 import { numberLines } from "../../src/dashboard/sections/numbers.js";
 import { lineText } from "../../src/terminal/line.js";
-import { dashboard } from "../support/fixtures.js";
+import { dashboard } from "../support/screens.js";
 import { falseSentences, used } from "./claims.js";
 import { type RandomRun, randomRun, SCRIPTS } from "./random-run.js";
 import { Truth } from "./truth.js";

@@ -1,13 +1,13 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { CliError } from "@bft/cluster/base/errors";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import { chartMermaid } from "../../src/chart/mermaid.js";
 import { chartSvg, PAGE_COLOURS } from "../../src/chart/svg.js";
 import { chartLines } from "../../src/chart/text.js";
-import { RENDERERS } from "../../src/chart/trace-output.js";
-import { CliError } from "../../src/command-line/errors.js";
 import { chartPage } from "../../src/play/page.js";
+import { RENDERERS } from "../../src/trace/trace-output.js";
 import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
 import { chartIn, simRun, without } from "./support.js";
 

@@ -1,8 +1,8 @@
+import { asciiOf } from "@bft/cluster/base/text";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import { chartLines } from "../../src/chart/text.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { asciiOf } from "../../src/terminal/text.js";
 import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
 import { chartIn, simRun, without } from "./support.js";
 

@@ -5,7 +5,7 @@ import { mergedHeaderLine } from "@bft/replica";
 import { expect } from "chai";
 import type { Selection } from "../../src/chart/selection.js";
 import { chartFrom, fileSource } from "../../src/chart/trace.js";
-import { formatOf, writeEvents } from "../../src/chart/trace-output.js";
+import { formatOf, writeEvents } from "../../src/trace/trace-output.js";
 import { simRun, without } from "./support.js";
 
 describe("a chart drawn from a trace file", () => {

@@ -2,12 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { checkClients } from "@bft/cluster/check/history";
+import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { type TraceEvent, treeOf } from "@bft/core";
 import { ExecutedOrder } from "@bft/observe";
 import type { ClusterConfig } from "@bft/replica";
 import { expect } from "chai";
-import { checkClients } from "../../src/check/history.js";
-import { checkHistoryFile, historyLines } from "../../src/check/history-file.js";
+import { historyLines } from "../../src/check/lines.js";
 
 /** A history of one write, and one read that returned this value. */
 function history(read: string | null, service = "kv"): string {

@@ -1,5 +1,6 @@
+import { type CheckLine, line, orUnknown, reportOf } from "@bft/cluster/check/report";
 import { expect } from "chai";
-import { type CheckLine, checkExitCode, checkLines, line, orUnknown, reportOf } from "../../src/check/lines.js";
+import { checkExitCode, checkLines } from "../../src/check/lines.js";
 import { lineText } from "../../src/terminal/line.js";
 
 const good = line("agreement", "12 executions of 3 sequence numbers");

@@ -1,8 +1,8 @@
+import { type CheckLine, line, orUnknown, reportOf, violated } from "@bft/cluster/check/report";
+import { meaningOf } from "@bft/cluster/check/rules";
+import { ruleLines, TraceTally } from "@bft/cluster/check/trace";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
-import { type CheckLine, line, orUnknown, reportOf, violated } from "../../src/check/lines.js";
-import { meaningOf } from "../../src/check/rules.js";
-import { ruleLines, TraceTally } from "../../src/check/trace.js";
 import { verdictLines } from "../../src/check/verdict-lines.js";
 import { lineText } from "../../src/terminal/line.js";
 

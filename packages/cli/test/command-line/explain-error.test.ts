@@ -1,5 +1,5 @@
+import { CliError, misuse } from "@bft/cluster/base/errors";
 import { expect } from "chai";
-import { CliError, misuse } from "../../src/command-line/errors.js";
 import { explainError } from "../../src/command-line/explain-error.js";
 
 const commands = [

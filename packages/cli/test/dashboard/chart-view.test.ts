@@ -1,9 +1,10 @@
 import { expect } from "chai";
+import { allUp, START_MS, status } from "../../../cluster/test/support/fixtures.js";
 import { wantedChart } from "../../src/dashboard/chart-view.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { Command, DashboardState, DrawnChart } from "../../src/dashboard/state.js";
 import { span } from "../../src/terminal/line.js";
-import { allUp, dashboard, START_MS, screenOf, status } from "../support/fixtures.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 const executed = (seq: number): DashboardState => ({
   ...dashboard(allUp(1, (id, n) => status(id, n, { machine: { lastExecuted: seq } }))),

@@ -1,8 +1,9 @@
 import { type DagBlock, type DagLeader, type DagStatus, range } from "@bft/core";
 import { expect } from "chai";
+import { allUp, isDown, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { DashboardState, Size } from "../../src/dashboard/state.js";
-import { allUp, dashboard, isDown, reported, START_MS, screenOf, status } from "../support/fixtures.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 /** `name` is the round, the author, and any letter. */
 function block(name: string, links = "", requests = 0): DagBlock {

@@ -1,22 +1,22 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import type { Cluster } from "@bft/cluster/folder/cluster";
+import { watchCluster } from "@bft/cluster/look/watch-replicas";
+import { isIsolated } from "@bft/cluster/model/links";
+import { factsOf, stateOf } from "@bft/cluster/model/model";
+import { newModel } from "@bft/cluster/model/observe";
+import { verdictOf } from "@bft/cluster/model/verdict";
 import { DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
-import type { Cluster } from "../../src/cluster/cluster.js";
-import { isIsolated } from "../../src/cluster/model/links.js";
-import { factsOf, stateOf } from "../../src/cluster/model/model.js";
-import { newModel } from "../../src/cluster/model/observe.js";
-import { verdictOf } from "../../src/cluster/model/verdict.js";
-import { startAll, stopAll } from "../../src/cluster/replicas.js";
 import { commandRunner } from "../../src/dashboard/command-runner.js";
 import { followAccounts } from "../../src/dashboard/follow-accounts.js";
 import { pictureOf } from "../../src/dashboard/picture.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/reducer.js";
 import { initialState } from "../../src/dashboard/state.js";
-import { watchCluster } from "../../src/dashboard/watcher.js";
+import { startAll, stopAll } from "../../src/running/replicas.js";
 import { prepareCluster } from "../../src/up/up.js";
-import { screenOf } from "../support/fixtures.js";
+import { screenOf } from "../support/screens.js";
 
 const PATIENCE_MS = 30_000;
 

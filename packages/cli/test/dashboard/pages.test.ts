@@ -1,26 +1,25 @@
+import { asciiOf, widthOf } from "@bft/cluster/base/text";
+import type { ClusterModel } from "@bft/cluster/model/model";
+import { observe } from "@bft/cluster/model/observe";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import type { ClusterModel } from "../../src/cluster/model/model.js";
-import { observe } from "../../src/cluster/model/observe.js";
-import { reduce } from "../../src/dashboard/reducer.js";
-import { topOf } from "../../src/dashboard/sections/pulse.js";
-import { type DashboardState, type Mode, pages } from "../../src/dashboard/state.js";
-import { span } from "../../src/terminal/line.js";
-import { asciiOf, widthOf } from "../../src/terminal/text.js";
-import { showing } from "../account/examples.js";
 import {
   allUp,
   crashTolerantCluster,
-  dashboard,
   isDown,
   isPaused,
   reported,
   START_MS,
   type StatusOther,
-  screenOf,
   slot,
   status,
-} from "../support/fixtures.js";
+} from "../../../cluster/test/support/fixtures.js";
+import { reduce } from "../../src/dashboard/reducer.js";
+import { topOf } from "../../src/dashboard/sections/pulse.js";
+import { type DashboardState, type Mode, pages } from "../../src/dashboard/state.js";
+import { span } from "../../src/terminal/line.js";
+import { showing } from "../account/examples.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 const HOSTILE = "\u001b[2J\u202e値\n<&\u0007";
 

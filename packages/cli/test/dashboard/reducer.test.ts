@@ -1,8 +1,9 @@
 import { expect } from "chai";
+import { faulty } from "../../../cluster/test/explain/support.js";
+import { allUp, isPaused, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { Command, DashboardState, Press } from "../../src/dashboard/state.js";
-import { faulty } from "../explain/support.js";
-import { allUp, dashboard, isPaused, reported, START_MS, status } from "../support/fixtures.js";
+import { dashboard } from "../support/screens.js";
 
 const names: Readonly<Record<string, Press>> = {
   "<up>": { input: "", upArrow: true },

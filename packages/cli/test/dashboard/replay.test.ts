@@ -1,11 +1,12 @@
+import { widthOf } from "@bft/cluster/base/text";
 import { range } from "@bft/core";
 import { type Account, stepsOf } from "@bft/observe/account";
 import { expect } from "chai";
+import { allUp } from "../../../cluster/test/support/fixtures.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { DashboardState, Press } from "../../src/dashboard/state.js";
-import { widthOf } from "../../src/terminal/text.js";
 import { accountsAfter, killing, lying, showing } from "../account/examples.js";
-import { allUp, dashboard, screenOf } from "../support/fixtures.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 type Orders = Parameters<typeof accountsAfter>[0];
 

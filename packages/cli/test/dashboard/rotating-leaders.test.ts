@@ -1,9 +1,10 @@
 import type { Turn } from "@bft/core";
 import { Ledger, rulesOf } from "@bft/observe/account";
 import { expect } from "chai";
+import { allUp, status } from "../../../cluster/test/support/fixtures.js";
 import { noReplay } from "../../src/dashboard/figure/replay.js";
 import type { DashboardState } from "../../src/dashboard/state.js";
-import { allUp, dashboard, screenOf, status } from "../support/fixtures.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 /** Replica 1 lies, and replica 0 leads. */
 function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn, lie = "equivocate"): DashboardState {

@@ -1,21 +1,20 @@
+import { widthOf } from "@bft/cluster/base/text";
 import { expect } from "chai";
 import * as fc from "fast-check";
-import { frameOf } from "../../src/dashboard/picture.js";
-import { pages, type Size } from "../../src/dashboard/state.js";
-import { widthOf } from "../../src/terminal/text.js";
-import { lying, showing } from "../account/examples.js";
 import {
   allUp,
-  dashboard,
   isDown,
   isPaused,
   reported,
   START_MS,
-  screenOf,
   slot,
   status,
   unauthenticated,
-} from "../support/fixtures.js";
+} from "../../../cluster/test/support/fixtures.js";
+import { frameOf } from "../../src/dashboard/picture.js";
+import { pages, type Size } from "../../src/dashboard/state.js";
+import { lying, showing } from "../account/examples.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 function busy(faults: number) {
   const n = 3 * faults + 1;

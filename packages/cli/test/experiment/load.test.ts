@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { CliError } from "@bft/cluster/base/errors";
 import { expect } from "chai";
-import { CliError } from "../../src/command-line/errors.js";
 import { loadExperiment, reopenStore } from "../../src/experiment/store.js";
 
 describe("An experiment's file", () => {

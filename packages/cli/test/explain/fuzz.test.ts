@@ -1,12 +1,12 @@
+import type { TraceFacts } from "@bft/cluster/explain/trace-search";
 import type { SlotStatus } from "@bft/core";
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
 import { expect } from "chai";
 import fc from "fast-check";
+import { explained, REQUEST, type Reported, SEQ } from "../../../cluster/test/explain/support.js";
+import { slot } from "../../../cluster/test/support/fixtures.js";
 import { explainLines, shortLines } from "../../src/explain/lines.js";
-import type { TraceFacts } from "../../src/explain/trace-search.js";
 import { lineWidth } from "../../src/terminal/line.js";
-import { slot } from "../support/fixtures.js";
-import { explained, REQUEST, type Reported, SEQ } from "./support.js";
 
 const id = fc.integer({ min: 0, max: 3 });
 const ids = fc.uniqueArray(id, { maxLength: 4 });

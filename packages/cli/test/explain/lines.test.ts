@@ -1,9 +1,9 @@
+import { printable } from "@bft/cluster/base/text";
+import type { Explanation } from "@bft/cluster/explain/explain";
 import { expect } from "chai";
-import type { Explanation } from "../../src/explain/explain.js";
+import { at, explained, faulty, open, REQUEST, SEQ, waits } from "../../../cluster/test/explain/support.js";
 import { explainLines, shortLines } from "../../src/explain/lines.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { printable } from "../../src/terminal/text.js";
-import { at, explained, faulty, open, REQUEST, SEQ, waits } from "./support.js";
 
 /** Two of four replicas are down, and one of the others has refused a message. */
 function stuck(): Explanation {

@@ -1,13 +1,14 @@
+import { entryText } from "@bft/cluster/model/feed";
+import { faultWords } from "@bft/cluster/model/links";
+import { verdictOf } from "@bft/cluster/model/verdict";
 import type { LinkFault } from "@bft/net";
 import type { ReplicaLink } from "@bft/replica";
 import { expect } from "chai";
-import { entryText } from "../../src/cluster/model/feed.js";
-import { faultWords } from "../../src/cluster/model/links.js";
-import { verdictOf } from "../../src/cluster/model/verdict.js";
+import { allUp, isDown, reported, START_MS, seen, status } from "../../../cluster/test/support/fixtures.js";
 import { healLines, type LinkChangeResult, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-faults.js";
 import { statusLines } from "../../src/status/report.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { allUp, dashboard, isDown, reported, START_MS, screenOf, seen, status } from "../support/fixtures.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 const sound: LinkFault = { cut: false, delayMs: 0, jitterMs: 0, drop: 0, duplicate: 0, reorder: 0 };
 const cut: LinkFault = { ...sound, cut: true };

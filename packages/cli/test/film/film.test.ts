@@ -3,8 +3,8 @@ import { deserialize } from "node:v8";
 import { brotliDecompressSync } from "node:zlib";
 import { expect } from "chai";
 import { readmeBlocks } from "../../../../test/support/readme.js";
+import type { Frame } from "../../src/picture/svg-screen.js";
 import { lineText } from "../../src/terminal/line.js";
-import type { Frame } from "../../src/terminal/svg-screen.js";
 import { FILM, filmOf, framesOf, RECORDING, type Recording } from "./film.js";
 
 const STALE = "the film is out of date; make it again with: npm run film";

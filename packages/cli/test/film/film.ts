@@ -2,14 +2,15 @@
  * The film in README.md. `record.ts` types README's first block, and keeps everything that the dashboard hears from that
  * real cluster. The film is today's dashboard, playing this recording. So a test can tell when the film is out of date.
  */
+
+import type { ClusterFacts } from "@bft/cluster/model/model";
+import { newModel } from "@bft/cluster/model/observe";
 import { inProject } from "../../../../test/support/project.js";
-import type { ClusterFacts } from "../../src/cluster/model/model.js";
-import { newModel } from "../../src/cluster/model/observe.js";
 import { frameOf } from "../../src/dashboard/picture.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/reducer.js";
 import { type DashboardAction, initialState } from "../../src/dashboard/state.js";
+import { type Frame, svgFilm } from "../../src/picture/svg-screen.js";
 import { type Line, span } from "../../src/terminal/line.js";
-import { type Frame, svgFilm } from "../../src/terminal/svg-screen.js";
 
 export const FILM = inProject("docs", "examples", "dashboard-film.svg");
 export const RECORDING = inProject("packages", "cli", "test", "film", "recording.br");

@@ -3,13 +3,13 @@ import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { serialize } from "node:v8";
 import { brotliCompressSync } from "node:zlib";
+import { watchCluster } from "@bft/cluster/look/watch-replicas";
+import { factsOf } from "@bft/cluster/model/model";
 import { loadCluster } from "@bft/replica";
 import { Lab } from "../../../../test/support/lab.js";
 import { readmeBlocks } from "../../../../test/support/readme.js";
-import { factsOf } from "../../src/cluster/model/model.js";
 import { followAccounts } from "../../src/dashboard/follow-accounts.js";
 import type { DashboardAction } from "../../src/dashboard/state.js";
-import { watchCluster } from "../../src/dashboard/watcher.js";
 import { FILM, filmOf, framesOf, RECORDING, type Recording, storeFor } from "./film.js";
 
 /** How long the film stays with each of README's commands, and the keys of the dashboard that set the speed for it. */

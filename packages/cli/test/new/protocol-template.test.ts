@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { differenceFrom, parseTranscript, simulate, tracedRun } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { allowCustomModules } from "../../src/command-line/custom-code.js";
+import { allowCustomModules } from "../../src/user-code/custom-code.js";
 
 describe("The protocol that bft new protocol --tolerates lies writes", () => {
   const folder = mkdtempSync(join(tmpdir(), "bft-template-"));

@@ -1,6 +1,6 @@
+import type { Observation } from "@bft/cluster/model/model";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
-import type { Observation } from "../../src/cluster/model/model.js";
 import { isComplete } from "../../src/play/live-server.js";
 
 function replica(id: number, lastExecuted: number, behaviour: string | null = null, answers = true): Observation {

@@ -1,8 +1,8 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { CliError } from "@bft/cluster/base/errors";
 import { expect } from "chai";
-import { CliError } from "../../src/command-line/errors.js";
 import { loadScenario, reported, shippedScenarios } from "../../src/scenario/load.js";
 
 async function refusal(work: Promise<unknown>): Promise<CliError> {

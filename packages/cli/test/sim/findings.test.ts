@@ -4,10 +4,10 @@ import path from "node:path";
 import { parseTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { allowCustomModules } from "../../src/command-line/custom-code.js";
 import { sourceOf } from "../../src/flaws/source.js";
 import { storyAndVerdict, storyFor } from "../../src/sim/story.js";
 import { lineText } from "../../src/terminal/line.js";
+import { allowCustomModules } from "../../src/user-code/custom-code.js";
 
 // The folder findings/ has runs that `bft sim explore` has found. Unlike in scripts by hand, their liars make up messages.
 

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { drawPlan, type Plan, type Story } from "@bft/sim";
 import { expect } from "chai";
-import { allowCustomModules } from "../../src/command-line/custom-code.js";
 import { storyFor, storyLines } from "../../src/sim/story.js";
 import { lineText } from "../../src/terminal/line.js";
+import { allowCustomModules } from "../../src/user-code/custom-code.js";
 import { codeAt } from "../../src/user-code/slicer.js";
 
 /** Each replica executes the first request that it gets. */

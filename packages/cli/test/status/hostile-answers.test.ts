@@ -1,11 +1,12 @@
+import { verdictOf } from "@bft/cluster/model/verdict";
+import { readAs } from "@bft/modules";
 import type { ReplicaEvent } from "@bft/replica";
 import { expect } from "chai";
+import { reported, START_MS, seen, slot, status } from "../../../cluster/test/support/fixtures.js";
 import { reportSchema } from "../../../replica/src/admin/status.js";
-import { readAs } from "../../../replica/src/text.js";
-import { verdictOf } from "../../src/cluster/model/verdict.js";
 import { statusJson, statusLines } from "../../src/status/report.js";
 import { lineText } from "../../src/terminal/line.js";
-import { dashboard, reported, START_MS, screenOf, seen, slot, status } from "../support/fixtures.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 const EVENTS: readonly ReplicaEvent["event"][] = [
   { kind: "executed", seq: 1, view: 0, operations: 1, first: "set x 1" },

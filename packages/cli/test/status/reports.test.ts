@@ -1,9 +1,9 @@
 import type { SubmitOutcome } from "@bft/replica";
 import { expect } from "chai";
+import { allUp, isDown, reported, seen, status, unauthenticated } from "../../../cluster/test/support/fixtures.js";
 import { statusJson, statusLines } from "../../src/status/report.js";
 import { outcomeLines, outcomeSentence } from "../../src/submit/submit.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { allUp, isDown, reported, seen, status, unauthenticated } from "../support/fixtures.js";
 
 const answered = {
   operations: ["get x"],

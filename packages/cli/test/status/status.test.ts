@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { lookAt } from "@bft/cluster/look/look";
 import { ClusterPaths, createCluster, takeLock } from "@bft/replica";
 import { expect } from "chai";
 import { statusLines } from "../../src/status/report.js";
-import { lookAt } from "../../src/status/status.js";
 import { lineText } from "../../src/terminal/line.js";
 
 describe("the cluster status", () => {

@@ -1,6 +1,6 @@
 import { expect } from "chai";
 import { folded, lineText, span } from "../../src/terminal/line.js";
-import { wrapped } from "../../src/terminal/text.js";
+import { wrapped } from "../../src/terminal/rows.js";
 
 const rows = (text: string, columns: number) => folded([span(text)], columns).map(lineText);
 

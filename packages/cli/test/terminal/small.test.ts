@@ -1,10 +1,11 @@
 import { stripVTControlCharacters } from "node:util";
+import { asciiOf, compact, timeSpan } from "@bft/cluster/base/text";
 import { nearest } from "@bft/core";
 import { parseDuration } from "@bft/observe";
 import { expect } from "chai";
 import { fitLine, lineText, painter, span, wantsColour } from "../../src/terminal/line.js";
+import { rowsFor, wantsAscii } from "../../src/terminal/rows.js";
 import { columnsThatFit } from "../../src/terminal/table.js";
-import { asciiOf, compact, rowsFor, timeSpan, wantsAscii } from "../../src/terminal/text.js";
 
 describe("the parser for time spans", () => {
   const good: readonly [string, number][] = [

@@ -1,8 +1,9 @@
+import { cut, fit, printable, replicasNamed, shorten, widthOf } from "@bft/cluster/base/text";
 import { listed } from "@bft/core";
 import { expect } from "chai";
 import * as fc from "fast-check";
 import { anyCharacter } from "../../../../test/support/characters.js";
-import { cut, fit, printable, replicasNamed, shorten, widthOf, wrapped } from "../../src/terminal/text.js";
+import { wrapped } from "../../src/terminal/rows.js";
 
 describe("text for the terminal", () => {
   it("has its control characters escaped", () => {

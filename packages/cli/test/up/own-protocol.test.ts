@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { builtModule } from "@bft/replica";
+import { builtModule } from "@bft/modules";
 import { expect } from "chai";
 import { protocolChanged } from "../../src/up/custom-service.js";
 

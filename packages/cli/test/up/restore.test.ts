@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { CliError } from "@bft/cluster/base/errors";
 import type { Backup } from "@bft/replica";
 import { expect } from "chai";
-import { CliError } from "../../src/command-line/errors.js";
 import { prepareCluster } from "../../src/up/up.js";
 
 describe("bft restore", () => {

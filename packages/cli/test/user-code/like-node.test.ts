@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { constants, createContext, runInContext } from "node:vm";
-import { builtModule, defaultExportOf } from "@bft/replica";
+import { builtModule, defaultExportOf } from "@bft/modules";
 import { expect } from "chai";
 import { inspectedService, warnOfDifferences } from "../../src/user-code/differences.js";
 import { SimulatedModule } from "../../src/user-code/simulated-module.js";

@@ -5,11 +5,11 @@ import { dirname, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import { runInNewContext } from "node:vm";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { builtModule, defaultExportOf, splitOrigin } from "@bft/replica";
+import { builtModule, defaultExportOf, splitOrigin } from "@bft/modules";
 import { drawPlan, type Pins, simulate } from "@bft/sim";
 import { expect } from "chai";
-import { allowCustomModules } from "../../src/command-line/custom-code.js";
 import { labPage } from "../../src/play/page.js";
+import { allowCustomModules } from "../../src/user-code/custom-code.js";
 import { SimulatedModule } from "../../src/user-code/simulated-module.js";
 
 type Files = Readonly<Record<string, string>>;

@@ -4,7 +4,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { getOrCreate, IDEMPOTENCY_KEY, idempotencyOperation, isIdempotencyOperation, isTooLongToRemember } from "@bft/core";
-import { bearerOf, reasonOf, requireUtf8, TextError, tokenCheck } from "@bft/replica";
+import { reasonOf, requireUtf8, TextError } from "@bft/modules";
+import { bearerOf, tokenCheck } from "@bft/replica";
 import { type Answer, GAVE_UP_MS, NotAnsweredError, type Requests } from "../requests.js";
 import { bodyOf, Refusal, type Reply, SLOW } from "./body.js";
 import { whyForeign } from "./foreign.js";

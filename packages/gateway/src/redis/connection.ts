@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
 import { lacksRoom, type MultiResults, type OperationResult } from "@bft/core";
-import { canWrite, reasonOf } from "@bft/replica";
+import { reasonOf } from "@bft/modules";
+import { canWrite } from "@bft/replica";
 import { GAVE_UP_MS, NotAnsweredError } from "../requests.js";
 import { type Ask, combined, repliesOf, replying, type Step } from "./command.js";
 import { CommandParser, ProtocolError } from "./parser.js";

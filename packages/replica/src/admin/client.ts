@@ -1,14 +1,13 @@
 import type { Socket } from "node:net";
+import { ClusterError, dirFlag, readAs } from "@bft/modules";
 import { dialAsOperator, OPERATOR } from "@bft/net";
 import { type ClusterConfig, openKeyring, peersOf } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { accessTo, ClusterPaths, isRemote } from "../cluster/paths.js";
-import { ClusterError, dirFlag } from "../errors.js";
+import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.js";
 import { addressText, connected } from "../ports.js";
 import { replicaProcess } from "../processes/process-file.js";
 import { withResolvers } from "../promises.js";
-import { earlierClustersOf } from "../reconfiguration/earlier-clusters.js";
-import { readAs } from "../text.js";
 import { type Answer, type Asked, REQUESTS, type RequestName, readJsonLines, writeJsonLine } from "./protocol.js";
 
 const ANSWER_MS = 2_000;

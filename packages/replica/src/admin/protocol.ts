@@ -1,9 +1,8 @@
 import type { Socket } from "node:net";
 import { jsonIn } from "@bft/core";
+import { readAs, reasonOf } from "@bft/modules";
 import * as v from "valibot";
-import { offeredFileSchema, pieceSchema, placeSchema } from "../collection/offered-files.js";
-import { reasonOf } from "../errors.js";
-import { readAs } from "../text.js";
+import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
 import { type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
 
 const LINE_BYTES_MAX = 16 << 20;

@@ -1,5 +1,5 @@
 import { CallQueue, type CallRequest, getOrCreate, type OperationResult, readMulti } from "@bft/core";
-import { ClusterError } from "../errors.js";
+import { ClusterError } from "@bft/modules";
 import type { ClusterClient } from "./cluster-client.js";
 import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.js";
 

@@ -21,13 +21,13 @@ import {
   totalStake,
   without,
 } from "@bft/core";
+import { ClusterError } from "@bft/modules";
 import { ClientDriver, type Keyring, portsOf, type TimeAhead } from "@bft/net";
 import { type ClusterConfig, peersOf, rulesForClients } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError } from "../errors.js";
+import { adoptAsClient } from "../earlier-clusters/earlier-clusters.js";
+import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { replyComparison } from "../evidence/proofs.js";
-import { adoptAsClient } from "../reconfiguration/earlier-clusters.js";
-import { nextCluster } from "../reconfiguration/next-cluster.js";
 import { ClientHistory } from "../trace/client-history.js";
 import { Conditions } from "./conditions.js";
 import { type ClientHome, homeInFile, homeInFolder } from "./home.js";

@@ -2,12 +2,12 @@ import { addAbortListener, EventEmitter, once } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { getOrCreate, itemAtStake, type Staked, stakeIn, stakeOf } from "@bft/core";
+import { ClusterError, dirFlag } from "@bft/modules";
 import { AdminClient } from "../admin/client.js";
 import type { Answer } from "../admin/protocol.js";
 import type { ExecutedBatch } from "../admin/status.js";
 import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
-import { ClusterError, dirFlag } from "../errors.js";
 
 const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */

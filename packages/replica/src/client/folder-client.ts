@@ -1,9 +1,9 @@
 import { existsSync, statSync } from "node:fs";
+import { ClusterError } from "@bft/modules";
 import type { TimeAhead } from "@bft/net";
 import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError } from "../errors.js";
 import { withResolvers } from "../promises.js";
 import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
 import { NoQuorumError, StoppedError } from "./request-failures.js";

@@ -1,6 +1,22 @@
 import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { clientId, clientPrincipal, isCustomModule, jsonIn, range, without } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import {
+  ClusterError,
+  decodeText,
+  defaultExportOf,
+  dirFlag,
+  namesIn,
+  natural,
+  numbersIn,
+  openFile,
+  readAs,
+  readJson,
+  reasonOf,
+  shellWord,
+  systemCode,
+  textIfThere,
+} from "@bft/modules";
 import { type Keyring, parseKeyFile } from "@bft/net";
 import * as v from "valibot";
 import { CLIENTS_MAX, type ClusterConfig, isSpread, keyringOf, openKeyring, parseClusterConfig } from "../cluster/config.js";
@@ -8,10 +24,7 @@ import { readCode } from "../cluster/custom-module.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { serviceInUse } from "../cluster/service.js";
-import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { type Lock, takeLock } from "../processes/lock.js";
-import { decodeText, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "../text.js";
-import { defaultExportOf } from "../user-module/load.js";
 
 export interface ClientHome {
   readonly config: ClusterConfig;

@@ -1,7 +1,7 @@
 import { amountText, firstWith, listed, requestText, stakeOf, sum, totalStake, utf8Length } from "@bft/core";
+import { ClusterError, dirFlag, reasonOf } from "@bft/modules";
 import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
-import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { replicaProcess } from "../processes/process-file.js";
 
 /** A request must fit into one batch. */

@@ -1,11 +1,10 @@
 import { existsSync } from "node:fs";
 import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
+import { type BuiltService, ClusterError } from "@bft/modules";
 import { operatorSigning, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { buildsLike, codeDigest, noteServiceInUse } from "../cluster/service.js";
-import { ClusterError } from "../errors.js";
-import type { BuiltService } from "../user-service/build.js";
 import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
 
 /**

@@ -20,6 +20,7 @@ import {
   toHex,
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, isProtocol, protocolNamed } from "@bft/core/protocols";
+import { ClusterError, dirFlag, natural, reasonOf } from "@bft/modules";
 import {
   KeyFileError,
   Keyring,
@@ -32,9 +33,7 @@ import {
   selectScheme,
 } from "@bft/net";
 import * as v from "valibot";
-import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { isLoopback, LOOPBACK } from "../ports.js";
-import { natural } from "../text.js";
 import type { ClusterPaths } from "./paths.js";
 
 export const CLIENTS_MAX = 1000;

@@ -2,8 +2,7 @@ import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileS
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { truthy } from "@bft/core";
-import { ClusterError, dirFlag } from "../errors.js";
-import { openFile, textIfThere } from "../text.js";
+import { ClusterError, dirFlag, openFile, textIfThere } from "@bft/modules";
 import type { ClusterPaths } from "./paths.js";
 
 export function writeLie(paths: ClusterPaths, name: string, code: string): void {

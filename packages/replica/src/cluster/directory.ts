@@ -2,12 +2,25 @@ import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { isCustomModule, jsonIn, objectOf, range, truthy } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import {
+  ClusterError,
+  decodeText,
+  defaultExportOf,
+  dirFlag,
+  jsonProblem,
+  makeFolder,
+  namesIn,
+  numbersIn,
+  readAs,
+  reasonOf,
+  replaceFile,
+  shellWord,
+  systemCode,
+  TextError,
+} from "@bft/modules";
 import { OPERATOR } from "@bft/net";
 import * as v from "valibot";
-import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "../errors.js";
 import { freePorts, givenPorts } from "../ports.js";
-import { decodeText, jsonProblem, makeFolder, namesIn, numbersIn, readAs, replaceFile, TextError } from "../text.js";
-import { defaultExportOf } from "../user-module/load.js";
 import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSION_WITH_NODES, VERSIONS } from "./config.js";
 import { readCode } from "./custom-module.js";
 import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";

@@ -2,9 +2,8 @@ import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { clientId, clientPrincipal, range, replicaId, replicaPrincipal, toHex, truthy } from "@bft/core";
+import { ignoring, makeFolder, syncFolder } from "@bft/modules";
 import { generateKeyPair, KeyFileError, type Member, type PrincipalKey, readKeyFile, selectScheme, writeKeyFile } from "@bft/net";
-import { ignoring } from "../errors.js";
-import { makeFolder, syncFolder } from "../text.js";
 import type { ClusterConfig } from "./config.js";
 import type { ClusterPaths } from "./paths.js";
 

@@ -16,15 +16,21 @@ import {
   windowOf,
 } from "@bft/core";
 import { addProtocol, type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import {
+  type BuiltService,
+  builtModule,
+  ClusterError,
+  defaultExportOf,
+  dirFlag,
+  makeFolder,
+  reasonOf,
+  syncFolder,
+  unfinishedFor,
+} from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";
-import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { freePorts, givenPorts, LOOPBACK } from "../ports.js";
-import { makeFolder, syncFolder, unfinishedFor } from "../text.js";
-import { builtModule } from "../user-module/build.js";
-import { defaultExportOf } from "../user-module/load.js";
-import type { BuiltService } from "../user-service/build.js";
 import {
   CLUSTER_VERSION,
   type ClusterConfig,

@@ -1,9 +1,8 @@
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
+import { ClusterError, ignoring, linkAt, namesIn, orNull } from "@bft/modules";
 import { sha256 } from "@bft/net";
-import { ClusterError, ignoring, orNull } from "../errors.js";
-import { linkAt, namesIn } from "../text.js";
 
 /** The longest path that a socket can have on both Linux and macOS. */
 const SOCKET_PATH_BYTES_MAX = 103;

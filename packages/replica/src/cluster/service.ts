@@ -11,14 +11,20 @@ import {
   type Snapshot,
   truthy,
 } from "@bft/core";
+import {
+  type BuiltService,
+  ClusterError,
+  ModuleError,
+  orNull,
+  readJson,
+  reasonOf,
+  splitOrigin,
+  textIfThere,
+  UserService,
+} from "@bft/modules";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { readState } from "../disk/state-file.js";
-import { ClusterError, orNull, reasonOf } from "../errors.js";
-import { readJson, textIfThere } from "../text.js";
-import { splitOrigin } from "../user-module/origin.js";
-import type { BuiltService } from "../user-service/build.js";
-import { ModuleError, UserService } from "../user-service/user-service.js";
 import { type ClusterConfig, publicKeysOf, type ServiceModule } from "./config.js";
 import { readCode } from "./custom-module.js";
 import { remedyOf } from "./directory.js";
@@ -151,7 +157,7 @@ export function sourcesInUse(dir: string, module: ServiceModule | null): Service
 
 /** Loads the bundler and the parser only now, because most commands don't need them. */
 export async function buildUserService(path: string): Promise<BuiltService> {
-  const { build } = await import("../user-service/build.js");
+  const { build } = await import("@bft/modules/service-builder");
   return build(path);
 }
 

@@ -4,17 +4,16 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 import { inflateRaw } from "node:zlib";
+import { ClusterError, namesIn, reasonOf, sizeOfFile } from "@bft/modules";
 import { AdminClient, invalidAnswer, UnreachableError } from "../admin/client.js";
+import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "../admin/offered-files.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { accessTo, ClusterPaths } from "../cluster/paths.js";
-import { ClusterError, reasonOf } from "../errors.js";
+import { keepLostRecords, moveIfAsked } from "../earlier-clusters/earlier-clusters.js";
 import { EvidenceFolder, PROOF_BYTES_MAX } from "../evidence/proofs.js";
 import { takeLock } from "../processes/lock.js";
-import { keepLostRecords, moveIfAsked } from "../reconfiguration/earlier-clusters.js";
-import { namesIn, sizeOfFile } from "../text.js";
 import { isPacked } from "../trace/packing.js";
 import { keepClock, wallClockMs } from "../trace/replica-clock.js";
-import { type OfferedFile, PIECE_BYTES_MAX, PLACES, type PlaceName } from "./offered-files.js";
 
 /** `events` means only the uncompressed segments of a trace. `trace` means all of its files. */
 export type Wanted = PlaceName | "events";

@@ -3,9 +3,8 @@ import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, openSync
 import { basename, dirname } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { DamageError } from "@bft/core";
+import { openFile, orNull, syncFolder } from "@bft/modules";
 import type { Work } from "@bft/net";
-import { orNull } from "../errors.js";
-import { openFile, syncFolder } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 import { makesRoom } from "./ring.js";
 

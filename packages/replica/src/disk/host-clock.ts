@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { orNull } from "../errors.js";
+import { orNull } from "@bft/modules";
 
 let boot: string | null = null;
 

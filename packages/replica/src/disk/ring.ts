@@ -2,8 +2,7 @@ import { appendFile, appendFileSync, closeSync, mkdirSync, openSync, rmSync, sta
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { sum } from "@bft/core";
-import { isDiskFull, orNull } from "../errors.js";
-import { namesIn, sizeOfFile } from "../text.js";
+import { isDiskFull, namesIn, orNull, sizeOfFile } from "@bft/modules";
 
 /** One of the numbered files in a folder. The oldest files are deleted to make room for new ones. */
 export type RingSegment = Readonly<{ number: number; path: string }>;

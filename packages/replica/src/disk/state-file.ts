@@ -16,8 +16,8 @@ import {
   treeOfLeaves,
   trieAppend,
 } from "@bft/core";
+import { natural, readAs } from "@bft/modules";
 import * as v from "valibot";
-import { natural, readAs } from "../text.js";
 import { encodeGroup, GroupFile } from "./group-file.js";
 
 /** Encoding a group blocks the replica for about a millisecond. */

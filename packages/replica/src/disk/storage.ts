@@ -12,8 +12,8 @@ import {
   type SeqNum,
   type SessionId,
 } from "@bft/core";
+import { numbersIn, syncFolder } from "@bft/modules";
 import { afterwards, type DurableLog, type Work } from "@bft/net";
-import { numbersIn, syncFolder } from "../text.js";
 import type { Durability } from "./durable-log.js";
 import { makesRoom } from "./ring.js";
 import { SegmentedLog, segmentPath, segmentsIn } from "./segmented-log.js";

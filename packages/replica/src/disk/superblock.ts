@@ -2,8 +2,8 @@ import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import type { Superblock } from "@bft/core";
+import { readJson, syncFolder, textIfThere } from "@bft/modules";
 import * as v from "valibot";
-import { readJson, syncFolder, textIfThere } from "../text.js";
 
 const schema = v.object({
   crc: v.number(),

@@ -1,3 +1,4 @@
+import { syncFolder } from "@bft/modules";
 import {
   CHANGED_LEADERS,
   CHANGED_RULES,
@@ -7,7 +8,6 @@ import {
 } from "../cluster/config.js";
 import { writeConfig } from "../cluster/directory.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import { syncFolder } from "../text.js";
 
 // A replica asks a cluster of an earlier release to change its rules (docs/adr/0091). That release would read the same
 // log under its own rules, and fork. So `cluster.json` first gets a mark that makes the release refuse the folder.

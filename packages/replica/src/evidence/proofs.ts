@@ -3,11 +3,10 @@ import { join } from "node:path";
 import { type ClientMessage, type Ports, type SignedOf, toHex } from "@bft/core";
 import { type ProofRefusal, type ProofVerdict, verifyProof } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
+import { namesIn, natural, orNull, readJson, replaceFile } from "@bft/modules";
 import { type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
-import { orNull } from "../errors.js";
-import { namesIn, natural, readJson, replaceFile } from "../text.js";
 import { beginningOf } from "../trace/packing.js";
 
 /** Enough for two frames of 8 MiB in base64. */

@@ -1,10 +1,9 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
+import { ClusterError, dirFlag, natural, orNull, readJson } from "@bft/modules";
 import * as v from "valibot";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError, dirFlag, orNull } from "../errors.js";
-import { natural, readJson } from "../text.js";
 import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLock } from "./lock.js";
 
 const REPORT_EVERY_MS = 1000;

@@ -16,6 +16,7 @@ import {
   VALUE_LENGTH_MAX,
 } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
+import { ClusterError, dirFlag, readJson, reasonOf, textIfThere } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { AdminClient } from "../admin/client.js";
@@ -27,9 +28,7 @@ import { accessTo, ClusterPaths } from "../cluster/paths.js";
 import { codeDigest, sourcesInUse } from "../cluster/service.js";
 import { collectFrom } from "../collection/collect.js";
 import { entryGroups, readState, writeState } from "../disk/state-file.js";
-import { ClusterError, dirFlag, reasonOf } from "../errors.js";
 import { withResolvers } from "../promises.js";
-import { readJson, textIfThere } from "../text.js";
 
 /** What a new cluster needs to continue with the data of another. Contains no keys. */
 export interface Backup {

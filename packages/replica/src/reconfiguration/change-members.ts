@@ -11,6 +11,7 @@ import {
   without,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { ClusterError, makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "@bft/modules";
 import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
 import { followExecuted } from "../client/executed.js";
@@ -20,12 +21,10 @@ import { loadCluster, writeConfig, writeWithCopy } from "../cluster/directory.js
 import { keyAt, keysIn, newReplicaKey, renameKeys, replaceKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { writeSuperblock } from "../disk/superblock.js";
-import { ClusterError } from "../errors.js";
+import { hasBeenMember, latestCluster } from "../earlier-clusters/earlier-clusters.js";
+import { type MemberAddress, type NextMembers, orderFor, whoStays } from "../earlier-clusters/next-cluster.js";
 import { freePorts, LOOPBACK } from "../ports.js";
-import { makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "../text.js";
 import { copyState } from "./backup.js";
-import { hasBeenMember, latestCluster } from "./earlier-clusters.js";
-import { type MemberAddress, type NextMembers, orderFor, whoStays } from "./next-cluster.js";
 
 // The operator changes the members by submitting a signed order (docs/adr/0077). `dir` is the operator's folder. On one
 // machine, the replicas share that folder. On several hosts, each new replica gets a folder of its own, which people

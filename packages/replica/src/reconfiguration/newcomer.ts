@@ -1,12 +1,12 @@
 import { existsSync, rmSync } from "node:fs";
 import { listed, NO_OPERATION } from "@bft/core";
+import { ClusterError } from "@bft/modules";
 import { ClusterClient } from "../client/cluster-client.js";
 import { NoQuorumError } from "../client/request-failures.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { writeConfig } from "../cluster/directory.js";
 import { renameKeys, replicaKeyIn } from "../cluster/keys.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import { ClusterError } from "../errors.js";
 import { addressText } from "../ports.js";
 
 const WAIT_MS = 24 * 3_600_000;

@@ -1,8 +1,8 @@
 import { crc32 } from "node:zlib";
 import type { Effect, Input, Principal, Signed } from "@bft/core";
+import { orNull } from "@bft/modules";
 import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
 import type { RingBounds } from "../disk/ring.js";
-import { orNull } from "../errors.js";
 
 /**
  * Each file (segment) of a recording is a sequence of items. An item has a length, a CRC-32, a kind and a body.

@@ -1,11 +1,10 @@
 import { readFileSync, statSync } from "node:fs";
 import { type Effect, type Entry, type Input, type ReplicaConfig, type SavedState, treeOf } from "@bft/core";
+import { natural, orNull, readJson } from "@bft/modules";
 import * as v from "valibot";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
 import { entryGroups, isLonger } from "../disk/state-file.js";
-import { orNull } from "../errors.js";
-import { natural, readJson } from "../text.js";
 import {
   decodeInput,
   encodeInput,

@@ -3,9 +3,9 @@ import { ascending, type Effect, type Machine, type MessageBase, type SavedState
 import { protocolNamed } from "@bft/core/protocols";
 import type { DriverObserver } from "@bft/net";
 import { replicaConfigOf } from "../cluster/config.js";
+import { earlierClustersOf } from "../earlier-clusters/earlier-clusters.js";
 import { EvidenceFolder, verdictOn } from "../evidence/proofs.js";
 import { resultsDependOn } from "../processes/process-file.js";
-import { earlierClustersOf } from "../reconfiguration/earlier-clusters.js";
 import { RecordingWriter } from "../recording/recording.js";
 import { ReplicaTrace } from "../trace/replica-trace.js";
 import { keepBeginning } from "../trace/segment-packer.js";

@@ -4,9 +4,9 @@ import type { Logger } from "pino";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import type { ClusterPaths } from "../cluster/paths.js";
-import type { ReplicaDisk } from "../disk/replica-disk.js";
 import type { MetricsPlace } from "../metrics/server.js";
 import type { LocalProcessFile } from "../processes/process-file.js";
+import type { ReplicaDisk } from "./replica-disk.js";
 
 export interface BehaviourContext {
   readonly protocol: string;

@@ -17,21 +17,21 @@ import {
   withLossInLog,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { isDiskFull, reasonOf, systemCode } from "@bft/modules";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
+import { offering } from "../admin/offered-files.js";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
 import type { ReplicaEvent, ReplicaStatus } from "../admin/status.js";
 import { type ClusterConfig, isSpread, peersOf, replicaConfigOf } from "../cluster/config.js";
 import { writeLie } from "../cluster/custom-module.js";
 import { serviceOf } from "../cluster/service.js";
 import { crowdingOf } from "../cluster/timeouts.js";
-import { offering } from "../collection/offered-files.js";
 import { Storage, type StorageOptions } from "../disk/storage.js";
-import { isDiskFull, reasonOf, systemCode } from "../errors.js";
+import { answersOf, beginningAfter } from "../earlier-clusters/earlier-clusters.js";
 import type { MetricsServer } from "../metrics/server.js";
 import { isLoopback, LOOPBACK, type SocketServer, serveSocket } from "../ports.js";
 import { resultsDependOn } from "../processes/process-file.js";
 import { withResolvers } from "../promises.js";
-import { answersOf, beginningAfter } from "../reconfiguration/earlier-clusters.js";
 import { type AuditTrail, auditTrail } from "./audit-trail.js";
 import { EventFeed, ExecutedFeed, eventOfEffect, eventOfRefusal } from "./events.js";
 import { FirstStart } from "./first-start.js";

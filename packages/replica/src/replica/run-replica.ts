@@ -9,23 +9,23 @@ import {
   replicaId,
   replicaPrincipal,
 } from "@bft/core";
+import { ClusterError, orNull } from "@bft/modules";
 import { KeyFileError, type Keyring } from "@bft/net";
 import { type DestinationStream, pino } from "pino";
 import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { keyFileOf, removeKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { ReplicaDisk } from "../disk/replica-disk.js";
+import { holdLifeline, reportStart } from "../control/start-and-stop.js";
+import { adoptNext, clusterAfter } from "../earlier-clusters/earlier-clusters.js";
+import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { markCluster } from "../earlier-releases/mark.js";
-import { ClusterError, orNull } from "../errors.js";
 import { LocalProcessFile } from "../processes/process-file.js";
-import { holdLifeline, reportStart } from "../processes/start-and-stop.js";
 import { withResolvers } from "../promises.js";
-import { adoptNext, clusterAfter } from "../reconfiguration/earlier-clusters.js";
 import { type Newcomer, openNewcomer } from "../reconfiguration/newcomer.js";
-import { nextCluster } from "../reconfiguration/next-cluster.js";
 import { watchHeap } from "./load.js";
 import type { ProcessParts, ReplicaProcessOptions, Succeeded } from "./options.js";
+import { ReplicaDisk } from "./replica-disk.js";
 import { ReplicaProcess, whyDown } from "./replica-process.js";
 
 const FOLDER_MS = 1_000;

@@ -1,8 +1,8 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import type { OperationResult, UntimedClientEvent } from "@bft/core";
+import { orNull } from "@bft/modules";
 import { bootId, traceNow } from "../disk/host-clock.js";
-import { orNull } from "../errors.js";
 import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
 

@@ -1,9 +1,8 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { jsonIn, readTraceEvent, type TraceEvent } from "@bft/core";
+import { orNull, sizeOfFile } from "@bft/modules";
 import { bootId } from "../disk/host-clock.js";
 import { ringSegments } from "../disk/ring.js";
-import { orNull } from "../errors.js";
-import { sizeOfFile } from "../text.js";
 import { eventOf, headerIn } from "./format.js";
 import { beginningOf, isPacked } from "./packing.js";
 import { type MeasuredClock, shiftOf } from "./replica-clock.js";

@@ -1,7 +1,7 @@
 import { isTraceEvent, type TraceEvent } from "@bft/core";
+import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
 import type { RingBounds } from "../disk/ring.js";
-import { natural, readJson } from "../text.js";
 
 /** Traces and client histories contain JSON lines, and start with a header (docs/trace-format.md). */
 export const TRACE_VERSION = 2;

@@ -1,7 +1,7 @@
 import { basename, join } from "node:path";
 import { groupBy, jsonIn, requestText, type TraceEvent } from "@bft/core";
+import { namesIn } from "@bft/modules";
 import * as v from "valibot";
-import { namesIn } from "../text.js";
 import { type Acknowledged, acknowledgedIn } from "./answers.js";
 import { withCarriedOver } from "./carried-over.js";
 import { endedSchema, eventOf, firstTimeIn, type HistoryHeader, historyHeaderOf } from "./format.js";

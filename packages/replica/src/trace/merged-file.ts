@@ -1,7 +1,7 @@
 import { readSync } from "node:fs";
 import { faultyStake, jsonIn, type TraceEvent, whyNotStakes } from "@bft/core";
+import { LineDecoder, natural, openFile, readJson, TextError } from "@bft/modules";
 import * as v from "valibot";
-import { LineDecoder, natural, openFile, readJson, TextError } from "../text.js";
 import { eventOf, TRACE_VERSION } from "./format.js";
 
 /** The first line of a merged trace, from a real or a simulated cluster (docs/trace-format.md). */

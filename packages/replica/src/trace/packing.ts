@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
 import { sum } from "@bft/core";
-import { openFile, readIfThere } from "../text.js";
+import { openFile, readIfThere } from "@bft/modules";
 
 const PACKED = ".gz";
 const UNFINISHED = ".new";

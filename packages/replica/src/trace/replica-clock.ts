@@ -1,9 +1,9 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { readJson, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { bootId, traceNow } from "../disk/host-clock.js";
-import { readJson, textIfThere } from "../text.js";
 
 const measuredSchema = v.object({
   boot: v.nullable(v.string()),

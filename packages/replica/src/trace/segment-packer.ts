@@ -2,10 +2,9 @@ import { linkSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { type Snapshot, sum } from "@bft/core";
+import { namesIn, numbersIn, orNull } from "@bft/modules";
 import { ringSegments } from "../disk/ring.js";
 import { isLonger, readState, writeState } from "../disk/state-file.js";
-import { orNull } from "../errors.js";
-import { namesIn, numbersIn } from "../text.js";
 import { UNJUDGED } from "./format.js";
 import { isPacked, pack, removeUnfinished } from "./packing.js";
 

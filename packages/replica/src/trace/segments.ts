@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { jsonIn } from "@bft/core";
+import { orNull } from "@bft/modules";
 import { type RingSegment, ringSegments } from "../disk/ring.js";
-import { orNull } from "../errors.js";
 import { eventOf, firstTimeIn, headerIn, type SegmentHeader } from "./format.js";
 import { beginningOf, isPacked } from "./packing.js";
 

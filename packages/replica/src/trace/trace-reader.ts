@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { jsonIn, type TraceEvent } from "@bft/core";
+import { textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { ENGINE } from "../processes/process-file.js";
-import { textIfThere } from "../text.js";
 import { droppedSchema, eventOf, type SegmentHeader, TRACE_BOUNDS, UNJUDGED } from "./format.js";
 import { isPacked, textOf } from "./packing.js";
 import { linesIn, type Segment, segmentsIn, segmentsOf, type TracePlace, type TraceWindow } from "./segments.js";

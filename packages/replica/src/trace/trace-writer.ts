@@ -1,7 +1,7 @@
 import type { UntimedReplicaEvent } from "@bft/core";
+import { orNull } from "@bft/modules";
 import { traceNow } from "../disk/host-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
-import { orNull } from "../errors.js";
 import { headerIn, lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.js";
 import { textOf } from "./packing.js";
 import { keepState, packSegments } from "./segment-packer.js";

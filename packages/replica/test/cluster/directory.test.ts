@@ -4,13 +4,13 @@ import { type FileHandle, open } from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { NEVER_VOTED } from "@bft/core";
+import { ClusterError } from "@bft/modules";
 import { expect } from "chai";
 import { allowCode, readCode } from "../../src/cluster/custom-module.js";
 import { loadCluster } from "../../src/cluster/directory.js";
 import { createCluster, refuseOpenFolder } from "../../src/cluster/new-cluster.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
 import { readSuperblock, writeSuperblock } from "../../src/disk/superblock.js";
-import { ClusterError } from "../../src/errors.js";
 import { Folders } from "../support/folders.js";
 
 describe("loadCluster", () => {

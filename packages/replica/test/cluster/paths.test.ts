@@ -1,10 +1,10 @@
 import { chmodSync, chownSync, lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { ClusterError } from "@bft/modules";
 import { expect } from "chai";
 import { AdminClient } from "../../src/admin/client.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
-import { ClusterError } from "../../src/errors.js";
-import { openLifeline } from "../../src/processes/start-and-stop.js";
+import { openLifeline } from "../../src/control/start-and-stop.js";
 
 const uid = process.getuid?.() ?? 0;
 

@@ -2,11 +2,11 @@ import { copyFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { LogEntry } from "@bft/core";
+import { systemCode } from "@bft/modules";
 import type { DurableLog } from "@bft/net";
 import { expect } from "chai";
 import { Outbox } from "../../../net/src/outbox.js";
 import { createLog } from "../../src/disk/segmented-log.js";
-import { systemCode } from "../../src/errors.js";
 import { checkpoint, counted, openStorage, recounted } from "../support/counting.js";
 import { Folders } from "../support/folders.js";
 

@@ -14,11 +14,11 @@ import { dirname, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import { DamageError } from "@bft/core";
+import { openFile } from "@bft/modules";
 import { expect } from "chai";
 import { FileLog, readLog } from "../../src/disk/durable-log.js";
 import { createLog, readLogEnd, SegmentedLog, writeLogEnd } from "../../src/disk/segmented-log.js";
 import { Storage } from "../../src/disk/storage.js";
-import { openFile } from "../../src/text.js";
 import { checkpoint, counted, openStorage, recounted } from "../support/counting.js";
 import { Folders } from "../support/folders.js";
 

@@ -10,8 +10,8 @@ import {
   type Timestamp,
   type View,
 } from "@bft/core";
+import { ClusterError } from "@bft/modules";
 import { expect } from "chai";
-import { ClusterError } from "../../src/errors.js";
 import { type MetricsServer, serveMetrics } from "../../src/metrics/server.js";
 import { STATUS } from "./support.js";
 import { parsePage } from "./text-format.js";

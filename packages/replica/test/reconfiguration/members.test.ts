@@ -3,25 +3,23 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Beginning, clientId, clientPrincipal, type Digest, readReconfiguration, type SeqNum } from "@bft/core";
+import { ClusterError, makeFolder, reasonOf } from "@bft/modules";
 import { writeKeyFile } from "@bft/net";
 import {
   type ClusterConfig,
-  ClusterError,
   ClusterPaths,
   clientsToEnd,
   createCluster,
   loadCluster,
   planChange,
   prepareNewcomers,
-  reasonOf,
   stepsTo,
 } from "@bft/replica";
 import { expect } from "chai";
 import { clientsElsewhere, homeInFolder } from "../../src/client/home.js";
 import { writeConfig } from "../../src/cluster/directory.js";
-import { adoptNext, earlierClusters } from "../../src/reconfiguration/earlier-clusters.js";
-import { nextCluster, orderFor, whoStays } from "../../src/reconfiguration/next-cluster.js";
-import { makeFolder } from "../../src/text.js";
+import { adoptNext, earlierClusters } from "../../src/earlier-clusters/earlier-clusters.js";
+import { nextCluster, orderFor, whoStays } from "../../src/earlier-clusters/next-cluster.js";
 import { keepClock, measuredClock } from "../../src/trace/replica-clock.js";
 
 let dir: string;

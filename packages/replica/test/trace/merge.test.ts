@@ -1,6 +1,6 @@
 import { type ClientId, NO_OPERATION, type Timestamp, type TraceEvent } from "@bft/core";
 import { expect } from "chai";
-import { withUnknown } from "../../src/trace/cluster-trace.js";
+import { withUnknown } from "../../src/collection/cluster-trace.js";
 import type { ReadHistories } from "../../src/trace/history-reader.js";
 import { mergedByTime } from "../../src/trace/merge.js";
 

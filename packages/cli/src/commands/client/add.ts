@@ -1,7 +1,8 @@
 import { fchmodSync, fstatSync } from "node:fs";
-import { clientFile, dirFlag, ignoring, PROGRAM_NAME } from "@bft/replica";
+import { misuse } from "@bft/cluster/base/errors";
+import { dirFlag, ignoring } from "@bft/modules";
+import { clientFile, PROGRAM_NAME } from "@bft/replica";
 import { folderCommand } from "../../command-line/command.js";
-import { misuse } from "../../command-line/errors.js";
 import { requiredArg } from "../../command-line/flags.js";
 
 export default folderCommand({

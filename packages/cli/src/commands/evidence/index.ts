@@ -1,8 +1,9 @@
-import { beforeOf, beforeText } from "../../cluster/cluster.js";
-import { collectFiles } from "../../cluster/collect.js";
-import { refuseUnsigned } from "../../cluster/unauthenticated.js";
+import { fromHere } from "@bft/cluster/base/text";
+import { beforeOf, beforeText } from "@bft/cluster/folder/cluster";
+import { collectFiles } from "@bft/cluster/folder/collect";
+import { refuseUnsigned } from "@bft/cluster/folder/unsigned";
 import { clusterCommand } from "../../command-line/command.js";
-import { fromHere, outputWidth } from "../../command-line/output.js";
+import { outputWidth } from "../../command-line/output.js";
 import { evidenceLines, gatherEvidence } from "../../evidence/evidence.js";
 
 export default clusterCommand({

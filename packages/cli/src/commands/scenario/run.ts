@@ -1,7 +1,7 @@
 import path from "node:path";
+import { misuse } from "@bft/cluster/base/errors";
 import { stakesField } from "@bft/core";
 import { command } from "../../command-line/command.js";
-import { misuse } from "../../command-line/errors.js";
 import { fileFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";

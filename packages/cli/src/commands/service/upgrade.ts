@@ -1,8 +1,8 @@
+import { fromHere } from "@bft/cluster/base/text";
+import { refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { changeServiceCode } from "@bft/replica";
-import { refuseIfStopped } from "../../cluster/cluster.js";
 import { clusterCommand } from "../../command-line/command.js";
 import { requiredArg } from "../../command-line/flags.js";
-import { fromHere } from "../../command-line/output.js";
 import { presentIn } from "../../members/present.js";
 import { changeAlone } from "../../up/lock.js";
 import { inspectedService } from "../../user-code/differences.js";

@@ -1,22 +1,23 @@
 import path from "node:path";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
-import { shellWord, usableCores } from "@bft/replica";
+import { shellWord } from "@bft/modules";
+import { usableCores } from "@bft/replica";
 import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
-import { programNamed } from "../../command-line/custom-code.js";
 import { durationFlag, numberFlag } from "../../command-line/flags.js";
+import { withinBudget } from "../../command-line/supervised.js";
 import { violationLines } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
 import { foundText, harmFields, hasSearched, nextSteps, notTriedIn, shortfallIn, subjectText } from "../../explore/lines.js";
-import { notTestedField, phaseFields, phaseLines } from "../../explore/program-lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { unconfirmedFile, unconfirmedTexts } from "../../explore/unconfirmed.js";
 import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
 import { ProgressLine } from "../../sim/lines.js";
+import { notTestedField, phaseFields, phaseLines } from "../../sim/program-lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { type Line, span } from "../../terminal/line.js";
-import { withinBudget } from "../../user-code/supervised.js";
+import { programNamed } from "../../user-code/custom-code.js";
 
 const FILES = {
   complete: "shortest.txt",

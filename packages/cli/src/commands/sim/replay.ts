@@ -1,23 +1,23 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { counted } from "@bft/cluster/base/text";
 import { tellsViews } from "@bft/core/protocols";
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, Recording, simulate, storyFrom, tracedRun, whyDifferent } from "@bft/sim";
 import { command } from "../../command-line/command.js";
-import { isProgram, listenToPrograms, programNamed, tracerFor } from "../../command-line/custom-code.js";
-import { misuse } from "../../command-line/errors.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
 import { LineWriter, saveFile } from "../../command-line/output.js";
-import { notTestedField, notTestedLines } from "../../explore/program-lines.js";
 import { programRunPage } from "../../grade/chart.js";
 import { writeRunPage, writeStoryPage } from "../../play/page.js";
 import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
+import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
 import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
-import { counted } from "../../terminal/text.js";
+import { isProgram, listenToPrograms, programNamed, tracerFor } from "../../user-code/custom-code.js";
 
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",

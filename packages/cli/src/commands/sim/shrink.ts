@@ -1,8 +1,8 @@
-import { shellWord } from "@bft/replica";
+import { CliError } from "@bft/cluster/base/errors";
+import { counted } from "@bft/cluster/base/text";
+import { shellWord } from "@bft/modules";
 import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
 import { command } from "../../command-line/command.js";
-import { isProgram } from "../../command-line/custom-code.js";
-import { CliError } from "../../command-line/errors.js";
 import { numberFlag } from "../../command-line/flags.js";
 import { outFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { sizeText, verdictLine } from "../../sim/lines.js";
@@ -10,7 +10,7 @@ import { ResultsFolder } from "../../sim/results.js";
 import { shrunk } from "../../sim/shrinking.js";
 import { storyAndVerdict, storyFor } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
-import { counted } from "../../terminal/text.js";
+import { isProgram } from "../../user-code/custom-code.js";
 
 const TRACE_LINES_MAX = 400;
 /** In the stall of a program, each run waits for long, and the first ones remove most. */

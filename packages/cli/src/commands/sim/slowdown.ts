@@ -1,11 +1,12 @@
+import { asMisuse } from "@bft/cluster/base/errors";
+import { counted } from "@bft/cluster/base/text";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL, titleOf } from "@bft/core/protocols";
 import { CLIENT_BEHAVIOURS } from "@bft/lies";
-import { shellWord, usableCores } from "@bft/replica";
+import { shellWord } from "@bft/modules";
+import { usableCores } from "@bft/replica";
 import { type AttackOptions, attackOf, type Culprit, culpritsOf, writeTranscript } from "@bft/sim";
 import { command } from "../../command-line/command.js";
-import { allowCustomModules } from "../../command-line/custom-code.js";
-import { asMisuse } from "../../command-line/errors.js";
 import { faultsFlag, numberFlag, protocolFlag, textFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
 import { behaviourNamed } from "../../faults/behaviours.js";
@@ -14,7 +15,7 @@ import { ProgressLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { isFinding, isWorse, type Measured, runAttacks } from "../../slowdown/attacks.js";
 import { closingLines, costText, type Worst, worstLines } from "../../slowdown/lines.js";
-import { counted } from "../../terminal/text.js";
+import { allowCustomModules } from "../../user-code/custom-code.js";
 
 export default command({
   summary: "measure how much one liar or one client can slow a correct client",

@@ -4,9 +4,9 @@ import { durationFlag, numberFlag, requiredArg, switchFlag, textFlag } from "../
 import { shardFlag } from "../../experiment/shard.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
+import { folderFor, nearby, protocolFromHere } from "../../sim/places.js";
 import { announce, junitFlag } from "../../test/announce.js";
 import { knownIn } from "../../test/known.js";
-import { folderFor, nearby, protocolFromHere } from "../../test/places.js";
 import type { Report } from "../../test/report.js";
 import { runTest } from "../../test/run.js";
 import { forgetReport, saveReport } from "../../test/shards.js";

@@ -4,11 +4,11 @@ import { failIfShortFlag } from "../../explore/flags.js";
 import { announceMutants } from "../../mutants/announce.js";
 import { minCaughtFlag } from "../../mutants/command.js";
 import { gatherMutants } from "../../mutants/shards.js";
+import { fileBeside, folderFor, nearby, protocolFromHere } from "../../sim/places.js";
 import { isFolder } from "../../sim/regression.js";
 import { announce, junitFlag } from "../../test/announce.js";
 import { pathsIn } from "../../test/folder.js";
 import { knownIn } from "../../test/known.js";
-import { fileBeside, folderFor, nearby, protocolFromHere } from "../../test/places.js";
 import { gather } from "../../test/shards.js";
 import { verdictOf } from "../../test/verdict.js";
 

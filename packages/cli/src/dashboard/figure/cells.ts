@@ -1,3 +1,4 @@
+import { glyphs, printable, shorten } from "@bft/cluster/base/text";
 import { ascending, distinct, range, runsOf, stakeOf } from "@bft/core";
 import {
   type Account,
@@ -19,7 +20,6 @@ import {
   versionsOf,
 } from "@bft/observe/account";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
-import { glyphs, printable, shorten } from "../../terminal/text.js";
 
 /** How much room a vote gets: two columns, one, or none, which leaves only the count. */
 export type Density = "spaced" | "tight" | "counts";

@@ -1,10 +1,10 @@
+import { fit, idsOf, printable, widthOf } from "@bft/cluster/base/text";
+import { dagOf } from "@bft/cluster/model/dag";
+import { isLying } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";
 import type { DagPicture, Grid, LeaderVerdict } from "@bft/observe/account";
-import { dagOf } from "../../cluster/model/dag.js";
-import { isLying } from "../../cluster/model/model.js";
 import { legendLines, TONES } from "../../sim/grid.js";
 import { fitLine, type Line, paragraph, span } from "../../terminal/line.js";
-import { fit, idsOf, printable, widthOf } from "../../terminal/text.js";
 import { firstShown } from "../sections/parts.js";
 import type { DashboardState, Press } from "../state.js";
 

@@ -1,9 +1,10 @@
+import { glyphs, printable, shorten, timeSpan, withoutFiller } from "@bft/cluster/base/text";
+import { isDag } from "@bft/cluster/model/dag";
 import { truthy, viewName } from "@bft/core";
 import { type Account, type AccountStep, chainOf, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
 import { Box } from "ink";
-import { isDag } from "../../cluster/model/dag.js";
 import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";
-import { glyphs, printable, shorten, timeSpan, withoutFiller, wrapped } from "../../terminal/text.js";
+import { wrapped } from "../../terminal/rows.js";
 import { type Height, Rows, section } from "../sections/parts.js";
 import type { DashboardState } from "../state.js";
 import { CHAIN_ROWS, chainLines } from "./chain.js";

@@ -1,7 +1,7 @@
+import { counted, glyphs, printable, shorten } from "@bft/cluster/base/text";
 import { distinct, range, replicaList, sum, truthy } from "@bft/core";
 import { type Account, type AccountStep, batchName, liesIn } from "@bft/observe/account";
 import { fitLine, type Line, lineWidth, span } from "../../terminal/line.js";
-import { counted, glyphs, printable, shorten } from "../../terminal/text.js";
 import {
   answerCell,
   batchTone,

@@ -1,6 +1,6 @@
+import type { AccountNews } from "@bft/cluster/account/live-accounts";
 import { clamp } from "@bft/core";
 import { type Account, type AccountStep, correctExecutions, isEmpty, liesIn, sendersIn, stepsOf } from "@bft/observe/account";
-import type { AccountNews } from "../../account/live-accounts.js";
 
 /** The slow-motion replay of one number. */
 export interface Replay {

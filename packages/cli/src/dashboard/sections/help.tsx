@@ -1,7 +1,7 @@
+import { fit, glyphs } from "@bft/cluster/base/text";
+import { isDag } from "@bft/cluster/model/dag";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { isDag } from "../../cluster/model/dag.js";
 import { lineText, span } from "../../terminal/line.js";
-import { fit, glyphs } from "../../terminal/text.js";
 import type { Page } from "../state.js";
 import { type Height, Rows, remarks, section } from "./parts.js";
 import { legend } from "./slots-page.js";

@@ -1,10 +1,10 @@
+import { fit, glyphs, idsOf } from "@bft/cluster/base/text";
+import { faultWords, linkOf } from "@bft/cluster/model/links";
+import type { Observation } from "@bft/cluster/model/model";
 import { listed, truthy } from "@bft/core";
 import type { ReplicaLink } from "@bft/replica";
-import { faultWords, linkOf } from "../../cluster/model/links.js";
-import type { Observation } from "../../cluster/model/model.js";
 import { faultEffects, faultyLinkLines } from "../../status/report.js";
 import { type Line, span, type Tone } from "../../terminal/line.js";
-import { fit, glyphs, idsOf } from "../../terminal/text.js";
 import { headOf, Rows, Scrolled, section } from "./parts.js";
 
 /** The width of the marks and the id before each row. */

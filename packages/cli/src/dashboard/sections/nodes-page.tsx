@@ -1,7 +1,7 @@
+import { glyphs } from "@bft/cluster/base/text";
 import { clamp } from "@bft/core";
-import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../nodes/lines.js";
+import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../status/nodes.js";
 import { type Line, paragraph, span } from "../../terminal/line.js";
-import { glyphs } from "../../terminal/text.js";
 import { Events } from "./overview.js";
 import { firstShown, Heading, type Height, Rows, section } from "./parts.js";
 

@@ -1,3 +1,4 @@
+import { glyphs, printable, shorten, timeSpan } from "@bft/cluster/base/text";
 import { distinct, range, replicaList, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import {
@@ -16,7 +17,6 @@ import {
 } from "@bft/observe/account";
 import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
 import { type ColumnOf, column, columnsThatFit, headLine, tableLines } from "../../terminal/table.js";
-import { glyphs, printable, shorten, timeSpan } from "../../terminal/text.js";
 import { letterOf } from "../figure/cells.js";
 import { subjectOf } from "../figure/figure.js";
 import type { DashboardState } from "../state.js";

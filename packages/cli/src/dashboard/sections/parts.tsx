@@ -1,11 +1,12 @@
+import { fit, glyphs, printable } from "@bft/cluster/base/text";
+import { convictionsOf, type Observation } from "@bft/cluster/model/model";
 import { clamp, range } from "@bft/core";
 import { Box, type BoxProps, type DOMElement, Text, useBoxMetrics, useInput } from "ink";
 import { createContext, createElement, memo, type ReactNode, use, useRef, useState } from "react";
 import isEqual from "react-fast-compare";
-import { convictionsOf, type Observation } from "../../cluster/model/model.js";
 import { idSpans, stateSpan } from "../../status/replica-cells.js";
 import { type Line, merged, painter, type Span, span, type Tone } from "../../terminal/line.js";
-import { fit, glyphs, printable, wrapped } from "../../terminal/text.js";
+import { wrapped } from "../../terminal/rows.js";
 import type { DashboardState } from "../state.js";
 
 export const LABEL = 14;

@@ -1,9 +1,9 @@
+import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "@bft/cluster/model/model";
+import { nextViewChangeTimer, type ViewChange, viewChangeOf } from "@bft/cluster/model/view-change";
 import { type MachineStatus, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
-import { type ClusterModel, convictionsOf, currentPrimary, currentView } from "../../cluster/model/model.js";
-import { nextViewChangeTimer, type ViewChange, viewChangeOf } from "../../cluster/model/view-change.js";
 import { type Line, span } from "../../terminal/line.js";
-import { counted, glyphs, replicasNamed, replicasThat, timeSpan } from "../../terminal/text.js";
 import { bar, fieldLine, lights } from "./parts.js";
 
 const ANNOUNCE_AFTER_MS = 700;

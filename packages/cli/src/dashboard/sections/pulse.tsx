@@ -1,10 +1,10 @@
+import { blocks, compact, glyphs, timeSpan } from "@bft/cluster/base/text";
+import { tallyText } from "@bft/cluster/folder/stakes";
+import { type ClusterModel, throughput } from "@bft/cluster/model/model";
+import { clusterCheckpoint } from "@bft/cluster/model/slots";
 import { clamp, range, sum } from "@bft/core";
 import { Box } from "ink";
-import { type ClusterModel, throughput } from "../../cluster/model/model.js";
-import { clusterCheckpoint } from "../../cluster/model/slots.js";
-import { tallyText } from "../../cluster/stakes.js";
 import { type Line, merged, span, type Tone } from "../../terminal/line.js";
-import { blocks, compact, glyphs, timeSpan } from "../../terminal/text.js";
 import { bar, type Height, Rows, section, Texts } from "./parts.js";
 
 const SECONDS = 120;

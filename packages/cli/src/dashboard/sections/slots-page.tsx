@@ -1,9 +1,7 @@
-import { clamp, mostVoters, truthy } from "@bft/core";
-import { wordsOf } from "@bft/core/protocols";
-import { stepsOf } from "@bft/observe/account";
-import { Box } from "ink";
-import { isDag } from "../../cluster/model/dag.js";
-import type { ClusterModel, Observation } from "../../cluster/model/model.js";
+import { glyphs, plural, printable, replicasNamed } from "@bft/cluster/base/text";
+import { tallyText } from "@bft/cluster/folder/stakes";
+import { isDag } from "@bft/cluster/model/dag";
+import type { ClusterModel, Observation } from "@bft/cluster/model/model";
 import {
   checkpointOf,
   clusterCheckpoint,
@@ -13,10 +11,12 @@ import {
   rangeOf,
   type SlotPhase,
   selectableRange,
-} from "../../cluster/model/slots.js";
-import { tallyText } from "../../cluster/stakes.js";
+} from "@bft/cluster/model/slots";
+import { clamp, mostVoters, truthy } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { stepsOf } from "@bft/observe/account";
+import { Box } from "ink";
 import { type Line, type Span, span, type Tone } from "../../terminal/line.js";
-import { glyphs, plural, printable, replicasNamed } from "../../terminal/text.js";
 import { subjectOf } from "../figure/figure.js";
 import { gridLines } from "../figure/grid.js";
 import type { DashboardState } from "../state.js";

@@ -1,17 +1,16 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
+import { ClusterError, orNull, readJson, syncFolder, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
 import { ClusterPaths } from "../../cluster/paths.js";
 import { firstServiceOf } from "../../cluster/service.js";
 import { readWholeLog } from "../../disk/durable-log.js";
 import { segmentPath, segmentsIn } from "../../disk/segmented-log.js";
-import { ClusterError, orNull } from "../../errors.js";
 import { givenPorts } from "../../ports.js";
 import { lockHolder } from "../../processes/lock.js";
 import { type Backup, restoreBackup } from "../../reconfiguration/backup.js";
-import { readJson, syncFolder, textIfThere } from "../../text.js";
 import { readTables } from "./lmdb.js";
 import { ReplayedState } from "./log.js";
 

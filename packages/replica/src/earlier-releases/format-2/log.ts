@@ -13,11 +13,10 @@ import {
   StepBudget,
   treeOf,
 } from "@bft/core";
+import { natural, orNull } from "@bft/modules";
 import * as v from "valibot";
 import type { KeptSettings } from "../../cluster/config.js";
 import { entriesIn } from "../../disk/state-file.js";
-import { orNull } from "../../errors.js";
-import { natural } from "../../text.js";
 
 /** cbor-x decodes large integers as bigints. */
 const integer = v.pipe(v.union([v.number(), v.bigint()]), v.transform(Number), natural);

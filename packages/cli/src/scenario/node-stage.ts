@@ -1,0 +1,147 @@
+import { setTimeout } from "node:timers/promises";
+import { CliError, reasonOf } from "@bft/cluster/base/errors";
+import { judgeNodes } from "@bft/cluster/check/nodes/check";
+import { isPlainAccess, linearizability } from "@bft/cluster/check/nodes/linearizability";
+import { titleOf } from "@bft/cluster/check/rules";
+import { replicasOf } from "@bft/cluster/model/nodes";
+import { truthy } from "@bft/core";
+import { ClusterError } from "@bft/modules";
+import { askNodes, evidenceText, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
+import type { HistoryOperation } from "@bft/observe";
+import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
+import { behaveAsNodes, makeFault, restart } from "../faults/faults.js";
+import { twinsSentences, whyNoNodeLie, whyNoNodeLink } from "../faults/twins.js";
+import type { TemporaryCluster } from "../running/temporary-cluster.js";
+import { submitToNode } from "../submit/nodes.js";
+
+/** A request with `answer: later` can wait through many steps. */
+const ANSWER_MS = 10 * 60_000;
+const PROGRESS_MS = 20_000;
+const FIXED_MEMBERS = "the members of a cluster of nodes cannot change";
+
+/** Null if nodes can carry out this one of the `steps`. */
+export function whyNotOnNodes(step: ScenarioStep, steps: readonly ScenarioStep[], isStore: boolean): string | null {
+  switch (step.kind) {
+    case "replace":
+    case "grow":
+    case "shrink":
+      return FIXED_MEMBERS;
+    case "byzantine":
+      return whyNoNodeLie(step.behaviour);
+    case "link":
+      return whyNoNodeLink(step.impairment);
+    case "submit":
+      return step.operations.length === 1 ? null : "a request to nodes has one operation; use one step for each";
+    case "expect":
+    case "wait-until": {
+      const wanted = step.kind === "expect" ? step.expectations : step.conditions;
+      const arePlain = steps.every((each) => each.kind !== "submit" || each.operations.every(isPlainAccess));
+      if ("linearizability" in wanted && isStore && !arePlain)
+        return 'bft can judge the linearizability of nodes only if all operations look like "set x 1" or "get x"';
+      const hidden = truthy(["phase", "validity", !isStore && "linearizability"]);
+      const unseen = wanted.primary === "changed" ? "primary: changed" : hidden.find((name) => name in wanted);
+      return unseen === undefined ? null : `bft cannot see "${unseen}" in nodes; remove that condition`;
+    }
+    default:
+      return null;
+  }
+}
+
+/** @param warn gets the reason why a lie has come to nothing, or why a restarted replica is still behind */
+export function nodeStage(
+  { cluster, close }: TemporaryCluster<NodeCluster>,
+  { keep, isStore }: Readonly<Record<"keep" | "isStore", boolean>>,
+  warn: (text: string) => void,
+): Stage {
+  const { dir, config } = cluster;
+  const system = quorumsOfNodes(config);
+  const answers: (Answer | null)[] = [];
+  const history: HistoryOperation[] = [];
+  const beganMs = performance.now();
+  const refusals = new Map<number, string>();
+  let namesLogs = false;
+
+  async function restartAndWarn(replica: number): Promise<void> {
+    const { recovers } = await restart(cluster, replica);
+    if (recovers !== null) warn(`replica ${replica} has started, but ${recovers}`);
+  }
+
+  async function cause(fault: Parameters<Stage["cause"]>[0]): Promise<void> {
+    if (fault.kind === "restart") return void (await Promise.all(fault.replicas.map(restartAndWarn)));
+    if (fault.kind !== "byzantine") return makeFault(cluster, fault);
+    // If no evidence comes, the scenario goes on, because its checks might show why.
+    const outcome = await behaveAsNodes(cluster, fault.replicas, fault.behaviour);
+    if (outcome?.whyNot) for (const { text } of twinsSentences(fault.replicas, outcome)) warn(text);
+  }
+
+  return {
+    protocol: config.title,
+    system,
+    hasNodes: true,
+    get now() {
+      return performance.now() - beganMs;
+    },
+    async submit([operation = ""]) {
+      const request = answers.push(null) - 1;
+      const call = { client: 0, id: request, operations: [operation], readOnly: false, invoked: performance.now() };
+      history.push({ ...call, returned: null, results: null });
+      const onAnswer = ({ results, seq, latencyMs }: Answer) => {
+        answers[request] = { results, seq, latencyMs };
+        history[request] = { ...call, returned: performance.now(), results };
+      };
+      submitToNode(cluster, operation, ANSWER_MS, true).then(onAnswer, (error) => refusals.set(request, reasonOf(error)));
+      return request;
+    },
+    answer: (request) => answers[request] ?? null,
+    refusal: (request) => refusals.get(request) ?? null,
+    // The runner shows a RangeError to the scenario's author.
+    cause: (fault) =>
+      cause(fault).catch((error: unknown) => {
+        throw error instanceof ClusterError || error instanceof CliError ? new RangeError(error.message) : error;
+      }),
+    change: () => Promise.reject(new RangeError(FIXED_MEMBERS)),
+    async look() {
+      return replicasOf(await askNodes(dir, "look", null)).map(({ replica, process, height, position }) => {
+        if (process === "down" || process === "paused") return null;
+        return {
+          view: position?.round ?? 0,
+          primary: position?.leader ?? null,
+          isPrimary: position?.leader === replica,
+          viewChange: null,
+          lastExecuted: height,
+          slots: [],
+        };
+      });
+    },
+    wait: (ms) => setTimeout(ms),
+    async judge() {
+      const examine = () => askNodes(dir, "examine", PROGRESS_MS);
+      const first = await examine();
+      // A chain that has stopped during the first look seems merely slow.
+      const reading = judgeNodes(first, system).verdict === "unknown" ? await examine() : first;
+      const { checks, evidence, unseen } = judgeNodes(reading, system);
+      namesLogs = reading.failures.length > 0 || (reading.ends ?? []).length > 0;
+      const order = isStore ? linearizability(history) : null;
+      const named = (verdict: string) => truthy([...checks, order]).filter((check) => check.verdict === verdict);
+      return {
+        violations: named("violated").map(({ name, why, replicas }) => ({
+          checker: titleOf(name),
+          at: this.now,
+          what: why ?? "",
+          replicas,
+          seq: null,
+        })),
+        linearizable: order === null || order.verdict === "unknown" ? null : order.verdict === "holds",
+        events: [],
+        cost: { messages: 0, operations: answers.filter(Boolean).length },
+        lies: evidence.length + (reading.view.fork === null ? 0 : 1),
+        nodes: {
+          evidence: evidence.map((each) => ({ accused: each.replica, text: evidenceText(each) })),
+          unknown: named("unknown").map(({ name, why }) => ({ checker: name, why: why ?? "" })),
+          unseen,
+        },
+      };
+    },
+    close: () => close(keep || namesLogs),
+  };
+}

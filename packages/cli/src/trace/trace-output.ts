@@ -1,0 +1,62 @@
+import { writeFileSync } from "node:fs";
+import { extname } from "node:path";
+import type { Chart } from "@bft/observe/chart";
+import { mergedHeaderLine } from "@bft/replica";
+import { chartMermaid } from "../chart/mermaid.js";
+import { chartSvg } from "../chart/svg.js";
+import { chartLines } from "../chart/text.js";
+import type { TraceSource } from "../chart/trace.js";
+import { LineWriter, type Output, outputWidth, writeRows, writingTo } from "../command-line/output.js";
+import { pngOf } from "../picture/png.js";
+import { chartPage } from "../play/page.js";
+import { lineText, span } from "../terminal/line.js";
+
+const COLUMNS = 100;
+
+export const RENDERERS = {
+  text: (chart: Chart) =>
+    chartLines(chart, COLUMNS)
+      .map((line) => `${lineText(line).trimEnd()}\n`)
+      .join(""),
+  svg: (chart: Chart, widthMm: number) => chartSvg(chart, widthMm),
+  png: (chart: Chart, widthMm: number) => pngOf(chartSvg(chart, widthMm), widthMm),
+  html: (chart: Chart) => chartPage(chart),
+  mermaid: chartMermaid,
+  json: (chart: Chart) => `${JSON.stringify(chart)}\n`,
+};
+type ChartFormat = keyof typeof RENDERERS;
+export const CHART_FORMATS = Object.keys(RENDERERS) as readonly ChartFormat[];
+
+/** Lists only the extensions that differ from their format's name. */
+const EXTENSIONS: Readonly<Record<string, ChartFormat>> = { ".txt": "text", ".htm": "html", ".mmd": "mermaid" };
+
+export function formatOf(named: ChartFormat | null, file: string | null): ChartFormat | null {
+  if (named !== null || file === null) return named ?? "text";
+  const extension = extname(file).toLowerCase();
+  return EXTENSIONS[extension] ?? CHART_FORMATS.find((format) => extension === `.${format}`) ?? null;
+}
+
+export async function writeChart(chart: Chart, format: ChartFormat, file: string | null, widthMm: number, output: Output) {
+  if (file === null && output.json) return output.object(chart);
+  if (file === null && format === "text") return output.lines(chartLines(chart, outputWidth(COLUMNS)));
+  const content = await RENDERERS[format](chart, widthMm);
+  if (file !== null) {
+    writingTo(file, "--output", () => writeFileSync(file, content));
+    reportWritten(output, file, format, Buffer.byteLength(content));
+  } else if (typeof content === "string") writeRows(content);
+  else process.stdout.write(content);
+}
+
+/** Writes to stdout if `file` is null. Returns the number of bytes. */
+export function writeEvents({ header, read }: TraceSource, file: string | null): number {
+  const writer = new LineWriter(file, "--output");
+  writer.write(mergedHeaderLine(header));
+  for (const event of read(null)) writer.write(JSON.stringify(event));
+  writer.flush();
+  return writer.bytes;
+}
+
+export function reportWritten(output: Output, file: string, format: ChartFormat | "events", bytes: number): void {
+  output.object({ output: file, format, bytes });
+  output.lines([[span(`saved to ${file}`), span(`  ${format}, ${bytes} bytes`, "dim")]]);
+}

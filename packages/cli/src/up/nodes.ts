@@ -1,0 +1,89 @@
+import { existsSync } from "node:fs";
+import { CliError, misuse } from "@bft/cluster/base/errors";
+import { dirFlag, shellWord } from "@bft/modules";
+import {
+  areNodesRunning,
+  createNodes,
+  killNodes,
+  loadSystem,
+  type NodeCluster,
+  type NodesOptions,
+  nodesIn,
+  requireProgram,
+  sourceOf,
+} from "@bft/nodes";
+import { ClusterPaths, clusterExists } from "@bft/replica";
+
+/** The flags of `bft up` that only its own replicas understand. */
+const NOT_FOR_NODES = [
+  "protocol",
+  "service",
+  "port",
+  "regions",
+  "durability",
+  "reads",
+  "trace",
+  "crypto",
+  "clients",
+  "auth",
+  "metrics",
+] as const;
+
+/** The flags of `bft up` that concern nodes. Those that the user did not give are undefined. */
+export interface NodesRequest extends Omit<NodesOptions, "node"> {
+  readonly dir: string;
+  readonly fresh: boolean;
+  readonly node?: string | undefined;
+}
+
+type Request = NodesRequest & Partial<Record<(typeof NOT_FOR_NODES)[number], unknown>>;
+
+/**
+ * Returns null if the user wants a cluster of bft's own replicas.
+ * @param refuseIfInUse throws if such a cluster in the folder must not be deleted
+ */
+export async function prepareNodes(request: Request, refuseIfInUse: () => Promise<void>) {
+  const { dir, fresh, node, app } = request;
+  const at = dirFlag(dir);
+  if (areNodesRunning(dir)) {
+    const next = fresh ? `stop it first with: bft down${at}` : `watch it with: bft dashboard${at}`;
+    throw new CliError("already-running", `the cluster in ${dir} is already running; ${next}`);
+  }
+  await killNodes(dir);
+  const there = fresh ? null : nodesIn(dir);
+  const flag = NOT_FOR_NODES.find((name) => request[name] !== undefined);
+  if (there !== null) {
+    if (flag !== undefined) throw misuse(`the cluster in ${dir} runs nodes, which have no --${flag}; ${REPLACE}`);
+    await refuseIfOther(request, there);
+    return { cluster: there, created: false };
+  }
+  if (node === undefined && app !== undefined) throw misuse("--app works only with --node, such as: bft up --node cometbft");
+  if (node === undefined && request.faults === 0)
+    throw misuse("--f 0 works only with --node; bft's own replicas need at least --f 1");
+  if (node === undefined) return null;
+  if (flag !== undefined) throw misuse(`--${flag} works only for bft's own replicas; omit it, or --node`);
+  if (clusterExists(dir)) {
+    if (!fresh) throw new CliError("other-node", `the cluster in ${dir} runs bft's own replicas; ${REPLACE}`);
+    await refuseIfInUse();
+  }
+  if (!fresh && existsSync(new ClusterPaths(dir).supervisorLog))
+    throw new CliError("no-config", `${dir} contains the data of nodes, but not their cluster.json; ${REPLACE}`);
+  return { cluster: await createNodes(dir, { ...request, node }), created: true };
+}
+
+const REPLACE = "to replace it and delete its data, add --fresh";
+
+async function refuseIfOther({ node, app, faults, stakes }: NodesRequest, { dir, config }: NodeCluster): Promise<void> {
+  const next = node === undefined ? `${REPLACE} --node ${shellWord(config.node)}` : REPLACE;
+  const refuse = (flag: string, is: string) => new CliError(`other-${flag}`, `the cluster in ${dir} ${is}; ${next}`);
+  if (node !== undefined && sourceOf({ node, cwd: process.cwd() }) !== sourceOf(config))
+    throw refuse("node", `runs ${sourceOf(config)}, not ${node}`);
+  if (app !== undefined && app !== config.app) throw refuse("app", `does not run the application ${shellWord(app)}`);
+  if (faults !== undefined && faults !== config.faults) throw refuse("faults", `has f = ${config.faults}, not ${faults}`);
+  if (stakes !== undefined && String(stakes) !== String(config.stakes))
+    throw refuse("stakes", `does not have the stakes ${stakes}`);
+  const system = loadSystem(sourceOf(config));
+  if (system.wiring !== config.wiring || system.tolerates !== config.tolerates)
+    throw refuse("node", `was created with the wiring "${config.wiring}", and tolerates ${config.tolerates}`);
+  await requireProgram(system);
+}

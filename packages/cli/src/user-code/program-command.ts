@@ -1,0 +1,76 @@
+import { execFileSync } from "node:child_process";
+import { accessSync, constants, statSync } from "node:fs";
+import path from "node:path";
+import { misuse, reasonOf } from "@bft/cluster/base/errors";
+import { bytesIn } from "@bft/grader";
+import { orNull, shellWord } from "@bft/modules";
+
+const PYTHON = /^python[\d.]*(?=\s|$)/;
+/** A first line such as `#!/usr/bin/env python3` or `#!/usr/bin/python3 -u`. The group is the command. */
+const PYTHON_SCRIPT = /^#! *(?:\/usr\/bin\/env +)?((?:\/[\w./-]*\/)?python[\d.]*(?: -u)?) *$/;
+const NODE = shellWord(process.execPath);
+
+/** For programs without a usable `#!` line. */
+const INTERPRETERS: Readonly<Record<string, string>> = {
+  ".py": "python3",
+  ".js": NODE,
+  ".mjs": NODE,
+  ".cjs": NODE,
+  ".pl": "perl",
+  ".rb": "ruby",
+  ".sh": "sh",
+};
+
+const BUILDS: Readonly<Record<string, string>> = {
+  ".c": "cc -o replica",
+  ".go": "go build -o replica",
+  ".java": "javac -d out",
+  ".rs": "rustc -o replica",
+};
+
+/** Returns the shell command that runs this file. */
+export function commandFor(file: string): string {
+  const program = shellWord(path.resolve(file));
+  const { name, ext } = path.parse(file);
+  const firstLine = firstLineOf(file);
+  const isExecutable = orNull(() => accessSync(file, constants.X_OK)) !== null;
+  const isScript = isExecutable && firstLine.startsWith("#!");
+  const isFromWindows = firstLine.endsWith("\r");
+  const [, python] = PYTHON_SCRIPT.exec(firstLine) ?? [];
+  // A program starts much faster if its command shows that it is in Python.
+  if (isScript && python !== undefined) return directCommand(`${python} ${program}`);
+  if (isScript && !isFromWindows) return program;
+  const interpreter = INTERPRETERS[ext.toLowerCase()];
+  if (interpreter !== undefined) return directCommand(`${interpreter} ${program}`);
+  if (isScript)
+    throw misuse(
+      `${file} has the line ends of Windows, so its first line names no program; to fix it: sed -i 's/\\r$//' ${file}`,
+    );
+  if (isExecutable) return program;
+  const built = ext === ".java" ? `--run "java -cp out ${name}"` : "replica";
+  if (ext in BUILDS) throw misuse(`build ${file} first: ${BUILDS[ext]} ${shellWord(file)}; then: bft grade ${built}`);
+  throw misuse(
+    `bft does not know how to run ${file}; say how, for example: bft grade --run "java -cp out Replica"; or, if it is a program: chmod +x ${file}`,
+  );
+}
+
+/** Bypasses the Python shims of pyenv and asdf, which take much longer to start than Python itself. */
+export function directCommand(command: string): string {
+  return command.replace(PYTHON, (name) => {
+    const options = { encoding: "utf8", stdio: "pipe" } as const;
+    const found = orNull(() => execFileSync(name, ["-c", "import sys; print(sys.executable)"], options).trim());
+    // If the lookup fails, keep the name. Starting the program then fails too, and the shell reports why.
+    return found ? shellWord(found) : name;
+  });
+}
+
+const FIRST_LINE_BYTES = 256;
+
+function firstLineOf(file: string): string {
+  if (orNull(() => statSync(file))?.isDirectory()) throw misuse(`${file} is a folder; name the program in it`);
+  try {
+    return bytesIn(file, 0, FIRST_LINE_BYTES).toString().split("\n", 1)[0] ?? "";
+  } catch (error) {
+    throw misuse(`${file} cannot be read: ${reasonOf(error)}`);
+  }
+}

@@ -1,0 +1,19 @@
+import type { WatchAction } from "@bft/cluster/model/observe";
+import { seen } from "../../../cluster/test/support/fixtures.js";
+import { frameOf } from "../../src/dashboard/picture.js";
+import { type DashboardState, initialState, type Size } from "../../src/dashboard/state.js";
+import { lineText } from "../../src/terminal/line.js";
+
+export function dashboard(actions: readonly WatchAction[], size: Size = { columns: 80, rows: 24 }, faults = 1): DashboardState {
+  const behaviours = [
+    { name: "equivocate", group: "primary", summary: "sends different batches to different replicas", holds: "no two differ" },
+    { name: "silent", group: "primary", summary: "sends nothing", holds: "the others go on" },
+    { name: "wrong-reply", group: "replies", summary: "tells the client another result", holds: "the client is not deceived" },
+  ];
+  return initialState({ cluster: seen(actions, faults), size, owned: true, behaviours });
+}
+
+/** The screen as plain text, one string per row. */
+export function screenOf(state: DashboardState): string[] {
+  return frameOf(state).map(lineText);
+}

@@ -1,0 +1,135 @@
+import { setTimeout } from "node:timers/promises";
+import { provenBeginning, reconfigurationCodec, replicaId, type TraceEvent } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { sha256 } from "@bft/net";
+import { ClusterTrace, hasEnded, proofOfEnd, publicKeysOf, traceNow } from "@bft/replica";
+import { replicasNamed } from "../base/text.js";
+import { beforeOf, type Cluster, clustersIn } from "../folder/cluster.js";
+import { collectParts } from "../folder/collect.js";
+import { lookAt } from "../look/look.js";
+import type { ClusterModel } from "../model/model.js";
+import { checkClients } from "./history.js";
+import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
+import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.js";
+import { judgedNow } from "./suspects.js";
+import { checkTrace } from "./trace.js";
+
+/** A replica writes each event to its trace within this time. */
+export const SETTLE_MS = 500;
+const POLL_MS = 100;
+/** A change of the members needs only a quorum. The other replicas get this long to follow. */
+const JOINING_MS = 10_000;
+
+/** @param withinMs time limit for a request, a view change or an election @throws CliError or ClusterError */
+export async function checkCluster(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs: number) {
+  const deadline = performance.now() + Math.min(withinMs, JOINING_MS);
+  for (;;) {
+    const { report, isJoining } = await checkOnce(cluster, withinMs, onStep, searchMs);
+    if (report.verdict !== "unknown" || !isJoining || performance.now() > deadline) return report;
+  }
+}
+
+async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs: number) {
+  onStep("asking the replicas");
+  const first = await lookAt(cluster);
+  const until = traceNow();
+  const isOver = hasEnded(cluster.dir);
+  const live = isOver ? null : await watchLiveness(cluster, first, withinMs, searchMs);
+  const missing = await collectParts(cluster, { wanted: ["trace", "log"], onStep });
+  onStep("reading the traces");
+  const trace = new ClusterTrace(cluster.dir, cluster.config, until, { kind: "judged" });
+  const { lines, history, order, durability, trace: honest } = checkTrace(trace, cluster.config, first, missing, searchMs);
+  const { liars } = trace;
+  onStep("checking linearizability");
+  const answers = history?.filter(({ kind }) => kind === "answered").length ?? 0;
+  const clients = unlessEmpty(checkClients(cluster, honest, history, order, searchMs), answers);
+  const last =
+    live === null ? await endLines(cluster) : [judgedNow(live.model, (model) => stateLine(model, liars), searchMs), live.line];
+  const recorded = durability.ofRecords(liars);
+  const judge = (model: ClusterModel) => unlessLinksFail(durability.ofReplicas(model, liars), model);
+  onStep("checking durability");
+  const kept =
+    live === null || recorded.verdict === "violated" ? recorded : await watchDurability(cluster, live, judge, withinMs);
+  const report = reportOf([...lines, clients, kept, ...last], liars, sinceOf(trace), await beforeOf(cluster));
+  const executedTo = (live?.model.executedTo ?? 0) - (cluster.config.start?.seq ?? 0);
+  const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
+  return {
+    report: { dir: cluster.dir, auth: cluster.config.auth, ...report, summary: `${report.summary}${but}` },
+    isJoining: live !== null && awaitsMember(cluster, trace, live.model),
+  };
+}
+
+/** Whether a running replica has not begun its trace since the members have changed. */
+function awaitsMember({ config }: Cluster, trace: ClusterTrace, { replicas }: ClusterModel): boolean {
+  if (config.earlier.length === 0 || config.trace !== "full") return false;
+  const runs = (id: number) => replicas[id]?.process === "running" || replicas[id]?.process === "starting";
+  return trace.summaries().some(({ replica, events }) => events === 0 && runs(replica));
+}
+
+function sinceOf({ beginning }: ClusterTrace): CheckReport["since"] {
+  if (beginning === null) return null;
+  return { seq: beginning.seq, time: beginning.at === null ? null : new Date(beginning.at).toISOString() };
+}
+
+/** If no request was answered, every rule about requests holds trivially. The summary must say so. */
+function nothingJudged(history: readonly TraceEvent[], executedTo: number): string {
+  if (history.some(({ kind }) => kind === "answered")) return "";
+  if (history.length > 0) return ", but no request has been answered yet";
+  return executedTo <= 0 ? ", but there has been no request yet" : "";
+}
+
+/** The verdict on liveness, and the state of the cluster on which it rests. */
+type Liveness = Readonly<{ model: ClusterModel; line: CheckLine }>;
+
+async function watchLiveness(cluster: Cluster, first: ClusterModel, withinMs: number, searchMs: number): Promise<Liveness> {
+  let began = performance.now();
+  const busyUntil = began + withinMs;
+  const waited = () => performance.now() - began;
+  for (;;) {
+    await setTimeout(waited() < SETTLE_MS ? SETTLE_MS : POLL_MS);
+    const model = await lookAt(cluster);
+    const line = livenessOf(first, model, waited());
+    const isBusy = [...first.replicas, ...model.replicas].some(({ busy }) => busy);
+    // A busy replica might complete the quorum, so begin again.
+    if (isBusy && line.verdict !== "holds" && performance.now() < busyUntil) [first, began] = [model, performance.now()];
+    else if (line.verdict !== "violated" || waited() > withinMs)
+      return { model, line: judgedNow(model, (now) => unlessLinksFail(livenessOf(first, now, waited()), now), searchMs) };
+  }
+}
+
+/** Replicas that have just started need time to execute again what they had not synced. */
+async function watchDurability(cluster: Cluster, live: Liveness, judge: (model: ClusterModel) => CheckLine, withinMs: number) {
+  const deadline = performance.now() + withinMs;
+  const isFinal = ({ verdict }: CheckLine) => verdict === "holds" || (verdict === "unknown" && live.line.verdict !== "holds");
+  let checked = judge(live.model);
+  while (!isFinal(checked) && performance.now() < deadline) {
+    await setTimeout(POLL_MS);
+    checked = judge(await lookAt(cluster));
+  }
+  return checked;
+}
+
+/**
+ * The replicas of a cluster that has ended no longer answer.
+ * But a quorum signed the last state's digest (docs/adr/0077).
+ */
+async function endLines(cluster: Cluster): Promise<readonly CheckLine[]> {
+  const { dir, config } = cluster;
+  const { protocol, replicas, faults, auth } = config;
+  const verify = auth === "none" ? () => true : publicKeysOf(config).verifyMessage;
+  const proof = reconfigurationCodec.decode(proofOfEnd(dir));
+  const successor = proof.ok && proof.message.kind === "successor" ? proof.message : null;
+  const system = protocolNamed(protocol).quorums(replicas.length, faults);
+  const beginning = successor === null ? null : provenBeginning({ ports: { hash: sha256, verify }, system }, successor);
+  const signers = successor?.ends.map(({ signerId }) => replicaId(signerId)) ?? [];
+  const why = beginning === null ? `nothing proves how this cluster ended, because ${dir} is damaged` : null;
+  const next = (await clustersIn(cluster)).find(({ config: { earlier } }) => earlier.at(-1) === config.clusterId)?.config.start;
+  const isContinued = next?.seq === beginning?.seq && next?.stateDigest === beginning?.stateDigest;
+  const after = `after sequence number ${beginning?.seq ?? "?"}`;
+  const state = line("state", `the states of ${replicasNamed(signers)} at the end, ${after}`);
+  const other = "the next cluster did not begin with the state with which this one ended";
+  return [
+    why !== null || isContinued ? orUnknown(state, why) : violated(state, other),
+    orUnknown(line("liveness", `this cluster ended ${after}, and another one continues`), why),
+  ];
+}

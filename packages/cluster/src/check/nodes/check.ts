@@ -1,0 +1,154 @@
+import { distinct, type QuorumSystem, truthy, without } from "@bft/core";
+import { evidenceText, forkText, type NodesReading, type NodeView } from "@bft/nodes";
+import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../base/text.js";
+import { replicasOf } from "../../model/nodes.js";
+import {
+  type CheckLine,
+  type CheckReport,
+  line,
+  NOT_TESTED,
+  orUnknown,
+  reportOf,
+  unlessEmpty,
+  violated,
+  wordFor,
+} from "../report.js";
+import { titleOf } from "../rules.js";
+import { liveness } from "./liveness.js";
+
+/** The verdict on a cluster of nodes. */
+export interface NodesReport extends CheckReport {
+  readonly evidence: NodesReading["view"]["evidence"];
+  /** What the verdict doesn't cover. */
+  readonly unseen: readonly string[];
+}
+
+/** A pure function of what was read. */
+export function judgeNodes(reading: NodesReading, system: QuorumSystem): NodesReport {
+  const { view } = reading;
+  const honest = replicasOf(view).filter(({ replica }) => !view.liars.includes(replica));
+  const checks = [
+    agreement(reading, honest),
+    durability(reading, honest),
+    failures(reading, honest),
+    liveness(reading, honest, view.quorums ?? system),
+    accusations(reading),
+  ];
+  const report = reportOf(checks, view.liars);
+  return { ...report, summary: summaryOf(report), evidence: view.evidence, unseen: unseenIn(reading, honest) };
+}
+
+/** A check that had nothing to judge doesn't count as one that holds. */
+function summaryOf({ verdict, checks, summary }: CheckReport): string {
+  const named = (word: string) => checks.filter((each) => wordFor(each) === word).map(({ name }) => titleOf(name));
+  const list = (word: string) => `${word}: ${named(word).join(", ")}`;
+  const share = `${named("holds").length} of ${checks.length} checks`;
+  if (verdict === "violated") return list(verdict);
+  if (verdict === "unknown") return `${list(verdict)}; nothing is violated, ${share} hold`;
+  return named(NOT_TESTED).length === 0 ? summary : `holds: ${share}; ${list(NOT_TESTED)}`;
+}
+
+type Honest = readonly NodeView[];
+
+function agreement({ view, compared }: NodesReading, honest: Honest): CheckLine {
+  const read = honest.flatMap((node) => compared.filter((_, id) => id === node.replica).map((range) => ({ ...node, ...range })));
+  const readAt = (height: number) => read.filter(({ from, to }) => from <= height && height <= to);
+  const shared = Math.max(0, ...read.map(({ to }) => to).filter((height) => readAt(height).length > 1));
+  const checked = line(
+    "agreement",
+    shared === 0 ? "nothing" : `the hashes of ${replicasNamed(readAt(shared))}, up to height ${shared}`,
+  );
+  if (view.fork !== null)
+    return violated(checked, forkText(view.fork), { replicas: distinct(idsOf(view.fork.sides)), seq: view.fork.height });
+  const late = read.find(({ to, wanted }) => to < wanted);
+  if (late === undefined && compared.length === 1) return unlessEmpty(line("agreement", "there is only one replica"), 0);
+  if (late === undefined) return orUnknown(checked, shared > 0 ? null : "no two honest replicas have a block to compare");
+  const why = late.problem ?? "try again";
+  return orUnknown(checked, `the blocks of replica ${late.replica} were read only up to ${late.to} of ${late.wanted}; ${why}`);
+}
+
+/** The requests whose block no honest replica has shown, and at least one has pruned. */
+function prunedUnread({ requests }: NodesReading, honest: Honest): NodesReading["requests"] {
+  return requests.filter(({ found }) => {
+    const heard = honest.filter(({ height, replica }) => height !== null || found[replica] === "absent");
+    const kinds = heard.map(({ replica }) => found[replica]);
+    return kinds.includes("pruned") && kinds.every((kind) => kind === "pruned" || kind === "behind");
+  });
+}
+
+function durability(reading: NodesReading, honest: Honest): CheckLine {
+  const requests = without(reading.requests, ...prunedUnread(reading, honest));
+  const checked = unlessEmpty(line("durability", counted(requests.length, "acknowledged request")), requests.length);
+  let doubt: string | null = null;
+  for (const { operation, replica, height, found } of requests) {
+    const those = (...kinds: typeof found) => idsOf(honest).filter((id) => kinds.includes(found[id] ?? "unread"));
+    const promise = `replica ${replica} acknowledged "${operation}" in block ${height}`;
+    const replicas = those("absent");
+    if (replicas.length > 0)
+      return violated(checked, `${promise}, but that block lacks it at ${replicasNamed(replicas)}`, { replicas, seq: height });
+    if (found.every((each) => each === "behind") && honest.every(({ process }) => process === "running"))
+      return violated(checked, `${promise}, but no replica has that block`, { replicas: idsOf(honest), seq: height });
+    const withheld = those("unread").filter((id) => honest.some((node) => node.replica === id && node.height !== null));
+    if (withheld.length > 0) doubt ??= `${promise}, but that block cannot be read from ${replicasNamed(withheld)}`;
+    if (those("present", "unlisted").length === 0) doubt ??= `${promise}, but no honest replica delivers that block now`;
+  }
+  return orUnknown(checked, doubt);
+}
+
+function failures({ failures, ends = [], view, readsLogs }: NodesReading, honest: Honest): CheckLine {
+  const checked = line("broke", `the ${readsLogs ? "logs and " : ""}processes of ${replicasNamed(honest)}`);
+  const [first, ...others] = failures;
+  const logOf = (replica: number) => fromHere(view.nodes[replica]?.log ?? "");
+  if (first === undefined) {
+    const down = honest.find(({ whyDown }) => whyDown !== null);
+    if (down !== undefined) return orUnknown(checked, `replica ${down.replica} is down: ${down.whyDown}`);
+    const end = ends.find(({ wasKilled }) => !wasKilled);
+    if (end === undefined) return checked;
+    return orUnknown(checked, `replica ${end.replica} went down without a command of bft: ${end.why}; see ${logOf(end.replica)}`);
+  }
+  const log = logOf(first.replica);
+  const more =
+    others.length === 0
+      ? ""
+      : `; ${replicasThat(
+          others.toSorted((a, b) => a.replica - b.replica),
+          "has",
+          "have",
+        )} failed too`;
+  return violated(checked, `replica ${first.replica} has failed: ${first.why}; see ${log}${more}`, { replicas: idsOf(failures) });
+}
+
+/** A replica that signs twice without a twin has forgotten its vote, for example in a crash. */
+function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
+  const [first] = evidence;
+  const looked = first
+    ? `against ${replicasNamed(distinct(idsOf(evidence)))}, first in block ${first.block}`
+    : "no evidence was read";
+  const checked = unlessEmpty(line("evidence", looked), evidence.length);
+  const wrong = evidence.find(({ replica, hadNoTwin }) => hadNoTwin || !liars.includes(replica));
+  if (wrong === undefined) return checked;
+  return violated(checked, `${evidenceText(wrong)}, but it had no twin`, { replicas: [wrong.replica], seq: wrong.block });
+}
+
+function unseenIn(reading: NodesReading, honest: Honest): readonly string[] {
+  const { compared, requests, olderRequests, readsLogs, probe, overdue, ends = [] } = reading;
+  const killed = ends.filter(({ wasKilled }) => wasKilled);
+  const pruned = prunedUnread(reading, honest).length;
+  const silent = honest.filter(({ height }) => height === null);
+  const first = Math.max(1, ...honest.map(({ replica }) => compared[replica]?.from ?? 1));
+  return truthy([
+    "what the nodes send to each other",
+    "whether the application's results are right",
+    "requests that did not come from bft",
+    silent.length > 0 && `the present blocks of ${replicasNamed(silent)}`,
+    first > 1 && `blocks before height ${first}`,
+    pruned > 0 && `${counted(pruned, "request")} in blocks that were pruned before bft read them`,
+    !probe && "whether a new request gets into a block",
+    probe?.refusal && `whether a new request gets into a block (the check's own was refused: ${probe.refusal})`,
+    probe?.isServed && overdue && `why "${overdue.operation}" got no answer`,
+    killed.length > 0 && `who killed ${replicasNamed(killed)} (it was not bft)`,
+    olderRequests > 0 && counted(olderRequests, "older request"),
+    requests.some(({ found }) => found.includes("unlisted")) && "which operations a block contains",
+    !readsLogs && "panics in the logs (set `failure` in the node's file)",
+  ]);
+}

@@ -1,0 +1,23 @@
+import { dirFlag } from "@bft/modules";
+import { serviceInUse } from "@bft/replica";
+import type { Cluster } from "./cluster.js";
+
+/** A user's service can bring its own examples. */
+const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
+  kv: ["set x 1"],
+  counter: ["add 1"],
+  bank: ["open ann 100", "balance ann"],
+};
+
+export function exampleOperations({ dir, config }: Cluster): readonly string[] {
+  return serviceInUse(dir, config).examples ?? EXAMPLES[config.service] ?? [];
+}
+
+export function submitToTry(cluster: Cluster): string {
+  const [example] = exampleOperations(cluster);
+  return `bft submit${dirFlag(cluster.dir)} ${example === undefined ? '"<operation>"' : quoted(example)}`;
+}
+
+export function quoted(operation: string): string {
+  return /["$`\\!]/.test(operation) ? `'${operation.replaceAll("'", "'\\''")}'` : `"${operation}"`;
+}

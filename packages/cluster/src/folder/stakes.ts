@@ -1,0 +1,45 @@
+import { readStakes, type Staked, stakeIn, totalStake } from "@bft/core";
+import { misuse } from "../base/errors.js";
+
+/** @throws CliError if this is no valid value of `--stakes` */
+export function stakesFrom(text: string): readonly number[] {
+  const stakes = readStakes(text);
+  if (typeof stakes === "string") throw misuse(`--stakes ${text}: ${stakes}`);
+  return stakes;
+}
+
+export function heldBy(cluster: Staked, replicas: readonly { readonly id: number }[]): number {
+  return stakeIn(cluster, replicas, ({ id }) => id);
+}
+
+/** Follows a count of replicas: " (stake 6 of 10)". Empty if the cluster has no stakes. */
+export function stakeNote({ stakes }: Staked, held: number): string {
+  return stakes === undefined ? "" : ` (stake ${held} of ${totalStake({ replicas: stakes.length, stakes })})`;
+}
+
+/** Such as `n = 4, f = 1, quorum 3`, or `stake 10, f = 3, quorum 7`. */
+export function sizeText({ stakes, faults, quorum }: Staked & Record<"faults" | "quorum", number>, replicas: number): string {
+  return `${stakes === undefined ? "n =" : "stake"} ${totalStake({ replicas, stakes })}, f = ${faults}, quorum ${quorum}`;
+}
+
+/** Such as `f = 1`, or `stakes 4,3,2,1, f = 3`. */
+export function boundText({ stakes, faults }: Staked & { readonly faults: number }): string {
+  return `${stakes === undefined ? "" : `stakes ${stakes}, `}f = ${faults}`;
+}
+
+/** Such as `2 of 3 votes`, or `stake 5 of 7`. */
+export function tallyText(cluster: Staked & { readonly quorum: number }, voters: readonly number[]): string {
+  const share = `${stakeIn(cluster, voters, Number)} of ${cluster.quorum}`;
+  return cluster.stakes === undefined ? `${share} votes` : `stake ${share}`;
+}
+
+/** @throws CliError if the cluster has stakes */
+export function refuseNewMembers({ stakes }: Staked): void {
+  if (stakes !== undefined)
+    throw misuse("the members of a cluster with stakes cannot change; for new keys, use bft backup, then bft restore");
+}
+
+/** The web page draws one place for each vote of a quorum. @throws CliError if the cluster has stakes */
+export function refuseWebPage({ stakes }: Staked): void {
+  if (stakes !== undefined) throw misuse("the web page cannot show stakes; use the dashboard, or a chart as text or SVG");
+}

@@ -1,0 +1,19 @@
+import { isProtocol, protocolNamed } from "@bft/core/protocols";
+import { dirFlag } from "@bft/modules";
+import type { ClusterConfig } from "@bft/replica";
+import { CliError } from "../base/errors.js";
+import { plural } from "../base/text.js";
+
+/** Returns the messages that a cluster with MACs does not sign, such as `commits and replies`. */
+export function unsignedKinds(protocol: string): string {
+  const { macs = [] } = isProtocol(protocol) ? protocolNamed(protocol) : {};
+  return [...macs, "reply"].map(plural).join(" and ");
+}
+
+/** @param dir the cluster's folder for the suggested command, or null if that folder is unknown */
+export function refuseUnsigned({ auth }: ClusterConfig, dir: string | null): void {
+  if (auth !== "none") return;
+  const next = `to delete its data and start one with signatures: bft up --fresh${dir === null ? "" : dirFlag(dir)}`;
+  const what = "this cluster does not sign its messages (--auth none), so nothing can be proven";
+  throw new CliError("nothing-signed", `${what}; ${next}`, 2);
+}

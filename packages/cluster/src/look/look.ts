@@ -1,0 +1,78 @@
+import { setTimeout } from "node:timers/promises";
+import { ClusterError, reasonOf } from "@bft/modules";
+import { askNodes, type NodeCluster } from "@bft/nodes";
+import { AdminClient, accessTo, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
+import { type AnyCluster, type Cluster, isNodes } from "../folder/cluster.js";
+import { ONLY_OPERATOR } from "../model/links.js";
+import { type ClusterModel, factsOf } from "../model/model.js";
+import { stoppedView } from "../model/nodes.js";
+import { newModel, observe, SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
+import { verdictOf, WAITING_MS } from "../model/verdict.js";
+
+/** For callers that keep to a schedule, or that look again. */
+export const BRIEFLY_MS = 800;
+const LOOK_AGAIN_MS = 50;
+
+/** @param patienceMs how long to wait for a busy replica on this host */
+export function lookAt(cluster: AnyCluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
+  return lookAgain(cluster, null, patienceMs);
+}
+
+/** One look can't tell whether waiting requests are on their way. So this looks until it sees progress or a delay. */
+export async function lookUntilSure(cluster: AnyCluster): Promise<ClusterModel> {
+  const first = await lookAt(cluster);
+  let model = first;
+  while (model.waitingSinceMs !== null && model.executedTo <= first.executedTo && verdictOf(model).serves === true) {
+    // Only replicas that don't count for the verdict have requests, such as a liar.
+    if (model.nowMs - model.waitingSinceMs >= WAITING_MS) break;
+    await setTimeout(LOOK_AGAIN_MS);
+    model = await lookAgain(cluster, model, SILENT_AFTER_MS);
+  }
+  return model;
+}
+
+async function lookAgain(cluster: AnyCluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
+  if (isNodes(cluster)) return observe(newModel(factsOf(cluster)), await lookAtNodes(cluster));
+  const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
+  return seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
+}
+
+export async function lookAtNodes({ dir, config }: NodeCluster, silentMs?: number): Promise<WatchAction<"nodes">> {
+  const view = await askNodes(dir, "look", null, silentMs).catch((error: unknown) => {
+    if (error instanceof ClusterError && error.code === "not-running") return stoppedView(config.replicas.length);
+    throw error;
+  });
+  return { kind: "nodes", atMs: Date.now(), view };
+}
+
+async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: number): Promise<readonly WatchAction[]> {
+  const access = accessTo(dir, config, id);
+  if (access === "none") return [unreached(id, ONLY_OPERATOR, false)];
+  const ask = async (timeoutMs?: number): Promise<WatchAction> => {
+    const answer = await AdminClient.use(dir, id, (admin) => admin.status(), timeoutMs);
+    return { kind: "status", id, atMs: Date.now(), ...answer };
+  };
+  if (access === "network") return [await ask().catch((error) => unreached(id, whyUnreached(error), false))];
+  const seen = lookAtProcess(dir, id);
+  if (seen.process !== "running") return [seen];
+  const asking = ask(patienceMs).catch(() => null);
+  const answer = await Promise.race([asking, setTimeout(patienceMs, null, { ref: false })]);
+  if (answer !== null) return [seen, answer];
+  const after = lookAtProcess(dir, id);
+  return after.process === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];
+}
+
+export function unreached(id: number, why: string, isNews: boolean): WatchAction {
+  return { kind: "unreached", id, atMs: Date.now(), why, isNews };
+}
+
+export function whyUnreached(error: unknown): string {
+  return error instanceof UnreachableError ? error.why : reasonOf(error);
+}
+
+export function lookAtProcess(dir: string, id: number): WatchAction<"process"> {
+  const found = replicaProcess(dir, id);
+  const seen = { kind: "process", id, atMs: Date.now() } as const;
+  if (found === null) return { ...seen, process: "down", pid: null, replay: null, whyDown: whyStopped(dir, id) };
+  return { ...seen, process: found.state, pid: found.pid, replay: found.replay, whyDown: null };
+}

@@ -1,0 +1,58 @@
+import { existsSync } from "node:fs";
+import { orNull } from "@bft/modules";
+import { type NodeCluster, type NodesView, nodesIn } from "@bft/nodes";
+import { ClusterPaths } from "@bft/replica";
+import { reasonOf } from "../base/errors.js";
+import { factsOf } from "../model/model.js";
+import { stoppedView, unansweredView } from "../model/nodes.js";
+import type { WatchAction } from "../model/observe.js";
+import { lookAtNodes } from "./look.js";
+
+const SILENT_MS = 5_000;
+const REPLACED = { headline: "REPLACED", why: "the folder has another kind of cluster; start the dashboard again" };
+
+/** Like `watchCluster`, for nodes. */
+export function watchNodes(given: NodeCluster, tickMs: number, report: (action: WatchAction) => void) {
+  const cluster = { ...given };
+  let isStopped = false;
+  let isLooking = false;
+  const stopped = () => stoppedView(cluster.config.replicas.length);
+  let latest = stopped();
+
+  async function viewNow(): Promise<NodesView> {
+    try {
+      latest = (await lookAtNodes(cluster, SILENT_MS)).view;
+      const isReplaced = !latest.isRunning && existsSync(new ClusterPaths(cluster.dir).config) && nodesIn(cluster.dir) === null;
+      return isReplaced ? { ...latest, unreached: REPLACED } : latest;
+    } catch (error) {
+      return unansweredView(latest, reasonOf(error));
+    }
+  }
+
+  async function look(): Promise<readonly WatchAction[]> {
+    const { config } = orNull(() => nodesIn(cluster.dir)) ?? cluster;
+    if (config.clusterId === cluster.config.clusterId) return [{ kind: "nodes", view: await viewNow(), atMs: Date.now() }];
+    cluster.config = config;
+    latest = stopped();
+    return [{ kind: "replaced", atMs: Date.now(), facts: factsOf(cluster) }, ...(await look())];
+  }
+
+  async function check(): Promise<void> {
+    if (isLooking) return;
+    isLooking = true;
+    const actions: readonly WatchAction[] = [...(await look()), { kind: "tick", atMs: Date.now() }];
+    isLooking = false;
+    if (!isStopped) actions.forEach(report);
+  }
+
+  const timer = setInterval(check, tickMs);
+  void check();
+  return {
+    cluster,
+    check: () => void check(),
+    stop(): void {
+      isStopped = true;
+      clearInterval(timer);
+    },
+  };
+}

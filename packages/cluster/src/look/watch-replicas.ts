@@ -1,0 +1,125 @@
+import { AdminClient, accessTo } from "@bft/replica";
+import { type AnyCluster, type Cluster, isNodes, newMembers } from "../folder/cluster.js";
+import { followedCluster } from "../folder/followed-cluster.js";
+import { ONLY_OPERATOR } from "../model/links.js";
+import { factsOf } from "../model/model.js";
+import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
+import { lookAtProcess, unreached, whyUnreached } from "./look.js";
+import { watchNodes } from "./watch-nodes.js";
+
+/** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
+export const TICK_MS = 500;
+const CONNECT_TIMEOUT_MS = 1000;
+
+export function watchCluster(cluster: AnyCluster, report: (action: WatchAction) => void) {
+  return isNodes(cluster) ? watchNodes(cluster, TICK_MS, report) : watchReplicas(cluster, report);
+}
+
+function watchReplicas(given: Cluster, report: (action: WatchAction) => void) {
+  const cluster = followedCluster(given, "any");
+  const { dir } = cluster;
+  /** The connection to each replica, or null while it is being opened. */
+  const admins = new Map<number, AdminClient | null>();
+  const accessToAll = () => cluster.config.replicas.map(({ id }) => accessTo(dir, cluster.config, id));
+  let access = accessToAll();
+  const heardAtMs = new Map<number, number>();
+  const running = new Set<number>();
+  let stopped = false;
+  const onAction = (action: WatchAction) => {
+    if (!stopped) report(action);
+  };
+
+  /** If `all` is false, skips the replicas that have just reported. */
+  function check(all = true): void {
+    if (stopped) return;
+    void follow();
+    for (const { id } of cluster.config.replicas) {
+      if (access[id] === "network") {
+        if (!admins.has(id)) void connect(id);
+        // A machine that loses its power never closes its connections.
+        else if (Date.now() - (heardAtMs.get(id) ?? Number.POSITIVE_INFINITY) > SILENT_AFTER_MS) admins.get(id)?.close();
+        continue;
+      }
+      if (access[id] === "none") {
+        onAction(unreached(id, ONLY_OPERATOR, false));
+        continue;
+      }
+      if (!all && running.has(id) && Date.now() - (heardAtMs.get(id) ?? 0) < 2 * TICK_MS) continue;
+      const seen = lookAtProcess(dir, id);
+      if (seen.process === "running") running.add(id);
+      else running.delete(id);
+      onAction(seen);
+      // Otherwise, a status that is still on its way would mark the replica as running again.
+      if (seen.process === "down") admins.get(id)?.close();
+      if (seen.process === "running" && !admins.has(id)) void connect(id);
+    }
+  }
+
+  async function follow(): Promise<void> {
+    const before = await cluster.refresh();
+    if (before === null) return;
+    const { config } = cluster;
+    access = accessToAll();
+    if (!config.earlier.includes(before.clusterId)) {
+      onAction({ kind: "replaced", atMs: Date.now(), facts: factsOf(cluster) });
+      running.clear();
+      // On a new connection, each replica tells its past events again.
+      for (const admin of admins.values()) admin?.close();
+      return check();
+    }
+    const [added, removed] = [newMembers(before, config), newMembers(config, before)];
+    for (const id of removed) admins.get(id)?.close();
+    onAction({ kind: "members", atMs: Date.now(), facts: factsOf(cluster), seq: config.start?.seq ?? 0, added });
+    check();
+  }
+
+  async function connect(id: number): Promise<void> {
+    admins.set(id, null);
+    // Replicas refuse the connection while they start or stop. The next check tries again.
+    const admin = await AdminClient.connect(dir, id, CONNECT_TIMEOUT_MS).catch((error: unknown) => {
+      if (access[id] === "network") onAction(unreached(id, whyUnreached(error), true));
+      return null;
+    });
+    if (admin === null) return void admins.delete(id);
+    if (stopped) return admin.close();
+    admins.set(id, admin);
+    admin.stream(
+      "watch",
+      { intervalMs: TICK_MS },
+      ({ status, events }) => {
+        heardAtMs.set(id, Date.now());
+        onAction({ kind: "status", id, atMs: Date.now(), status, events });
+      },
+      () => {
+        admins.delete(id);
+        heardAtMs.delete(id);
+        onAction({ kind: "lost", id, atMs: Date.now() });
+        check();
+      },
+    );
+  }
+
+  let tickedAtMs = Date.now();
+  // One timer does all periodic work. For an idle process, each wake-up costs as much processor time as this work does.
+  const timer = setInterval(() => {
+    const sinceMs = Date.now() - tickedAtMs;
+    tickedAtMs += sinceMs;
+    // A long gap means that this program was suspended and has unread statuses.
+    // Skip this tick, or the replicas would seem silent.
+    if (sinceMs > 3 * TICK_MS) return;
+    check(false);
+    onAction({ kind: "tick", atMs: Date.now() });
+  }, TICK_MS);
+  for (const { id } of cluster.config.replicas)
+    if (access[id] === "network") onAction(unreached(id, "it has not answered yet", false));
+  check();
+  return {
+    cluster,
+    check,
+    stop(): void {
+      stopped = true;
+      clearInterval(timer);
+      for (const admin of admins.values()) admin?.close();
+    },
+  };
+}

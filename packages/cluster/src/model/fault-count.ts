@@ -1,0 +1,116 @@
+import { listed, type Said, truthy } from "@bft/core";
+import { titleOf, trustsLeader } from "@bft/core/protocols";
+import { dirFlag } from "@bft/modules";
+import { counted, idsOf, replicasNamed } from "../base/text.js";
+import { heldBy } from "../folder/stakes.js";
+import { absences, being } from "./absence.js";
+import { isUnreached } from "./links.js";
+import { absenceOf, type ClusterModel, isHonest, type Observation, votes } from "./model.js";
+import { nodeWarnings } from "./nodes.js";
+import { uncutGroup } from "./quorum.js";
+import { divergence } from "./slots.js";
+
+/** How a replica counts against f. */
+type Fault = "down" | "paused" | "out of reach" | "cut off" | "abstaining" | "lying";
+
+const SAID: Readonly<Record<Fault, Said>> = {
+  down: being("down"),
+  paused: being("paused"),
+  "out of reach": being("out of reach"),
+  "cut off": being("cut off"),
+  abstaining: { one: "cannot vote yet", many: "cannot vote yet" },
+  lying: { one: "lies", many: "lie" },
+};
+
+/** The replicas that count against f, each of them once. One that is only starting or busy doesn't count. */
+export function faultsOf(model: ClusterModel): ReadonlyMap<Observation, Fault> {
+  const { replicas } = model;
+  const together = uncutGroup(model);
+  function faultOf(replica: Observation): Fault | null {
+    if (votes(replica)) return together.includes(replica) ? null : "cut off";
+    const absence = absenceOf(replica);
+    // A replica on another host might serve without answering this program. Only the others can tell.
+    if (absence === "out of reach") return replicas.some(isHonest) && isUnreached(replica, replicas) ? absence : null;
+    return absence === "busy" || absence === "starting" ? null : absence;
+  }
+  const faults = new Map<Observation, Fault>();
+  for (const replica of replicas) {
+    const fault = faultOf(replica);
+    if (fault !== null) faults.set(replica, fault);
+  }
+  return faults;
+}
+
+/** What it means that a cluster has more faults than its protocol tolerates. */
+interface Excess {
+  /** Such as `2 faults, but f = 1`. */
+  readonly count: string;
+  /** Such as `replica 0 is down and replica 1 lies`. */
+  readonly faults: string;
+  /** What is no longer promised. */
+  readonly lost: string;
+  /** Commands, each of which removes the faults of one kind. */
+  readonly remedies: readonly string[];
+}
+
+/**
+ * Returns null while all promises hold. Agreement needs at most f liars, however many replicas are down. Answers need
+ * at most f faults of all kinds together (OSDI '99, §3).
+ */
+export function excessOf(model: ClusterModel): Excess | null {
+  const { faults: f, protocol } = model.facts;
+  const faults = faultsOf(model);
+  const faulty = heldBy(model.facts, [...faults.keys()]);
+  const lying = [...faults.keys()].filter((replica) => faults.get(replica) === "lying");
+  const liars = heldBy(model.facts, lying);
+  const count = model.facts.stakes ? `faulty stake ${faulty}` : counted(faulty, "fault");
+  const isUnprotected = liars > 0 && trustsLeader(protocol);
+  if (faulty <= f && !isUnprotected) return null;
+  const saidOf = (replica: Observation) => {
+    const fault = faults.get(replica);
+    return fault === undefined ? null : SAID[fault];
+  };
+  return {
+    count: isUnprotected ? `${titleOf(protocol)} tolerates no lies` : `${count}, but f = ${f}`,
+    faults: listed(absences(model.replicas, saidOf)),
+    lost:
+      isUnprotected || liars > f
+        ? "safety can break: correct replicas might disagree, and answers might be wrong"
+        : "requests might get no answer; correct replicas still never disagree",
+    remedies: remediesFor(model, faults),
+  };
+}
+
+function remediesFor({ facts }: ClusterModel, faults: ReadonlyMap<Observation, Fault>): readonly string[] {
+  const ids = (kind: Fault) => idsOf([...faults.keys()].filter((replica) => faults.get(replica) === kind)).join();
+  // On several hosts, only a replica's own host can start it.
+  const commands = truthy([
+    ids("down") !== "" && (facts.isSpread ? "run" : `restart ${ids("down")}`),
+    ids("paused") !== "" && `resume ${ids("paused")}`,
+    ids("cut off") !== "" && "heal",
+    ids("lying") !== "" && `byzantine ${ids("lying")} --off`,
+  ]);
+  return commands.map((command) => `bft ${command}${dirFlag(facts.dir)}`);
+}
+
+/** Returns what a user must know after changing the faults, one sentence for each line. */
+export function faultWarnings(model: ClusterModel): readonly string[] {
+  if (model.nodes !== undefined) return nodeWarnings(model.nodes, model.facts);
+  const excess = excessOf(model);
+  const fork = forkWarnings(model);
+  if (excess === null) return fork;
+  const { count, faults, lost, remedies } = excess;
+  const outlook = truthy([lost, remedies.length > 0 && `to get back: ${remedies.join(", then ")}`]);
+  return [`${count}: ${faults}`, ...(fork.length > 0 ? fork : outlook)];
+}
+
+/** Ending the faults doesn't undo the harm that they have done. */
+export function forkWarnings({ replicas, facts }: ClusterModel): readonly string[] {
+  const fork = divergence(replicas);
+  if (fork === null) return [];
+  const at = dirFlag(facts.dir);
+  return truthy([
+    `${replicasNamed(fork.replicas)} disagree for good, so answers cannot be trusted; see: bft check${at}`,
+    !facts.isSpread && `to delete the data and start again: bft down${at}, then bft up --fresh${at}`,
+  ]);
+}

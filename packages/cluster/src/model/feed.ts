@@ -1,0 +1,142 @@
+import { ascending, operationText, untimedEventText, viewName, withoutIds } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import type { ReplicaEvent } from "@bft/replica";
+import { plural, prefixed, printable, replicasNamed } from "../base/text.js";
+import { isDag } from "./dag.js";
+import { faultWords } from "./links.js";
+import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
+import type { Tone } from "./tone.js";
+
+const ENTRIES_MAX = 200;
+
+export const emptyFeed: Feed = { entries: [], executedTo: 0 };
+
+export function entryText({ replicas, text }: FeedEntry): string {
+  return printable(replicas.length > 0 ? `${replicasNamed(replicas)}: ${text}` : text);
+}
+
+/** An entry shows one time, so it must not stand for events of another second. */
+function isSameSecond(entry: FeedEntry, atMs: number): boolean {
+  return Math.floor(entry.atMs / 1000) === Math.floor(atMs / 1000);
+}
+
+export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "plain", key = "note"): Feed {
+  return append(feed, { atMs, tone, key, replicas: [], text, executed: null });
+}
+
+/**
+ * All replicas reconnect when the members change.
+ * The feed omits reconnections for this long before and after the change.
+ */
+const CHANGES_WITHIN_MS = 5_000;
+
+export function withMembers(feed: Feed, atMs: number, text: string): Feed {
+  const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !entry.isReconnection;
+  return withNote({ ...feed, entries: feed.entries.filter(isNews) }, atMs, text, "plain", MEMBERS);
+}
+
+const MEMBERS = "members";
+
+export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaEvent, protocol: string): Feed {
+  if (event.kind === "executed") return withExecuted(feed, atMs, event, protocol);
+  // All links come up when a cluster starts. Report a link as up only after an outage.
+  if (event.kind === "link" && event.up && !feed.entries.some(({ key }) => key === `link ${event.replica} down`)) return feed;
+  const described = describeEvent(replica, event, protocol);
+  const { key, topic = key, text, isReconnection } = described;
+  const isChanging = feed.entries.some((entry) => entry.key === MEMBERS && Math.abs(atMs - entry.atMs) <= CHANGES_WITHIN_MS);
+  if (isChanging && isReconnection) return feed;
+  // If a link goes down, up and down again, the feed must show two outages.
+  // So merge only with the latest entry about that link.
+  const same = feed.entries.findLast((entry) => (entry.topic ?? entry.key) === topic);
+  if (same?.key !== key || !isSameSecond(same, atMs))
+    return append(feed, { atMs, ...described, replicas: [replica], executed: null });
+  return replace(feed, same, { ...same, replicas: ascending(new Set([...same.replicas, replica])), text });
+}
+
+type Executed = Extract<ReplicaEvent["event"], { kind: "executed" }>;
+
+function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }: Executed, protocol: string): Feed {
+  if (seq <= feed.executedTo) return feed;
+  const operation = operationText(first);
+  const next = { ...feed, executedTo: seq };
+  const last = feed.entries.at(-1);
+  const range = last?.executed;
+  // In a DAG, almost each number has another round.
+  const continues = last && range && (range.view === view || isDag(protocol)) && range.to === seq - 1 && isSameSecond(last, atMs);
+  const executed = continues
+    ? { ...range, to: seq, operations: range.operations + operations }
+    : { from: seq, to: seq, view, operations };
+  const word = wordsOf(protocol).seq;
+  const text = `${executed.from === executed.to ? word : plural(word)} ${executedText(executed, operation, protocol)}`;
+  const entry: FeedEntry = { atMs, tone: "plain", key: `executed ${executed.from}`, replicas: [], text, executed };
+  return continues ? replace(next, last, { ...entry, atMs: last.atMs }) : append(next, entry);
+}
+
+function executedText({ from, to, operations }: ExecutedRange, first: string, protocol: string): string {
+  if (operations === 0) return from === to ? `${from} executed: ${wordsOf(protocol).noOp}` : `${from} to ${to} executed`;
+  if (from < to) return `${from} to ${to} executed, ${operations} operations, last: ${first}`;
+  return `${from} executed: ${first}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
+}
+
+type Described = Omit<FeedEntry, "atMs" | "replicas" | "executed">;
+
+function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Executed>, protocol: string): Described {
+  const words = wordsOf(protocol);
+  const entry = (tone: Tone, text: string, key = text) => ({ tone, text, key });
+  const own = (tone: Tone, text: string, key = text) => entry(tone, text, `${replica} ${key}`);
+  switch (event.kind) {
+    case "checkpoint-stable":
+      return entry("dim", `${words.checkpoint} ${event.seq} ${words.checkpointDone}`);
+    case "view-change-started":
+      return entry("warn", `change to ${words.view} ${viewName(event.view)}: ${withoutIds(event.because)}`);
+    case "view-entered":
+      return entry("plain", `entered ${words.view} ${viewName(event.view)} with ${words.primary} ${event.primary}`);
+    case "evidence": {
+      const text = `proof that replica ${event.accused} lied: two conflicting ${event.message} messages${prefixed(` for ${words.seq} `, event.seq)}`;
+      return entry("lying", text);
+    }
+    case "link": {
+      const state = event.up ? "up" : "down";
+      const topic = `link ${event.replica}`;
+      return {
+        ...entry("dim", `link to replica ${event.replica} is ${state}`, `${topic} ${state}`),
+        topic,
+        isReconnection: true,
+      };
+    }
+    case "behaviour":
+      return event.behaviour === null ? own("plain", "is honest again") : own("lying", `starts to lie: ${event.behaviour}`);
+    case "link-fault": {
+      const what = event.fault === null ? "no faults" : faultWords(event.fault);
+      const text = `${event.replicas.length === 1 ? "link" : "links"} to ${replicasNamed(event.replicas)}: ${what}`;
+      const topic = `fault ${event.replicas}`;
+      return { ...entry(event.fault === null ? "plain" : "warn", text, `${topic} = ${what}`), topic };
+    }
+    case "abstaining":
+      return own("warn", LOST_DISK);
+    case "votes-again":
+      return own("plain", untimedEventText(event));
+    case "damaged":
+      return own("bad", event.why);
+    case "refused": {
+      if (event.reason === "connection-replaced") return own("dim", `${event.from} has connected again`);
+      if (event.reason.endsWith("handshake-cluster"))
+        return {
+          ...own("dim", `refused ${event.from}: it has another cluster, or learns of a change of the members later`),
+          isReconnection: true,
+        };
+      const text = `refused ${event.from}: ${event.reason}`;
+      return own("warn", `${text}${event.count > 1 ? ` (${event.count} times)` : ""}`, text);
+    }
+  }
+}
+
+function append(feed: Feed, entry: FeedEntry): Feed {
+  // Entries can arrive out of order, because a replica sends its past events whenever this program connects to it.
+  const place = feed.entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1;
+  return { ...feed, entries: feed.entries.toSpliced(place, 0, entry).slice(-ENTRIES_MAX) };
+}
+
+function replace(feed: Feed, old: FeedEntry, entry: FeedEntry): Feed {
+  return { ...feed, entries: feed.entries.map((other) => (other === old ? entry : other)) };
+}

@@ -1,0 +1,49 @@
+import { groupBy, truthy } from "@bft/core";
+import type { LinkFault } from "@bft/net";
+import type { ReplicaLink } from "@bft/replica";
+import { timeSpan } from "../base/text.js";
+import { isHonest, type Observation, type Reporter } from "./model.js";
+
+export function faultWords({ cut, delayMs, jitterMs, drop, duplicate, reorder }: LinkFault): string {
+  if (cut) return "cut";
+  const latest = timeSpan(delayMs + jitterMs);
+  const late = jitterMs === 0 ? `${latest} late` : `${timeSpan(delayMs)} to ${latest} late`;
+  const shares = Object.entries({ dropped: drop, duplicated: duplicate, reordered: reorder });
+  const others = shares.map(([what, share]) => share > 0 && `${Number((share * 100).toPrecision(3))}% ${what}`);
+  return truthy([delayMs + jitterMs > 0 && late, ...others]).join(", ") || "no faults";
+}
+
+export function linksByFault(links: readonly ReplicaLink[] = []) {
+  const faulty = links.flatMap((link) => (link.fault === null ? [] : { ...link, words: faultWords(link.fault) }));
+  return [...groupBy(faulty, ({ words }) => words)];
+}
+
+export function linkOf(from: Observation, to: Pick<Observation, "id">) {
+  return from.status?.links.find(({ replica }) => replica === to.id);
+}
+
+export function isCut(from: Observation, to: Pick<Observation, "id">): boolean {
+  const fault = linkOf(from, to)?.fault ?? null;
+  return fault !== null && (fault.cut || fault.drop === 1);
+}
+
+export function areCut(a: Observation, b: Observation): boolean {
+  return isCut(a, b) || isCut(b, a);
+}
+
+export function isIsolated(id: number, replicas: readonly Observation[]): boolean {
+  const replica = replicas[id];
+  return replica !== undefined && replicas.every((other) => other === replica || areCut(replica, other));
+}
+
+/** A replica's machine lacks the operator's key, so it shows this for the other replicas. */
+export const ONLY_OPERATOR = "only the operator can ask it";
+
+export function connectedTo(id: number, replicas: readonly Observation[]): readonly Reporter[] {
+  return replicas.filter(isHonest).filter((from) => linkOf(from, { id })?.connected);
+}
+
+/** True if neither this program nor any honest replica has a connection to the replica. */
+export function isUnreached({ id, process }: Observation, replicas: readonly Observation[]): boolean {
+  return process === "elsewhere" && connectedTo(id, replicas).length === 0;
+}

@@ -1,0 +1,243 @@
+import { type MachineStatus, median, type SlotStatus, stakesField } from "@bft/core";
+import { trustsLeader } from "@bft/core/protocols";
+import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/nodes";
+import { type ClusterConfig, isSpread, quorumOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
+import { idsOf } from "../base/text.js";
+import { type AnyCluster, isNodes } from "../folder/cluster.js";
+import type { Tone } from "./tone.js";
+
+/** What screens show of a cluster's configuration. */
+export interface ClusterFacts
+  extends Readonly<Pick<ClusterConfig, "clusterId" | "protocol" | "service" | "faults" | "stakes" | "auth" | "crypto">> {
+  readonly dir: string;
+  readonly quorum: number;
+  /** `host:port` of each replica. */
+  readonly addresses: readonly string[];
+  /** True if the replicas run on several hosts. */
+  readonly isSpread: boolean;
+  readonly isTraced: boolean;
+  /** Set if the replicas are nodes. `protocol` is then the title of their system, and `service` their application. */
+  readonly hasNodes?: true;
+}
+
+export interface ObservedProcess {
+  /** `elsewhere`: the replica belongs to another host and does not answer. */
+  readonly process: "unknown" | "starting" | "running" | "paused" | "down" | "elsewhere";
+  readonly pid: number | null;
+  readonly replay: ReplayProgress | null;
+  readonly whyDown: string | null;
+}
+
+/** What this program has seen of one replica. All times are from this host's clock. */
+export interface Observation extends ObservedProcess {
+  readonly id: number;
+  readonly whyUnknown: string | null;
+  readonly stateSinceMs: number | null;
+  readonly status: ReplicaStatus | null;
+  readonly heardAtMs: number | null;
+  /** If this is false, `status` can still hold an old status, for example of a paused process. */
+  readonly answers: boolean;
+  /** True if the process is running but did not answer in time. */
+  readonly busy: boolean;
+  /** Stays true even after the replica restarts. */
+  readonly hasLied: boolean;
+  readonly samples: readonly Sample[];
+  readonly slots: readonly SlotStatus[];
+}
+
+export type Sample = Readonly<Record<"atMs" | "messages" | "operations", number>>;
+
+export interface Past {
+  readonly moments: readonly Moment[];
+  /** The milliseconds that clients waited for each answer since the last entry of `moments`. */
+  readonly roundTrips: readonly number[];
+}
+
+interface Moment {
+  /** Unix time. */
+  readonly second: number;
+  /** Operations per second, measured at the end of this second. */
+  readonly operations: number | null;
+  /** The median time that clients waited for an answer in this second. */
+  readonly roundTripMs: number | null;
+}
+
+export interface FeedEntry {
+  /** An entry combines only events of the same second. */
+  readonly atMs: number;
+  readonly tone: Tone;
+  /** Entries with equal keys report the same event. */
+  readonly key: string;
+  /** Set if the entry is one of several states of the same thing, such as a link. */
+  readonly topic?: string;
+  /** True if every change of the members causes such an entry. */
+  readonly isReconnection?: boolean;
+  readonly replicas: readonly number[];
+  readonly text: string;
+  readonly executed: ExecutedRange | null;
+}
+
+export type ExecutedRange = Readonly<Record<"from" | "to" | "view" | "operations", number>>;
+
+export interface Feed {
+  readonly entries: readonly FeedEntry[];
+  readonly executedTo: number;
+}
+
+export interface ClusterModel {
+  readonly facts: ClusterFacts;
+  readonly replicas: readonly Observation[];
+  readonly feed: Feed;
+  readonly nowMs: number;
+  /**
+   * When the cluster last made progress, or when requests began to wait if that was later.
+   * Null if no request is waiting.
+   */
+  readonly waitingSinceMs: number | null;
+  readonly changingSinceMs: number | null;
+  readonly past: Past;
+  readonly executedTo: number;
+  /** What was last read from a cluster of nodes. Their observations have no `status`. */
+  readonly nodes?: NodesView;
+}
+
+function factsOfNodes({ dir, config }: NodeCluster): ClusterFacts {
+  const { clusterId, title, app, faults, replicas } = config;
+  const addresses = replicas.map(({ id }) => addressOf(config, id));
+  const size = { faults, ...stakesField(config), quorum: quorumsOfNodes(config).quorum, addresses };
+  // Screens mention these settings only if they have other values.
+  const usual = { auth: "signatures", crypto: "native", isSpread: false } as const;
+  return { dir, clusterId, protocol: title, service: app, ...size, ...usual, isTraced: false, hasNodes: true };
+}
+
+export function factsOf(cluster: AnyCluster): ClusterFacts {
+  if (isNodes(cluster)) return factsOfNodes(cluster);
+  const { dir, config } = cluster;
+  const { clusterId, protocol, service, faults, replicas, auth, crypto } = config;
+  const addresses = replicas.map(({ host, port }) => `${host}:${port}`);
+  const quorum = quorumOf(config);
+  const isTraced = config.trace === "full";
+  return {
+    dir,
+    clusterId,
+    protocol,
+    service,
+    faults,
+    ...stakesField(config),
+    quorum,
+    addresses,
+    auth,
+    crypto,
+    isSpread: isSpread(config),
+    isTraced,
+  };
+}
+
+export type Reporter = Observation & Readonly<{ status: ReplicaStatus; heardAtMs: number }>;
+
+export function isHonest(replica: Observation): replica is Reporter {
+  return replica.answers && replica.status?.behaviour === null;
+}
+
+export function isLying(replica: Observation): replica is Reporter {
+  return replica.answers && replica.status !== null && replica.status.behaviour !== null;
+}
+
+export type Machine = MachineStatus & { readonly id: number };
+
+export function machinesOf(replicas: readonly Reporter[]): Machine[] {
+  return replicas.map(({ id, status }) => ({ ...status.machine, id }));
+}
+
+export function credible(replicas: readonly Observation[]): readonly Reporter[] {
+  const honest = replicas.filter(isHonest);
+  return honest.length > 0 ? honest : replicas.filter(isLying);
+}
+
+export function votes(replica: Observation): replica is Reporter {
+  return isHonest(replica) && replica.status.machine.abstaining === null && !replica.status.asks;
+}
+
+export function lastExecutedBy({ status }: Observation): number {
+  return status?.machine.lastExecuted ?? 0;
+}
+
+/** Says why nobody can count on the replica's vote. */
+export function absenceOf(replica: Observation) {
+  const { process, status, answers, busy } = replica;
+  if (process === "down" || process === "paused") return process;
+  if (process === "elsewhere") return "out of reach";
+  if (busy || (status !== null && !answers)) return "busy";
+  if (status === null || status.asks) return "starting";
+  if (status.behaviour !== null) return "lying";
+  return status.machine.abstaining === null ? null : "abstaining";
+}
+
+export function absenceFrom(connected: readonly Observation[], replica: Observation) {
+  return absenceOf(replica) ?? (connected.includes(replica) ? null : "cut off");
+}
+
+/** The word with which screens describe a replica. */
+export type ShownState =
+  | "down"
+  | "paused"
+  | "unknown"
+  | "busy"
+  | "starting"
+  | "lying"
+  | "abstaining"
+  | "catching-up"
+  | "primary"
+  | "backup";
+
+export function stateOf(replica: Observation): ShownState {
+  const absence = absenceOf(replica);
+  if (absence !== null) return absence === "out of reach" ? "unknown" : absence;
+  if (replica.status?.machine.transfer) return "catching-up";
+  return replica.status?.machine.isPrimary ? "primary" : "backup";
+}
+
+export const LOST_DISK = "has no record of its earlier votes, so it does not vote until the others have let it join again";
+
+export function hasNotReported({ process, status, busy }: Observation): boolean {
+  return process === "unknown" || (process === "running" && status === null && !busy);
+}
+
+/** Maps each proven liar to the honest replicas that hold the proof. */
+export type Convictions = ReadonlyMap<number, readonly number[]>;
+
+export function convictionsOf(replicas: readonly Observation[]): Convictions {
+  const honest = replicas.filter(isHonest);
+  const holders = (id: number) => idsOf(honest.filter(({ status }) => status.convicted.includes(id)));
+  return new Map(replicas.map(({ id }) => [id, holders(id)] as const).filter(([, ids]) => ids.length > 0));
+}
+
+export function rateOf({ samples }: Observation, counter: "messages" | "operations"): number | null {
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (!first || !last || last.atMs <= first.atMs) return null;
+  return ((last[counter] - first[counter]) * 1000) / (last.atMs - first.atMs);
+}
+
+/** Operations per second. The median ignores a single outlier. */
+export function throughput(replicas: readonly Observation[]): number | null {
+  return median(replicas.filter(isHonest).flatMap((replica) => rateOf(replica, "operations") ?? []));
+}
+
+/** The view that most honest replicas are in. A PBFT replica is in no view during a view change. */
+export function currentView(replicas: readonly Observation[]): number | null {
+  const isInView = ({ status }: Reporter) => trustsLeader(status.protocol) || status.machine.viewChange === null;
+  const inView = machinesOf(replicas.filter(isHonest).filter(isInView));
+  return commonestView(inView.map(({ view }) => view));
+}
+
+export function commonestView(views: readonly number[]): number | null {
+  const count = (view: number) => views.filter((each) => each === view).length;
+  return views.toSorted((a, b) => count(b) - count(a) || b - a)[0] ?? null;
+}
+
+export function currentPrimary(replicas: readonly Observation[]): Observation | null {
+  const view = currentView(replicas);
+  const machines = machinesOf(replicas.filter(isHonest));
+  const leader = machines.find((machine) => machine.view === view && machine.primary !== null)?.primary;
+  return replicas.find(({ id }) => id === leader) ?? null;
+}

@@ -1,0 +1,192 @@
+import { listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
+import { dirFlag } from "@bft/modules";
+import { forkText, mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
+import { counted, idsOf, replicasThat, timeSpan } from "../base/text.js";
+import { stakeNote } from "../folder/stakes.js";
+import { withNote } from "./feed.js";
+import { isIsolated } from "./links.js";
+import type { ClusterFacts, ClusterModel } from "./model.js";
+
+// The model of a cluster of nodes. It has only what their supervisor has read from them.
+
+/** A system that makes blocks all the time counts as stuck after this long without one. */
+const QUIET_MS = 8_000;
+/** Nodes are not read at the same moment, so a smaller difference means nothing. */
+const BEHIND_BLOCKS = 5;
+
+/** The view of a cluster whose supervisor doesn't run. */
+export function stoppedView(replicas: number): NodesView {
+  const down = { isTwin: false, process: "down", pid: null, height: null, position: null, failure: null, problem: null } as const;
+  const nodes = range(replicas).map((replica) => ({
+    ...down,
+    replica,
+    hasHalted: false,
+    whyDown: null,
+    isReady: false,
+    log: "",
+  }));
+  return {
+    isRunning: false,
+    hasPositions: false,
+    nodes,
+    links: [],
+    isArranging: false,
+    liars: [],
+    blocks: [],
+    fork: null,
+    evidence: [],
+    quietMs: null,
+    events: [],
+  };
+}
+
+/** What is left of the latest view when the supervisor doesn't answer. */
+export function unansweredView(latest: NodesView, why: string): NodesView {
+  const silent = { process: "running", height: null, position: null } as const;
+  const nodes = latest.nodes.map((node) => (latest.isRunning && node.height === null ? node : { ...node, ...silent }));
+  return { ...latest, nodes, unreached: { headline: "NO ANSWER", why } };
+}
+
+export function withNodes(model: ClusterModel, view: NodesView, atMs: number): ClusterModel {
+  const told = model.nodes?.events.at(-1)?.number ?? 0;
+  const news = view.events.filter(({ number }) => number > told);
+  const feed = news.reduce((before, event) => withNote(before, event.atMs, event.text, event.tone), model.feed);
+  const replicas = model.replicas.map((replica) => {
+    const { process = "down", pid = null, height = null } = view.nodes[replica.id] ?? {};
+    return { ...replica, process, pid, answers: height !== null, busy: height === null, heardAtMs: atMs };
+  });
+  const executedTo = Math.max(0, ...replicasOf(view).map(({ height }) => height ?? 0));
+  return { ...model, facts: factsNow(model.facts, view), nodes: view, feed, replicas, nowMs: atMs, executedTo };
+}
+
+/** An application can change the validators and their stakes. */
+function factsNow(facts: ClusterFacts, { quorums }: NodesView): ClusterFacts {
+  if (quorums === undefined) return facts;
+  const { stakes: _, ...others } = facts;
+  return { ...others, ...stakesField(quorums), faults: quorums.faults, quorum: quorums.quorum };
+}
+
+export function replicasOf({ nodes }: NodesView): readonly NodeView[] {
+  return nodes.filter(({ isTwin }) => !isTwin);
+}
+
+/** The replicas whose twins are running. */
+export function twinnedIn({ nodes }: NodesView): number[] {
+  return idsOf(nodes.filter(({ isTwin }) => isTwin));
+}
+
+/** Whether all links of a node, or of one of bft's own replicas, are cut. */
+export function isCutOff(id: number, { nodes, replicas }: ClusterModel): boolean {
+  if (nodes === undefined) return isIsolated(id, replicas);
+  return replicas.length > 1 && nodes.links.filter(({ from, cut }) => from === id && cut).length === replicas.length - 1;
+}
+
+/** The leader that the replica with the greatest height and round names. */
+export function leaderIn(view: NodesView): number | null {
+  const positions = replicasOf(view).flatMap(({ position }) => (position?.leader == null ? [] : position));
+  return positions.sort((a, b) => b.height - a.height || b.round - a.round)[0]?.leader ?? null;
+}
+
+/** The ways in which a replica counts against f: the words for one and for several, and the command that ends it. */
+const FAULTS = {
+  failed: ["has failed", "have failed", (ids: string) => `restart ${ids}`],
+  down: ["is down", "are down", (ids: string) => `restart ${ids}`],
+  paused: ["is paused", "are paused", (ids: string) => `resume ${ids}`],
+  "cut off": ["is cut off", "are cut off", () => "heal"],
+  twin: ["has a twin", "have twins", (ids: string) => `byzantine ${ids} --off`],
+} as const;
+
+type Fault = keyof typeof FAULTS;
+
+function twinFaults(view: NodesView): Map<number, Fault> {
+  return new Map(twinnedIn(view).map((id) => [id, "twin"]));
+}
+
+export function nodeFaults(view: NodesView, facts: Staked): ReadonlyMap<number, Fault> {
+  const together = mainGroup(view, facts);
+  const faults = twinFaults(view);
+  for (const { replica, process, hasHalted } of replicasOf(view)) {
+    if (hasHalted) faults.set(replica, "failed");
+    else if (process === "down" || process === "paused") faults.set(replica, process);
+    else if (!together.includes(replica)) faults.set(replica, "cut off");
+  }
+  return faults;
+}
+
+function byKind(faults: ReadonlyMap<number, Fault>) {
+  return Object.entries(FAULTS).flatMap(([kind, [one, many, remedy]]) => {
+    const ids = [...faults.keys()].filter((id) => faults.get(id) === kind);
+    return ids.length === 0 ? [] : { text: replicasThat(ids, one, many), remedy: remedy(ids.join()) };
+  });
+}
+
+/** Names these faults, and the voters that are none of our replicas. Empty if there are neither. */
+export function missingText(view: NodesView, facts: Staked, faults: ReadonlyMap<number, Fault>): string {
+  const others = missingStake(facts, replicasOf(view).length, []);
+  const texts = truthy([
+    ...byKind(faults).map(({ text }) => text),
+    others > 0 && `voters with stake ${others} have no node here`,
+  ]);
+  return texts.length === 0 ? "" : listed(texts);
+}
+
+export function nodesJudgement(view: NodesView, facts: ClusterFacts) {
+  const judged = <const Kind>(kind: Kind, serves: boolean | null, headline: string, why: string | null) => ({
+    kind,
+    serves,
+    headline,
+    why,
+  });
+  const replicas = replicasOf(view);
+  const faults = nodeFaults(view, facts);
+  const able = replicas.filter(({ replica }) => (faults.get(replica) ?? "twin") === "twin");
+  const answering = able.filter(({ process, height }) => process === "running" && height !== null);
+  const voters = answering.filter(({ isReady }) => isReady);
+  const those = (nodes: readonly NodeView[], one: string, many: string) => nodes.length > 0 && replicasThat(nodes, one, many);
+  const late = those(without(able, ...answering), "is starting or silent", "are starting or silent");
+  const unready = those(without(answering, ...voters), "answers but takes no part", "answer but take no part");
+  const failed = voters.filter(({ failure }) => failure !== null);
+  const goOn = those(failed, "goes on after a failure", "go on after a failure");
+  const why = truthy([missingText(view, facts, faults), late, unready, goOn]).join("; ") || null;
+  const held = stakeOf(facts, idsOf(voters));
+  const share = `${voters.length} of ${replicas.length}${stakeNote(facts, held)}`;
+  if (view.fork !== null) return judged("diverged", false, "FORK", forkText(view.fork));
+  if (view.unreached) return judged("unknown", null, view.unreached.headline, view.unreached.why);
+  if (!view.isRunning) return judged("stalled", false, "STOPPED", `start it with: bft up${dirFlag(facts.dir)}`);
+  if (stakeOf(facts, idsOf(able)) < facts.quorum) return judged("stalled", false, `STALLED: ${share} can vote`, why);
+  if (stakeOf(facts, twinnedIn(view)) > facts.faults) return judged("beyond", null, "CAN FORK", why);
+  if (held < facts.quorum) return judged("unknown", null, `WAITS: ${share} take part`, why);
+  if (view.isArranging) return judged("waits", true, "SIGNING TWICE", "bft byzantine holds back messages");
+  if (view.quietMs !== null && view.quietMs > QUIET_MS)
+    return judged("waits", null, `NO NEW BLOCK for ${timeSpan(Math.floor(view.quietMs / 1000) * 1000)}`, why);
+  if (why !== null) return judged("serves", true, `SERVES with ${share}`, why);
+  const top = Math.max(...voters.map(({ height }) => height ?? 0));
+  const behind = voters.filter(({ height }) => (height ?? 0) < top - BEHIND_BLOCKS);
+  if (behind.length > 0) return judged("unknown", null, `${share} up`, replicasThat(behind, "is behind", "are behind"));
+  const unread = replicas.filter(({ problem }) => problem !== null);
+  if (unread.length > 0) return judged("unknown", null, `${share} up`, replicasThat(unread, "cannot be read", "cannot be read"));
+  return judged("agrees", true, `AGREES · ${voters.length}/${replicas.length} up`, null);
+}
+
+/** What a user must know after changing the faults, one sentence for each line. */
+export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly string[] {
+  if (!view.isRunning) return [];
+  const at = dirFlag(facts.dir);
+  // A fork makes nodes fail, but its cause is the twins.
+  const faults = view.fork === null ? nodeFaults(view, facts) : twinFaults(view);
+  const size = missingStake(facts, facts.addresses.length, faults.keys());
+  const count = facts.stakes ? `faulty stake ${size}` : counted(size, "fault");
+  const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${missingText(view, facts, faults)}`;
+  if (view.fork !== null) return truthy([excess, `honest replicas disagree for good; see: bft check${at}`]);
+  const failed = replicasOf(view).find(({ failure }) => failure !== null);
+  if (failed !== undefined) {
+    // The check ignores liars.
+    const see = view.liars.includes(failed.replica) ? `see ${failed.log}` : `see: bft check${at}`;
+    return truthy([excess, `replica ${failed.replica} has failed: ${failed.failure}; ${see}`]);
+  }
+  if (!excess) return [];
+  const canFork = stakeOf(facts, twinnedIn(view)) > facts.faults;
+  const remedies = byKind(faults).map(({ remedy }) => `bft ${remedy}${at}`);
+  const lost = canFork ? "safety can break: honest replicas might disagree" : "requests might get no answer";
+  return truthy([excess, lost, remedies.length > 0 && `to get back: ${remedies.join(", then ")}`]);
+}

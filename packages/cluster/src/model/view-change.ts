@@ -1,0 +1,86 @@
+import { leaderOf, trustsLeader } from "@bft/core/protocols";
+import { idsOf } from "../base/text.js";
+import {
+  type ClusterModel,
+  commonestView,
+  currentView,
+  isHonest,
+  type Machine,
+  machinesOf,
+  type Observation,
+  type Reporter,
+} from "./model.js";
+
+/** A view change or election in progress, as the honest replicas report it. */
+export interface ViewChange {
+  /** The view that most replicas ask for. */
+  readonly view: number;
+  readonly wanting: readonly number[];
+  /** The primary of `view`. Null if any of several candidates can win. */
+  readonly primary: number | null;
+  /** How many view-changes the new primary has. Null if that primary lies, or has not asked for the view itself. */
+  readonly heard: number | null;
+  /** The replicas that are already in `view`, or in a later one. */
+  readonly entered: readonly number[];
+  /** The replicas that ask for another view. */
+  readonly others: readonly { readonly replica: number; readonly view: number }[];
+  /** The next timer to fire at a replica that is changing its view. */
+  readonly timer: { readonly replica: number; readonly dueAtMs: number } | null;
+}
+
+const TIMERS: readonly string[] = ["view-change", "election", "silence"];
+
+/**
+ * Returns the highest view that a replica of `group` is changing to.
+ * Returns null if a quorum of them stays in its view.
+ */
+export function awaitedView(group: readonly Reporter[], quorum: number): number | null {
+  const wanted = group.flatMap(({ status }) => status.machine.viewChange?.view ?? []);
+  return wanted.length === 0 || group.length - wanted.length >= quorum ? null : Math.max(...wanted);
+}
+
+export function viewChangeOf({ replicas, facts }: ClusterModel): ViewChange | null {
+  const honest = machinesOf(replicas.filter(isHonest));
+  const present = currentView(replicas) ?? 0;
+  const reports = honest.flatMap(viewsWanted).filter(({ replica, view }) => {
+    if (trustsLeader(facts.protocol)) return true;
+    // Reports about another replica can be out of date. So if that replica answers, only its own status counts.
+    const own = honest.find(({ id }) => id === replica);
+    return own === undefined ? view > present : own.viewChange?.view === view;
+  });
+  const highestFirst = reports.toSorted((a, b) => b.view - a.view);
+  const wanted = replicas.flatMap(({ id }) => highestFirst.find(({ replica }) => replica === id) ?? []);
+  const view = commonestView(wanted.map((each) => each.view));
+  if (view === null) return null;
+  const candidates = honest.filter(({ viewChange }) => viewChange?.view === view);
+  // In Raft, a term does not determine its leader, so any candidate can win.
+  const onlyCandidate = candidates.length === 1 ? candidates[0]?.id : undefined;
+  const primary = leaderOf(facts.protocol, view, replicas.length) ?? onlyCandidate ?? null;
+  const joined = candidates.find(({ id }) => id === primary);
+  return {
+    view,
+    wanting: idsOf(wanted.filter((each) => each.view === view)),
+    primary,
+    heard: joined === undefined ? null : new Set([joined.id, ...(joined.viewChange?.votes ?? [])]).size,
+    entered: idsOf(honest.filter((each) => each.viewChange === null && each.view >= view)),
+    others: wanted.filter((each) => each.view !== view),
+    timer: firstTimer(replicas.filter(({ status }) => status?.machine.viewChange)),
+  };
+}
+
+function viewsWanted({ id, view, viewChange, wants }: Machine) {
+  if (viewChange === null) return wants.filter((each) => each.view > view);
+  return [...[id, ...viewChange.votes].map((replica) => ({ replica, view: viewChange.view })), ...wants];
+}
+
+export function nextViewChangeTimer(replicas: readonly Observation[]) {
+  return firstTimer(replicas.filter(({ status }) => status?.machine.viewChange === null));
+}
+
+function firstTimer(replicas: readonly Observation[]) {
+  const running = replicas.filter(isHonest).flatMap(({ id, status, heardAtMs }) => {
+    const timers = status.timers.filter(({ timer }) => TIMERS.includes(timer));
+    return timers.map(({ dueInMs }) => ({ replica: id, dueAtMs: heardAtMs + dueInMs }));
+  });
+  return running.sort((a, b) => a.dueAtMs - b.dueAtMs)[0] ?? null;
+}

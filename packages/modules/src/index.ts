@@ -1,0 +1,43 @@
+export {
+  ClusterError,
+  type ClusterErrorCode,
+  dirFlag,
+  ignoring,
+  isDiskFull,
+  orNull,
+  reasonOf,
+  refusalOf,
+  shellWord,
+  systemCode,
+} from "./errors.js";
+export {
+  decodeText,
+  jsonProblem,
+  LineDecoder,
+  linkAt,
+  makeFolder,
+  namesIn,
+  natural,
+  numbersIn,
+  openFile,
+  readAs,
+  readIfThere,
+  readJson,
+  replaceFile,
+  requireUtf8,
+  sizeOfFile,
+  syncFolder,
+  TextError,
+  textIfThere,
+  unfinishedFor,
+} from "./text.js";
+export { type Bundle, builtModule, bundleOf, bundleWith, comparableCode, portableCode } from "./user-module/build.js";
+export type { Inspector } from "./user-module/differences/inspect.js";
+export type { NamedFunction } from "./user-module/functions.js";
+export type { Instrumented } from "./user-module/instrument.js";
+export { defaultExportOf, runnable, UserModule } from "./user-module/load.js";
+export { type Position, splitOrigin } from "./user-module/origin.js";
+export { packageTypeIn } from "./user-module/package-type.js";
+export type { Probed, Statement } from "./user-module/statements.js";
+export type { BuiltService } from "./user-service/build.js";
+export { ModuleError, UserService } from "./user-service/user-service.js";

@@ -1,0 +1,62 @@
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { byzantineQuorums, isCustomModule, jsonIn, majorityQuorums, type QuorumSystem } from "@bft/core";
+import { ClusterError, natural, orNull, shellWord } from "@bft/modules";
+import { ClusterPaths, isOfNodes, VERSION_WITH_NODES } from "@bft/replica";
+import * as v from "valibot";
+import { problemOf } from "./answers.js";
+
+/** One process relays all links, and their number grows with the square of this. */
+export const NODES_MAX = 16;
+
+const configSchema = v.strictObject({
+  version: v.literal(VERSION_WITH_NODES),
+  clusterId: v.string(),
+  /** A built-in name, or the path of the user's file, relative to `cwd`. */
+  node: v.string(),
+  cwd: v.string(),
+  app: v.string(),
+  title: v.string(),
+  tolerates: v.picklist(["lies", "crashes"]),
+  /** Decides how many ports the cluster has. */
+  wiring: v.picklist(["per-peer", "shared", "joined"]),
+  faults: natural,
+  stakes: v.optional(v.array(natural)),
+  replicas: v.pipe(
+    v.array(v.strictObject({ id: natural })),
+    v.maxLength(NODES_MAX),
+    v.check((replicas) => replicas.every(({ id }, index) => id === index), "replica ids must be 0, 1, 2, … in order"),
+  ),
+  basePort: v.pipe(natural, v.minValue(1024), v.maxValue(64_000)),
+});
+
+/** The content of `cluster.json` in a cluster of nodes. */
+export type NodesConfig = v.InferOutput<typeof configSchema>;
+
+/** A cluster whose replicas are unchanged programs of another system. */
+export interface NodeCluster {
+  readonly dir: string;
+  readonly config: NodesConfig;
+}
+
+/** Null if the folder has no cluster of nodes. */
+export function nodesIn(dir: string): NodeCluster | null {
+  const { config: file, copyOf } = new ClusterPaths(dir);
+  const read = (path: string) => orNull(() => jsonIn(readFileSync(path, "utf8")));
+  const json = read(file);
+  if (!isOfNodes(json ?? read(copyOf(file)))) return null;
+  const parsed = v.safeParse(configSchema, json);
+  if (parsed.success && orNull(() => quorumsOfNodes(parsed.output)) !== null) return { dir, config: parsed.output };
+  const problem = parsed.success ? "f does not fit the replicas" : problemOf(parsed.issues);
+  const next = `restore its copy with: cp ${shellWord(copyOf(file))} ${shellWord(file)}`;
+  throw new ClusterError("cluster-damaged", `${file} is not valid (${json ? problem : "it has no JSON"}); ${next}`);
+}
+
+export function quorumsOfNodes({ tolerates, replicas, faults, stakes }: NodesConfig): QuorumSystem {
+  return tolerates === "lies" ? byzantineQuorums(replicas.length, faults, stakes) : majorityQuorums(replicas.length, faults);
+}
+
+/** The name of the system, or the absolute path of its file. */
+export function sourceOf({ node, cwd }: Pick<NodesConfig, "node" | "cwd">): string {
+  return isCustomModule(node) ? resolve(cwd, node) : node;
+}

@@ -1,0 +1,219 @@
+import { ascending, range } from "@bft/core";
+import { natural } from "@bft/modules";
+import { sha256 } from "@bft/net";
+import * as v from "valibot";
+import type { Answers } from "./answers.js";
+
+/** Hashes are compared for this many of each replica's latest heights. */
+export const HEIGHTS_MAX = 10_000;
+const FACTS_MAX = 1000;
+/** A block can be read before its request is acknowledged. So each replica's latest operations are kept. */
+const DIGESTS_MAX = 20_000;
+
+export const digestOf = (operation: string): string => sha256(Buffer.from(operation));
+
+const side = v.object({ replica: natural, hash: v.string() });
+
+export const factSchema = v.variant("kind", [
+  v.object({ kind: v.literal("twin"), replica: natural }),
+  /** `operation` is shortened for people, and `digest` is that of the whole operation. */
+  v.object({ kind: v.literal("acknowledged"), replica: natural, height: natural, operation: v.string(), digest: v.string() }),
+  /** Whether the block of an acknowledged request contained it, when that block was read from `replica`. */
+  v.object({ kind: v.literal("found"), replica: natural, height: natural, digest: v.string(), isPresent: v.boolean() }),
+  /** A request has got no answer, although blocks came. */
+  v.object({ kind: v.literal("overdue"), operation: v.string(), digest: v.string() }),
+  /** The overdue request is in a block after all. */
+  v.object({ kind: v.literal("included") }),
+  v.object({ kind: v.literal("failure"), replica: natural, why: v.string() }),
+  /** A node has ended without a command of bft, but perhaps not by its own fault. */
+  v.object({ kind: v.literal("ended"), replica: natural, why: v.string(), wasKilled: v.boolean() }),
+  /** The block at the height `block` proves that `replica` signed twice at `height`. */
+  v.object({
+    kind: v.literal("evidence"),
+    replica: natural,
+    height: natural,
+    block: natural,
+    hadNoTwin: v.optional(v.literal(true)),
+  }),
+  /** If both sides are the same replica, it has changed its own block. */
+  v.object({ kind: v.literal("conflict"), height: natural, sides: v.tuple([side, side]) }),
+]);
+
+type AnyFact = v.InferOutput<typeof factSchema>;
+
+/** Something that a verdict must remember, even after all nodes have restarted. */
+export type Fact<Kind = AnyFact["kind"]> = Extract<AnyFact, { kind: Kind }>;
+
+type Request = Pick<Fact<"acknowledged">, "height" | "digest">;
+
+/** The digests of the operations in one replica's latest blocks, by height. */
+class RecentOperations {
+  readonly byHeight = new Map<number, ReadonlySet<string>>();
+  #size = 0;
+
+  keep(height: number, digests: ReadonlySet<string>): void {
+    this.#forget(height);
+    for (const oldest of this.byHeight.keys()) {
+      if (this.#size + this.byHeight.size <= DIGESTS_MAX) break;
+      this.#forget(oldest);
+    }
+    this.byHeight.set(height, digests);
+    this.#size += digests.size;
+  }
+
+  #forget(height: number): void {
+    this.#size -= this.byHeight.get(height)?.size ?? 0;
+    this.byHeight.delete(height);
+  }
+}
+
+/** What the replicas have reported so far. It does no I/O. */
+export class History {
+  readonly requests: Fact<"acknowledged">[] = [];
+  readonly evidence: Fact<"evidence">[] = [];
+  /** The first failure of each replica. */
+  readonly failures: Fact<"failure">[] = [];
+  /** The first end of each kind, for each replica. */
+  readonly ends: Fact<"ended">[] = [];
+  /** The latest overdue request, unless another one was acknowledged since. */
+  overdue: Fact<"overdue"> | null = null;
+  /** The latest height at which an honest replica's block has any operation. */
+  lastFilled = 0;
+  /** How many requests no longer fit into `requests`. */
+  olderRequests = 0;
+  readonly #liars = new Set<number>();
+  /** The lowest conflict of each pair of replicas. */
+  readonly #conflicts = new Map<string, Fact<"conflict">>();
+  readonly #hashes: readonly Map<number, string>[];
+  readonly #recent: readonly RecentOperations[];
+  /** For each of `requests`, whether each replica's block contained it. */
+  readonly #found = new WeakMap<Request, Map<number, boolean>>();
+
+  constructor(replicas: number) {
+    this.#hashes = range(replicas).map(() => new Map());
+    this.#recent = range(replicas).map(() => new RecentOperations());
+  }
+
+  get liars(): readonly number[] {
+    return ascending(this.#liars);
+  }
+
+  /** A conflict between honest replicas stays a fork, even if one of them gets a twin later. */
+  get fork(): Fact<"conflict"> | null {
+    return [...this.#conflicts.values()].sort((a, b) => a.height - b.height)[0] ?? null;
+  }
+
+  hashesAt(height: number): readonly (string | null)[] {
+    return this.#hashes.map((hashes) => hashes.get(height) ?? null);
+  }
+
+  /** Whether the replica's block contained one of `requests` whenever it was read. Null if it never was. */
+  wasPresent(request: Request, replica: number): boolean | null {
+    return this.#found.get(request)?.get(replica) ?? null;
+  }
+
+  /** What the latest blocks say about a request. */
+  lookUp({ height, digest }: Request): readonly Fact[] {
+    return this.#recent.flatMap(({ byHeight }, replica): Fact[] => {
+      const digests = byHeight.get(height);
+      return digests === undefined ? [] : [{ kind: "found", replica, height, digest, isPresent: digests.has(digest) }];
+    });
+  }
+
+  /** Keeps the hash, and returns the facts that follow from the block. Nothing follows from the block of a liar. */
+  read(replica: number, height: number, { hash, evidence, operations }: Answers["blockAt"]): readonly Fact[] {
+    const known = this.hashesAt(height);
+    const hashes = this.#hashes[replica];
+    hashes?.set(height, hash);
+    if (hashes && hashes.size > HEIGHTS_MAX) hashes.delete(hashes.keys().next().value ?? 0);
+    if (this.#liars.has(replica)) return [];
+    const conflicts = known.flatMap((other, id): Fact[] => {
+      if (other === null || other === hash || this.#liars.has(id)) return [];
+      const [earlier, later] = [
+        { replica: id, hash: other },
+        { replica, hash },
+      ];
+      return [{ kind: "conflict", height, sides: id <= replica ? [earlier, later] : [later, earlier] }];
+    });
+    // A twin that the accused replica gets later must not excuse it.
+    const standingOf = (accused: number) => (this.#liars.has(accused) ? {} : ({ hadNoTwin: true } as const));
+    const proofs = evidence.map((proof): Fact => ({ kind: "evidence", ...proof, block: height, ...standingOf(proof.replica) }));
+    return [...conflicts, ...proofs, ...(operations === undefined ? [] : this.#readOperations(replica, height, operations))];
+  }
+
+  #readOperations(replica: number, height: number, operations: readonly string[]): readonly Fact[] {
+    const digests = new Set(operations.map(digestOf));
+    this.#recent[replica]?.keep(height, digests);
+    if (digests.size > 0) this.lastFilled = Math.max(this.lastFilled, height);
+    const found = this.requests.filter((request) => request.height === height).flatMap((request) => this.lookUp(request));
+    return this.overdue !== null && digests.has(this.overdue.digest) ? [...found, { kind: "included" }] : found;
+  }
+
+  /** A request that was missing once stays missing. */
+  #addFound({ replica, height, digest, isPresent }: Fact<"found">): boolean {
+    const request = this.requests.findLast((each) => each.height === height && each.digest === digest);
+    const found = request && this.#found.get(request);
+    if (found === undefined || found.get(replica) === false || found.get(replica) === isPresent) return false;
+    found.set(replica, isPresent);
+    return true;
+  }
+
+  #addEnd(end: Fact<"ended">): boolean {
+    const isKnown = this.ends.some(({ replica, wasKilled }) => replica === end.replica && wasKilled === end.wasKilled);
+    if (isKnown || this.#liars.has(end.replica)) return false;
+    this.ends.push(end);
+    return true;
+  }
+
+  /** Returns whether the fact is new, and counts. */
+  add(fact: Fact): boolean {
+    switch (fact.kind) {
+      case "twin":
+        this.#liars.add(fact.replica);
+        return true;
+      case "acknowledged":
+        if (this.#liars.has(fact.replica)) return false;
+        this.requests.push(fact);
+        this.#found.set(fact, new Map());
+        this.overdue = null;
+        this.olderRequests += this.requests.splice(0, this.requests.length - FACTS_MAX).length;
+        return true;
+      case "found":
+        return this.#addFound(fact);
+      case "overdue":
+        this.overdue = fact;
+        return true;
+      case "included":
+        this.overdue = null;
+        return true;
+      case "ended":
+        return this.#addEnd(fact);
+      case "failure":
+        if (this.#liars.has(fact.replica) || this.failures.some(({ replica }) => replica === fact.replica)) return false;
+        this.failures.push(fact);
+        return true;
+      case "evidence":
+        if (this.evidence.some(({ replica, block }) => replica === fact.replica && block >= fact.block)) return false;
+        this.evidence.push(fact);
+        this.evidence.splice(0, this.evidence.length - FACTS_MAX);
+        return true;
+      case "conflict": {
+        const pair = fact.sides.map(({ replica }) => replica).join();
+        if ((this.#conflicts.get(pair)?.height ?? Number.POSITIVE_INFINITY) <= fact.height) return false;
+        this.#conflicts.set(pair, fact);
+        return true;
+      }
+    }
+  }
+}
+
+export function evidenceText({ replica, height, block }: Fact<"evidence">): string {
+  return `replica ${replica} signed twice at height ${height}; the evidence is in block ${block}`;
+}
+
+export function forkText({ height, sides: [a, b] }: Fact<"conflict">): string {
+  const isClear = a.hash.slice(0, 8) !== b.hash.slice(0, 8);
+  const [first, second] = [a, b].map(({ hash }) => (isClear ? hash.slice(0, 8) : hash));
+  if (a.replica === b.replica) return `at height ${height}, replica ${a.replica} first had block ${first}, and later ${second}`;
+  return `at height ${height}, replica ${a.replica} has block ${first}, but replica ${b.replica} has ${second}`;
+}

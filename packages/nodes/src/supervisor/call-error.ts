@@ -1,0 +1,30 @@
+import { isNatural } from "@bft/core";
+import { reasonOf } from "@bft/modules";
+import { oneLine } from "../answers.js";
+import type { ErrorDetails } from "../interface.js";
+
+/** An error that comes later than this is the node's own timeout. */
+const REFUSES_WITHIN_MS = 30_000;
+const LOST = ["ECONNREFUSED", "ECONNRESET", "EPIPE"];
+
+/** Why a function of a node's file has given no result. */
+export class CallError extends Error {
+  /** True if the time was up. */
+  readonly isLate: boolean;
+  /** True if the connection broke. */
+  readonly isLost: boolean;
+  /** True if the node has answered, and doesn't want to do this. */
+  readonly isRefusal: boolean;
+  readonly canRetry: boolean;
+  readonly prunedBelow: number | null;
+
+  constructor(cause: unknown, isLate: boolean, afterMs: number) {
+    super(oneLine(reasonOf(cause)), { cause });
+    const { canRetry, prunedBelow, code = "" }: ErrorDetails & { code?: string } = Object(cause);
+    this.isLate = isLate;
+    this.isLost = LOST.includes(code);
+    this.canRetry = canRetry === true;
+    this.isRefusal = !isLate && !this.isLost && !this.canRetry && afterMs < REFUSES_WITHIN_MS;
+    this.prunedBelow = prunedBelow !== undefined && isNatural(prunedBelow) ? prunedBelow : null;
+  }
+}

@@ -1,0 +1,231 @@
+import { cp, lstat, rm } from "node:fs/promises";
+import { setTimeout } from "node:timers/promises";
+import { reasonOf } from "@bft/modules";
+import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken } from "@bft/replica";
+import type { Answers } from "../answers.js";
+import type { Fact } from "../history.js";
+import type { Cluster, Command, Node, NodeSystem } from "../interface.js";
+import { logOf } from "../layout.js";
+import { type ProcessGroup, startGroup } from "../process-groups.js";
+import type { NodeView } from "../view.js";
+import { endingOf } from "./endings.js";
+import { LogReader } from "./log-reader.js";
+import { NodeReader } from "./node-reader.js";
+import { until } from "./until.js";
+
+const OPENS_WITHIN_MS = 30_000;
+const LAST_ANSWER_MS = 1_000;
+const SIGNAL_MS = 4_000;
+/** The children of a killed program can keep its ports for a moment. */
+const PORT_FREE_MS = 1_000;
+/** A height that is read this soon after a failure might be from before it. */
+const STALE_HEIGHT_MS = 1_500;
+/** A node that went on after a failure counts as halted after this long without a block. */
+const HALTED_MS = 8_000;
+
+/** What a node needs from its supervisor. */
+export interface Owner {
+  readonly dir: string;
+  readonly system: NodeSystem;
+  readonly layout: Cluster;
+  onTrouble(node: NodeProcess, fact: Fact<"failure" | "ended">): void;
+  onEnd(node: NodeProcess): void;
+}
+
+/** The programs of one replica or twin, through all its restarts. */
+export class NodeProcess {
+  readonly node: Node;
+  readonly reader: NodeReader;
+  /** Why it has failed since it last started. */
+  failure: string | null = null;
+  #failedAtMs = 0;
+  #whyDown: string | null = null;
+  readonly #owner: Owner;
+  /** Null while the node is down. */
+  #run: { readonly groups: ProcessGroup[]; readonly log: LogReader } | null = null;
+  #isPaused = false;
+  #ending = Promise.resolve();
+
+  constructor(node: Node, owner: Owner) {
+    this.node = node;
+    this.reader = new NodeReader(node, owner.system, owner.layout);
+    this.#owner = owner;
+  }
+
+  get isTwin(): boolean {
+    return this.node.id !== this.node.replica;
+  }
+
+  get name(): string {
+    return `${this.isTwin ? "the twin of " : ""}replica ${this.node.replica}`;
+  }
+
+  get pids(): readonly number[] {
+    return this.#run?.groups.map(({ pid }) => pid) ?? [];
+  }
+
+  get process(): NodeView["process"] {
+    if (this.#run === null) return "down";
+    if (this.#isPaused) return "paused";
+    return this.reader.hasJoined ? "running" : "starting";
+  }
+
+  /** False until a program has started, because until then the ports might be another program's. */
+  get isUp(): boolean {
+    return this.pids.length > 0 && !this.#isPaused;
+  }
+
+  get height(): number | null {
+    return this.isUp ? this.reader.height : null;
+  }
+
+  get takesRequests(): boolean {
+    return this.process === "running" && this.height !== null && !this.hasHalted;
+  }
+
+  get hasHalted(): boolean {
+    if (this.failure === null) return false;
+    const { atMs } = this.reader.peak;
+    const wentOn = atMs > this.#failedAtMs + STALE_HEIGHT_MS;
+    const isQuiet = !this.#owner.system.idles && performance.now() - atMs > HALTED_MS;
+    return this.height === null || !wentOn || isQuiet;
+  }
+
+  get view(): NodeView {
+    const { node, isTwin, process, height, failure, hasHalted, reader } = this;
+    const position = height === null ? null : reader.position;
+    const problem = this.isUp ? reader.problem : null;
+    const pid = this.pids.at(-1) ?? null;
+    const health = { failure, hasHalted, whyDown: this.#whyDown, isReady: height !== null && reader.isReady, problem };
+    return { replica: node.replica, isTwin, process, pid, height, position, ...health, log: logOf(node) };
+  }
+
+  /** If that is impossible, its view says why. */
+  async start(): Promise<void> {
+    await this.#ending;
+    if (this.#run !== null) return;
+    const { node } = this;
+    const run = { groups: [] as ProcessGroup[], log: new LogReader(logOf(node)) };
+    const isOver = () => this.#run !== run;
+    this.#run = run;
+    this.failure = null;
+    this.#whyDown = null;
+    this.reader.restarted();
+    try {
+      await requireFreePorts(node);
+      const commands = await this.reader.call("commands");
+      for (const command of commands) {
+        const words = await wordsOf(command, isOver);
+        if (isOver()) return;
+        const group = await startGroup(this.#owner.dir, { cwd: node.dir, ...command, words }, logOf(node));
+        run.groups.push(group);
+        void group.ended.then((how) => (isOver() ? undefined : this.#endedAlone(command, how, command === commands.at(-1))));
+        if (!(await until(() => isOver() || hasOpened(command), OPENS_WITHIN_MS)))
+          throw new Error(`${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`);
+      }
+    } catch (error) {
+      if (isOver()) return;
+      this.#whyDown = reasonOf(error);
+      await this.end("SIGKILL");
+    }
+  }
+
+  /** What a node prints while it is being stopped is no failure. */
+  end(signal: "SIGKILL" | "SIGTERM"): Promise<void> {
+    if (this.#run === null) return this.#ending;
+    this.readLog("findInRest");
+    this.#ending = endAll(this.#run.groups, signal === "SIGTERM" && !this.#isPaused);
+    this.#run = null;
+    this.#isPaused = false;
+    this.#owner.onEnd(this);
+    return this.#ending;
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused && this.#run !== null;
+    this.#signal(isPaused ? "SIGSTOP" : "SIGCONT");
+  }
+
+  /** The node stands still meanwhile, so the copy is what a crash would have left. */
+  async copyTo(dir: string): Promise<void> {
+    await rm(dir, { recursive: true, force: true });
+    this.#signal("SIGSTOP");
+    try {
+      await until(() => this.pids.every((pid) => lookUpProcess(pid)?.paused !== false), SIGNAL_MS);
+      const filter = async (path: string) => !(await lstat(path)).isSocket();
+      await cp(this.node.dir, dir, { recursive: true, verbatimSymlinks: true, filter });
+    } finally {
+      if (!this.#isPaused) this.#signal("SIGCONT");
+    }
+  }
+
+  /** A node that has panicked can keep a request waiting for ever, so this gives up soon after a failure. */
+  async submit(operation: string, withinMs: number): Promise<Answers["submit"]> {
+    const answered = new AbortController();
+    const failed = until(() => this.hasHalted, Number.POSITIVE_INFINITY, answered.signal).then(async () => {
+      await setTimeout(LAST_ANSWER_MS);
+      throw new Error("it has failed");
+    });
+    return Promise.race([this.reader.call("submit", [operation], withinMs), failed]).finally(() => answered.abort());
+  }
+
+  readLog(how: "find" | "findInRest" = "find"): void {
+    const line = this.#run?.log[how](this.#owner.system.failure) ?? null;
+    if (line !== null) this.#fail(line);
+  }
+
+  #signal(name: NodeJS.Signals): void {
+    for (const group of this.#run?.groups ?? []) group.signal(name);
+  }
+
+  #endedAlone(command: Command, how: string, isMain: boolean): Promise<void> {
+    this.readLog("findInRest");
+    const lastLine = this.#run?.log.lastLine;
+    const why = `${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`;
+    const ending = this.failure === null ? endingOf(how, isMain, this.reader.hasJoined) : "failed";
+    if (ending === "failed") this.#fail(why);
+    if (ending === "unexplained" || ending === "missing") this.#whyDown = why;
+    if (ending === "unexplained" || ending === "killed")
+      this.#owner.onTrouble(this, { kind: "ended", replica: this.node.replica, why, wasKilled: ending === "killed" });
+    return this.end("SIGKILL");
+  }
+
+  #fail(why: string): void {
+    if (this.failure !== null) return;
+    this.failure = why;
+    this.#failedAtMs = performance.now();
+    this.#owner.onTrouble(this, { kind: "failure", replica: this.node.replica, why });
+  }
+}
+
+/** The program that started last ends first, so that a node doesn't lose its application. */
+async function endAll(groups: readonly ProcessGroup[], isOrderly: boolean): Promise<void> {
+  for (const group of groups.toReversed()) {
+    if (isOrderly) await group.terminate(SIGNAL_MS);
+    group.signal("SIGKILL");
+  }
+  await Promise.all(groups.map(({ ended }) => ended));
+}
+
+export async function requireFreePorts({ clientPort, peerPort, sparePorts }: Node): Promise<void> {
+  for (const port of [clientPort, peerPort, ...sparePorts]) {
+    if (await until(async () => (await whyTaken(port)) === null, PORT_FREE_MS)) continue;
+    const why = await whyTaken(port);
+    if (why !== null) throw portBusy(String(port), why, "stop that program");
+  }
+}
+
+async function wordsOf({ words, moreWords }: Command, isOver: () => boolean): Promise<readonly string[]> {
+  if (moreWords === undefined || isOver()) return words;
+  const more = await Promise.race([moreWords(), setTimeout(OPENS_WITHIN_MS, null, { ref: false })]);
+  if (!Array.isArray(more)) throw new Error(`moreWords() has returned no list within ${OPENS_WITHIN_MS / 1000} s`);
+  return [...words, ...more];
+}
+
+async function hasOpened({ opens }: Command): Promise<boolean> {
+  return opens === undefined || (await connected({ host: LOOPBACK, port: opens }))?.destroy() !== undefined;
+}
+
+function programOf({ words }: Command): string {
+  return words[0] === "sh" && words[1] === "-c" ? `"${words[2]}"` : String(words[0]);
+}

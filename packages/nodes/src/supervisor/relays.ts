@@ -1,0 +1,125 @@
+import { connect, createServer, type Socket } from "node:net";
+import { SOUND_LINK, sameFault } from "@bft/net";
+import { type LinkChange, LOOPBACK, listening, portBusy } from "@bft/replica";
+import { changedFault } from "@bft/replica/process";
+import type { Cluster, Node, NodeSystem } from "../interface.js";
+import type { NodesView } from "../view.js";
+import type { NodeProcess } from "./node-process.js";
+import { pipe } from "./pipe.js";
+import { filesOf, tcpSockets } from "./sockets.js";
+
+const JOIN_EVERY_MS = 250;
+const CONNECTIONS_MAX = 256;
+const OPTIONS = { noDelay: true, allowHalfOpen: true };
+
+/** Says which directions stay open while twins are made to sign twice. */
+export type Arrangement = (from: Node, to: Node) => boolean;
+
+type Connection = Readonly<{ ends: readonly NodeProcess[]; flush(): void; close(): void }>;
+
+/** Carries all bytes between the nodes. A twin has the link faults of its replica, and no link to that replica. */
+export class Relays {
+  readonly #nodes: readonly NodeProcess[];
+  readonly #connections = new Set<Connection>();
+  /** By sender and receiver. */
+  readonly #faults;
+  #arrangement: Arrangement | null = null;
+  /** False as long as no node has used a relay. */
+  wasUsed = false;
+
+  constructor(nodes: readonly NodeProcess[], { replicas }: Cluster) {
+    this.#nodes = nodes;
+    this.#faults = replicas.map(() => replicas.map(() => SOUND_LINK));
+  }
+
+  get links(): NodesView["links"] {
+    return this.#faults.flatMap((row, from) =>
+      row.flatMap((fault, to) => (sameFault(fault, null) ? [] : { ...fault, from, to })),
+    );
+  }
+
+  async open(wiring: NodeSystem["wiring"], { portTo }: Cluster): Promise<void> {
+    if (wiring === "joined") return void setInterval(() => this.#joinAll(), JOIN_EVERY_MS);
+    for (const to of this.#nodes) {
+      if (wiring === "shared") await this.#listen(portTo(to.node, to.node), to, (socket) => this.#diallerOf(socket));
+      else for (const from of this.#nodes) await this.#listen(portTo(from.node, to.node), to, () => from);
+    }
+  }
+
+  change(from: number, change: LinkChange): void {
+    this.#faults[from] = (this.#faults[from] ?? []).map((fault, to) => changedFault(fault, to, change) ?? SOUND_LINK);
+    for (const { flush } of this.#connections) flush();
+  }
+
+  arrange(arrangement: Arrangement | null): void {
+    this.#arrangement = arrangement;
+    for (const { flush } of this.#connections) flush();
+  }
+
+  /** A cut link would otherwise keep the connections of a process that has ended. */
+  disconnect(node: NodeProcess): void {
+    for (const { ends, close } of this.#connections) if (ends.includes(node)) close();
+  }
+
+  #faultOf({ node: from }: NodeProcess, { node: to }: NodeProcess) {
+    const fault = this.#faults[from.replica]?.[to.replica] ?? SOUND_LINK;
+    return from !== to && this.#arrangement?.(from, to) === false ? { ...fault, cut: true } : fault;
+  }
+
+  async #listen(port: number, to: NodeProcess, diallerOf: (socket: Socket) => NodeProcess | undefined): Promise<void> {
+    const server = createServer(OPTIONS, (socket) => {
+      const from = to.process === "down" ? undefined : diallerOf(socket);
+      if (from === undefined || (from !== to && from.node.replica === to.node.replica)) return void socket.destroy();
+      const { close } = this.#connect(from, socket, to, dial(to));
+      // Nodes keep dialling through a cut link. The attempts that they give up must not pile up.
+      socket.on("end", () => this.#faultOf(from, to).cut && close());
+    });
+    server.maxConnections = CONNECTIONS_MAX;
+    await listening(server.listen(port, LOOPBACK)).catch((error: unknown) => {
+      throw portBusy(String(port), error, "a relay needs it, so stop that program");
+    });
+  }
+
+  #diallerOf({ localPort, remotePort }: Socket): NodeProcess | undefined {
+    const other = tcpSockets().find((each) => each.port === remotePort && each.remotePort === localPort);
+    return other && this.#nodes.find(({ pids }) => pids.length > 0 && filesOf(pids).has(other.link));
+  }
+
+  #joinAll(): void {
+    const up = this.#nodes.filter(({ isUp }) => isUp);
+    for (const a of up) {
+      const peers = new Set([...this.#connections].flatMap(({ ends }) => (ends.includes(a) ? ends : [])));
+      for (const b of up) {
+        if (a.node.replica >= b.node.replica || peers.has(b) || this.#faultOf(a, b).cut || this.#faultOf(b, a).cut) continue;
+        const [one, other] = [dial(a), dial(b)];
+        const { close } = this.#connect(a, one, b, other);
+        for (const socket of [one, other]) socket.on("end", close);
+      }
+    }
+  }
+
+  #connect(a: NodeProcess, one: Socket, b: NodeProcess, other: Socket): Connection {
+    const forth = pipe(one, other, () => this.#faultOf(a, b));
+    const back = pipe(other, one, () => this.#faultOf(b, a));
+    const connection = {
+      ends: [a, b],
+      flush() {
+        forth();
+        back();
+      },
+      close() {
+        one.destroy();
+        other.destroy();
+      },
+    };
+    this.wasUsed = true;
+    this.#connections.add(connection);
+    for (const socket of [one, other])
+      socket.on("close", () => one.destroyed && other.destroyed && this.#connections.delete(connection));
+    return connection;
+  }
+}
+
+function dial({ node }: NodeProcess): Socket {
+  return connect({ host: LOOPBACK, port: node.peerPort, ...OPTIONS });
+}

@@ -1,0 +1,43 @@
+import { reasonOf } from "@bft/modules";
+import { ClusterPaths, holdLifeline, reportStart, serveSocket, takeLock } from "@bft/replica";
+import { endWithFolder } from "@bft/replica/process";
+import { nodesIn, sourceOf } from "../config.js";
+import { killLeftovers } from "../process-groups.js";
+import { loadSystem } from "../system.js";
+import { serve } from "./serve.js";
+import { Supervisor } from "./supervisor.js";
+
+/** Runs in the process that `startNodes` has started. */
+export async function runSupervisor(dir: string): Promise<void> {
+  const paths = new ClusterPaths(dir);
+  let supervisor: Supervisor | null = null;
+  const stop = async () => {
+    await supervisor?.stop();
+    process.exit();
+  };
+  // If `bft up` ends before the nodes are up, they must not stay, even with --detach.
+  if (!process.connected) return;
+  for (const event of ["SIGTERM", "SIGINT", "disconnect"]) process.on(event, stop);
+  // A node's file might leave a promise or a socket without a handler. That must not end all nodes.
+  process.on("uncaughtException", (error) => {
+    process.stderr.write(`${error?.stack}\n`);
+    supervisor?.tell(`the supervisor of the nodes had an error; see ${paths.supervisorLog}`, "bad");
+  });
+  try {
+    const cluster = nodesIn(dir);
+    if (cluster === null || takeLock(paths.supervisorProcess) === null) throw new Error("another command uses their folder");
+    await holdLifeline(dir, stop);
+    endWithFolder(dir, () => void supervisor?.nodes.map((node) => node.end("SIGKILL")));
+    await killLeftovers(dir);
+    const running = new Supervisor(cluster, loadSystem(sourceOf(cluster.config)));
+    supervisor = running;
+    await serveSocket(paths.supervisorSocket, (socket) => serve(running, socket));
+    await running.start();
+    process.off("disconnect", stop);
+    await reportStart({ recovers: null });
+  } catch (error) {
+    await supervisor?.stop();
+    await reportStart({ failure: reasonOf(error) });
+    process.exit(1);
+  }
+}

@@ -1,0 +1,84 @@
+import { execFile } from "node:child_process";
+import { createRequire } from "node:module";
+import { resolve } from "node:path";
+import { compileFunction } from "node:vm";
+import { isCustomModule, listed } from "@bft/core";
+import { builtModule, ClusterError, reasonOf, systemCode } from "@bft/modules";
+import * as v from "valibot";
+import { oneLine, problemOf } from "./answers.js";
+import type { NodeSystem } from "./interface.js";
+import cometbft from "./systems/cometbft.js";
+import etcd from "./systems/etcd.js";
+
+const BUILT_IN = new Map<string, NodeSystem>(Object.entries({ cometbft, etcd }));
+export const NODE_NAMES = [...BUILT_IN.keys()];
+
+const RUN_MS = 120_000;
+
+const systemSchema = v.strictObject({
+  title: v.pipe(v.string(), v.regex(/^\P{Cc}{1,40}$/u, "expected 1 to 40 characters")),
+  tolerates: v.picklist(["lies", "crashes"]),
+  wiring: v.picklist(["per-peer", "shared", "joined"]),
+  program: v.optional(
+    v.strictObject({ version: v.pipe(v.array(v.string()), v.nonEmpty()), accepts: v.instance(RegExp), advice: v.string() }),
+  ),
+  defaultApp: v.optional(v.string()),
+  failure: v.optional(v.instance(RegExp)),
+  ...v.entriesFromList(["acceptsStakes", "idles", "isStore"], v.optional(v.boolean())),
+  ...v.entriesFromList(["commands", "height", "blockAt"], v.function()),
+  ...v.entriesFromList(["setUp", "isReady", "submit", "sample", "position", "voters", "setUpTwin"], v.optional(v.function())),
+} satisfies Record<keyof NodeSystem, v.GenericSchema>);
+
+/** `name` is built in, or the path of the user's file. */
+export function loadSystem(name: string): NodeSystem {
+  const builtIn = BUILT_IN.get(name);
+  if (builtIn !== undefined) return builtIn;
+  if (!isCustomModule(name) || !/\.[cm]?[jt]s$/.test(name)) {
+    const own = "describe another in a file, with: bft new node mine.ts";
+    throw new ClusterError("bad-node", `unknown node "${oneLine(name)}"; bft knows ${listed(NODE_NAMES)}; ${own}`);
+  }
+  const system = defaultExportIn(name);
+  const { issues } = v.safeParse(systemSchema, system);
+  if (issues === undefined) return system as NodeSystem;
+  const problem = system === undefined ? "it has no default export" : problemOf(issues);
+  throw new ClusterError("bad-node", `${name} does not describe a node: ${problem}; see docs/node-files.md`);
+}
+
+/** Unlike a protocol, the file needs Node.js itself, for its files, programs and connections. */
+function defaultExportIn(file: string): unknown {
+  const module = { exports: {} as { default?: unknown } };
+  try {
+    compileFunction(builtModule(file), ["module", "exports", "require"])(module, module.exports, createRequire(resolve(file)));
+  } catch (error) {
+    throw new ClusterError("bad-node", `the node's file cannot be loaded: ${oneLine(reasonOf(error))}`);
+  }
+  return module.exports.default;
+}
+
+/** Throws unless this host can run the system. */
+export async function requireProgram({ title, wiring, program }: NodeSystem): Promise<void> {
+  if (process.platform === "win32") throw new ClusterError("refused", "nodes need Linux or macOS; on Windows, run bft in WSL");
+  if (wiring === "shared" && process.platform !== "linux")
+    throw new ClusterError("refused", `nodes of ${title} need Linux, because only there a relay can see which node dials it`);
+  if (program === undefined) return;
+  const { version, accepts, advice } = program;
+  const printed = await runProgram(...version).catch((error: unknown) => {
+    throw new ClusterError("no-program", `${reasonOf(error)}; ${advice}`);
+  });
+  if (printed.search(accepts) >= 0) return;
+  const found = oneLine(printed.split("\n")[0] ?? "");
+  throw new ClusterError("no-program", `${version[0]} has the wrong version (${found}); ${advice}`);
+}
+
+/** Returns the program's standard output or, if that is empty, its standard error. */
+export function runProgram(...[program = "", ...words]: readonly string[]): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const child = execFile(program, words, { timeout: RUN_MS, killSignal: "SIGKILL" }, (error, stdout, stderr) => {
+      if (error === null) return resolve(stdout.trim() || stderr.trim());
+      if (systemCode(error) === "ENOENT") return reject(new Error(`there is no program ${program} in the PATH`));
+      const why = (stderr.trim() || stdout.trim()).split("\n").at(-1) || String(error.signal ?? error.code);
+      reject(new Error(`${oneLine([program, ...words].join(" "))} has failed: ${oneLine(why)}`));
+    });
+    child.stdin?.end();
+  });
+}

@@ -1,0 +1,208 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
+import { truthy } from "@bft/core";
+import { ClusterError, dirFlag, reasonOf } from "@bft/modules";
+import { ClusterClient } from "../client/cluster-client.js";
+import type { ClusterConfig } from "../cluster/config.js";
+import { loadCluster } from "../cluster/directory.js";
+import { ClusterPaths } from "../cluster/paths.js";
+import { connected, type SocketServer, serveSocket } from "../ports.js";
+import { lookUpProcess } from "../processes/lock.js";
+import { type ReplayProgress, type RunningReplica, refuseOtherResults, replicaProcess } from "../processes/process-file.js";
+
+/** Replaying a whole log can take hours, but no single record takes this long. */
+const STALLED_AFTER_MS = 120_000;
+const LOOK_EVERY_MS = 250;
+const KILLED_WITHIN_MS = 5000;
+
+export interface StartOptions {
+  readonly dir: string;
+  readonly id: number;
+  /** The arguments for `node`, without `--dir` and `--id`. */
+  readonly command: readonly string[];
+  readonly onReplay?: (progress: ReplayProgress) => void;
+  readonly signal?: AbortSignal;
+  readonly stalledAfterMs?: number;
+}
+
+export interface StartedProcess {
+  readonly pid: number;
+  /** Why the replica has to fetch its state, or null. */
+  readonly recovers: string | null;
+}
+
+type StartReport = Pick<StartedProcess, "recovers"> | { readonly failure: string };
+
+/** Never rejects, even if the process that started us is gone. */
+export async function reportStart(report: StartReport): Promise<void> {
+  if (process.connected) await new Promise((resolve) => process.send?.(report, resolve));
+}
+
+/** Resolves when the replica is ready to serve requests. */
+export async function startReplica(options: StartOptions): Promise<StartedProcess> {
+  const { dir, id } = options;
+  const config = await loadCluster(dir);
+  const last = config.replicas.length - 1;
+  if (config.replicas[id] === undefined && !existsSync(new ClusterPaths(dir).nextReplicaKey(id)))
+    throw new ClusterError("no-such-replica", `replica ${id} does not exist; this cluster has replicas 0 to ${last}`);
+  const running = replicaHere(dir, id);
+  if (running !== null) throw new ClusterError("refused", `replica ${id} is already running (process ${running.pid})`);
+  refuseOtherResults(dir, id, config);
+  try {
+    return await spawned(options);
+  } catch (error) {
+    throw new ClusterError("start-failed", `replica ${id} did not start: ${reasonOf(error)}`, { cause: error });
+  }
+}
+
+async function spawned(options: StartOptions): Promise<StartedProcess> {
+  const { dir, id, command } = options;
+  const paths = new ClusterPaths(dir);
+  mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
+  const args = [...command, "--dir", paths.dir, "--id", String(id)];
+  return spawnDetached(args, paths.textLog(id), (signal) => watchStart(options, signal), options.signal);
+}
+
+/** Starts `node` with `args`, and waits for its `reportStart`. Kills it if it reports a failure, or `watch` throws. */
+export async function spawnDetached(
+  args: readonly string[],
+  log: string,
+  watch: (signal: AbortSignal) => Promise<never>,
+  abort?: AbortSignal,
+): Promise<StartedProcess> {
+  const output = openSync(log, "a", 0o600);
+  // Node.js would take 50 ms to read these certificates, which replicas don't need.
+  const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
+  const child = spawn(process.execPath, args, {
+    // Ctrl-C must not reach the replicas, because `bft up` shuts them down cleanly.
+    detached: true,
+    stdio: ["ignore", output, output, "ipc"],
+    env,
+  });
+  closeSync(output);
+  const ended = once(child, "exit").then(
+    ([code, signal]) => signal ?? `exit code ${code}`,
+    (error: Error) => error.message,
+  );
+  const report = new Promise<StartReport | null>((resolve) => {
+    child.once("message", (message) => resolve(message as StartReport));
+    // If the process cannot be started, there is only an `error` event.
+    for (const end of ["disconnect", "error"]) child.once(end, () => resolve(null));
+  });
+  const watching = new AbortController();
+  const signal = AbortSignal.any(truthy([watching.signal, abort]));
+  try {
+    const answer = await Promise.race([report, watch(signal)]);
+    if (answer === null) throw new Error(`its process ended (${await ended}); see ${log}`);
+    if ("failure" in answer) throw new Error(answer.failure);
+    return { pid: child.pid ?? 0, recovers: answer.recovers };
+  } catch (error) {
+    child.kill("SIGKILL");
+    // Even SIGKILL can't end a process that waits for a hung disk.
+    await Promise.race([ended, setTimeout(KILLED_WITHIN_MS, null, { ref: false })]);
+    throw error;
+  } finally {
+    watching.abort();
+    if (child.connected) child.disconnect();
+    child.unref();
+  }
+}
+
+export async function watchStart(options: StartOptions, signal: AbortSignal): Promise<never> {
+  const { dir, id, onReplay, stalledAfterMs = STALLED_AFTER_MS } = options;
+  let seen = "";
+  let stalledMs = 0;
+  // Count polls instead of time, because this process can be suspended.
+  while (stalledMs < stalledAfterMs) {
+    await setTimeout(LOOK_EVERY_MS, null, { signal }).catch(() => {
+      throw new Error("the start was aborted");
+    });
+    const found = replicaProcess(dir, id);
+    const now = JSON.stringify(found?.replay);
+    if (now !== seen && found?.replay) onReplay?.(found.replay);
+    stalledMs = now !== seen || found?.state === "paused" ? 0 : stalledMs + LOOK_EVERY_MS;
+    seen = now;
+  }
+  throw new Error(`it made no progress for ${stalledMs / 1000} s; try again with: bft restart ${id}${dirFlag(dir)}`);
+}
+
+const SHUTDOWN_TIMEOUT_MS = 6_000;
+const KILL_TIMEOUT_MS = 10_000;
+const POLL_MS = 10;
+
+export function replicaHere(dir: string, id: number): RunningReplica | null {
+  const running = replicaProcess(dir, id);
+  if (!running?.elsewhere) return running;
+  throw new ClusterError("refused", `replica ${id} runs in another container; use this command there`);
+}
+
+/** Returns false if the replica wasn't running. */
+export function killReplica(dir: string, id: number): Promise<boolean> {
+  return signalAndWait(dir, id, "SIGKILL", KILL_TIMEOUT_MS);
+}
+
+/** A leader hands over, unless the other replicas stop, too. */
+export async function stopReplica(dir: string, id: number, others: "go-on" | "stop-too" = "go-on"): Promise<boolean> {
+  const running = replicaHere(dir, id);
+  if (running === null) return false;
+  if (running.state === "paused") return killReplica(dir, id);
+  const signal = others === "go-on" ? "SIGTERM" : "SIGINT";
+  await signalAndWait(dir, id, signal, SHUTDOWN_TIMEOUT_MS).catch(() => killReplica(dir, id));
+  return true;
+}
+
+export function signalReplica(dir: string, id: number, name: NodeJS.Signals): RunningReplica | null {
+  const running = replicaHere(dir, id);
+  if (running !== null) process.kill(running.pid, name);
+  return running;
+}
+
+/** Waits until the process is gone, so that its port is free and its files no longer change. */
+async function signalAndWait(dir: string, id: number, name: NodeJS.Signals, timeoutMs: number): Promise<boolean> {
+  const running = signalReplica(dir, id, name);
+  if (running === null) return false;
+  const deadline = performance.now() + timeoutMs;
+  while (lookUpProcess(running.pid)?.started === running.started) {
+    if (performance.now() > deadline)
+      throw new ClusterError("no-answer", `replica ${id} did not stop within ${timeoutMs} ms after ${name}`);
+    await setTimeout(POLL_MS);
+  }
+  return true;
+}
+
+/** `bft up` keeps this socket open while it runs in the foreground. When the socket closes, the replicas stop. */
+export async function openLifeline(dir: string): Promise<SocketServer> {
+  return serveSocket(new ClusterPaths(dir).lifeline, (socket) => socket.resume());
+}
+
+export async function holdLifeline(dir: string, onBroken: () => void): Promise<{ close(): void } | null> {
+  const socket = await connected({ path: new ClusterPaths(dir).lifeline });
+  if (socket === null) return null;
+  socket.on("error", () => undefined).on("close", onBroken);
+  return { close: () => void socket.off("close", onBroken).destroy() };
+}
+
+const HANDSHAKE_MS = 3_000;
+
+/**
+ * Throws if `dir` is a copy of a running cluster's folder.
+ * If the copy ran too, two processes could vote with the same key.
+ */
+export async function refuseIfRunningElsewhere(dir: string, config: ClusterConfig): Promise<void> {
+  const answers = await Promise.all(config.replicas.map(async ({ host, port }) => (await connected({ host, port }))?.destroy()));
+  if (!answers.some(Boolean)) return;
+  // Only a handshake shows whose ports these are. Busy replicas answer it late.
+  const client = await ClusterClient.open(dir).catch(() => null);
+  for (let waitedMs = 0; client?.reachable === 0 && waitedMs < HANDSHAKE_MS; waitedMs += POLL_MS) await setTimeout(POLL_MS);
+  const reachable = client?.reachable ?? 0;
+  await client?.close();
+  // The replicas that answered might have just started from this very folder.
+  // A replica writes its process file before it listens, so we see that file if we look for it after the handshake.
+  if (reachable === 0 || config.replicas.some(({ id }) => replicaProcess(dir, id) !== null)) return;
+  throw new ClusterError(
+    "refused",
+    `${dir} is a copy of a cluster that is running from another folder; stop that one first, because replicas with the same keys could contradict each other`,
+  );
+}
