@@ -1,0 +1,26 @@
+import { mapFields } from "../../base/collections.js";
+import { checkedClassic } from "../../runtime/classic/check.js";
+import type { Classic } from "../../runtime/classic/interface.js";
+import benOr from "./ben-or.js";
+import bracha from "./bracha.js";
+import dolevStrong from "./dolev-strong.js";
+import oralMessages from "./oral-messages.js";
+import phaseKing from "./phase-king.js";
+
+export { checkedClassic, hasInput, isClassic, MAX_ROUNDS, replicasFor, roundsOf, timingOf } from "../../runtime/classic/check.js";
+export type * from "../../runtime/classic/interface.js";
+export * from "../../runtime/classic/interpreter.js";
+export * from "../../runtime/classic/judge.js";
+export * from "../../runtime/classic/messages.js";
+export { ClassicMisuse, isMisuse } from "../../runtime/classic/misuse.js";
+export * from "../../runtime/classic/play.js";
+export * from "../../runtime/classic/run.js";
+export { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../../runtime/classic/step.js";
+
+const MODULES = { "oral-messages": oralMessages, "phase-king": phaseKing, "dolev-strong": dolevStrong, bracha, "ben-or": benOr };
+
+/** The name of a built-in classic. */
+export type ClassicName = keyof typeof MODULES;
+
+export const CLASSICS = mapFields<unknown, Classic>(MODULES, checkedClassic) as Readonly<Record<ClassicName, Classic>>;
+export const CLASSIC_NAMES: readonly string[] = Object.keys(MODULES);

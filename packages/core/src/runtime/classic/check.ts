@@ -1,0 +1,107 @@
+import { distinct, isObject } from "../../base/collections.js";
+import type { Classic, ClassicSize, Problem } from "./interface.js";
+import { FIELD_TYPES } from "./messages.js";
+import { ClassicMisuse, choicesFor, shown } from "./misuse.js";
+import { SENDER, type Timing } from "./run.js";
+
+/** No instance has more rounds. A replica with asynchronous rounds gives up then, which breaks no promise. */
+export const MAX_ROUNDS = 1_000;
+const VALUES_MAX = 8;
+const NAMES_MAX = 16;
+const WORD = /^[a-z][\w-]{0,19}$/i;
+
+const PROBLEMS: readonly Problem[] = ["agreement", "broadcast", "reliable broadcast", "consistent broadcast"];
+const PARTS: readonly (keyof Classic)[] = ["title", "problem", "values", "replicas", "rounds", "waitsFor", "messages", "start"];
+const EXAMPLES = {
+  replicas: "(faults) => 3 * faults + 1",
+  rounds: "({ faults }) => faults + 1",
+  waitsFor: "({ replicas, faults }) => replicas - faults",
+};
+
+/** Whether a module's default export is meant as a classic, even if its author has forgotten the `problem`. */
+export function isClassic(exported: unknown): boolean {
+  if (!isObject(exported)) return false;
+  return "problem" in exported || (Array.isArray(exported.values) && "messages" in exported && !("certificates" in exported));
+}
+
+/** @throws ClassicMisuse */
+export function checkedClassic(exported: unknown): Classic {
+  const mistake = isObject(exported) ? mistakeIn(exported) : `the default export must be an object, not ${shown(exported)}`;
+  if (mistake !== null) throw new ClassicMisuse(mistake);
+  return exported as Classic;
+}
+
+function mistakeIn(classic: Readonly<Record<string, unknown>>): string | null {
+  const { title = "", problem, values, messages, rounds, waitsFor, start } = classic;
+  for (const name in classic) {
+    if (!PARTS.some((part) => part === name)) return `a classic has no ${shown(name)}; ${choicesFor(name, PARTS)}`;
+  }
+  if (!PROBLEMS.some((each) => each === problem)) return `problem can't be ${shown(problem)}; ${choicesFor(problem, PROBLEMS)}`;
+  if (typeof title !== "string") return `title must be a text, not ${shown(title)}`;
+  if (!areValues(values))
+    return `values must list 2 to ${VALUES_MAX} different whole numbers or words, such as [0, 1], not ${shown(values)}`;
+  for (const [name, example] of Object.entries(EXAMPLES)) {
+    const part = classic[name];
+    if (part !== undefined && typeof part !== "function")
+      return `${name} must be a function, such as ${example}, not ${shown(part)}`;
+  }
+  if (waitsFor !== undefined && rounds === undefined) return "waitsFor needs the rounds of one phase, such as rounds: () => 2";
+  if (typeof start !== "function") return `start must be a function that returns the rules, not ${shown(start)}`;
+  const rows = isObject(messages) ? Object.entries(messages) : [];
+  if (rows.length === 0 || rows.length > NAMES_MAX)
+    return `messages must declare 1 to ${NAMES_MAX} kinds, such as { echo: { value: "value" } }, not ${shown(messages)}`;
+  return rows.flatMap(([kind, row]) => mistakeInRow(kind, row, waitsFor === undefined) ?? [])[0] ?? null;
+}
+
+function areValues(values: unknown): boolean {
+  if (!Array.isArray(values) || values.length < 2 || values.length > VALUES_MAX) return false;
+  const isValue = (value: unknown) => (typeof value === "string" ? WORD.test(value) : Number.isSafeInteger(value));
+  return distinct(values).filter(isValue).length === values.length;
+}
+
+function mistakeInRow(kind: string, row: unknown, maySign: boolean): string | null {
+  if (!WORD.test(kind)) return `a kind of message must be a word of up to 20 characters, not ${shown(kind)}`;
+  if (!isObject(row) || Object.keys(row).length > NAMES_MAX)
+    return `messages.${kind} must declare up to ${NAMES_MAX} fields, such as { value: "value" }, not ${shown(row)}`;
+  for (const [name, type] of Object.entries(row)) {
+    const field = `messages.${kind}.${name}`;
+    if (name === "round") return `${field} is not needed, because a message counts only in its own round; remove it`;
+    if (name === "kind" || name in Object.prototype || !WORD.test(name))
+      return `messages.${kind} can't have a field ${shown(name)}; choose another word`;
+    if (!FIELD_TYPES.some((each) => each === type))
+      return `${field} can't have the type ${shown(type)}; ${choicesFor(type, FIELD_TYPES)}`;
+    if (type !== "signatures") continue;
+    if (row.value !== "value") return `${field} signs the value of its message, so add the field value: "value"`;
+    if (!maySign) return `${field} has signatures, which need synchronous rounds or none; remove it, or waitsFor`;
+  }
+  return null;
+}
+
+export function timingOf({ rounds, waitsFor }: Classic): Timing {
+  if (rounds === undefined) return "no rounds";
+  return waitsFor === undefined ? "synchronous rounds" : "asynchronous rounds";
+}
+
+export function hasInput(problem: Problem, id: number): boolean {
+  return problem === "agreement" || id === SENDER;
+}
+
+/** How many replicas the protocol says that it needs. A cluster has at least two. @throws ClassicMisuse */
+export function replicasFor(classic: Classic, faults: number): number {
+  const replicas = classic.replicas === undefined ? 3 * faults + 1 : classic.replicas(faults);
+  if (Number.isSafeInteger(replicas) && replicas > faults) return Math.max(2, replicas);
+  throw new ClassicMisuse(`replicas must return a whole number above f, but returns ${shown(replicas)} for f = ${faults}`);
+}
+
+/** The rounds of an instance, or of one phase of asynchronous rounds. 0 without rounds. @throws ClassicMisuse */
+export function roundsOf(classic: Classic, size: ClassicSize): number {
+  return classic.rounds === undefined ? 0 : countOf(classic, "rounds", size, MAX_ROUNDS);
+}
+
+/** @throws ClassicMisuse */
+export function countOf(classic: Classic, name: "rounds" | "waitsFor", { replicas, faults }: ClassicSize, max: number): number {
+  const count = classic[name]?.({ replicas, faults });
+  if (count !== undefined && Number.isInteger(count) && count >= 1 && count <= max) return count;
+  const actual = `returns ${shown(count)} for { replicas: ${replicas}, faults: ${faults} }`;
+  throw new ClassicMisuse(`${name} must return a whole number from 1 to ${max}, but ${actual}`);
+}
