@@ -1,14 +1,17 @@
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { replicasNamed } from "@bft/cluster/base/text";
-import { type Cluster, isHere } from "@bft/cluster/folder/cluster";
+import type { Cluster } from "@bft/cluster/folder/cluster";
 import type { ClusterModel } from "@bft/cluster/model/model";
+import type { RunningCluster } from "@bft/cluster/running/interface";
+import { planPartition } from "@bft/cluster/running/links";
+import { makeFault } from "@bft/cluster/running/make-fault";
+import { refusalOfReplicas } from "@bft/cluster/running/replicas/limits";
 import type { Staked } from "@bft/core";
 import { ClusterError, dirFlag } from "@bft/modules";
 import type { Fault } from "@bft/sim/faults";
 import { parseTimedFault, type TimedFault, withIds } from "@bft/sim/perf";
 import { behaviourNamed } from "../faults/behaviours.js";
-import { makeFault, refuseElsewhere, whenPossible } from "../faults/faults.js";
-import { planPartition } from "../faults/link-faults.js";
+import { whenPossible } from "../faults/when-possible.js";
 
 export function parsePlannedFault(
   text: string,
@@ -27,8 +30,8 @@ export function checkFaults(faults: readonly TimedFault[], cluster: Cluster, dur
     if (fault.kind === "byzantine" && fault.behaviour !== null) behaviourNamed(config.protocol, fault.behaviour);
     // Check only ids, because a word such as `primary` does not name a replica yet.
     const named = withIds(fault, (selector) => selector.flatMap((each) => (each.kind === "id" ? [each.id] : [])));
-    if (named.kind === "pause" || named.kind === "resume" || named.kind === "restart")
-      for (const id of named.replicas) refuseElsewhere(cluster, id, named.kind);
+    const refusal = refusalOfReplicas(cluster, named);
+    if (refusal !== null) throw refusal;
     if (named.kind === "partition" && named.groups.every((group) => group.length > 0))
       planPartition(named.groups.map(String), named.oneWay === true, config);
   }
@@ -54,7 +57,7 @@ export interface FaultInjector {
   undo(): Promise<void>;
 }
 
-export function faultInjector(cluster: Cluster): FaultInjector {
+export function faultInjector(cluster: RunningCluster): FaultInjector {
   const [down, paused, lying] = [new Set<number>(), new Set<number>(), new Set<number>()];
   let linksAreFaulty = false;
   let underWay: Promise<unknown> = Promise.resolve();
@@ -76,7 +79,7 @@ export function faultInjector(cluster: Cluster): FaultInjector {
       if (fault.kind !== "pause" && fault.kind !== "resume") lying.delete(id);
       if (fault.kind === "byzantine" && fault.behaviour !== null) lying.add(id);
       // A replica on another host does not stay down, because that machine restarts it.
-      if (fault.kind === "kill" && isHere(cluster, id)) down.add(id);
+      if (fault.kind === "kill" && cluster.isHere(id)) down.add(id);
       if (fault.kind === "pause") paused.add(id);
     }
   }

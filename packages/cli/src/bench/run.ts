@@ -13,6 +13,7 @@ import { dirFlag, shellWord } from "@bft/modules";
 import { type ClusterClient, type ClusterConfig, type ReplicaStatus, serviceInUse } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
 import type { Output } from "../command-line/output.js";
+import { running } from "../running/running.js";
 import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
 import { type Bottleneck, type LimitFacts, limitOf } from "./limit.js";
 import { closedLoop, type LoadOptions, openLoop, submittersOf, withClients } from "./load.js";
@@ -77,7 +78,7 @@ export async function runBench(given: Omit<Bench, "cluster"> & { readonly cluste
   const workload = workloadFor(plan, service, Math.random);
   output.progress("preparing");
   return withClients(dir, plan.clients, workload.preparation, async (clients) => {
-    const injector = faultInjector(cluster);
+    const injector = faultInjector(running(cluster));
     let interrupted = true;
     try {
       const measured = await measure({ ...given, cluster }, clients, workload, injector);

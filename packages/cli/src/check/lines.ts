@@ -55,7 +55,7 @@ export function checkExitCode({ verdict }: CheckReport): 0 | 1 | 2 {
   return ({ holds: 0, violated: 1, unknown: 2 } as const)[verdict];
 }
 
-export function nodesCheckLines(report: NodesReport, width: number): readonly Line[] {
+export function nodesCheckLines(report: Omit<NodesReport, "evidence">, width: number): readonly Line[] {
   return checkLines(report, width).toSpliced(-1, 0, ...paragraph(`not seen: ${report.unseen.join("; ")}`, width, "dim"));
 }
 

@@ -30,7 +30,8 @@ export interface Context {
   readonly oclif: Command;
 }
 
-interface Definition<F extends FlagInput, A extends ArgInput, More> {
+/** A command: its help, its flags and its steps. */
+export interface Definition<F extends FlagInput, A extends ArgInput, More> {
   readonly summary: string;
   readonly description: readonly string[];
   /** Each is a command, or `command # description`. */
@@ -118,16 +119,6 @@ export function clusterCommand<F extends FlagInput, A extends ArgInput>(
   return folderCommand<F, A>({
     ...definition,
     run: async (context) => definition.run({ ...context, cluster: await context.open() }),
-  });
-}
-
-/** Like `clusterCommand`, for a command that also works with nodes. */
-export function anyClusterCommand<F extends FlagInput, A extends ArgInput>(
-  definition: Definition<F, A, { readonly cluster: AnyCluster }>,
-) {
-  return folderCommand<F, A>({
-    ...definition,
-    run: async (context) => definition.run({ ...context, cluster: await context.openAny() }),
   });
 }
 

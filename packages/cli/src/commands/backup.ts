@@ -3,13 +3,14 @@ import path from "node:path";
 import { CliError } from "@bft/cluster/base/errors";
 import { compact } from "@bft/cluster/base/text";
 import { type Cluster, parseReplicaId, runningReplicas } from "@bft/cluster/folder/cluster";
+import { killAll, stopAll } from "@bft/cluster/running/stop";
 import { shellWord } from "@bft/modules";
 import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { toolsIn } from "../init/deployment.js";
-import { killAll, startAll, stopAll } from "../running/replicas.js";
+import { running } from "../running/running.js";
 import { lockCluster } from "../up/lock.js";
 
 export default clusterCommand({
@@ -49,7 +50,7 @@ async function backupOfStopped(cluster: Cluster, output: Output): Promise<Backup
   const lifeline = await openLifeline(cluster.dir);
   try {
     output.progress("starting the replicas to read their state");
-    await startAll(cluster);
+    await running(cluster).start();
     return await takeBackup(cluster.dir);
   } finally {
     await stopAll(cluster).catch(() => killAll(cluster));

@@ -1,7 +1,6 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { idsOf } from "@bft/cluster/base/text";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
-import { lookAt } from "@bft/cluster/look/look";
 import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
 import { currentPrimary, isLying } from "@bft/cluster/model/model";
 import { liarsTurns } from "@bft/cluster/model/turns";
@@ -28,9 +27,9 @@ import {
   programLiesLines,
 } from "../faults/behaviours.js";
 import { runLyingClient } from "../faults/client-lies.js";
-import { behave } from "../faults/faults.js";
 import { listNodeLies, makeNodesLie } from "../faults/node-lies.js";
 import { replicasIn } from "../faults/roles.js";
+import { running } from "../running/running.js";
 import { explaining } from "../sim/subject.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
@@ -106,13 +105,14 @@ export default folderCommand({
       );
     if (args.replica === undefined)
       throw misuse("name the replica that should lie, such as: bft byzantine 0; to see all lies: bft byzantine --list");
-    const cluster = await openAny();
-    if (isNodes(cluster)) return makeNodesLie(cluster, args.replica, flags.off ? null : (args.behaviour ?? "equivocate"), output);
-    const { protocol } = cluster.config;
+    const opened = await openAny();
+    const cluster = running(opened);
+    if (isNodes(opened)) return makeNodesLie(cluster, args.replica, flags.off ? null : (args.behaviour ?? "equivocate"), output);
+    const { protocol } = opened.config;
     const behaviour = flags.off ? null : behaviourNamed(protocol, args.behaviour ?? "equivocate");
     const replicas = await replicasIn(args.replica, cluster, flags.off ? isLying : ({ answers }) => answers);
-    await behave(cluster, replicas, behaviour?.name ?? null);
-    const model = await lookAt(cluster);
+    await cluster.cause({ kind: "byzantine", replicas, behaviour: behaviour?.name ?? null });
+    const model = await cluster.look();
     const seen = model.replicas;
     const excess = excessOf(model);
     const liars = idsOf(seen.filter(isLying));
@@ -129,7 +129,7 @@ export default folderCommand({
     output.warn(...faultWarnings(model));
     const plan = behaviour === null ? null : commonPlan(model, behaviour.name);
     if (plan !== null && !output.json) output.hint(plan);
-    noteUnauthenticated(output, cluster.config);
+    noteUnauthenticated(output, opened.config);
   },
 });
 

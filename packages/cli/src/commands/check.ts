@@ -1,15 +1,12 @@
-import { checkCluster } from "@bft/cluster/check/check";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
-import { judgeNodes } from "@bft/cluster/check/nodes/check";
-import { isNodes, quorumsOfAny } from "@bft/cluster/folder/cluster";
 import { dirFlag } from "@bft/modules";
-import { askNodes } from "@bft/nodes";
-import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.js";
+import { checkExitCode, historyLines, nodesCheckLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
+import { running } from "../running/running.js";
 import { authWarning } from "../status/unauthenticated.js";
 
 export default folderCommand({
@@ -48,17 +45,11 @@ export default folderCommand({
       output.answer(report, historyLines(report, width));
       return checkExitCode(report);
     }
-    const cluster = await openAny();
-    if (isNodes(cluster)) {
-      output.progress("reading the nodes");
-      const report = judgeNodes(await askNodes(cluster.dir, "examine", flags.within), quorumsOfAny(cluster));
-      output.answer({ dir: cluster.dir, auth: null, ...report }, nodesCheckLines(report, width));
-      return checkExitCode(report);
-    }
-    const report = await checkCluster(cluster, flags.within, output.progress, flags.budget);
-    const { auth } = report;
+    const cluster = running(await openAny());
+    const report = await cluster.check(flags.within, { onStep: output.progress, searchMs: flags.budget });
+    const { auth, unseen } = report;
     const more = flags.all ? null : `bft check --all${dirFlag(flags.dir)}`;
-    const lines = flags.history === undefined ? verdictLines(report, width, more) : checkLines(report, width);
+    const lines = unseen === undefined ? verdictLines(report, width, more) : nodesCheckLines({ ...report, unseen }, width);
     output.answer(report, [...(auth === null ? [] : authWarning({ auth }, width)), ...lines]);
     return checkExitCode(report);
   },

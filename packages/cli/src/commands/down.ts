@@ -1,10 +1,9 @@
 import { CliError } from "@bft/cluster/base/errors";
 import { replicasNamed } from "@bft/cluster/base/text";
-import { isHere, isOnSeveralHosts } from "@bft/cluster/folder/cluster";
+import { stopAll } from "@bft/cluster/running/stop";
 import { dirFlag } from "@bft/modules";
 import { replicaHere } from "@bft/replica";
-import { anyClusterCommand } from "../command-line/command.js";
-import { stopAll } from "../running/replicas.js";
+import { anyClusterCommand } from "../running/command.js";
 import { requestDown, waitUntilUpEnds } from "../up/lock.js";
 
 export default anyClusterCommand({
@@ -16,14 +15,14 @@ export default anyClusterCommand({
   examples: ["bft down"],
   async run({ cluster, output }) {
     const { dir, config } = cluster;
-    if (!config.replicas.some(({ id }) => isHere(cluster, id)))
+    if (!config.replicas.some(({ id }) => cluster.isHere(id)))
       throw new CliError("other-machine", "the replicas run on other machines, so stop each of them there");
     // Refuse before anything changes: `replicaHere` throws if a replica runs in another container.
     for (const { id } of config.replicas) replicaHere(dir, id);
     requestDown(dir);
     const stopped = await stopAll(cluster);
     await waitUntilUpEnds(dir);
-    const [what, start] = isOnSeveralHosts(cluster) ? ["the replica", "run"] : ["the cluster", "up"];
+    const [what, start] = cluster.facts.isSpread ? ["the replica", "run"] : ["the cluster", "up"];
     const up = `bft ${start}${dirFlag(dir)}`;
     const text =
       stopped.length === 0

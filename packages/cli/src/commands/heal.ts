@@ -1,5 +1,5 @@
-import { anyClusterCommand } from "../command-line/command.js";
-import { concluded, heal, healLines } from "../faults/link-faults.js";
+import { concluded, healLines } from "../faults/link-faults.js";
+import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
   summary: "remove all partitions and link faults",
@@ -10,7 +10,7 @@ export default anyClusterCommand({
   ],
   examples: ["bft heal"],
   async run({ cluster, output }) {
-    const result = await heal(cluster);
+    const result = await cluster.cause({ kind: "heal" });
     output.answer(result, healLines(result));
     return concluded(output, result, cluster, true);
   },

@@ -1,6 +1,6 @@
-import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
-import { actingOn, kill } from "../faults/faults.js";
+import { actingOn } from "../faults/acting-on.js";
+import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
   summary: "kill a replica immediately, as if it had crashed (SIGKILL)",
@@ -10,5 +10,10 @@ export default anyClusterCommand({
   ],
   examples: ["bft kill 0", "bft kill 0,1", "bft kill primary # whichever replica leads now"],
   args: { replica: replicasArg },
-  run: actingOn(kill, "killed", "restart", ({ process }) => process !== "down"),
+  run: actingOn(
+    (replicas) => ({ kind: "kill", replicas }),
+    "killed",
+    "restart",
+    ({ process }) => process !== "down",
+  ),
 });

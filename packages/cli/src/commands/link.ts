@@ -1,9 +1,11 @@
 import { misuse } from "@bft/cluster/base/errors";
+import { directionsOf } from "@bft/cluster/running/links";
 import { dirFlag } from "@bft/modules";
 import { LINK_DELAY_MS_MAX } from "@bft/net";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";
-import { concluded, directionsOf, impair, linkLines } from "../faults/link-faults.js";
+import { concluded, linkLines } from "../faults/link-faults.js";
+import { running } from "../running/running.js";
 
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",
@@ -39,9 +41,10 @@ export default folderCommand({
     for (const [flag, ms] of Object.entries({ delay: delayMs, jitter: jitterMs }))
       if (ms > LINK_DELAY_MS_MAX) throw misuse(`--${flag} can be at most ${LINK_DELAY_MS_MAX / 1000}s`);
     const impairment = off ? null : { delayMs, jitterMs, drop, duplicate, reorder };
-    const cluster = await openAny();
+    const cluster = running(await openAny());
     const links = directionsOf(args.from, args.to, flags["one-way"], cluster.config);
-    const result = await impair(cluster, links, impairment);
+    const ends = { from: [Number(args.from)], to: [Number(args.to)] };
+    const result = await cluster.cause({ kind: "link", ...ends, oneWay: flags["one-way"], impairment });
     output.object({ links, impairment, ...result });
     if (result.told.length > 0) output.lines(linkLines(links, impairment && { ...impairment, cut: false }, dirFlag(cluster.dir)));
     return concluded(output, result, cluster, impairment === null);

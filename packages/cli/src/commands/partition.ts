@@ -1,7 +1,8 @@
+import { planPartition } from "@bft/cluster/running/links";
 import { dirFlag } from "@bft/modules";
-import { anyClusterCommand } from "../command-line/command.js";
 import { listArg, switchFlag } from "../command-line/flags.js";
-import { concluded, partition, partitionLines, planPartition } from "../faults/link-faults.js";
+import { concluded, partitionLines } from "../faults/link-faults.js";
+import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
   summary: "split the cluster into groups that cannot reach each other",
@@ -19,8 +20,8 @@ export default anyClusterCommand({
   flags: { "one-way": switchFlag("drop only messages from the first group to the second") },
   async run({ args, flags, cluster, output }) {
     const plan = planPartition([args.group].flat(), flags["one-way"], cluster.config);
-    const result = await partition(cluster, plan);
     const { groups, notNamed, oneWay } = plan;
+    const result = await cluster.cause({ kind: "partition", groups, oneWay });
     output.object({ groups, notNamed, oneWay, ...result });
     if (result.told.length > 0) output.lines(partitionLines(plan, dirFlag(cluster.dir)));
     return concluded(output, result, cluster, false);

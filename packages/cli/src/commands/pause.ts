@@ -1,6 +1,6 @@
-import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
-import { actingOn, pause } from "../faults/faults.js";
+import { actingOn } from "../faults/acting-on.js";
+import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
   summary: "freeze a replica without killing it (SIGSTOP)",
@@ -10,5 +10,10 @@ export default anyClusterCommand({
   ],
   examples: ["bft pause 2"],
   args: { replica: replicasArg },
-  run: actingOn(pause, "paused", "resume", ({ process }) => process === "running"),
+  run: actingOn(
+    (replicas) => ({ kind: "pause", replicas }),
+    "paused",
+    "resume",
+    ({ process }) => process === "running",
+  ),
 });

@@ -1,11 +1,11 @@
 import { prefixed } from "@bft/cluster/base/text";
-import { isNodes } from "@bft/cluster/folder/cluster";
-import { anyClusterCommand } from "../command-line/command.js";
+import type { Restarted, RunningCluster } from "@bft/cluster/running/interface";
 import { replicasArg } from "../command-line/flags.js";
-import { restart } from "../faults/faults.js";
+import type { Output } from "../command-line/output.js";
 import { replicasIn } from "../faults/roles.js";
 import { warnOfExcess } from "../faults/warning.js";
-import { replayNotes } from "../running/replicas.js";
+import { anyClusterCommand } from "../running/command.js";
+import { replayNotes } from "../running/start-report.js";
 import { span } from "../terminal/line.js";
 
 export default anyClusterCommand({
@@ -18,12 +18,16 @@ export default anyClusterCommand({
   args: { replica: replicasArg },
   async run({ args, cluster, output }) {
     for (const replica of await replicasIn(args.replica, cluster)) {
-      const { pid, recovers, wasRunning } = await restart(cluster, replica, replayNotes(output));
-      const did = wasRunning ? "restarted" : "started";
-      const hasCaughtUp = isNodes(cluster) && recovers === null;
-      const why = hasCaughtUp ? span("; it has caught up") : span(prefixed("; it has to recover: ", recovers), "warn");
-      output.answer({ replica, did, pid, recovers }, [[span(`${did} replica ${replica} (process ${pid})`), why]]);
+      const started = await cluster.cause({ kind: "restart", replicas: [replica] }, { onReplay: replayNotes(output) });
+      for (const each of started) report(each, cluster, output);
     }
     await warnOfExcess(cluster, output);
   },
 });
+
+function report({ replica, pid, recovers, wasRunning }: Restarted, { facts }: RunningCluster, output: Output): void {
+  const did = wasRunning ? "restarted" : "started";
+  const hasCaughtUp = facts.hasNodes && recovers === null;
+  const why = hasCaughtUp ? span("; it has caught up") : span(prefixed("; it has to recover: ", recovers), "warn");
+  output.answer({ replica, did, pid, recovers }, [[span(`${did} replica ${replica} (process ${pid})`), why]]);
+}

@@ -1,6 +1,5 @@
-import { lookUntilSure } from "@bft/cluster/look/look";
-import { anyClusterCommand } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
+import { anyClusterCommand } from "../running/command.js";
 import { nodesStatusJson, nodesStatusLines } from "../status/nodes.js";
 import { statusJson, statusLines } from "../status/report.js";
 
@@ -13,7 +12,7 @@ export default anyClusterCommand({
   ],
   examples: ["bft status", "bft status --json"],
   async run({ cluster, output }) {
-    const model = await lookUntilSure(cluster);
+    const model = await cluster.lookUntilSure();
     const { nodes } = model;
     if (nodes !== undefined)
       return output.answer(nodesStatusJson(model, nodes), nodesStatusLines(model, nodes, outputWidth(160)));

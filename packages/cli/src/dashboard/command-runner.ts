@@ -1,18 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/cluster/base/errors";
-import { type AnyCluster, type Cluster, isNodes } from "@bft/cluster/folder/cluster";
-import { exampleOperations } from "@bft/cluster/folder/examples";
-import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import type { Tone } from "@bft/cluster/model/tone";
-import { askNodes } from "@bft/nodes";
+import { makeFault } from "@bft/cluster/running/make-fault";
 import type { Fault } from "@bft/sim/faults";
 import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
-import { makeFault } from "../faults/faults.js";
-import { receiptText, submitToNode } from "../submit/nodes.js";
-import { clientOnDemand, outcomeSentence } from "../submit/submit.js";
+import { running } from "../running/running.js";
+import { receiptText } from "../submit/nodes.js";
+import { outcomeSentence } from "../submit/submit.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;
@@ -30,39 +29,19 @@ const DOING: Readonly<Record<Fault["kind"], string>> = {
   heal: "reconnecting",
 };
 
-/** How the dashboard submits operations. `traffic` returns null if it knows no harmless one. */
-function submitterFor(cluster: AnyCluster) {
-  if (isNodes(cluster))
-    return {
-      async submit(operation: string) {
-        const outcome = await submitToNode(cluster, operation, SUBMIT_TIMEOUT_MS);
-        return { results: outcome.results, sentence: receiptText(outcome) };
-      },
-      traffic: () => askNodes(cluster.dir, "sample", null).catch(() => null),
-      close: async () => {},
-    };
-  const { open, close } = clientOnDemand(cluster);
-  return {
-    async submit(operation: string) {
-      const outcome = await (await open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
-      return { results: outcome.results, sentence: outcomeSentence(outcome, cluster.config.protocol) };
-    },
-    traffic: async (count: number) => trafficOperation(cluster, count),
-    close,
-  };
-}
-
 export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardAction) => void) {
-  const client = submitterFor(cluster);
+  const client = running(cluster);
+  const send = (operation: string) => client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
   const note = (text: string, tone: Tone) => onAction({ kind: "note", atMs: Date.now(), text, tone });
 
   async function cause(replica: number, fault: Fault): Promise<void> {
     onAction({ kind: "busy", replica, doing: DOING[fault.kind] });
     try {
-      await makeFault(cluster, fault);
+      // Each key stands alone, like a command, because other terminals can change the faults in between.
+      await makeFault(running(cluster), fault);
       if (fault.kind === "partition") note(`replica ${replica} is cut off from the others; clients still reach it`, "warn");
       if (fault.kind === "heal") note("all replicas can reach each other again", "plain");
-      const warning = faultWarnings(await lookAt(cluster, BRIEFLY_MS));
+      const warning = faultWarnings(await client.look(BRIEFLY_MS));
       if (warning.length > 0) note(warning.join("; "), "bad");
     } finally {
       onAction({ kind: "busy", replica, doing: null });
@@ -71,18 +50,18 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
 
   async function submit(operation: string): Promise<void> {
     const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
-    const outcome = await client.submit(operation).finally(() => clearTimeout(late));
+    const outcome = await send(operation).finally(() => clearTimeout(late));
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
-    note(outcome.sentence, tone);
+    note("agreed" in outcome ? outcomeSentence(outcome, client.facts.protocol) : receiptText(outcome), tone);
   }
 
   /** Submits one operation after the other, until `stop` is aborted. An unanswered one is no reason to stop. */
   async function keepSubmitting(stop: AbortSignal): Promise<void> {
     for (let count = 1; !stop.aborted; count++) {
-      const operation = await client.traffic(count);
+      const operation = await client.sample(count);
       if (operation === null) return note("there is no operation to submit: the nodes are down, or have no sample()", "warn");
       if (count === 1) note(`submitting operations such as "${operation}"; T stops that`, "plain");
-      await client.submit(operation).catch(() => null);
+      await send(operation).catch(() => null);
       await sleep(TRAFFIC_PAUSE_MS, null, { ref: false });
     }
   }
@@ -95,20 +74,14 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
         traffic = new AbortController();
         return command.isOn ? keepSubmitting(traffic.signal) : note("stopped submitting", "plain");
       }
-      const running = command.kind === "submit" ? submit(command.operation) : cause(command.replica, command.fault);
-      await running.catch((error: unknown) => note(reasonOf(error), "bad"));
+      const doing = command.kind === "submit" ? submit(command.operation) : cause(command.replica, command.fault);
+      await doing.catch((error: unknown) => note(reasonOf(error), "bad"));
     },
     close(): Promise<void> {
       traffic.abort();
       return client.close();
     },
   };
-}
-
-function trafficOperation({ dir, config }: Cluster, count: number): string {
-  if (config.service === "kv") return `set traffic ${count}`;
-  const examples = exampleOperations({ dir, config });
-  return examples[(count - 1) % examples.length] ?? "hello";
 }
 
 type ChartCommand = Omit<Extract<Command, { kind: "chart" }>, "kind">;

@@ -1,5 +1,5 @@
 import { glyphs, printable } from "@bft/cluster/base/text";
-import { TICK_MS } from "@bft/cluster/look/watch-replicas";
+import { TICK_MS } from "@bft/cluster/look/watcher";
 import { viewName } from "@bft/core";
 import { type Account, stepsOf } from "@bft/observe/account";
 import { accountFor, type Plan, type Story } from "@bft/sim";

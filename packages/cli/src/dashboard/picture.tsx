@@ -1,12 +1,12 @@
 import { setTimeout } from "node:timers/promises";
 import { styledCharsFromTokens, tokenize } from "@alcalzone/ansi-tokenize";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
-import { TICK_MS, watchCluster } from "@bft/cluster/look/watch-replicas";
-import { factsOf } from "@bft/cluster/model/model";
+import { TICK_MS } from "@bft/cluster/look/watcher";
 import { newModel } from "@bft/cluster/model/observe";
 import { renderToString } from "ink";
 import type { ReactNode } from "react";
 import { type Frame, svgFilm, svgScreen } from "../picture/svg-screen.js";
+import { running } from "../running/running.js";
 import { type Line, merged, span, styles, type Tone } from "../terminal/line.js";
 import { chartedSlot } from "./chart-view.js";
 import { chartDrawer } from "./command-runner.js";
@@ -40,13 +40,13 @@ const tones = new Map(Object.entries(styles).map(([tone, { colour }]) => [charac
 
 /** Watches the cluster, and returns the dashboard as SVG. */
 export async function pictureOf(cluster: AnyCluster, { size, watchMs, isMoving, view }: PictureOptions, until: Promise<unknown>) {
-  const initial = initialState({ cluster: newModel(factsOf(cluster)), size, owned: false, behaviours: [], ...view });
+  const initial = initialState({ cluster: newModel(running(cluster).facts), size, owned: false, behaviours: [], ...view });
   const store = dashboardStore(initial, () => {});
   const beganMs = Date.now();
   const frames: Frame[] = [];
   if (isMoving) store.subscribe(() => frames.push({ atMs: Date.now() - beganMs, lines: frameOf(store.state) }));
   let reading = Promise.resolve();
-  const watcher = watchCluster(cluster, (action) => {
+  const watcher = running(cluster).watch((action) => {
     store.dispatch(action);
     if (action.kind === "tick") reading = readAccounts(store.state).then(() => store.flushNews());
   });

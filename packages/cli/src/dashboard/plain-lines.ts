@@ -1,11 +1,11 @@
 import { clockTime, prefixed } from "@bft/cluster/base/text";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
-import { watchCluster } from "@bft/cluster/look/watch-replicas";
 import { emptyFeed, entryText } from "@bft/cluster/model/feed";
-import { factsOf, hasNotReported } from "@bft/cluster/model/model";
+import { hasNotReported } from "@bft/cluster/model/model";
 import { newModel, observe } from "@bft/cluster/model/observe";
 import { toneOf, verdictOf } from "@bft/cluster/model/verdict";
 import type { Output } from "../command-line/output.js";
+import { running } from "../running/running.js";
 import { span } from "../terminal/line.js";
 
 /** Identical reports from several replicas within this time are printed as one line. */
@@ -18,7 +18,7 @@ export function hasScreen(): boolean {
 }
 
 export async function printFeed(cluster: AnyCluster, output: Output, until: Promise<unknown>): Promise<void> {
-  let model = newModel(factsOf(cluster));
+  let model = newModel(running(cluster).facts);
   let printed = "";
   const print = () => {
     for (const entry of model.feed.entries) {
@@ -39,7 +39,7 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
     output.object({ event: "verdict", atMs: model.nowMs, ...verdict });
   };
   const timer = setInterval(print, GATHER_MS);
-  const watcher = watchCluster(cluster, (action) => {
+  const watcher = running(cluster).watch((action) => {
     model = observe(model, action);
   });
   await until;

@@ -1,12 +1,11 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { asciiOf, charactersOf } from "@bft/cluster/base/text";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
-import { watchCluster } from "@bft/cluster/look/watch-replicas";
-import { factsOf } from "@bft/cluster/model/model";
 import { newModel } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
 import { type Key, render, useApp, useInput, usePaste } from "ink";
 import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
+import { running } from "../running/running.js";
 import { painter, wantsColour } from "../terminal/line.js";
 import { wantsAscii } from "../terminal/rows.js";
 import { chartDrawer, commandRunner } from "./command-runner.js";
@@ -121,14 +120,14 @@ export async function runDashboard(cluster: AnyCluster, owned: boolean, until: P
   const { stdout } = process;
   const size = () => ({ columns: stdout.columns || 80, rows: stdout.rows || 24 });
   const behaviours = isNodes(cluster) ? [] : behavioursOf(cluster.config.protocol);
-  const initial = initialState({ cluster: newModel(factsOf(cluster)), size: size(), owned, behaviours, ...firstView });
+  const initial = initialState({ cluster: newModel(running(cluster).facts), size: size(), owned, behaviours, ...firstView });
   const store = dashboardStore(initial, (command) => {
     if (command.kind === "quit") ink.unmount();
     else if (command.kind === "chart") void charts.draw(command).then((drawn) => store.dispatch({ kind: "chart", drawn }));
     else void runner.run(command);
   });
   let pauseMs = 0;
-  const watcher = watchCluster(cluster, (action) => {
+  const watcher = running(cluster).watch((action) => {
     store.dispatch(action);
     if (action.kind === "tick") void readAccounts(store.state).then(() => store.flushNews(pauseMs));
   });

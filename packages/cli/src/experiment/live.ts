@@ -3,6 +3,7 @@ import { CliError } from "@bft/cluster/base/errors";
 import { counted, timeSpan } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { makeFault } from "@bft/cluster/running/make-fault";
 import { listed, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type ClusterClient, type CreateClusterOptions, DEFAULT_LIMITS, type ReplicaStatus } from "@bft/replica";
@@ -24,7 +25,8 @@ import {
 import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
 import { workloadOf } from "../bench/workload.js";
 import type { Output } from "../command-line/output.js";
-import { makeFault, whenPossible } from "../faults/faults.js";
+import { whenPossible } from "../faults/when-possible.js";
+import { running } from "../running/running.js";
 import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import { serviceToReplicate } from "../up/custom-service.js";
 import type { Store } from "./store.js";
@@ -97,15 +99,16 @@ async function measureWith(clients: readonly ClusterClient[], cluster: Cluster, 
   await until(0);
   const before = await statusesOf(cluster);
   const machines = async () => (await lookAt(cluster, BRIEFLY_MS)).replicas.map(({ status }) => status?.machine ?? null);
+  const faulty = running(cluster);
   const liars = new Set<number>();
   const causeFaults = async () => {
     for (const { atMs, fault } of plannedFaults(setting)) {
       await until(atMs);
-      const chosen = await whenPossible(cluster, fault, liars, () => elapsedMs() >= setting.durationMs);
+      const chosen = await whenPossible(faulty, fault, liars, () => elapsedMs() >= setting.durationMs);
       if (!chosen.ok) return;
       const causedMs = elapsedMs();
       const statuses = await machines();
-      await makeFault(cluster, chosen.value, true);
+      await makeFault(faulty, chosen.value, true);
       observer.noteFault(chosen.value, causedMs, statuses);
     }
   };

@@ -1,16 +1,14 @@
 import { fit, replicasNamed } from "@bft/cluster/base/text";
-import { refuseIfStopped } from "@bft/cluster/folder/cluster";
-import { lookAt } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import { twinnedIn } from "@bft/cluster/model/nodes";
+import type { RunningCluster } from "@bft/cluster/running/interface";
+import { NODE_LIES } from "@bft/cluster/running/nodes/limits";
 import { dirFlag } from "@bft/modules";
-import type { NodeCluster } from "@bft/nodes";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { honestLines } from "./behaviours.js";
-import { behaveAsNodes } from "./faults.js";
 import { replicasIn } from "./roles.js";
-import { NODE_LIES, twinsSentences } from "./twins.js";
+import { twinsSentences } from "./twins.js";
 
 export function listNodeLies(output: Output): void {
   const behaviours = NODE_LIES.map((lie) => ({ group: "twins", holds: "", ...lie }));
@@ -21,12 +19,17 @@ export function listNodeLies(output: Output): void {
 }
 
 /** `bft byzantine` for nodes. A `behaviour` of null ends the twins. Returns the exit code. */
-export async function makeNodesLie(cluster: NodeCluster, who: string, behaviour: string | null, output: Output): Promise<number> {
-  refuseIfStopped(cluster);
+export async function makeNodesLie(
+  cluster: RunningCluster,
+  who: string,
+  behaviour: string | null,
+  output: Output,
+): Promise<number> {
+  cluster.refuseIfStopped();
   const replicas = await replicasIn(who, cluster);
   if (behaviour !== null) output.progress(`making ${replicasNamed(replicas)} sign twice`);
-  const outcome = await behaveAsNodes(cluster, replicas, behaviour);
-  const model = await lookAt(cluster);
+  const outcome = await cluster.cause({ kind: "byzantine", replicas, behaviour });
+  const model = await cluster.look();
   const liars = model.nodes === undefined ? [] : twinnedIn(model.nodes);
   output.object({ replica: replicas[0], replicas, behaviour, liars, ...outcome });
   if (behaviour === "collude" && outcome?.aimsAtFork === false)

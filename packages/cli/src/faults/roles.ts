@@ -1,11 +1,7 @@
-import { CliError } from "@bft/cluster/base/errors";
 import { idsOf } from "@bft/cluster/base/text";
-import { type AnyCluster, idsIn, isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
-import { lookAt } from "@bft/cluster/look/look";
-import { currentPrimary, type Observation } from "@bft/cluster/model/model";
-import { leaderIn } from "@bft/cluster/model/nodes";
-import { wordsOf } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
+import { idsIn } from "@bft/cluster/folder/cluster";
+import type { Observation } from "@bft/cluster/model/model";
+import type { RunningCluster } from "@bft/cluster/running/interface";
 
 const LEADER = /^(primary|leader|proposer)$/i;
 const NOUN = /^(replica|node)s?$/i;
@@ -19,7 +15,7 @@ export type Meant = (replica: Observation) => boolean;
  */
 export async function replicasIn(
   words: string | readonly string[],
-  cluster: AnyCluster,
+  cluster: RunningCluster,
   isMeant?: Meant,
 ): Promise<readonly number[]> {
   const typed = [words].flat();
@@ -27,15 +23,7 @@ export async function replicasIn(
   if (names.some((name) => name.trim().toLowerCase() === "all")) return allOf(cluster, isMeant);
   const isLeader = (name: string) => LEADER.test(name.trim());
   if (!names.some(isLeader)) return idsIn(names, cluster.config);
-  refuseIfStopped(cluster);
-  const { nodes, replicas } = await lookAt(cluster);
-  if (nodes?.isRunning && !nodes.hasPositions)
-    throw new CliError("no-replica", "the node's file needs position() to tell which replica leads; name a replica by its id");
-  const leader = nodes === undefined ? (currentPrimary(replicas)?.id ?? null) : leaderIn(nodes);
-  if (leader === null) {
-    const primary = isNodes(cluster) ? "known leader" : wordsOf(cluster.config.protocol).primary;
-    throw new CliError("no-replica", `no replica is the ${primary} at the moment; see: bft status${dirFlag(cluster.dir)}`);
-  }
+  const leader = await cluster.leader();
   return idsIn(
     names.map((name) => (isLeader(name) ? String(leader) : name)),
     cluster.config,
@@ -43,7 +31,7 @@ export async function replicasIn(
 }
 
 /** If the command has nothing to do for any replica, it gets all of them, and refuses the first in its own words. */
-async function allOf(cluster: AnyCluster, isMeant?: Meant): Promise<readonly number[]> {
-  const meant = isMeant === undefined ? [] : (await lookAt(cluster)).replicas.filter(isMeant);
+async function allOf(cluster: RunningCluster, isMeant?: Meant): Promise<readonly number[]> {
+  const meant = isMeant === undefined ? [] : (await cluster.look()).replicas.filter(isMeant);
   return idsOf(meant.length > 0 ? meant : cluster.config.replicas);
 }

@@ -7,6 +7,7 @@ import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { lookAt } from "@bft/cluster/look/look";
 import { areCut } from "@bft/cluster/model/links";
 import { isHonest, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
+import { makeFault } from "@bft/cluster/running/make-fault";
 import { ascending } from "@bft/core";
 import { bodyOf, listen, whyForeign } from "@bft/gateway";
 import { behavioursOf } from "@bft/lies";
@@ -16,8 +17,7 @@ import { factsOf, type LiveState } from "@bft/play";
 import { bearerOf, NoQuorumError, tokenCheck } from "@bft/replica";
 import { parseFault } from "@bft/sim/faults";
 import { chartOf } from "../chart/trace.js";
-import { makeFault } from "../faults/faults.js";
-import { clientOnDemand } from "../submit/submit.js";
+import { running } from "../running/running.js";
 import { livePage } from "./page.js";
 
 const LOOPBACK = "127.0.0.1";
@@ -34,7 +34,7 @@ export async function startLiveServer(given: Cluster, port: number) {
   const cluster = followedCluster(given);
   const token = randomBytes(16).toString("hex");
   const isToken = tokenCheck(token);
-  const client = clientOnDemand(cluster);
+  const client = running(cluster);
   const server = createServer(LIMITS, async (request, response) => {
     const [code, body, type = "text/plain"] = await answer(request).catch((error: unknown): Answer => [500, reasonOf(error)]);
     const headers = { "content-type": `${type}; charset=utf-8`, "cache-control": "no-store", "referrer-policy": "no-referrer" };
@@ -77,7 +77,8 @@ export async function startLiveServer(given: Cluster, port: number) {
       await cluster.refresh();
       const parsed = parseFault(order);
       if (!parsed.ok) return [400, parsed.error];
-      await makeFault(cluster, parsed.value);
+      // Each order stands alone, like a command, because other terminals can change the faults in between.
+      await makeFault(running(cluster), parsed.value);
       return [200, `Done: ${order}`];
     } catch (error) {
       if (error instanceof NoQuorumError && error.request !== null)
@@ -89,7 +90,7 @@ export async function startLiveServer(given: Cluster, port: number) {
 
   /** After the timeout, the client goes on resending the request, so a cluster that recovers still executes it. */
   async function submit(operation: string): Promise<string> {
-    const { results } = await (await client.open()).submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+    const { results } = await client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
     return `The cluster answered: ${results.map(({ value }) => value ?? "no value").join("; ")}`;
   }
 }

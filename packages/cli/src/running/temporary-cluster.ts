@@ -3,8 +3,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { CliError } from "@bft/cluster/base/errors";
 import type { AnyCluster, Cluster } from "@bft/cluster/folder/cluster";
+import { killAll } from "@bft/cluster/running/stop";
 import { type CreateClusterOptions, createCluster, openLifeline } from "@bft/replica";
-import { killAll, startAll } from "./replicas.js";
+import { running } from "./running.js";
 
 /** A running cluster in a temporary folder. */
 export interface TemporaryCluster<Kind = Cluster> {
@@ -35,7 +36,7 @@ export async function startTemporary<Kind extends AnyCluster>(
   try {
     cluster = await create(dir);
     lifeline = await openLifeline(dir);
-    const { failed } = await startAll(cluster);
+    const { failed } = await running(cluster).start();
     if (failed[0] !== undefined) throw new CliError("start-failed", failed[0].why);
     return { cluster, close };
   } catch (error) {

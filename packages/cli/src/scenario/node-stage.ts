@@ -1,18 +1,21 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError, reasonOf } from "@bft/cluster/base/errors";
-import { judgeNodes } from "@bft/cluster/check/nodes/check";
 import { isPlainAccess, linearizability } from "@bft/cluster/check/nodes/linearizability";
 import { titleOf } from "@bft/cluster/check/rules";
+import { stoppedError } from "@bft/cluster/folder/cluster";
 import { replicasOf } from "@bft/cluster/model/nodes";
+import type { FaultOf } from "@bft/cluster/running/interface";
+import { makeFault } from "@bft/cluster/running/make-fault";
+import { whyNotForNodes } from "@bft/cluster/running/nodes/limits";
 import { truthy } from "@bft/core";
 import { ClusterError } from "@bft/modules";
-import { askNodes, evidenceText, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
+import { evidenceText, type NodeCluster } from "@bft/nodes";
 import type { HistoryOperation } from "@bft/observe";
+import type { Fault } from "@bft/sim/faults";
 import type { Answer, ScenarioStep, Stage } from "@bft/sim/scenario";
-import { behaveAsNodes, makeFault, restart } from "../faults/faults.js";
-import { twinsSentences, whyNoNodeLie, whyNoNodeLink } from "../faults/twins.js";
+import { twinsSentences } from "../faults/twins.js";
+import { running } from "../running/running.js";
 import type { TemporaryCluster } from "../running/temporary-cluster.js";
-import { submitToNode } from "../submit/nodes.js";
 
 /** A request with `answer: later` can wait through many steps. */
 const ANSWER_MS = 10 * 60_000;
@@ -26,10 +29,6 @@ export function whyNotOnNodes(step: ScenarioStep, steps: readonly ScenarioStep[]
     case "grow":
     case "shrink":
       return FIXED_MEMBERS;
-    case "byzantine":
-      return whyNoNodeLie(step.behaviour);
-    case "link":
-      return whyNoNodeLink(step.impairment);
     case "submit":
       return step.operations.length === 1 ? null : "a request to nodes has one operation; use one step for each";
     case "expect":
@@ -42,8 +41,11 @@ export function whyNotOnNodes(step: ScenarioStep, steps: readonly ScenarioStep[]
       const unseen = wanted.primary === "changed" ? "primary: changed" : hidden.find((name) => name in wanted);
       return unseen === undefined ? null : `bft cannot see "${unseen}" in nodes; remove that condition`;
     }
-    default:
+    case "wait":
+    case "cast":
       return null;
+    default:
+      return whyNotForNodes(step);
   }
 }
 
@@ -54,29 +56,29 @@ export function nodeStage(
   warn: (text: string) => void,
 ): Stage {
   const { dir, config } = cluster;
-  const system = quorumsOfNodes(config);
+  const nodes = running(cluster);
   const answers: (Answer | null)[] = [];
   const history: HistoryOperation[] = [];
   const beganMs = performance.now();
   const refusals = new Map<number, string>();
   let namesLogs = false;
 
-  async function restartAndWarn(replica: number): Promise<void> {
-    const { recovers } = await restart(cluster, replica);
-    if (recovers !== null) warn(`replica ${replica} has started, but ${recovers}`);
+  async function restartAndWarn(fault: FaultOf<"restart">): Promise<void> {
+    for (const { replica, recovers } of await nodes.cause(fault))
+      if (recovers !== null) warn(`replica ${replica} has started, but ${recovers}`);
   }
 
-  async function cause(fault: Parameters<Stage["cause"]>[0]): Promise<void> {
-    if (fault.kind === "restart") return void (await Promise.all(fault.replicas.map(restartAndWarn)));
-    if (fault.kind !== "byzantine") return makeFault(cluster, fault);
+  async function cause(fault: Fault): Promise<void> {
+    if (fault.kind === "restart") return restartAndWarn({ ...fault, kind: "restart" });
+    if (fault.kind !== "byzantine") return makeFault(nodes, fault);
     // If no evidence comes, the scenario goes on, because its checks might show why.
-    const outcome = await behaveAsNodes(cluster, fault.replicas, fault.behaviour);
+    const outcome = await nodes.cause(fault);
     if (outcome?.whyNot) for (const { text } of twinsSentences(fault.replicas, outcome)) warn(text);
   }
 
   return {
     protocol: config.title,
-    system,
+    system: nodes.quorums,
     hasNodes: true,
     get now() {
       return performance.now() - beganMs;
@@ -89,7 +91,9 @@ export function nodeStage(
         answers[request] = { results, seq, latencyMs };
         history[request] = { ...call, returned: performance.now(), results };
       };
-      submitToNode(cluster, operation, ANSWER_MS, true).then(onAnswer, (error) => refusals.set(request, reasonOf(error)));
+      nodes
+        .submit([operation], { timeoutMs: ANSWER_MS, awaitsReplica: true })
+        .then(onAnswer, (error) => refusals.set(request, reasonOf(error)));
       return request;
     },
     answer: (request) => answers[request] ?? null,
@@ -101,7 +105,9 @@ export function nodeStage(
       }),
     change: () => Promise.reject(new RangeError(FIXED_MEMBERS)),
     async look() {
-      return replicasOf(await askNodes(dir, "look", null)).map(({ replica, process, height, position }) => {
+      const { nodes: view } = await nodes.look();
+      if (!view?.isRunning) throw stoppedError(dir);
+      return replicasOf(view).map(({ replica, process, height, position }) => {
         if (process === "down" || process === "paused") return null;
         return {
           view: position?.round ?? 0,
@@ -115,12 +121,11 @@ export function nodeStage(
     },
     wait: (ms) => setTimeout(ms),
     async judge() {
-      const examine = () => askNodes(dir, "examine", PROGRESS_MS);
-      const first = await examine();
+      const first = await nodes.check(PROGRESS_MS);
       // A chain that has stopped during the first look seems merely slow.
-      const reading = judgeNodes(first, system).verdict === "unknown" ? await examine() : first;
-      const { checks, evidence, unseen } = judgeNodes(reading, system);
-      namesLogs = reading.failures.length > 0 || (reading.ends ?? []).length > 0;
+      const { checks, evidence = [], unseen = [] } = first.verdict === "unknown" ? await nodes.check(PROGRESS_MS) : first;
+      namesLogs = checks.some(({ name, verdict }) => name === "broke" && verdict !== "holds");
+      const hasForked = checks.some(({ name, verdict }) => name === "agreement" && verdict === "violated");
       const order = isStore ? linearizability(history) : null;
       const named = (verdict: string) => truthy([...checks, order]).filter((check) => check.verdict === verdict);
       return {
@@ -134,7 +139,7 @@ export function nodeStage(
         linearizable: order === null || order.verdict === "unknown" ? null : order.verdict === "holds",
         events: [],
         cost: { messages: 0, operations: answers.filter(Boolean).length },
-        lies: evidence.length + (reading.view.fork === null ? 0 : 1),
+        lies: evidence.length + (hasForked ? 1 : 0),
         nodes: {
           evidence: evidence.map((each) => ({ accused: each.replica, text: evidenceText(each) })),
           unknown: named("unknown").map(({ name, why }) => ({ checker: name, why: why ?? "" })),

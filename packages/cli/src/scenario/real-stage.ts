@@ -4,15 +4,13 @@ import { SETTLE_MS } from "@bft/cluster/check/check";
 import { checkClients } from "@bft/cluster/check/history";
 import { judgeTrace } from "@bft/cluster/check/trace";
 import { type Cluster, clustersIn } from "@bft/cluster/folder/cluster";
-import { lookAt } from "@bft/cluster/look/look";
-import { getOrCreate, type MachineStatus, sum, type TraceEvent } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import { makeFault } from "@bft/cluster/running/make-fault";
+import { type MachineStatus, sum, type TraceEvent } from "@bft/core";
 import { ClusterError } from "@bft/modules";
-import { ClusterClient, ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
-import type { Fault } from "@bft/sim/faults";
+import { ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Answer, Stage } from "@bft/sim/scenario";
-import { makeFault } from "../faults/faults.js";
 import { withOtherMembers } from "../members/change.js";
+import { running } from "../running/running.js";
 import type { TemporaryCluster } from "../running/temporary-cluster.js";
 
 /** Each step decides how long it waits for an answer. So the client itself must wait longer than any scenario lasts. */
@@ -23,39 +21,42 @@ const ENTER_LOOK_MS = 50;
 export function realStage({ cluster: first, close }: TemporaryCluster, keep: boolean): Stage {
   let cluster = first;
   const { protocol } = first.config;
-  const clients = new Map<string | null, Promise<ClusterClient>>();
+  const replicas = running({
+    dir: first.dir,
+    get config() {
+      return cluster.config;
+    },
+  });
   /**
    * The last status of each replica process, by pid.
    * Ended processes stay here, so that the totals include their messages and lies.
    */
   const processes = new Map<number, ReplicaStatus>();
   const answers: (Answer | null)[] = [];
-  /** Partitions and faulty links since the latest `heal` step, oldest first. */
-  let linkFaults: Fault[] = [];
   const beganMs = performance.now();
 
   async function look(): Promise<readonly (MachineStatus | null)[]> {
-    const { replicas } = await lookAt(cluster);
-    for (const { status } of replicas) if (status !== null) processes.set(status.pid, status);
-    return replicas.map(({ status }) => status?.machine ?? null);
+    const statuses = (await replicas.look()).replicas.map(({ status }) => status);
+    for (const status of statuses) if (status !== null) processes.set(status.pid, status);
+    return statuses.map((status) => status?.machine ?? null);
   }
 
   return {
     protocol,
     get system() {
-      return protocolNamed(protocol).quorums(cluster.config.replicas.length, cluster.config.faults, cluster.config.stakes);
+      return replicas.quorums;
     },
     get now() {
       return performance.now() - beganMs;
     },
-    async submit(operations, name) {
-      const client = await getOrCreate(clients, name, () => ClusterClient.open(cluster.dir));
+    async submit(operations, client) {
+      await replicas.connect(client);
       const request = answers.push(null) - 1;
       const onAnswer = ({ results, seq, latencyMs }: Answer) => {
         answers[request] = { results, seq, latencyMs };
       };
       // For the scenario runner, a request that fails is simply a request without an answer.
-      client.submit(operations, { timeoutMs: ANSWER_TIMEOUT_MS }).then(onAnswer, () => undefined);
+      replicas.submit(operations, { client, timeoutMs: ANSWER_TIMEOUT_MS }).then(onAnswer, () => undefined);
       return request;
     },
     answer: (request) => answers[request] ?? null,
@@ -65,17 +66,12 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         await setTimeout(SETTLE_MS);
         await look();
       }
-      await makeFault(cluster, fault, true).catch((error: unknown) => {
+      await makeFault(replicas, fault, true).catch((error: unknown) => {
         // A replica refuses an unknown lie, and lists the valid ones.
         // The runner shows a RangeError to the scenario's author.
         if (error instanceof ClusterError && error.code === "refused") throw new RangeError(error.message);
         throw error;
       });
-      // A replica's link faults end with its process, so the new process must be told about them.
-      if (fault.kind === "restart") for (const each of linkFaults) await makeFault(cluster, each, true);
-      if (fault.kind === "heal") linkFaults = [];
-      if (fault.kind === "partition") linkFaults = linkFaults.filter(({ kind }) => kind !== "partition");
-      if (fault.kind === "partition" || fault.kind === "link") linkFaults.push(fault);
     },
     async change(change) {
       const wanted: MemberChange =
@@ -109,11 +105,7 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       };
     },
     async close() {
-      try {
-        await Promise.all([...clients.values()].map(async (client) => (await client).close()));
-      } finally {
-        await close(keep);
-      }
+      await replicas.close().finally(() => close(keep));
     },
   };
 }

@@ -3,9 +3,11 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
-import { type AnyCluster, isNodes, quorumsOfAny, refuseIfEnded } from "@bft/cluster/folder/cluster";
+import { type AnyCluster, isNodes, refuseIfEnded } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
+import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
+import { killAll, stopAll } from "@bft/cluster/running/stop";
 import {
   adviceAbout,
   faultyStake,
@@ -47,7 +49,8 @@ import { numberFlag, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import type { Signals } from "../command-line/signals.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
-import { killAll, type StartOutcome, type StartReport, startAll, startReport, stopAll } from "../running/replicas.js";
+import { running } from "../running/running.js";
+import { startReport } from "../running/start-report.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { span } from "../terminal/line.js";
 import { warnOfDifferences } from "../user-code/differences.js";
@@ -120,7 +123,7 @@ function announce({ cluster, created, output }: Start): void {
 /** Returns whether a quorum can vote. */
 async function leaveRunning(start: Start): Promise<boolean> {
   const { cluster, output } = start;
-  const system = quorumsOfAny(cluster);
+  const system = running(cluster).quorums;
   const { quorum } = system;
   const beganMs = performance.now();
   const outcome = await startReplicas(start, startReport(output, system, "all"));
@@ -144,10 +147,12 @@ async function leaveRunning(start: Start): Promise<boolean> {
 }
 
 function startReplicas({ cluster, stopping, isDownAsked }: Start, report: StartReport): Promise<StartOutcome> {
-  return startAll(cluster, report, stopping.signal).catch((error: unknown) => {
-    if (isDownAsked()) return { started: [], failed: [] };
-    throw error;
-  });
+  return running(cluster)
+    .start(report, stopping.signal)
+    .catch((error: unknown) => {
+      if (isDownAsked()) return { started: [], failed: [] };
+      throw error;
+    });
 }
 
 async function keepRunning(start: Start, showsDashboard: boolean, signals: Signals, unlock: () => void): Promise<void> {
@@ -156,7 +161,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
   const lifeline = await openLifeline(cluster.dir);
   void signals.first.then(() => stopping.abort());
   try {
-    const report = startReport(output, quorumsOfAny(cluster), showsDashboard ? "problems" : "all");
+    const report = startReport(output, running(cluster).quorums, showsDashboard ? "problems" : "all");
     const starting = startReplicas(start, report).finally(unlock);
     // Open the dashboard as soon as a quorum is up, because it can show the replicas that are still starting.
     if (showsDashboard) await Promise.race([starting, report.quorumUp]);

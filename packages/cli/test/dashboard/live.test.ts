@@ -2,11 +2,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { watchCluster } from "@bft/cluster/look/watch-replicas";
+import type { Watcher } from "@bft/cluster/look/watcher";
 import { isIsolated } from "@bft/cluster/model/links";
-import { factsOf, stateOf } from "@bft/cluster/model/model";
+import { stateOf } from "@bft/cluster/model/model";
 import { newModel } from "@bft/cluster/model/observe";
 import { verdictOf } from "@bft/cluster/model/verdict";
+import { stopAll } from "@bft/cluster/running/stop";
 import { DEFAULT_TIMEOUTS } from "@bft/replica";
 import { expect } from "chai";
 import { commandRunner } from "../../src/dashboard/command-runner.js";
@@ -14,7 +15,7 @@ import { followAccounts } from "../../src/dashboard/follow-accounts.js";
 import { pictureOf } from "../../src/dashboard/picture.js";
 import { type DashboardStore, dashboardStore } from "../../src/dashboard/reducer.js";
 import { initialState } from "../../src/dashboard/state.js";
-import { startAll, stopAll } from "../../src/running/replicas.js";
+import { running } from "../../src/running/running.js";
 import { prepareCluster } from "../../src/up/up.js";
 import { screenOf } from "../support/screens.js";
 
@@ -25,7 +26,7 @@ describe("the dashboard on a running cluster", () => {
   let dir: string;
   let cluster: Cluster;
   let store: DashboardStore;
-  let watcher: ReturnType<typeof watchCluster>;
+  let watcher: Watcher;
   let runner: ReturnType<typeof commandRunner>;
   let wake = () => {};
 
@@ -34,9 +35,9 @@ describe("the dashboard on a running cluster", () => {
     // The tests expect that replica 0 stays the primary.
     const { config } = await prepareCluster({ dir, fresh: false, timeouts: { ...DEFAULT_TIMEOUTS, viewChangeMs: 600_000 } });
     cluster = { dir, config };
-    await startAll(cluster);
+    await running(cluster).start();
     const initial = initialState({
-      cluster: newModel(factsOf(cluster)),
+      cluster: newModel(running(cluster).facts),
       size: { columns: 100, rows: 30 },
       owned: true,
       behaviours: [{ name: "silent", group: "primary", summary: "", holds: "" }],
@@ -48,7 +49,7 @@ describe("the dashboard on a running cluster", () => {
       store.dispatch(action);
       wake();
     };
-    watcher = watchCluster(cluster, (action) => {
+    watcher = running(cluster).watch((action) => {
       seen(action);
       if (action.kind === "tick") void readAccounts(store.state);
     });
@@ -165,7 +166,7 @@ describe("the dashboard on a running cluster", () => {
     await until("the earlier requests are listed", () => screen().includes("get x → 1"));
     await stopAll(cluster);
     cluster = { dir, config: (await prepareCluster({ dir, fresh: true, protocol: "raft" })).config };
-    await startAll(cluster);
+    await running(cluster).start();
     await until("the new cluster is noticed", () => isInFeed("a new cluster has replaced the earlier one"));
     type("sset new 9\r");
     // On a busy machine, drawing the screen after each event would keep the client from connecting in time.

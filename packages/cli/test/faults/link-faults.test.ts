@@ -1,11 +1,12 @@
 import { entryText } from "@bft/cluster/model/feed";
 import { faultWords } from "@bft/cluster/model/links";
 import { verdictOf } from "@bft/cluster/model/verdict";
+import type { LinkChangeResult } from "@bft/cluster/running/links";
 import type { LinkFault } from "@bft/net";
 import type { ReplicaLink } from "@bft/replica";
 import { expect } from "chai";
 import { allUp, isDown, reported, START_MS, seen, status } from "../../../cluster/test/support/fixtures.js";
-import { healLines, type LinkChangeResult, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-faults.js";
+import { healLines, linkLines, partitionLines, unreachedNotes } from "../../src/faults/link-faults.js";
 import { statusLines } from "../../src/status/report.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 import { dashboard, screenOf } from "../support/screens.js";

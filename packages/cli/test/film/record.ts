@@ -1,15 +1,15 @@
 /** `npm run film` makes the film in README.md again. */
+
 import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { serialize } from "node:v8";
 import { brotliCompressSync } from "node:zlib";
-import { watchCluster } from "@bft/cluster/look/watch-replicas";
-import { factsOf } from "@bft/cluster/model/model";
 import { loadCluster } from "@bft/replica";
 import { Lab } from "../../../../test/support/lab.js";
 import { readmeBlocks } from "../../../../test/support/readme.js";
 import { followAccounts } from "../../src/dashboard/follow-accounts.js";
 import type { DashboardAction } from "../../src/dashboard/state.js";
+import { running } from "../../src/running/running.js";
 import { FILM, filmOf, framesOf, RECORDING, type Recording, storeFor } from "./film.js";
 
 /** How long the film stays with each of README's commands, and the keys of the dashboard that set the speed for it. */
@@ -30,7 +30,7 @@ async function record(lab: Lab): Promise<Recording> {
   // The dashboard shows the folder as it was named.
   process.chdir(lab.dir);
   const cluster = { dir: ".bft", config: await loadCluster(".bft") };
-  const start = { facts: factsOf(cluster), beganMs: Date.now() };
+  const start = { facts: running(cluster).facts, beganMs: Date.now() };
   const store = storeFor(start);
   const moments: Recording["moments"][number][] = [];
   const keep = (action: (typeof moments)[number]["action"]) => moments.push({ atMs: Date.now() - start.beganMs, action });
@@ -39,7 +39,7 @@ async function record(lab: Lab): Promise<Recording> {
     store.dispatch(action);
     if (action.kind === "tick") void readAccounts(store.state);
   }
-  const watcher = watchCluster(cluster, dispatch);
+  const watcher = running(cluster).watch(dispatch);
   const readAccounts = followAccounts(watcher.cluster, dispatch);
   await setTimeout(300);
   for (const [index, { line, words }] of commands.entries()) {

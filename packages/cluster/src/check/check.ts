@@ -9,6 +9,7 @@ import { collectParts } from "../folder/collect.js";
 import { lookAt } from "../look/look.js";
 import type { ClusterModel } from "../model/model.js";
 import { checkClients } from "./history.js";
+import { SEARCH_MS } from "./limits.js";
 import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
 import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.js";
 import { judgedNow } from "./suspects.js";
@@ -21,7 +22,7 @@ const POLL_MS = 100;
 const JOINING_MS = 10_000;
 
 /** @param withinMs time limit for a request, a view change or an election @throws CliError or ClusterError */
-export async function checkCluster(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs: number) {
+export async function checkCluster(cluster: Cluster, withinMs: number, onStep: (doing: string) => void, searchMs = SEARCH_MS) {
   const deadline = performance.now() + Math.min(withinMs, JOINING_MS);
   for (;;) {
     const { report, isJoining } = await checkOnce(cluster, withinMs, onStep, searchMs);

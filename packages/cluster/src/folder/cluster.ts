@@ -1,18 +1,9 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { ascending, distinct, type QuorumSystem } from "@bft/core";
+import { ascending, distinct } from "@bft/core";
 import { dirFlag } from "@bft/modules";
-import { areNodesRunning, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
-import {
-  accessTo,
-  type ClusterConfig,
-  ClusterPaths,
-  hasEnded,
-  isSpread,
-  loadCluster,
-  quorumsOf,
-  replicaProcess,
-} from "@bft/replica";
+import type { NodeCluster } from "@bft/nodes";
+import { accessTo, type ClusterConfig, ClusterPaths, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
 import { CliError, misuse } from "../base/errors.js";
 import { idsOf } from "../base/text.js";
 
@@ -28,20 +19,13 @@ export type AnyCluster = Cluster | NodeCluster;
 /** The part of a configuration that says which ids exist. */
 export type Members = { readonly replicas: readonly { readonly id: number }[] };
 
+/** Only `runningCluster` and screens ask this. All other code uses a `RunningCluster`. */
 export function isNodes(cluster: AnyCluster): cluster is NodeCluster {
   return "node" in cluster.config;
 }
 
-export function isOnSeveralHosts(cluster: AnyCluster): boolean {
-  return !isNodes(cluster) && isSpread(cluster.config);
-}
-
-export function quorumsOfAny(cluster: AnyCluster): QuorumSystem {
-  return isNodes(cluster) ? quorumsOfNodes(cluster.config) : quorumsOf(cluster.config);
-}
-
-export function isHere(cluster: AnyCluster, id: number): boolean {
-  return isNodes(cluster) || accessTo(cluster.dir, cluster.config, id) === "here";
+export function isHere(cluster: Cluster, id: number): boolean {
+  return accessTo(cluster.dir, cluster.config, id) === "here";
 }
 
 /** Replicas on other hosts always count as running, because this function does not ask them. */
@@ -62,10 +46,12 @@ export function newMembers(before: ClusterConfig, now: ClusterConfig): number[] 
   return idsOf(now.replicas.filter(({ id, publicKey }) => before.replicas[id]?.publicKey !== publicKey));
 }
 
-export function refuseIfStopped(cluster: AnyCluster): void {
-  if (isNodes(cluster) ? areNodesRunning(cluster.dir) : runningReplicas(cluster).length > 0) return;
-  const { dir } = cluster;
-  throw new CliError("not-running", `the cluster in ${dir} is not running; start it with: bft up${dirFlag(dir)}`);
+export function refuseIfStopped(cluster: Cluster): void {
+  if (runningReplicas(cluster).length === 0) throw stoppedError(cluster.dir);
+}
+
+export function stoppedError(dir: string): CliError {
+  return new CliError("not-running", `the cluster in ${dir} is not running; start it with: bft up${dirFlag(dir)}`);
 }
 
 export function parseReplicaId(text: string, config: Members): number {

@@ -21,3 +21,9 @@ export function submitToTry(cluster: Cluster): string {
 export function quoted(operation: string): string {
   return /["$`\\!]/.test(operation) ? `'${operation.replaceAll("'", "'\\''")}'` : `"${operation}"`;
 }
+
+export function trafficOperation({ dir, config }: Cluster, count: number): string {
+  if (config.service === "kv") return `set traffic ${count}`;
+  const examples = exampleOperations({ dir, config });
+  return examples[(count - 1) % examples.length] ?? "hello";
+}

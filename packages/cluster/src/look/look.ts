@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/modules";
 import { askNodes, type NodeCluster } from "@bft/nodes";
 import { AdminClient, accessTo, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
-import { type AnyCluster, type Cluster, isNodes } from "../folder/cluster.js";
+import type { Cluster } from "../folder/cluster.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { type ClusterModel, factsOf } from "../model/model.js";
 import { stoppedView } from "../model/nodes.js";
@@ -14,12 +14,12 @@ export const BRIEFLY_MS = 800;
 const LOOK_AGAIN_MS = 50;
 
 /** @param patienceMs how long to wait for a busy replica on this host */
-export function lookAt(cluster: AnyCluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
+export function lookAt(cluster: Cluster, patienceMs = SILENT_AFTER_MS): Promise<ClusterModel> {
   return lookAgain(cluster, null, patienceMs);
 }
 
 /** One look can't tell whether waiting requests are on their way. So this looks until it sees progress or a delay. */
-export async function lookUntilSure(cluster: AnyCluster): Promise<ClusterModel> {
+export async function lookUntilSure(cluster: Cluster): Promise<ClusterModel> {
   const first = await lookAt(cluster);
   let model = first;
   while (model.waitingSinceMs !== null && model.executedTo <= first.executedTo && verdictOf(model).serves === true) {
@@ -31,8 +31,7 @@ export async function lookUntilSure(cluster: AnyCluster): Promise<ClusterModel> 
   return model;
 }
 
-async function lookAgain(cluster: AnyCluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
-  if (isNodes(cluster)) return observe(newModel(factsOf(cluster)), await lookAtNodes(cluster));
+async function lookAgain(cluster: Cluster, before: ClusterModel | null, patienceMs: number): Promise<ClusterModel> {
   const seen = await Promise.all(cluster.config.replicas.map(({ id }) => lookAtReplica(cluster, id, patienceMs)));
   return seen.flat().reduce(observe, before ?? newModel(factsOf(cluster)));
 }

@@ -3,16 +3,16 @@ import { orNull } from "@bft/modules";
 import { type NodeCluster, type NodesView, nodesIn } from "@bft/nodes";
 import { ClusterPaths } from "@bft/replica";
 import { reasonOf } from "../base/errors.js";
-import { factsOf } from "../model/model.js";
+import { factsOfNodes } from "../model/model.js";
 import { stoppedView, unansweredView } from "../model/nodes.js";
 import type { WatchAction } from "../model/observe.js";
 import { lookAtNodes } from "./look.js";
+import { TICK_MS, type Watcher } from "./watcher.js";
 
 const SILENT_MS = 5_000;
 const REPLACED = { headline: "REPLACED", why: "the folder has another kind of cluster; start the dashboard again" };
 
-/** Like `watchCluster`, for nodes. */
-export function watchNodes(given: NodeCluster, tickMs: number, report: (action: WatchAction) => void) {
+export function watchNodes(given: NodeCluster, report: (action: WatchAction) => void): Watcher {
   const cluster = { ...given };
   let isStopped = false;
   let isLooking = false;
@@ -34,7 +34,7 @@ export function watchNodes(given: NodeCluster, tickMs: number, report: (action: 
     if (config.clusterId === cluster.config.clusterId) return [{ kind: "nodes", view: await viewNow(), atMs: Date.now() }];
     cluster.config = config;
     latest = stopped();
-    return [{ kind: "replaced", atMs: Date.now(), facts: factsOf(cluster) }, ...(await look())];
+    return [{ kind: "replaced", atMs: Date.now(), facts: factsOfNodes(cluster) }, ...(await look())];
   }
 
   async function check(): Promise<void> {
@@ -45,7 +45,7 @@ export function watchNodes(given: NodeCluster, tickMs: number, report: (action: 
     if (!isStopped) actions.forEach(report);
   }
 
-  const timer = setInterval(check, tickMs);
+  const timer = setInterval(check, TICK_MS);
   void check();
   return {
     cluster,

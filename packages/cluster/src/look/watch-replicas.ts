@@ -1,21 +1,15 @@
 import { AdminClient, accessTo } from "@bft/replica";
-import { type AnyCluster, type Cluster, isNodes, newMembers } from "../folder/cluster.js";
+import { type Cluster, newMembers } from "../folder/cluster.js";
 import { followedCluster } from "../folder/followed-cluster.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
 import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
 import { lookAtProcess, unreached, whyUnreached } from "./look.js";
-import { watchNodes } from "./watch-nodes.js";
+import { TICK_MS, type Watcher } from "./watcher.js";
 
-/** The dashboard polls the replicas and redraws what has changed only this often (docs/adr/0030-terminal-ui.md). */
-export const TICK_MS = 500;
 const CONNECT_TIMEOUT_MS = 1000;
 
-export function watchCluster(cluster: AnyCluster, report: (action: WatchAction) => void) {
-  return isNodes(cluster) ? watchNodes(cluster, TICK_MS, report) : watchReplicas(cluster, report);
-}
-
-function watchReplicas(given: Cluster, report: (action: WatchAction) => void) {
+export function watchReplicas(given: Cluster, report: (action: WatchAction) => void): Watcher {
   const cluster = followedCluster(given, "any");
   const { dir } = cluster;
   /** The connection to each replica, or null while it is being opened. */

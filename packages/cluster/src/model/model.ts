@@ -3,7 +3,7 @@ import { trustsLeader } from "@bft/core/protocols";
 import { addressOf, type NodeCluster, type NodesView, quorumsOfNodes } from "@bft/nodes";
 import { type ClusterConfig, isSpread, quorumOf, type ReplayProgress, type ReplicaStatus } from "@bft/replica";
 import { idsOf } from "../base/text.js";
-import { type AnyCluster, isNodes } from "../folder/cluster.js";
+import type { Cluster } from "../folder/cluster.js";
 import type { Tone } from "./tone.js";
 
 /** What screens show of a cluster's configuration. */
@@ -101,7 +101,7 @@ export interface ClusterModel {
   readonly nodes?: NodesView;
 }
 
-function factsOfNodes({ dir, config }: NodeCluster): ClusterFacts {
+export function factsOfNodes({ dir, config }: NodeCluster): ClusterFacts {
   const { clusterId, title, app, faults, replicas } = config;
   const addresses = replicas.map(({ id }) => addressOf(config, id));
   const size = { faults, ...stakesField(config), quorum: quorumsOfNodes(config).quorum, addresses };
@@ -110,9 +110,7 @@ function factsOfNodes({ dir, config }: NodeCluster): ClusterFacts {
   return { dir, clusterId, protocol: title, service: app, ...size, ...usual, isTraced: false, hasNodes: true };
 }
 
-export function factsOf(cluster: AnyCluster): ClusterFacts {
-  if (isNodes(cluster)) return factsOfNodes(cluster);
-  const { dir, config } = cluster;
+export function factsOf({ dir, config }: Cluster): ClusterFacts {
   const { clusterId, protocol, service, faults, replicas, auth, crypto } = config;
   const addresses = replicas.map(({ host, port }) => `${host}:${port}`);
   const quorum = quorumOf(config);

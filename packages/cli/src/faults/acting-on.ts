@@ -1,0 +1,26 @@
+import type { RunningCluster } from "@bft/cluster/running/interface";
+import { dirFlag } from "@bft/modules";
+import type { Fault } from "@bft/sim/faults";
+import type { Output } from "../command-line/output.js";
+import { type Meant, replicasIn } from "./roles.js";
+import { warnOfExcess } from "./warning.js";
+
+type Given = Readonly<{ args: { replica: string | string[] }; cluster: RunningCluster; output: Output }>;
+
+/**
+ * The steps of a command such as `bft pause`, which causes a fault at one replica after the other.
+ * @param isMeant chooses the replicas for which the word `all` stands
+ */
+export function actingOn(faultAt: (replicas: readonly number[]) => Fault, did: string, undo: string | null, isMeant: Meant) {
+  return async ({ args, cluster, output }: Given) => {
+    for (const replica of await replicasIn(args.replica, cluster, isMeant)) {
+      await cluster.cause(faultAt([replica]));
+      const how =
+        undo === "restart" && cluster.facts.isSpread
+          ? "its host starts it again if systemd, Docker or Kubernetes runs it"
+          : `${undo} it with: bft ${undo} ${replica}${dirFlag(cluster.dir)}`;
+      output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${how}`}`);
+    }
+    await warnOfExcess(cluster, output);
+  };
+}

@@ -1,0 +1,109 @@
+import type { QuorumSystem } from "@bft/core";
+import type { TwinsOutcome } from "@bft/nodes";
+import type { ClusterConfig, SubmitOutcome } from "@bft/replica";
+import type { Fault } from "@bft/sim/faults";
+import type { NodesReport } from "../check/nodes/check.js";
+import type { CheckReport } from "../check/report.js";
+import type { Members } from "../folder/cluster.js";
+import type { Watcher } from "../look/watcher.js";
+import type { ClusterFacts, ClusterModel } from "../model/model.js";
+import type { WatchAction } from "../model/observe.js";
+import type { LinkChangeResult } from "./links.js";
+import type { NodeOutcome } from "./nodes/submit.js";
+import type { StartOutcome, StartReport } from "./start.js";
+
+/**
+ * A cluster of bft's own replicas, or of another program's nodes, as commands, scenarios and benchmarks use it.
+ * Its methods throw `CliError` or `ClusterError` for whatever the user can fix.
+ */
+export interface RunningCluster {
+  readonly dir: string;
+  readonly config: Members;
+  readonly facts: ClusterFacts;
+  readonly quorums: QuorumSystem;
+  /** Whether the replica runs on this host. */
+  isHere(replica: number): boolean;
+  refuseIfStopped(): void;
+  /** `signal` stops the replicas that are still starting. */
+  start(report?: StartReport, signal?: AbortSignal): Promise<StartOutcome>;
+
+  /** Why this cluster cannot have the fault, whatever state it is in. It changes nothing. */
+  whyNot(fault: Fault): string | null;
+  /** A link fault lasts through the restarts that the same object causes. A pause and a lie end with the process. */
+  cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options?: CauseOptions): Promise<FaultOutcomes[Kind]>;
+
+  /** @param patienceMs how long to wait for a busy replica of our own */
+  look(patienceMs?: number): Promise<ClusterModel>;
+  /** Like `look`, but takes the time to see whether waiting requests are on their way. */
+  lookUntilSure(): Promise<ClusterModel>;
+  watch(report: (action: WatchAction) => void): Watcher;
+  /** The replica that leads now. Throws if none is known. */
+  leader(): Promise<number>;
+  /** The last block or sequence number of each replica, or null if it doesn't answer. */
+  heights(): Promise<readonly (number | null)[]>;
+  /** The path of the file with the replica's output. */
+  logOf(replica: number): Promise<string>;
+
+  /** Opens a client now, so that its first request leaves at once. Otherwise, `submit` opens it. */
+  connect(client: string | null): Promise<void>;
+  /** Throws if no answer comes in time. A request to nodes has one operation. */
+  submit(operations: readonly string[], options: RequestOptions): Promise<SubmitOutcome | NodeOutcome>;
+  /** A harmless operation, or null if none is known. `count` begins at 1. */
+  sample(count: number): Promise<string | null>;
+
+  /** @param withinMs time limit for a request, a view change or an election */
+  check(withinMs: number, options?: CheckOptions): Promise<ClusterReport>;
+  /** Closes the clients. The cluster keeps running. */
+  close(): Promise<void>;
+}
+
+/** The arguments that make `node` run a replica, and the supervisor of nodes. */
+export type Programs = Readonly<Record<"replica" | "supervisor", readonly string[]>>;
+
+/** The faults of one kind. */
+export type FaultOf<Kind extends Fault["kind"]> = Fault & { readonly kind: Kind };
+
+/** What each kind of fault reports once it is in effect. */
+export interface FaultOutcomes {
+  readonly kill: unknown;
+  readonly restart: readonly Restarted[];
+  readonly pause: unknown;
+  readonly resume: unknown;
+  /** Null unless nodes have got twins. */
+  readonly byzantine: TwinsOutcome | null;
+  readonly partition: LinkChangeResult;
+  readonly link: LinkChangeResult;
+  readonly heal: LinkChangeResult;
+}
+
+/** How one kind of cluster causes each kind of fault. */
+export type FaultHandlers = {
+  readonly [Kind in Fault["kind"]]: (fault: FaultOf<Kind>, options: CauseOptions) => Promise<FaultOutcomes[Kind]>;
+};
+
+/** How a slow fault reports its progress. */
+export type CauseOptions = Partial<Pick<StartReport, "onReplay">>;
+
+/** A replica that has started. `recovers` says why it takes no part yet. */
+export type Restarted = Readonly<{ replica: number; pid: number; wasRunning: boolean; recovers: string | null }>;
+
+/** Who submits a request, and how long it waits. */
+export interface RequestOptions {
+  readonly timeoutMs: number;
+  /** Requests with the same name, even null, come from the same client. */
+  readonly client?: string | null;
+  /** Makes a request to nodes wait even while all of them are down. */
+  readonly awaitsReplica?: boolean;
+}
+
+/** How long a check can search, and whom it tells what it is doing. */
+export interface CheckOptions {
+  readonly searchMs?: number;
+  readonly onStep?: (doing: string) => void;
+}
+
+/** What `bft check --json` prints. Only nodes have `evidence` and `unseen`. */
+export interface ClusterReport extends CheckReport, Partial<Pick<NodesReport, "evidence" | "unseen">> {
+  readonly dir: string;
+  readonly auth: ClusterConfig["auth"] | null;
+}

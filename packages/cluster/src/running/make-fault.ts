@@ -1,0 +1,15 @@
+import type { Fault } from "@bft/sim/faults";
+import { CliError } from "../base/errors.js";
+import { replicasNamed } from "../base/text.js";
+import type { RunningCluster } from "./interface.js";
+
+/**
+ * Like `cause`, but throws if a change of links is incomplete.
+ * @param tellsLater if true, it accepts that replicas which are down or paused learn of the change when they continue
+ */
+export async function makeFault(cluster: RunningCluster, fault: Fault, tellsLater = false): Promise<void> {
+  if ("replicas" in fault) return void (await cluster.cause(fault));
+  const { done, notTold } = await cluster.cause(fault);
+  const missing = tellsLater ? notTold.filter(({ state }) => state !== "down" && state !== "paused") : notTold;
+  if (!done && missing.length > 0) throw new CliError("no-answer", `${replicasNamed(missing)} could not be reached`);
+}

@@ -1,0 +1,83 @@
+import { areNodesRunning, askNodes, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
+import type { Fault } from "@bft/sim/faults";
+import { CliError, misuse } from "../../base/errors.js";
+import { judgeNodes } from "../../check/nodes/check.js";
+import { stoppedError } from "../../folder/cluster.js";
+import { lookAtNodes } from "../../look/look.js";
+import { watchNodes } from "../../look/watch-nodes.js";
+import { factsOfNodes } from "../../model/model.js";
+import { leaderIn, replicasOf } from "../../model/nodes.js";
+import { newModel, observe } from "../../model/observe.js";
+import type { FaultOf, RunningCluster } from "../interface.js";
+import { noLeaderError, withExisting } from "../refusals.js";
+import { nodeFaultHandlers } from "./faults.js";
+import { whyNotForNodes } from "./limits.js";
+import { startAllNodes } from "./start.js";
+import { submitToNode } from "./submit.js";
+
+/**
+ * Unchanged nodes of another program. Their supervisor does all the work.
+ * @param command the arguments that make `node` run the supervisor
+ */
+export function runningNodes(cluster: NodeCluster, command: readonly string[]): RunningCluster {
+  const { dir } = cluster;
+  const faults = nodeFaultHandlers(cluster);
+  const look = async () => observe(newModel(factsOfNodes(cluster)), await lookAtNodes(cluster));
+  return {
+    dir,
+    get config() {
+      return cluster.config;
+    },
+    get facts() {
+      return factsOfNodes(cluster);
+    },
+    get quorums() {
+      return quorumsOfNodes(cluster.config);
+    },
+    isHere: () => true,
+    refuseIfStopped() {
+      if (!areNodesRunning(dir)) throw stoppedError(dir);
+    },
+    start: (report, signal) => startAllNodes(cluster, command, report, signal),
+
+    whyNot: whyNotForNodes,
+    async cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options = {}) {
+      const checked = withExisting(fault, cluster.config);
+      const why = whyNotForNodes(checked);
+      if (why !== null) throw misuse(why);
+      const kind: Kind = fault.kind;
+      return faults[kind](checked, options);
+    },
+
+    look,
+    lookUntilSure: look,
+    watch: (report) => watchNodes(cluster, report),
+    async leader() {
+      const view = await askNodes(dir, "look", null);
+      if (!view.hasPositions)
+        throw new CliError(
+          "no-replica",
+          "the node's file needs position() to tell which replica leads; name a replica by its id",
+        );
+      const leader = leaderIn(view);
+      if (leader === null) throw noLeaderError(dir, "known leader");
+      return leader;
+    },
+    heights: async () => replicasOf((await lookAtNodes(cluster)).view).map(({ height }) => height),
+    logOf: async (replica) => (await askNodes(dir, "look", null)).nodes[replica]?.log ?? "",
+
+    connect: async () => {},
+    async submit([operation, ...more], { timeoutMs, awaitsReplica }) {
+      if (operation === undefined || more.length > 0) throw misuse("a request to nodes has one operation");
+      return submitToNode(cluster, operation, timeoutMs, awaitsReplica);
+    },
+    sample: () => askNodes(dir, "sample", null).catch(() => null),
+
+    async check(withinMs, { onStep } = {}) {
+      onStep?.("reading the nodes");
+      const reading = await askNodes(dir, "examine", withinMs);
+      return { dir, auth: null, ...judgeNodes(reading, quorumsOfNodes(cluster.config)) };
+    },
+    close: async () => {},
+  };
+}

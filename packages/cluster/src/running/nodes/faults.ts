@@ -1,0 +1,59 @@
+import { askNodes, type NodeCluster, type TwinsOutcome } from "@bft/nodes";
+import type { FaultHandlers, FaultOf, Restarted } from "../interface.js";
+import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.js";
+import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
+
+const SIGNS_TWICE_WITHIN_MS = 60_000;
+
+/** The supervisor owns all faults of nodes. Its relays keep link faults while a node restarts. */
+export function nodeFaultHandlers(cluster: NodeCluster): FaultHandlers {
+  return {
+    kill: ({ replicas }) => Promise.all(replicas.map((id) => kill(cluster, id))),
+    restart: ({ replicas }) => Promise.all(replicas.map((id) => restart(cluster, id))),
+    pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
+    resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id))),
+    byzantine: (fault) => changeTwins(cluster, fault),
+    partition: (fault) => changeLinks(cluster, fault),
+    link: (fault) => changeLinks(cluster, fault),
+    heal: (fault) => changeLinks(cluster, fault),
+  };
+}
+
+async function kill({ dir }: NodeCluster, replica: number): Promise<void> {
+  await stateOf(dir, replica);
+  await askNodes(dir, "kill", replica);
+}
+
+async function restart({ dir }: NodeCluster, replica: number): Promise<Restarted> {
+  return { replica, ...(await askNodes(dir, "restart", replica)) };
+}
+
+async function pause({ dir }: NodeCluster, replica: number): Promise<void> {
+  refuseSecondPause(dir, replica, await stateOf(dir, replica));
+  await askNodes(dir, "pause", { replica, isPaused: true });
+}
+
+async function resume({ dir }: NodeCluster, replica: number): Promise<void> {
+  refuseUnlessPaused(replica, await stateOf(dir, replica));
+  await askNodes(dir, "pause", { replica, isPaused: false });
+}
+
+/** Gives the replicas twins, and returns what they have achieved. A `behaviour` of null ends the twins. */
+async function changeTwins({ dir }: NodeCluster, { replicas, behaviour }: FaultOf<"byzantine">): Promise<TwinsOutcome | null> {
+  if (behaviour === null) return askNodes(dir, "endTwins", replicas).then(() => null);
+  for (const id of replicas) refuseIfPaused(dir, id, await stateOf(dir, id));
+  return askNodes(dir, "twins", { replicas, colludes: behaviour === "collude", withinMs: SIGNS_TWICE_WITHIN_MS });
+}
+
+async function changeLinks({ dir, config }: NodeCluster, fault: NetworkFault): Promise<LinkChangeResult> {
+  const { changes } = planLinks(fault, config);
+  await askNodes(dir, "links", changes);
+  return { told: changes.map(({ from }) => from), notTold: [], done: true };
+}
+
+/** Throws if the replica is down. */
+async function stateOf(dir: string, replica: number): Promise<UpState> {
+  const state = (await askNodes(dir, "look", null)).nodes[replica]?.process;
+  if (state === undefined || state === "down") throw downError(dir, replica);
+  return state;
+}

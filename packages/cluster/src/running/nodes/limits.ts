@@ -1,0 +1,36 @@
+import { listed } from "@bft/core";
+import type { Fault } from "@bft/sim/faults";
+
+/** An unchanged node lies only through a twin. */
+export const NODE_LIES = [
+  { name: "equivocate", summary: "a twin with the same key votes differently, until a block has the evidence" },
+  { name: "collude", summary: "more than f replicas and their twins form two quorums, until honest replicas fork" },
+];
+
+/** Why nodes can never have this fault, or null. A scenario asks before it starts any node. */
+export function whyNotForNodes(fault: Fault<unknown>): string | null {
+  switch (fault.kind) {
+    case "byzantine":
+      return whyNoNodeLie(fault.behaviour);
+    case "link":
+      return whyNoNodeLink(fault.impairment);
+    case "kill":
+    case "restart":
+    case "pause":
+    case "resume":
+    case "partition":
+    case "heal":
+      return null;
+  }
+}
+
+function whyNoNodeLie(behaviour: string | null): string | null {
+  const names = NODE_LIES.map(({ name }) => name);
+  if (behaviour === null || [...names, "twin"].includes(behaviour)) return null;
+  return `an unchanged node cannot tell the lie "${behaviour}"; its lies are ${listed(names)}`;
+}
+
+function whyNoNodeLink(impairment: Readonly<Record<"drop" | "duplicate" | "reorder", number>> | null): string | null {
+  const flag = (["drop", "duplicate", "reorder"] as const).find((name) => impairment !== null && impairment[name] > 0);
+  return flag === undefined ? null : `--${flag} would corrupt the stream of bytes between nodes; use --delay, or a partition`;
+}

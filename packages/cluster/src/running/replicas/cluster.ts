@@ -1,0 +1,75 @@
+import { getOrCreate } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { ClusterPaths, quorumsOf } from "@bft/replica";
+import type { Fault } from "@bft/sim/faults";
+import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
+import { trafficOperation } from "../../folder/examples.js";
+import { lookAt, lookUntilSure } from "../../look/look.js";
+import { watchReplicas } from "../../look/watch-replicas.js";
+import { currentPrimary, factsOf } from "../../model/model.js";
+import type { FaultOf, RunningCluster } from "../interface.js";
+import { noLeaderError, withExisting } from "../refusals.js";
+import { clientOnDemand } from "./client.js";
+import { replicaFaults } from "./faults.js";
+import { refusalOfReplicas } from "./limits.js";
+import { startAllReplicas } from "./start.js";
+
+/**
+ * Our own replicas. Each is a process with an admin socket.
+ * @param command the arguments that make `node` run a replica
+ */
+export function runningOwnReplicas(cluster: Cluster, command: readonly string[]): RunningCluster {
+  const { dir } = cluster;
+  const faults = replicaFaults(cluster, command);
+  const clients = new Map<string | null, ReturnType<typeof clientOnDemand>>();
+  const clientNamed = (name: string | null) => getOrCreate(clients, name, () => clientOnDemand(cluster)).open();
+  return {
+    dir,
+    get config() {
+      return cluster.config;
+    },
+    get facts() {
+      return factsOf(cluster);
+    },
+    get quorums() {
+      return quorumsOf(cluster.config);
+    },
+    isHere: (replica) => isHere(cluster, replica),
+    refuseIfStopped: () => refuseIfStopped(cluster),
+    start: (report, signal) => startAllReplicas(cluster, command, report, signal),
+
+    whyNot: (fault) => refusalOfReplicas(cluster, fault)?.message ?? null,
+    async cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options = {}) {
+      const checked = withExisting(fault, cluster.config);
+      const refusal = refusalOfReplicas(cluster, checked);
+      if (refusal !== null) throw refusal;
+      const kind: Kind = fault.kind;
+      return faults[kind](checked, options);
+    },
+
+    look: (patienceMs) => lookAt(cluster, patienceMs),
+    lookUntilSure: () => lookUntilSure(cluster),
+    watch: (report) => watchReplicas(cluster, report),
+    async leader() {
+      refuseIfStopped(cluster);
+      const leader = currentPrimary((await lookAt(cluster)).replicas)?.id;
+      if (leader === undefined) throw noLeaderError(dir, wordsOf(cluster.config.protocol).primary);
+      return leader;
+    },
+    heights: async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine.lastExecuted ?? null),
+    logOf: async (replica) => new ClusterPaths(dir).textLog(replica),
+
+    connect: async (client) => void (await clientNamed(client)),
+    submit: async (operations, { timeoutMs, client = null }) => (await clientNamed(client)).submit(operations, { timeoutMs }),
+    sample: async (count) => trafficOperation(cluster, count),
+
+    async check(withinMs, { searchMs, onStep = () => {} } = {}) {
+      // Most commands never need the checkers.
+      const { checkCluster } = await import("../../check/check.js");
+      return checkCluster(cluster, withinMs, onStep, searchMs);
+    },
+    async close() {
+      await Promise.all(Array.from(clients.values(), (client) => client.close()));
+    },
+  };
+}

@@ -1,0 +1,99 @@
+import { isCustomModule } from "@bft/core";
+import { builtModule } from "@bft/modules";
+import {
+  AdminClient,
+  ClusterPaths,
+  isSpread,
+  killReplica,
+  refuseIfRunningElsewhere,
+  refuseOtherResults,
+  replicaProcess,
+  signalReplica,
+  startReplica,
+  stopReplica,
+  writeLie,
+} from "@bft/replica";
+import { CliError } from "../../base/errors.js";
+import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.js";
+import type { CauseOptions, FaultHandlers, Restarted } from "../interface.js";
+import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
+import { ReplicaLinks } from "./links.js";
+
+/** @param command the arguments that make `node` run a replica */
+export function replicaFaults(cluster: Cluster, command: readonly string[]): FaultHandlers {
+  const links = new ReplicaLinks(cluster);
+  return {
+    kill: ({ replicas }) => Promise.all(replicas.map((id) => kill(cluster, id))),
+    restart: ({ replicas }, options) => Promise.all(replicas.map((id) => restart(cluster, id, links, command, options))),
+    pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
+    resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id, links))),
+    byzantine: ({ replicas, behaviour }) => behave(cluster, replicas, behaviour).then(() => null),
+    partition: (fault) => links.change(fault),
+    link: (fault) => links.change(fault),
+    heal: (fault) => links.change(fault),
+  };
+}
+
+async function kill(cluster: Cluster, id: number): Promise<void> {
+  if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
+  if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
+}
+
+async function restart(
+  cluster: Cluster,
+  id: number,
+  links: ReplicaLinks,
+  command: readonly string[],
+  { onReplay }: CauseOptions,
+): Promise<Restarted> {
+  const { dir, config } = cluster;
+  if (runningReplicas(cluster).length === 0) await refuseIfRunningElsewhere(dir, config);
+  refuseOtherResults(dir, id, config);
+  const wasRunning = await stopReplica(dir, id);
+  const { pid, recovers } = await startReplica({ dir, id, command, onReplay: (progress) => onReplay?.(id, progress) });
+  await links.afterStart(id);
+  return { replica: id, pid, wasRunning, recovers };
+}
+
+async function pause(cluster: Cluster, id: number): Promise<void> {
+  refuseSecondPause(cluster.dir, id, stateOf(cluster, id));
+  if (!signalReplica(cluster.dir, id, "SIGSTOP")) throw notRunning(cluster, id);
+}
+
+async function resume(cluster: Cluster, id: number, links: ReplicaLinks): Promise<void> {
+  refuseUnlessPaused(id, stateOf(cluster, id));
+  if (!signalReplica(cluster.dir, id, "SIGCONT")) throw notRunning(cluster, id);
+  await links.afterResume(id);
+}
+
+/** If any of the replicas is down, paused or out of reach, none of them changes. */
+async function behave(cluster: Cluster, ids: readonly number[], behaviour: string | null): Promise<void> {
+  const { dir } = cluster;
+  for (const id of ids) if (isHere(cluster, id)) refuseIfPaused(dir, id, stateOf(cluster, id));
+  const code = behaviour !== null && isCustomModule(behaviour) ? builtModule(behaviour) : null;
+  if (behaviour !== null && code !== null) writeLie(new ClusterPaths(dir), behaviour, code);
+  const connected = await Promise.allSettled(ids.map((id) => AdminClient.connect(dir, id)));
+  const admins = connected.flatMap((each) => (each.status === "fulfilled" ? [each.value] : []));
+  try {
+    const failed = connected.find((each) => each.status === "rejected");
+    if (failed !== undefined) throw failed.reason;
+    const told = ids.map((id, i) =>
+      admins[i]?.ask("behave", { behaviour, accomplices: ids, code: isHere(cluster, id) ? null : code }),
+    );
+    await Promise.all(told);
+  } finally {
+    for (const admin of admins) admin.close();
+  }
+}
+
+/** Throws if the replica is down. */
+function stateOf(cluster: Cluster, id: number): UpState {
+  const found = replicaProcess(cluster.dir, id);
+  if (found === null) throw notRunning(cluster, id);
+  return found.state;
+}
+
+function notRunning(cluster: Cluster, id: number): CliError {
+  refuseIfStopped(cluster);
+  return isSpread(cluster.config) ? downError(cluster.dir, id, "run") : downError(cluster.dir, id);
+}

@@ -1,0 +1,36 @@
+import { isSpread } from "@bft/replica";
+import type { Fault } from "@bft/sim/faults";
+import { CliError } from "../../base/errors.js";
+import { type Cluster, isHere } from "../../folder/cluster.js";
+
+/** The error for a fault that these replicas can never have, or null. */
+export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | null {
+  switch (fault.kind) {
+    case "restart":
+      return startedByRun(cluster, fault.replicas) ?? elsewhere(cluster, fault.replicas, fault.kind);
+    case "pause":
+    case "resume":
+      return elsewhere(cluster, fault.replicas, fault.kind);
+    case "kill":
+    case "byzantine":
+    case "partition":
+    case "link":
+    case "heal":
+      return null;
+  }
+}
+
+/** In a cluster on several hosts, only the terminal or tool that started `bft run` can start a replica again. */
+function startedByRun({ config }: Cluster, [id]: readonly number[]): CliError | null {
+  if (id === undefined || !isSpread(config)) return null;
+  const how = "end it there and start it again, for example with: systemctl restart bft";
+  return new CliError("other-machine", `replica ${id} was started by bft run on ${config.replicas[id]?.host}; ${how}`);
+}
+
+/** For a command that works only on the replica's host. */
+function elsewhere(cluster: Cluster, replicas: readonly number[], command: string): CliError | null {
+  const id = replicas.find((each) => !isHere(cluster, each));
+  if (id === undefined) return null;
+  const what = `replica ${id} runs on another machine, and bft ${command} works only there`;
+  return new CliError("other-machine", `${what}: use it on ${cluster.config.replicas[id]?.host}, in the replica's folder`);
+}
