@@ -29,7 +29,7 @@ const SUBJECTS: Readonly<Record<string, Subject>> = {
   "our own replicas": {
     async create(dir) {
       const timeouts = { ...DEFAULT_TIMEOUTS, viewChangeMs: 600_000 };
-      return { dir, config: await createCluster({ dir, faults: 1, basePort: null, timeouts }) };
+      return { dir, config: await createCluster({ dir, faults: 1, service: "kv", basePort: null, timeouts }) };
     },
     faultyLinks: ({ replicas }) =>
       replicas.flatMap(({ id, status }) =>
