@@ -180,6 +180,9 @@ importers:
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
       '@bft/modules':
         specifier: workspace:*
         version: link:../modules

@@ -59,6 +59,8 @@ export function answerSchemas(replicas: number) {
     setUpTwin: v.unknown(),
     height: natural,
     isReady: v.boolean(),
+    load: v.pipe(v.string(), v.nonEmpty(), v.maxLength(VALUE_MAX)),
+    query: v.unknown(),
     blockAt: v.object({ ...block.entries, nextBlocks: v.optional(v.array(block)) }),
     submit: v.pipe(
       receipt,

@@ -1,8 +1,11 @@
+export { oneLine } from "./answers.js";
 export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes } from "./client.js";
 export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js";
 export { createNodes, type NodesOptions } from "./create.js";
 export { evidenceText, forkText } from "./history.js";
-export { addressOf } from "./layout.js";
+export type { Turn } from "./interface.js";
+export { addressOf, homeOfNode } from "./layout.js";
+export { GUARDED } from "./process-groups.js";
 export type { TwinsOutcome } from "./supervisor/twins.js";
 export { loadSystem, NODE_NAMES, requireProgram } from "./system.js";
 export { mainGroup, type NodesReading, type NodesView, type NodeView } from "./view.js";

@@ -38,6 +38,10 @@ export interface NodeSystem {
   submit?(node: Node, operation: string, cluster: Cluster): Promise<Receipt>;
   /** A harmless operation that contains `word`. bft submits it to test progress, or to make two blocks differ. */
   sample?(word: string): string;
+  /** The next operation of a client of `bft test`, which submits it to this node. Without it, `sample` is the load. */
+  load?(node: Node, turn: Turn, cluster: Cluster): string | Promise<string>;
+  /** Asks only this node about an operation, without submitting it. That must not change its state. */
+  query?(node: Node, operation: string, cluster: Cluster): Promise<unknown>;
   position?(node: Node, cluster: Cluster): Promise<Position>;
   /** Those who vote on the next block. Without this function, bft assumes that they never change. */
   voters?(node: Node, cluster: Cluster): Promise<readonly Voter[]>;
@@ -114,6 +118,20 @@ export interface Block {
   readonly evidence?: readonly { readonly replica: number; readonly height: number }[];
   /** The blocks at the next heights, if the same answer of the node has them. bft then doesn't ask for them. */
   readonly nextBlocks?: readonly Block[];
+}
+
+/** A client's turn to send a request. Its previous request has been answered, or given up. */
+export interface Turn {
+  /** From 0 to 7, unless the user gives `--clients`. */
+  readonly client: number;
+  /** The number of its earlier turns in this cluster. */
+  readonly count: number;
+  /** A random number below 2^31. It is the same when a finding is repeated, and so are `key` and `value`. */
+  readonly seed: number;
+  /** Such as `k5`. A few keys come often, and many seldom. */
+  readonly key: string;
+  /** Mostly a new number; sometimes empty, one digit, or a long word. */
+  readonly value: string;
 }
 
 /** A validator, or a member that votes. */

@@ -23,6 +23,10 @@ export function addressOf(config: NodesConfig, id: number): string {
   return `${LOOPBACK}:${clientPortOf(config, id)}`;
 }
 
+export function homeOfNode(dir: string, replica: number, isTwin = false): string {
+  return join(new ClusterPaths(dir).replica(replica), isTwin ? "twin" : "node");
+}
+
 /** The file that gets a node's output. */
 export function logOf({ dir }: Node): string {
   return `${dir}.log`;
@@ -39,7 +43,7 @@ export function layoutOf({ dir, config }: NodeCluster, system: NodeSystem): Clus
       id,
       replica,
       stake: stakeOfOne(config, replica),
-      dir: join(new ClusterPaths(dir).replica(replica), id === replica ? "node" : "twin"),
+      dir: homeOfNode(dir, replica, id !== replica),
       clientPort: port,
       peerPort: port + 1,
       sparePorts: [port + 2, port + 3, port + 4],

@@ -15,7 +15,7 @@ const KILLED_WITHIN_MS = 10_000;
  * process group. So a node and its children end with the supervisor, even after `kill -9`.
  * All processes but the guard inherit the pipe 4, so it closes when the last of them has ended.
  */
-const GUARDED = `(trap '' TERM; exec 4>&-; read _ <&3; kill -9 0) & exec "$@" 3<&-`;
+export const GUARDED = `(trap '' TERM; exec 4>&-; read _ <&3; kill -9 0) & exec "$@" 3<&-`;
 
 /** A program of a node, with all processes that it starts. */
 export interface ProcessGroup {

@@ -22,6 +22,7 @@ const systemSchema = v.strictObject({
   program: v.optional(
     v.strictObject({ version: v.pipe(v.array(v.string()), v.nonEmpty()), accepts: v.instance(RegExp), advice: v.string() }),
   ),
+  ...v.entriesFromList(["load", "query"], v.optional(v.function())),
   defaultApp: v.optional(v.string()),
   failure: v.optional(v.instance(RegExp)),
   ...v.entriesFromList(["acceptsStakes", "idles", "isStore"], v.optional(v.boolean())),

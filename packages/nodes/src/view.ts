@@ -11,6 +11,8 @@ export interface NodeView {
   readonly pid: number | null;
   /** Null if the node doesn't answer. */
   readonly height: number | null;
+  /** The latest height that it has reported, even if it has ended since. */
+  readonly lastHeight?: number;
   readonly position: Answers["position"] | null;
   /** The line of its output, or the end of its process, by which it has failed since it last started. */
   readonly failure: string | null;

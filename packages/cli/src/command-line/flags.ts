@@ -149,7 +149,11 @@ export function protocolFlag(summary: string) {
   return Flags.string({
     summary,
     helpValue: "<name|./file.js>",
-    parse: async (name) => {
+    parse: async (name) => checkedProtocol(name) });
+}
+
+/** @throws CliError unless real replicas can run it */
+export function checkedProtocol(name: string): string {
       if (ALL_PROTOCOL_NAMES.includes(name)) return name;
       if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
       if (isExecutable(name)) {
@@ -162,8 +166,6 @@ export function protocolFlag(summary: string) {
       if (/\s/.test(name))
         throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
       throw misuse(`unknown protocol "${name}"; use ${ALL_PROTOCOL_NAMES.join(", ")} or the path of your own module`);
-    },
-  });
 }
 
 export const nodeFlags = {

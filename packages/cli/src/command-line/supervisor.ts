@@ -20,6 +20,7 @@ export function needsSupervisor(argv: readonly string[]): boolean {
   const [command, subcommand] = argv;
   const isDebugged = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].some((option) => option.includes("--inspect"));
   if (process.platform === "win32" || isDebugged) return false;
+  if (command === "test" && argv.some((word) => /^--(node(=|$)|live$)/.test(word))) return false;
   const hasTranscript = (subcommand === "replay" || subcommand === "shrink") && /^(?:[^-]|--strict$)/.test(argv[2] ?? "");
   if (command === "sim" || command === "test")
     return hasTranscript || argv.some((word) => /^\S*\.([cm]?[jt]sx?|txt)$|[\\/].*\.[cm]?[jt]s$/.test(word));

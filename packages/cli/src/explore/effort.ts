@@ -10,6 +10,8 @@ const EFFORT_MIN = {
   views: 1_000,
   /** For programs, and for protocols that don't tell their views. go-ibft gets about 200, and has many lies to try. */
   runs: 50,
+  /** On real processes, this takes a few minutes. With fewer, several kinds of faults are usually not even drawn. */
+  episodes: 10,
 };
 
 /** How much a search has tried. Unlike its time, that means the same on each machine. */

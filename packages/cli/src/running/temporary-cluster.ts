@@ -23,6 +23,7 @@ export function startTemporaryCluster(options: Omit<CreateClusterOptions, "dir" 
 export async function startTemporary<Kind extends AnyCluster>(
   create: (dir: string) => Promise<Kind>,
   keepsLogs = false,
+  signal?: AbortSignal,
 ): Promise<TemporaryCluster<Kind>> {
   const home = await mkdtemp(path.join(tmpdir(), "bft-own-"));
   const dir = path.join(home, ".bft");
@@ -36,11 +37,12 @@ export async function startTemporary<Kind extends AnyCluster>(
   try {
     cluster = await create(dir);
     lifeline = await openLifeline(dir);
-    const { failed } = await running(cluster).start();
+    const { failed } = await running(cluster).start(undefined, signal);
+    signal?.throwIfAborted();
     if (failed[0] !== undefined) throw new CliError("start-failed", failed[0].why);
     return { cluster, close };
   } catch (error) {
-    await close(keepsLogs && cluster !== null);
+    await close(keepsLogs && cluster !== null && !signal?.aborted);
     throw error;
   }
 }

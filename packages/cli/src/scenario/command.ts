@@ -1,3 +1,5 @@
+import { running } from "../running/running.js";
+import { type LoadFlags, loadOptionsIn, underLoad } from "./under-load.js";
 import { misuse } from "@bft/cluster/base/errors";
 import type { ProtocolName } from "@bft/core";
 import { askNodes, createNodes, loadSystem } from "@bft/nodes";
@@ -18,7 +20,7 @@ const COLUMNS = 110;
 
 export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
 
-type PlayFlags = Readonly<{
+type PlayFlags = LoadFlags & Readonly<{
   sim: boolean;
   honest: boolean;
   seed: number;
@@ -43,7 +45,8 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
       const started = await startTemporary((dir) => createNodes(dir, { node, app, faults, stakes }), true);
       if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
       output.warn(...(await askNodes(started.cluster.dir, "warnings", null)));
-      return nodeStage(started, { keep, isStore }, (text) => output.warn(text));
+      const stage = nodeStage(started, { keep, isStore }, (text) => output.warn(text));
+      return underLoad(stage, running(started.cluster), loadOptionsIn(flags));
     }
     if (sim) {
       await allowService(service);
@@ -53,7 +56,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
     const options = { protocol, faults, stakes, service: await serviceToReplicate(service), durability: "buffered" } as const;
     const own = await startTemporaryCluster(options);
     if (keep) output.hint(`the folder of this cluster will be kept: ${own.cluster.dir}`);
-    return realStage(own, keep);
+    return underLoad(realStage(own, keep), running(own.cluster), loadOptionsIn(flags));
   }
   return { scenario, stageFor, signals, withoutLies: honest, columns: scenarioColumns() };
 }

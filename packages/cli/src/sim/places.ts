@@ -6,7 +6,7 @@ import { orNull } from "@bft/modules";
 
 // What `bft test` keeps is read in other checkouts and from other folders, so it must name neither.
 
-const HOME = "bft-test";
+export const HOME = "bft-test";
 const NAME_LENGTH_MAX = 100;
 
 function besideFile(file: string): string {

@@ -5,9 +5,9 @@ import { decodeText, namesIn, unfinishedFor } from "@bft/modules";
 import { writingTo } from "../command-line/output.js";
 import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 
-export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed", string>> {
+export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {
   const at = (name: string) => path.join(folder, name);
-  return { findings: at("findings"), known: at("known.txt"), shards: at("shards"), unconfirmed: at("unconfirmed") };
+  return { findings: at("findings"), known: at("known.txt"), shards: at("shards"), unconfirmed: at("unconfirmed"), logs: at("logs") };
 }
 
 /** Creates the files that a user expects there, unless they exist. */
@@ -55,7 +55,7 @@ export function whyGitIgnores(folder: string): string | null {
 
 /** Of all tests together. The oldest ones are deleted. */
 const UNCONFIRMED_KEPT = 100;
-export const UNCONFIRMED_NAME = /^unconfirmed-[\da-f]{8}\.txt$/;
+export const UNCONFIRMED_NAME = /^unconfirmed-[\da-f]{8}\.(txt|yaml)$/;
 
 export function saveUnconfirmed(folder: string, { file, transcript }: UnconfirmedFile): void {
   const at = (name: string) => path.join(pathsIn(folder).unconfirmed, name);
@@ -64,5 +64,8 @@ export function saveUnconfirmed(folder: string, { file, transcript }: Unconfirme
   const writtenAt = (name: string) => statSync(at(name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const others = namesIn(at(".")).filter((name) => UNCONFIRMED_NAME.test(name) && name !== file);
   const oldest = others.sort((a, b) => writtenAt(b) - writtenAt(a)).slice(UNCONFIRMED_KEPT - 1);
-  for (const name of oldest) rmSync(at(name), { force: true });
+  for (const name of oldest) {
+    rmSync(at(name), { force: true });
+    rmSync(path.join(pathsIn(folder).logs, path.parse(name).name), { recursive: true, force: true });
+  }
 }

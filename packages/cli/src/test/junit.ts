@@ -28,6 +28,7 @@ function casesOf(verdict: Verdict): readonly Case[] {
     // Readers follow a test from build to build by its name.
     const name = path.relative(pathsIn(verdict.folder).findings, file);
     if (outcome === "stale") return [{ name, result: "skipped", message: `no longer applies ${reason}` }];
+    if (outcome === "not-shown") return [{ name, result: "skipped", message: reason ?? "" }];
     return outcome === "passed" ? [{ name }] : [];
   });
   return [...findings, ...absent, ...replays, { name: "the search has finished", ...resultOfSearch(verdict) }];

@@ -32,8 +32,8 @@ export function parseKept(
   return { transcript: { ...transcript, plan: { ...transcript.plan, protocol, without } }, scriptLines };
 }
 
-/** The files among the findings. A transcript's name ends in .txt, or has no ending. */
-export function keptFilesIn(folder: string): Readonly<Record<"transcripts" | "others", readonly string[]>> {
+/** The files among the findings. A transcript's name ends in .txt, or has no ending. Scenarios are among the others. */
+export function keptFilesIn(folder: string): Readonly<Record<"transcripts" | "others" | "scenarios", readonly string[]>> {
   const { findings } = pathsIn(folder);
   const files = existsSync(findings)
     ? filesBelow(findings)
@@ -42,7 +42,8 @@ export function keptFilesIn(folder: string): Readonly<Record<"transcripts" | "ot
     : [];
   const hasScript = (file: string) => /^script:/m.test(orNull(() => readKept(folder, file)) ?? "");
   const isTranscript = (file: string) => /\.txt$/i.test(file) || (path.extname(file) === "" && hasScript(file));
-  return { transcripts: files.filter(isTranscript), others: files.filter((file) => !isTranscript(file)) };
+  const scenarios = files.filter((file) => /\.ya?ml$/i.test(file));
+  return { transcripts: files.filter(isTranscript), scenarios, others: files.filter((file) => !isTranscript(file)) };
 }
 
 function filesBelow(folder: string): readonly string[] {
@@ -54,9 +55,9 @@ function filesBelow(folder: string): readonly string[] {
 }
 
 /** The first of `id.txt`, `id-2.txt` and so on that suits. */
-export function fileNameFor(id: string, suits: (name: string) => boolean): string {
+export function fileNameFor(id: string, suits: (name: string) => boolean, ending = ".txt"): string {
   for (let number = 1; ; number++) {
-    const name = number === 1 ? `${id}.txt` : `${id}-${number}.txt`;
+    const name = number === 1 ? `${id}${ending}` : `${id}-${number}${ending}`;
     if (suits(name)) return name;
   }
 }

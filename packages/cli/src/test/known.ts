@@ -7,7 +7,7 @@ import { pathsIn, readBounded } from "./folder.js";
 import type { Entry } from "./report.js";
 
 const BYTES_MAX = 1 << 20;
-const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt)?(?:[\s:,;#]+(.*))?$/is;
+const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt|\.yaml)?(?:[\s:,;#]+(.*))?$/is;
 
 /** After the id of a stall, this also marks the stalls that differ only in the faults that they need. */
 export const ANY_FAULTS = "*";

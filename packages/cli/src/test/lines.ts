@@ -1,3 +1,5 @@
+import path from "node:path";
+import { faultsText, loadText, notTriedTexts } from "./covered.js";
 import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, isCustomModule, listed, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
@@ -32,11 +34,15 @@ export function absentText({ state }: Absent): string {
 }
 
 /** The story of one finding, and how to see more. */
-export function entryLines({ protocol, isProgram }: Verdict, { story, what, file }: Entry): readonly Line[] {
+export function entryLines({ protocol, isProgram, live, folder }: Verdict, { id, story, what, file }: Entry): readonly Line[] {
   const subject =
     isProgram || isCustomModule(protocol) ? `${shellWord(file)} --protocol ${shellWord(protocol)}` : shellWord(file);
   // A job tells no story if it is ended, and neither does a shard that knows the finding.
   const told = story.length > 0 ? story : what.split("\n").map((text) => [span(text)]);
+  if (live !== undefined) {
+    const logs = path.join(pathsIn(folder).logs, id);
+    return [...told, [span(`  logs       ${logs}`)], [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)]];
+  }
   return [...told, [span(`  watch it   bft dashboard ${subject}`)], [span(`  replay it  bft sim replay ${subject}`)]];
 }
 
@@ -48,7 +54,7 @@ export function verdictLines(verdict: Verdict, width: number): readonly Line[] {
 }
 
 export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
-  const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards } = verdict;
+  const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards, live } = verdict;
   const rows = (name: string, texts: readonly (string | false)[], tone: Tone = "plain") =>
     truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
   const fresh = findings.filter(({ known }) => known === null).map(entryText);
@@ -75,14 +81,16 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),
     ...rows("problem", obstacles, "warn"),
     ...rows("note", verdict.notes),
-    ...rows("replayed", [replays.length > 0 && replaysText(replays)]),
+    ...rows("replayed", [replays.length > 0 && replaysText(replays, live ? "scenario" : "transcript")]),
+    ...rows("not shown", replays.map(({ file, outcome, reason }) => outcome === "not-shown" && `${file} ${reason}`), "warn"),
     ...rows("stale", stale),
     ...rows("searched", [hasSearched ? searchedText(verdict) : "nothing"]),
+    ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
     ...rows("too short", [tooShort !== null && shortfallText(tooShort)], "warn"),
-    ...rows("unconfirmed", unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
+    ...rows("unconfirmed", live ? unjudgedTexts(verdict) : unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
     ...rows("unexamined", [tried.unexamined > 0 && `${counted(tried.unexamined, "more run")} looked like these findings`]),
     ...rows("never ran", [neverRan !== null && neverRanText(neverRan)]),
-    ...rows("not tried", [hasSearched && notTried.join(", ")]),
+    ...rows("not tried", live && hasSearched ? notTriedTexts(notTried, live) : [hasSearched && notTried.join(", ")]),
     ...rows("not tested", notTested),
     ...rows("next", [fresh.length > 0 && mark + markAll]),
   ];
@@ -93,12 +101,21 @@ function entryText(entry: Entry): string {
   return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
 }
 
-function replaysText(replays: readonly Replay[]): string {
-  const counts = [...groupBy(replays, ({ outcome }) => outcome)].map(([outcome, { length }]) => `${length} ${outcome}`);
-  return `${counted(replays.length, "transcript")}: ${counts.join(", ")}`;
+function replaysText(replays: readonly Replay[], noun: string): string {
+  const counts = [...groupBy(replays, ({ outcome }) => outcome)].map(([outcome, { length }]) => `${length} ${outcome.replace("-", " ")}`);
+  return `${counted(replays.length, noun)}: ${counts.join(", ")}`;
 }
 
-function searchedText({ tried, processorMs, seeds }: Verdict): string {
+function unjudgedTexts({ tried, unconfirmedRuns }: Verdict): readonly string[] {
+  const files = unconfirmedRuns.map(({ file, suspicion }) => `${file} (${suspicion})`);
+  return tried.unconfirmed === 0 ? [] : [`${counted(tried.unconfirmed, "more episode")} got no verdict`, ...files];
+}
+
+function searchedText({ tried, processorMs, live, seeds }: Verdict): string {
   const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
+  if (live !== undefined) {
+    const episodes = `${counted(live.episodes, "episode")} (${live.withDown} with replicas that stayed down)`;
+    return `${episodes} on ${counted(tried.runs, "cluster")}${seed}; that is a sample, and no proof`;
+  }
   return `${triedText(tried)}, in ${timeSpan(processorMs)} of processor time${seed}; that is a sample, and no proof`;
 }

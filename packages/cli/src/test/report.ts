@@ -1,3 +1,4 @@
+import { LIVE } from "./covered.js";
 import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../experiment/shard.js";
@@ -29,12 +30,15 @@ const ENTRY = v.object({
   transcript: v.nullable(text),
   /** The text of a file that was there before. The checkout of the merge might not have that file. */
   keptText: v.optional(text),
+  /** On real processes: where the replicas part, and how often the scenario has shown the finding again. */
+  live: v.optional(v.object({ height: v.nullable(natural), repeated: natural, shownAgain: natural })),
   story: list(list(v.object({ text, tone: v.picklist(Object.keys(styles) as Tone[]) }))),
 });
 
 const REPLAY = v.object({
   file: text,
-  outcome: v.picklist(["passed", "failed", "stale", "unreadable"]),
+  /** A scenario on real processes never passes: if the finding is `not-shown`, that can be luck. */
+  outcome: v.picklist(["passed", "not-shown", "failed", "stale", "unreadable"]),
   reason: v.nullable(text),
 });
 
@@ -67,7 +71,7 @@ export const REPORT = v.object({
   replays: list(REPLAY),
   findings: list(ENTRY),
   tried: v.object({ views: natural, runs: natural, unconfirmed: natural, unexamined: natural }),
-  effort: v.optional(v.object({ unit: v.picklist(["views", "runs"]), count: natural })),
+  effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "episodes"]), count: natural })),
   unconfirmedRuns: v.optional(
     list(v.object({ file: v.pipe(text, v.regex(UNCONFIRMED_NAME)), suspicion: text, transcript: text })),
   ),
@@ -79,6 +83,7 @@ export const REPORT = v.object({
   unused: list(v.object({ messages: list(text), stretches: list(boundedStretch) })),
   /** Why this is no whole test. */
   obstacles: list(text),
+  live: v.optional(LIVE),
 });
 
 /** All findings with one signature, and one of their runs. */

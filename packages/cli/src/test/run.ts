@@ -42,7 +42,7 @@ export interface TestOrder {
   readonly known: ReadonlyMap<string, string>;
 }
 
-const SEED_MAX = 1_000_000;
+export const SEED_MAX = 1_000_000;
 /** The supervisor, which ends code that blocks, waits this much longer. On a busy machine, one stall takes minutes. */
 const GRACE_MS = 300_000;
 /** Shrinking comes on top of the budget. */

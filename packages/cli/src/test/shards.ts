@@ -122,9 +122,10 @@ function saveFinding(folder: string, entry: Entry, same: readonly Entry[]): stri
   const at = (name: string) => path.join(pathsIn(folder).findings, name);
   const hasIt = (name: string) => scripts.includes(scriptIn(orNull(() => readKept(folder, name)) ?? ""));
   // The user can have renamed the file since an earlier merge.
-  const present = [entry.file, ...keptFilesIn(folder).transcripts].find(hasIt);
+  const { transcripts, scenarios } = keptFilesIn(folder);
+  const present = [entry.file, ...transcripts, ...scenarios].find(hasIt);
   if (present !== undefined) return present;
-  const name = fileNameFor(entry.id, (each) => !existsSync(at(each)));
+  const name = fileNameFor(entry.id, (each) => !existsSync(at(each)), entry.live ? ".yaml" : ".txt");
   writeWhole(at(name), text);
   return name;
 }

@@ -1,3 +1,4 @@
+import { addedUp, type Live } from "./covered.js";
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "../explore/effort.js";
@@ -38,6 +39,7 @@ export interface Verdict
   readonly unconfirmedRuns: readonly Omit<UnconfirmedFile, "transcript">[];
   /** What the reader should know, although it changes no outcome. */
   readonly notes: readonly string[];
+  readonly live?: Live;
 }
 
 export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>, folder: string, failsIfShort = false): Verdict {
@@ -55,11 +57,12 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     unexamined: total("unexamined"),
   };
   const tooShort = shortfallOfAll(reports);
+  const hasFailedToStart = reports.some((report) => report.live !== undefined && report.obstacles.length > 0);
   const obstacles = truthy([
     ...distinct(reports.flatMap((report) => report.obstacles)),
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
     ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
-    tried.views + tried.runs === 0 && missing.length === 0 && whyReplaysAreTooFew(replays),
+    tried.views + tried.runs === 0 && missing.length === 0 && !hasFailedToStart && whyReplaysAreTooFew(replays),
     failsIfShort && tooShort !== null && `${TOO_SHORT}, and you have set --fail-if-short`,
   ]);
   const isInterrupted = reports.some((report) => report.isInterrupted);
@@ -88,7 +91,14 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     notes: [...notes, ...notReplayedNotes(reports), ...findings.flatMap((entry) => formerIdNotes(entry, known))],
     obstacles,
     processorMs: sum(reports, ({ processorMs }) => processorMs),
+    ...liveOfAll(reports),
   };
+}
+
+function liveOfAll(reports: readonly Report[]): Pick<Verdict, "live"> {
+  const parts = truthy(reports.map(({ live }) => live));
+  const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
+  return parts[0] === undefined ? {} : { live: { ...parts[0], ...addedUp(parts), whyNot } };
 }
 
 /** Shards that are each too short can be enough together. */
@@ -115,7 +125,8 @@ export function unconfirmedIn(reports: readonly Report[]): readonly UnconfirmedF
 
 function notReplayedNotes(reports: readonly Report[]): readonly string[] {
   const files = distinct(reports.flatMap(({ notReplayed = [] }) => notReplayed));
-  return files.length === 0 ? [] : [`not replayed, because the name of a transcript ends in .txt: ${firstFew(files)}`];
+  const rule = reports.some(({ live }) => live) ? "a scenario ends in .yaml" : "a transcript ends in .txt";
+  return files.length === 0 ? [] : [`not replayed, because the name of ${rule}: ${firstFew(files)}`];
 }
 
 function formerIdNotes({ id, formerIds = [] }: Entry, known: ReadonlyMap<string, string>): readonly string[] {
@@ -157,7 +168,7 @@ function betterEntry(a: Entry, b: Entry): Entry {
 function replaysOf(reports: readonly Report[]): readonly Replay[] {
   const all = reports.flatMap(({ replays }) => replays);
   return [...groupBy(all, ({ file }) => file).values()].map(
-    (same) => same.find(({ outcome }) => outcome !== "passed") ?? same[0],
+    (same) => same.find(({ outcome }) => outcome !== "passed" && outcome !== "not-shown") ?? same[0],
   );
 }
 

@@ -1,3 +1,4 @@
+import type { Turn } from "@bft/nodes";
 import { dirFlag } from "@bft/modules";
 import { serviceInUse } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
@@ -26,4 +27,10 @@ export function trafficOperation({ dir, config }: Cluster, count: number): strin
   if (config.service === "kv") return `set traffic ${count}`;
   const examples = exampleOperations({ dir, config });
   return examples[(count - 1) % examples.length] ?? "hello";
+}
+
+/** A client of the store writes and reads in turn, so that linearizability has something to judge. */
+export function loadOperation(cluster: Cluster, { count, key, value }: Turn): string {
+  if (cluster.config.service !== "kv") return trafficOperation(cluster, count + 1);
+  return count % 2 === 1 || value === "" ? `get ${key}` : `set ${key} ${value}`;
 }

@@ -1,5 +1,5 @@
 import type { QuorumSystem } from "@bft/core";
-import type { TwinsOutcome } from "@bft/nodes";
+import type { Turn, TwinsOutcome } from "@bft/nodes";
 import type { ClusterConfig, SubmitOutcome } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
 import type { NodesReport } from "../check/nodes/check.js";
@@ -43,6 +43,8 @@ export interface RunningCluster {
   heights(): Promise<readonly (number | null)[]>;
   /** The path of the file with the replica's output. */
   logOf(replica: number): Promise<string>;
+  /** The folder with the replica's own files. */
+  homeOf(replica: number): string;
 
   /** Opens a client now, so that its first request leaves at once. Otherwise, `submit` opens it. */
   connect(client: string | null): Promise<void>;
@@ -50,6 +52,10 @@ export interface RunningCluster {
   submit(operations: readonly string[], options: RequestOptions): Promise<SubmitOutcome | NodeOutcome>;
   /** A harmless operation, or null if none is known. `count` begins at 1. */
   sample(count: number): Promise<string | null>;
+  /** The next operation of a client in the load of `bft test`. */
+  operation(replica: number, turn: Turn): Promise<string>;
+  /** Asks only this replica about an operation, without submitting it. False if the cluster has no such queries. */
+  query(replica: number, operation: string): Promise<boolean>;
 
   /** @param withinMs time limit for a request, a view change or an election */
   check(withinMs: number, options?: CheckOptions): Promise<ClusterReport>;
@@ -94,6 +100,8 @@ export interface RequestOptions {
   readonly client?: string | null;
   /** Makes a request to nodes wait even while all of them are down. */
   readonly awaitsReplica?: boolean;
+  /** The node that gets the request. A client of our own replicas talks to all of them. */
+  readonly replica?: number;
 }
 
 /** How long a check can search, and whom it tells what it is doing. */

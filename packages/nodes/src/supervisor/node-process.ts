@@ -97,7 +97,7 @@ export class NodeProcess {
     const problem = this.isUp ? reader.problem : null;
     const pid = this.pids.at(-1) ?? null;
     const health = { failure, hasHalted, whyDown: this.#whyDown, isReady: height !== null && reader.isReady, problem };
-    return { replica: node.replica, isTwin, process, pid, height, position, ...health, log: logOf(node) };
+    return { replica: node.replica, isTwin, process, pid, height, lastHeight: reader.lastHeight, position, ...health, log: logOf(node) };
   }
 
   /** If that is impossible, its view says why. */

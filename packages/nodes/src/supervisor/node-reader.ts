@@ -20,6 +20,7 @@ const READ_AGAIN = 100;
 export class NodeReader {
   /** Null if the node doesn't answer. */
   height: number | null = null;
+  lastHeight = 0;
   position: Answers["position"] | null = null;
   voters: Answers["voters"] | null = null;
   isReady = false;
@@ -94,6 +95,7 @@ export class NodeReader {
     return this.#alone("height", async () => {
       this.height = await this.#attempt("height");
       if (this.height === null) return;
+      this.lastHeight = this.height;
       if (this.height > this.peak.height) this.peak = { height: this.height, atMs: performance.now() };
       if (!this.isReady) await this.readReadiness();
     });

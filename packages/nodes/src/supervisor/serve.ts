@@ -1,3 +1,5 @@
+import type { Turn } from "../interface.js";
+import { operationFor, query } from "./load.js";
 import type { Socket } from "node:net";
 import { truthy } from "@bft/core";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/modules";
@@ -23,6 +25,8 @@ function requestsTo(cluster: Supervisor, signal: AbortSignal) {
     },
     warnings: (_: null) => warningsAbout(cluster),
     sample: (_: null) => cluster.sample(),
+    operation: ({ replica, turn }: { replica: number; turn: Turn }) => operationFor(cluster, replica, turn),
+    query: ({ replica, operation }: { replica: number; operation: string }) => query(cluster, replica, operation),
     submit: (request: SubmitRequest) => submit(cluster, request, signal),
     examine: (withinMs: number) => examine(cluster, withinMs, signal),
     restart: (replica: number) => restart(cluster, replica, signal),

@@ -1,3 +1,4 @@
+import { servingNode } from "./load.js";
 import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "@bft/modules";
 import { type Answers, oneLine } from "../answers.js";
@@ -10,8 +11,8 @@ const RETRY_MS = 200;
 /** The next block might have been proposed before the request came. */
 const OVERDUE_BLOCKS = 2;
 
-/** One operation. With `awaitsReplica`, it also waits while all replicas are down or paused. */
-export type SubmitRequest = Readonly<{ operation: string; withinMs: number; awaitsReplica?: boolean }>;
+/** One operation, for the replica `to` or any. With `awaitsReplica`, it also waits while all are down or paused. */
+export type SubmitRequest = Readonly<{ operation: string; withinMs: number; awaitsReplica?: boolean; to?: number | undefined }>;
 
 /** Tries again only if the node's file allows that, because a second attempt could execute the operation twice. */
 export async function submit(cluster: Supervisor, request: SubmitRequest, signal: AbortSignal) {
@@ -24,7 +25,7 @@ export async function submit(cluster: Supervisor, request: SubmitRequest, signal
   let why = "no replica can take a request";
   let isIgnored = false;
   for (; leftMs() > 0 && !signal.aborted && mightServe(cluster, request); await setTimeout(RETRY_MS)) {
-    const node = choose(cluster);
+    const node = request.to === undefined ? choose(cluster) : servingNode(cluster, request.to);
     if (node === undefined) continue;
     const answer = await node.submit(operation, leftMs()).catch((error: Error) => error);
     if (!(answer instanceof Error)) return acknowledge(cluster, node, operation, answer);

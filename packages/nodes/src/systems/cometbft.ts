@@ -76,6 +76,11 @@ const fromBase64 = (text: string) => Buffer.from(text, "base64").toString();
 const heightOf = async (node: Node) => Number((await rpc<Status>(node, "status")).sync_info.latest_block_height);
 const withDetails = (error: Error, details: ErrorDetails) => Object.assign(error, details);
 
+/** An operation is a text, or bytes such as `base64:AAEC`. */
+function transactionOf(operation: string): string {
+  return /^base64:([A-Za-z\d+/]+={0,2})$/.exec(operation)?.[1] ?? Buffer.from(operation).toString("base64");
+}
+
 /** Writes `SETTINGS` into the node's config.toml. */
 export function configure(node: Node): void {
   const set = (line: string, name: string) => (name in SETTINGS ? `${name} = ${JSON.stringify(SETTINGS[name])}` : line);
@@ -194,11 +199,20 @@ export default {
   },
 
   sample: (word) => `bft=${word}`,
+  load: (_, { key, value }) => `${key}=${value}`,
+
+  async query(node, operation) {
+    const key = Buffer.from(operation.replace(/=.*/s, ""));
+    await rpc(node, "abci_query", { data: key.toString("hex") });
+    await rpc(node, "check_tx", { tx: transactionOf(operation) });
+  },
 
   async submit(node, operation) {
-    const { check_tx, tx_result, height } = await commit(node, Buffer.from(operation).toString("base64"));
+    const tx = transactionOf(operation);
+    const { check_tx, tx_result, height } = await commit(node, tx);
     if (check_tx.code !== 0) throw new Error(`the application's CheckTx returned code ${check_tx.code} ${check_tx.log}`);
-    return { height: Number(height), ok: tx_result.code === 0, result: fromBase64(tx_result.data ?? "") || tx_result.log };
+    const result = fromBase64(tx_result.data ?? "") || tx_result.log;
+    return { height: Number(height), ok: tx_result.code === 0, result, listedAs: fromBase64(tx) };
   },
 
   async voters(node, cluster) {

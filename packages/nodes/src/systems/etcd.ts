@@ -125,6 +125,7 @@ export default {
   },
 
   sample: (word) => `bft=${word}`,
+  load: (_, { key, value }) => `${key}=${value}`,
 
   async submit(node, operation) {
     const { key, value } = parse(operation);

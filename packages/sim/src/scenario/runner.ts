@@ -263,6 +263,19 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
   grow: resize,
   shrink: resize,
 
+  async load({ seed }, { stage }) {
+    if (stage.load === undefined) throw new RangeError("load needs real processes; use submit, or omit --sim");
+    await stage.load(seed);
+    return result("done", seed === null ? "the load stops" : "clients keep sending requests");
+  },
+
+  async check(_, now) {
+    if (now.stage.check === undefined) throw new RangeError("check needs real processes; use expect, or omit --sim");
+    const violation = await now.stage.check();
+    now.renewDeadline();
+    return violation === null ? result("held", "the cluster works, and all checks hold") : result("failed", "a check fails", violation);
+  },
+
   async wait({ ms }, now) {
     await now.stage.wait(ms);
     return result("done", `${spanText(ms)} passed`);

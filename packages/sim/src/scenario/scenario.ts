@@ -18,6 +18,9 @@ export type Action =
   | Fault<Selector>
   | { readonly kind: "replace"; readonly replicas: Selector }
   | { readonly kind: "grow" | "shrink"; readonly faults: number }
+  /** A `seed` of null stops the load. */
+  | { readonly kind: "load"; readonly seed: number | null }
+  | { readonly kind: "check" }
   | { readonly kind: "wait"; readonly ms: number }
   | { readonly kind: "wait-until"; readonly conditions: Conditions; readonly withinMs: number }
   | { readonly kind: "expect"; readonly expectations: Expectations };
@@ -82,6 +85,10 @@ export interface Stage {
   /** A replica that is down or paused has the status null. */
   look(): Promise<readonly (StageStatus | null)[]>;
   wait(ms: number): Promise<void>;
+  /** Starts or stops clients that keep sending requests. Only real processes have this, and `check`. */
+  load?(seed: number | null): Promise<void>;
+  /** Waits until the cluster works, or returns what it has violated. @throws RangeError if neither happens */
+  check?(): Promise<string | null>;
   judge(): Promise<Judgement>;
   close(): Promise<void>;
 }

@@ -1,3 +1,4 @@
+import { loadFlags } from "../../scenario/under-load.js";
 import path from "node:path";
 import { misuse } from "@bft/cluster/base/errors";
 import { stakesField } from "@bft/core";
@@ -26,6 +27,7 @@ export default command({
     protocol: protocolFlag("run only on this protocol"),
     ...playFlags,
     ...nodeFlags,
+    ...loadFlags,
     page: fileFlag("write a page that shows each run"),
     keep: switchFlag("keep the folders of the temporary clusters", { exclusive: ["sim"] }),
   },

@@ -1,6 +1,9 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { testLive } from "../../live-test/command.js";
+import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../live-test/flags.js";
 import { usableCores } from "@bft/replica";
 import { command } from "../../command-line/command.js";
-import { durationFlag, numberFlag, requiredArg, switchFlag, textFlag } from "../../command-line/flags.js";
+import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
@@ -21,23 +24,26 @@ export default command({
     "A finding fails the test until you repair it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
     "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion}], notes, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null.",
     "Exit codes: 0 if nothing new was found; 1 for a finding that is not marked as known; 2 if it could not test, or with --fail-if-short if it has searched too little; 130 if you interrupted it before any such finding.",
+    "With --node or --live, the command starts real clusters, causes random faults under load, repairs them, and checks. The default budget is then 5m. A finding is a scenario with logs; it might not show again, because timing varies (docs/test-nodes.md). JSON then also has live: {episodes, withDown, requests, failedRequests, queries, faults, whyNot, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.",
     "With --mutants, the command searches copies of a one-file protocol, each with one check, threshold, remembered field or message weakened, and lists those that survive. Survivors fail it only with --min-caught. docs/mutants.md has its JSON and exit codes.",
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
     "bft test ./replica --budget 10m --junit report.xml # test an engine in CI",
+    "bft test --node cometbft --app ./my-app --budget 10m # random faults on real nodes, under load",
+    "bft test raft --live # the same on bft's own replicas",
     "bft test ./mine.ts --replay-only # only replay the kept findings",
     "bft test ./mine.ts --mutants # how many planted mistakes would the search find?",
     "bft test ./mine.ts --shard 3/40 --seed 7 # one of forty machines; bft test merge gives their verdict",
   ],
   givesVerdict: true,
-  args: { protocol: requiredArg('your own module, a program such as ./replica or "python3 replica.py", or a built-in name') },
+  args: { protocol: optionalArg('your own module, a program such as ./replica or "python3 replica.py", or a built-in name; omit it with --node') },
   flags: {
     budget: durationFlag(
       "search for this time on the clock; replays and shrinking come on top (default: 1m; with --mutants, it is for all copies, and by default 20s for each copy of a job)",
     ),
     "replay-only": switchFlag("replay the kept findings, and search for no new ones"),
-    jobs: numberFlag("number of threads (default: one per core)", 1, 256),
+    jobs: numberFlag("number of threads (default: one per core), or of real clusters at a time (default: 1)", 1, 256),
     seed: numberFlag(
       "seed of the search, such as the number of the build (default: a new one each time)",
       0,
@@ -47,11 +53,17 @@ export default command({
     "fail-if-short": { ...failIfShortFlag, exclusive: ["replay-only"] },
     junit: junitFlag,
     folder: textFlag("where findings are kept (default: bft-test/<name>, beside the protocol)", "<folder>"),
+    ...systemFlags,
+    ...liveFlags,
     ...mutantFlags,
     ...clusterFlags,
   },
   run(context) {
     const { args, flags, output } = context;
+    const system = systemIn(flags, args.protocol);
+    if (system !== null) return testLive(system, flags, context);
+    if (args.protocol === undefined) throw misuse("name what to test, as in: bft test ./mine.ts, or: bft test --node cometbft");
+    refuseFlags(flags, Object.keys(liveFlags), "needs real processes; add --live, or use --node");
     const protocol = protocolFromHere(args.protocol);
     const folder = nearby(flags.folder ?? folderFor(args.protocol));
     if (flags.mutants) return testMutants(protocol, folder, flags, context);

@@ -1,5 +1,8 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { systemFlags, systemIn } from "../../live-test/flags.js";
+import { folderOfSystem } from "../../live-test/subject.js";
 import { command } from "../../command-line/command.js";
-import { requiredArg, switchFlag } from "../../command-line/flags.js";
+import { optionalArg, switchFlag } from "../../command-line/flags.js";
 import { failIfShortFlag } from "../../explore/flags.js";
 import { announceMutants } from "../../mutants/announce.js";
 import { minCaughtFlag } from "../../mutants/command.js";
@@ -20,24 +23,29 @@ export default command({
     "With --json: see bft test.",
     "Exit codes: 0 if all shards have found nothing new; 1 for a finding that is not marked as known; otherwise 2 if a shard is missing or could not test.",
   ],
-  examples: ["bft test merge ./mine.ts", "bft test merge bft-test/replica from-host-2 from-host-3 --junit report.xml"],
+  examples: ["bft test merge ./mine.ts", "bft test merge --node cometbft --app ./my-app", "bft test merge bft-test/replica from-host-2 from-host-3 --junit report.xml"],
   strict: false,
   givesVerdict: true,
-  args: { folder: requiredArg("the protocol or its folder, and any further folders with shards") },
+  args: { folder: optionalArg("the protocol or its folder, and any further folders with shards") },
   flags: {
+    ...systemFlags,
     junit: junitFlag,
     "fail-if-short": failIfShortFlag,
     mutants: switchFlag("merge the shards of bft test --mutants"),
     "min-caught": minCaughtFlag,
   },
-  run({ args, argv, flags, output }) {
-    const protocol = namesFolder(args.folder) ? undefined : protocolFromHere(args.folder);
-    const folder = protocol === undefined ? nearby(args.folder) : folderFor(args.folder);
-    const folders = [folder, ...argv.slice(1)] as const;
+  run({ argv, flags, output }) {
+    const [typed, ...others] = flags.node === undefined ? argv : [undefined, ...argv];
+    const system = systemIn(flags, typed);
+    const subject = system === null ? typed : folderOfSystem(system);
+    if (subject === undefined) throw misuse("name what the shards have tested, as in: bft test merge ./mine.ts");
+    const protocol = namesFolder(subject) ? undefined : protocolFromHere(subject);
+    const folder = protocol === undefined ? nearby(subject) : folderFor(subject);
+    const folders = [folder, ...others] as const;
     const warn = (text: string) => output.warn(text);
     if (flags.mutants)
-      return announceMutants({ subject: args.folder, folder, flags, output }, async () => gatherMutants(folders, warn, protocol));
-    return announce(args.folder, flags.junit, output, async () => {
+      return announceMutants({ subject, folder, flags, output }, async () => gatherMutants(folders, warn, protocol));
+    return announce(subject, flags.junit, output, async () => {
       const gathered = gather(folders, warn, protocol);
       return verdictOf(gathered, knownIn(folder), folder, flags["fail-if-short"]);
     });

@@ -8,6 +8,11 @@ import { type CheckLine, line, orUnknown, violated } from "../report.js";
 const SPARE_BLOCKS = 2;
 const SLOW = "might only be slow; allow more time with --within";
 
+/** True if no fault explains an unknown verdict, so that more time decides it. */
+export function mightBeSlow({ why }: CheckLine): boolean {
+  return why?.endsWith(SLOW) === true;
+}
+
 /** Whether nodes get new blocks, and requests get into them. */
 export function liveness(reading: NodesReading, honest: readonly NodeView[], system: QuorumSystem): CheckLine {
   const { view, progress, probe } = reading;

@@ -1,4 +1,4 @@
-import { areNodesRunning, askNodes, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
+import { areNodesRunning, askNodes, homeOfNode, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
 import type { Fault } from "@bft/sim/faults";
 import { CliError, misuse } from "../../base/errors.js";
 import { judgeNodes } from "../../check/nodes/check.js";
@@ -64,13 +64,16 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
       return leader;
     },
     heights: async () => replicasOf((await lookAtNodes(cluster)).view).map(({ height }) => height),
+    homeOf: (replica) => homeOfNode(dir, replica),
     logOf: async (replica) => (await askNodes(dir, "look", null)).nodes[replica]?.log ?? "",
 
     connect: async () => {},
-    async submit([operation, ...more], { timeoutMs, awaitsReplica }) {
+    async submit([operation, ...more], { timeoutMs, awaitsReplica, replica }) {
       if (operation === undefined || more.length > 0) throw misuse("a request to nodes has one operation");
-      return submitToNode(cluster, operation, timeoutMs, awaitsReplica);
+      return submitToNode(cluster, operation, timeoutMs, awaitsReplica, replica);
     },
+    operation: (replica, turn) => askNodes(dir, "operation", { replica, turn }),
+    query: (replica, operation) => askNodes(dir, "query", { replica, operation }),
     sample: () => askNodes(dir, "sample", null).catch(() => null),
 
     async check(withinMs, { onStep } = {}) {

@@ -19,10 +19,11 @@ export async function submitToNode(
   operation: string,
   withinMs: number,
   awaitsReplica = false,
+  to?: number,
 ): Promise<NodeOutcome> {
   if (Buffer.byteLength(operation) > OPERATION_BYTES_MAX) throw misuse("an operation for nodes can have at most 1 MB");
   const beganMs = performance.now();
-  const { ok, result, valueRead, height, replica } = await askNodes(dir, "submit", { operation, withinMs, awaitsReplica });
+  const { ok, result, valueRead, height, replica } = await askNodes(dir, "submit", { operation, withinMs, awaitsReplica, to });
   const where = { seq: height, replica, latencyMs: performance.now() - beganMs };
   if (valueRead !== undefined) return { operations: [operation], results: [{ ok, value: valueRead }], ...where, isRead: true };
   return { operations: [operation], results: [{ ok, value: result || (ok ? "ok" : "refused") }], ...where };

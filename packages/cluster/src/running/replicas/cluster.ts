@@ -3,7 +3,7 @@ import { wordsOf } from "@bft/core/protocols";
 import { ClusterPaths, quorumsOf } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
-import { trafficOperation } from "../../folder/examples.js";
+import { loadOperation, trafficOperation } from "../../folder/examples.js";
 import { lookAt, lookUntilSure } from "../../look/look.js";
 import { watchReplicas } from "../../look/watch-replicas.js";
 import { currentPrimary, factsOf } from "../../model/model.js";
@@ -57,10 +57,13 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
       return leader;
     },
     heights: async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine.lastExecuted ?? null),
+    homeOf: (replica) => new ClusterPaths(dir).replica(replica),
     logOf: async (replica) => new ClusterPaths(dir).textLog(replica),
 
     connect: async (client) => void (await clientNamed(client)),
     submit: async (operations, { timeoutMs, client = null }) => (await clientNamed(client)).submit(operations, { timeoutMs }),
+    operation: async (_, turn) => loadOperation(cluster, turn),
+    query: async () => false,
     sample: async (count) => trafficOperation(cluster, count),
 
     async check(withinMs, { searchMs, onStep = () => {} } = {}) {

@@ -42,6 +42,8 @@ type ParsedScenario =
 type Nodes = Readonly<{ title: string; tolerates: "lies" | "crashes" }>;
 
 const STEPS_MAX = 100;
+/** A finding of `bft test` has the steps of a whole run. */
+const STEPS_UNDER_LOAD_MAX = 500;
 const FAULTS_MAX = 5;
 
 const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field of a scenario", {
@@ -56,8 +58,9 @@ const SCENARIO = fields("the fields of a scenario: name, about, steps", "a field
   /** Only counts the steps. `stepReader` reads them later, once for each protocol. */
   steps: reads((value) => {
     if (!Array.isArray(value) || value.length === 0) return expected("a list of steps, each beginning with a dash", value);
-    if (value.length <= STEPS_MAX) return accept(value.length);
-    return refuse(`a scenario has at most ${STEPS_MAX} steps, but this has ${value.length}`);
+    const most = value.some((step) => isObject(step) && "load" in step) ? STEPS_UNDER_LOAD_MAX : STEPS_MAX;
+    if (value.length <= most) return accept(value.length);
+    return refuse(`a scenario has at most ${most} steps, but this has ${value.length}`);
   }),
 });
 
@@ -95,7 +98,7 @@ function stakesIn(file: YamlFile): readonly number[] | null {
 }
 
 const CHANGES = ["replace", "grow", "shrink"] as const;
-const VERBS = ["submit", "cast", ...FAULT_WORDS, ...CHANGES, "wait", "wait until", "expect"] as const;
+const VERBS = ["submit", "cast", ...FAULT_WORDS, ...CHANGES, "wait", "wait until", "expect", "load", "check"] as const;
 const STEP_MS_MAX = 60_000;
 const DEFAULT_WITHIN_MS = 15_000;
 const UNANSWERED_AFTER_MS = 3_000;
@@ -113,6 +116,12 @@ const timeSpan = reads((value) => {
   const parsed = parseDuration(value);
   return parsed.ok && parsed.value > STEP_MS_MAX ? refuse(`"${value}" is too long; a step lasts at most 1m`) : parsed;
 });
+
+const LOAD_SEED = reads<number | null>((value) => {
+  if (value === "off") return accept(null);
+  return typeof value === "string" && /^\d{1,9}$/.test(value) ? accept(Number(value)) : expected("a seed such as 1, or off", value);
+});
+const NO_VALUE = reads((value) => (value === null || value === "" ? accept(null) : expected("nothing after check", value)));
 
 type OptionsOf<E extends v.ObjectEntries> = v.InferOutput<v.StrictObjectSchema<E, undefined>>;
 
@@ -242,6 +251,10 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
           Object.assign(selectors.present, { faults: next, replicas: protocolNamed(protocol).replicasFor(next) });
           return { kind: verb, faults: next };
         });
+      case "load":
+        return read(LOAD_SEED, (seed) => ({ kind: "load", seed }));
+      case "check":
+        return read(NO_VALUE, () => ({ kind: "check" }));
       case "wait":
         return read(timeSpan, (ms) => ({ kind: "wait", ms }));
       case "wait until":

@@ -36,13 +36,18 @@ export class Situation {
   slotBefore = 0;
   /** True if a step that makes replicas lie was left out. Later expectations might then not apply. */
   lieOmitted = false;
-  readonly deadline: number;
+  deadline: number;
 
   constructor(stage: Stage, withoutLies: boolean) {
     this.stage = stage;
     this.words = protocolNamed(stage.hasNodes ? DEFAULT_PROTOCOL : stage.protocol).words;
     this.withoutLies = withoutLies;
     this.deadline = stage.now + TOTAL_MS;
+  }
+
+  /** A check can take minutes, so the time begins anew after it. */
+  renewDeadline(): void {
+    this.deadline = this.stage.now + TOTAL_MS;
   }
 
   primaryText({ replica, view }: Primary): string {

@@ -1,0 +1,39 @@
+import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
+import { objectOf } from "@bft/core";
+import { addedUp, type Covered, NOTHING_COVERED } from "../test/covered.js";
+import type { Rig } from "./one-run.js";
+
+/** What the runs of a search have done, including those that are going on. */
+export class Coverage {
+  runs = 0;
+  /** Why a fault was not drawn, or was refused. */
+  readonly reasons = new Map<FaultName, string>();
+  readonly #active = new Set<Rig>();
+  #ended = NOTHING_COVERED;
+
+  async during(rig: Rig, play: () => Promise<void>): Promise<void> {
+    this.runs += 1;
+    this.#active.add(rig);
+    try {
+      await play();
+    } finally {
+      this.#active.delete(rig);
+      this.#ended = addedUp([this.#ended, coveredBy(rig)]);
+      for (const [name, why] of rig.player.refusals) this.reasons.set(name, why);
+    }
+  }
+
+  get covered(): Covered {
+    return addedUp([this.#ended, ...[...this.#active].map(coveredBy)]);
+  }
+
+  get notTried(): readonly string[] {
+    const { faults } = this.covered;
+    return FAULT_NAMES.filter((name) => !faults[name]);
+  }
+}
+
+function coveredBy({ player, load }: Rig): Covered {
+  const faults = objectOf(FAULT_NAMES, (name) => player.caused.filter((each) => each === name).length);
+  return { ...player.judged, requests: load.served, failedRequests: load.failed, queries: load.queries, faults };
+}

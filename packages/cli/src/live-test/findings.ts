@@ -1,0 +1,143 @@
+import { existsSync } from "node:fs";
+import path from "node:path";
+import { counted } from "@bft/cluster/base/text";
+import { sizeOf, smallerPlans } from "@bft/cluster/loop/shrink";
+import type { Plan } from "@bft/cluster/loop/steps";
+import { truthy } from "@bft/core";
+import { orNull } from "@bft/modules";
+import { harmOf } from "@bft/observe";
+import { span } from "../terminal/line.js";
+import { pathsIn, writeWhole } from "../test/folder.js";
+import { fileNameFor, readKept } from "../test/kept.js";
+import type { Entry } from "../test/report.js";
+import { saveLogs } from "./logs.js";
+import type { FailedRun, Run } from "./one-run.js";
+import { scenarioText, stepLine } from "./scenario-file.js";
+import type { Subject } from "./subject.js";
+
+const REPETITIONS = 3;
+/** The rest of a finding's time is for its repetitions. */
+const SHRINKING_SHARE = 0.7;
+const STEPS_SHOWN = 24;
+
+/** All runs with one id. */
+interface Finding {
+  /** The one with the fewest faults. */
+  run: FailedRun;
+  readonly file: string;
+  text: string;
+  /** Whether its file was there before. Such a file is never changed. */
+  readonly isKept: boolean;
+  /** How often the search has found it. */
+  runs: number;
+  readonly firstSize: number;
+  /** How often its scenario was played again, and how often that has shown it. */
+  repeated: number;
+  shownAgain: number;
+}
+
+/** The findings of a test on real processes. Each is saved at once, so that it outlasts a killed process. */
+export class LiveFindings {
+  readonly #all = new Map<string, Finding>();
+  readonly #folder: string;
+  readonly #subject: Subject;
+  readonly #onChange: () => void;
+
+  constructor(folder: string, subject: Subject, onChange: () => void) {
+    this.#folder = folder;
+    this.#subject = subject;
+    this.#onChange = onChange;
+  }
+
+  get entries(): readonly Entry[] {
+    return [...this.#all.values()].map(entryOf);
+  }
+
+  addKept(run: FailedRun, file: string, text: string, repeated: number): void {
+    if (this.#all.has(run.id)) return;
+    this.#all.set(run.id, { run, file, text, isKept: true, runs: 0, firstSize: 0, repeated, shownAgain: 1 });
+    saveLogs(this.#folder, run.id, run.logs);
+    this.#onChange();
+  }
+
+  add(run: FailedRun): void {
+    const finding = this.#all.get(run.id) ?? this.#first(run);
+    finding.runs += 1;
+    const isSmaller = finding.repeated === 0 && sizeOf(run.plan) < sizeOf(finding.run.plan);
+    if (!finding.isKept && (finding.runs === 1 || isSmaller)) this.#save(finding, run);
+  }
+
+  #first(run: FailedRun): Finding {
+    const file = fileNameFor(run.id, (name) => !existsSync(this.#pathOf(name)), ".yaml");
+    const finding = { run, file, text: "", isKept: false, runs: 0, firstSize: sizeOf(run.plan), repeated: 0, shownAgain: 0 };
+    this.#all.set(run.id, finding);
+    return finding;
+  }
+
+  /** Drops faults as long as the finding still shows, and then repeats it at least once. */
+  async examine(id: string, ms: number, play: (plan: Plan, doing: string) => Promise<Run>): Promise<void> {
+    const finding = this.#all.get(id);
+    if (finding === undefined) return;
+    const beganMs = performance.now();
+    const hasTime = (share: number) => performance.now() - beganMs < share * ms;
+    const shown = async (plan: Plan, doing: string) => {
+      const run = await play(plan, `${doing} ${id}`);
+      if (run.kind !== "violated") return null;
+      if (run.id !== id) this.add(run);
+      return run.id === id ? run : null;
+    };
+    const tried = new Set<string>();
+    while (hasTime(SHRINKING_SHARE)) {
+      const smaller = [...smallerPlans(finding.run.plan)].find((plan) => !tried.has(JSON.stringify(plan)));
+      if (smaller === undefined) break;
+      tried.add(JSON.stringify(smaller));
+      const run = await shown(smaller, "shrinking");
+      if (run !== null) this.#save(finding, run);
+    }
+    do {
+      if ((await shown(finding.run.plan, "repeating")) !== null) finding.shownAgain += 1;
+      finding.repeated += 1;
+    } while (finding.repeated < REPETITIONS && hasTime(1));
+  }
+
+  #pathOf(file: string): string {
+    return path.join(pathsIn(this.#folder).findings, file);
+  }
+
+  /** Leaves a file alone that the user has edited meanwhile, or in which another shard has saved this finding. */
+  #save(finding: Finding, run: FailedRun): void {
+    const present = orNull(() => readKept(this.#folder, finding.file));
+    const isOurs = present === null || present === finding.text;
+    const about = truthy([run.what, run.parting && `The replicas part ${run.parting.text}`]).join(". ");
+    finding.run = run;
+    finding.text = scenarioText(this.#subject, run.id, about, run.steps);
+    this.#onChange();
+    if (!isOurs) return;
+    saveLogs(this.#folder, run.id, run.logs);
+    writeWhole(this.#pathOf(finding.file), finding.text);
+  }
+}
+
+function entryOf(finding: Finding): Entry {
+  const { run, file, text, isKept, runs, repeated, shownAgain } = finding;
+  const { id, checker, symptom, what, parting } = run;
+  const texts = isKept ? { transcript: null, keptText: text } : { transcript: text };
+  const live = { height: parting?.height ?? null, repeated, shownAgain };
+  const identity = { id, checker, harm: harmOf(checker), symptom, title: symptom, needs: [], leads: [] };
+  return { ...identity, what, runs, file, ...texts, live, story: storyOf(finding) };
+}
+
+function storyOf({ run, isKept, firstSize, repeated, shownAgain }: Finding): Entry["story"] {
+  const { what, parting, steps, plan } = run;
+  const hidden = steps.length - STEPS_SHOWN;
+  const rare = shownAgain === 0 ? "; it depends on timing, so read its logs" : "";
+  const again = repeated === 0 ? "not yet" : `it showed again in ${shownAgain} of ${counted(repeated, "run")}${rare}`;
+  const rows = truthy([
+    hidden > 0 && `    (${counted(hidden, "earlier step")})`,
+    ...steps.slice(-STEPS_SHOWN).map((step) => `    ${stepLine(step)}`),
+    parting && `  they part  ${parting.text}`,
+    !isKept && sizeOf(plan) < firstSize && `  shrunk     from ${counted(firstSize, "fault")} to ${sizeOf(plan)}`,
+    `  repeated   ${again}`,
+  ]);
+  return [[span(what, "bad")], ...rows.map((row) => [span(row)])];
+}

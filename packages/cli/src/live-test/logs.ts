@@ -1,0 +1,24 @@
+import { readSync, rmSync } from "node:fs";
+import path from "node:path";
+import { openFile, sizeOfFile } from "@bft/modules";
+import { pathsIn, writeWhole } from "../test/folder.js";
+
+const BYTES_MAX = 8 << 20;
+
+/** The end of a replica's output. */
+export function readLog(file: string): string {
+  const size = sizeOfFile(file);
+  if (size === 0) return "";
+  using log = openFile(file);
+  const bytes = Buffer.alloc(Math.min(size, BYTES_MAX));
+  readSync(log.fd, bytes, { position: size - bytes.length });
+  return bytes.toString();
+}
+
+/** Replaces the logs that have this name. */
+export function saveLogs(folder: string, name: string, logs: readonly string[]): void {
+  const at = (...names: string[]) => path.join(pathsIn(folder).logs, ...names);
+  writeWhole(at(".gitignore"), "*\n");
+  rmSync(at(name), { recursive: true, force: true });
+  for (const [id, text] of logs.entries()) writeWhole(at(name, `replica-${id}.log`), text);
+}

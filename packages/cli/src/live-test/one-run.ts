@@ -1,0 +1,103 @@
+import { Load } from "@bft/cluster/loop/load";
+import { Player } from "@bft/cluster/loop/player";
+import type { Plan, Step } from "@bft/cluster/loop/steps";
+import { partingOf, symptomOf } from "@bft/cluster/loop/symptom";
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import type { RunningCluster } from "@bft/cluster/running/interface";
+import { killAll } from "@bft/cluster/running/stop";
+import { range } from "@bft/core";
+import { createNodes } from "@bft/nodes";
+import { createCluster } from "@bft/replica";
+import { running } from "../running/running.js";
+import { startTemporary, type TemporaryCluster } from "../running/temporary-cluster.js";
+import { isAboutToStop } from "../sim/signalled.js";
+import { idOf } from "../test/known.js";
+import { serviceToReplicate } from "../up/custom-service.js";
+import { readLog } from "./logs.js";
+import type { Subject } from "./subject.js";
+
+/** Another program can take a port between its choice and its use. */
+const STARTS_MAX = 2;
+
+/** What is kept of a run that did not hold. `logs` has the output of each replica. */
+type Traces = Readonly<{ what: string; steps: readonly Step[]; logs: readonly string[] }>;
+
+/** A run that has broken a promise. */
+export interface FailedRun extends Traces {
+  readonly kind: "violated";
+  readonly id: string;
+  readonly checker: string;
+  readonly symptom: string;
+  readonly plan: Plan;
+  readonly parting: ReturnType<typeof partingOf>;
+}
+
+/** A run whose last check had no verdict. */
+export type UnjudgedRun = Traces & { readonly kind: "unknown" };
+
+/** How the life of one cluster has ended. */
+export type Run = Readonly<{ kind: "holds" }> | UnjudgedRun | FailedRun;
+
+/** A new cluster, with all that acts on it. */
+export type Rig = Readonly<{ cluster: RunningCluster; load: Load; player: Player }>;
+
+/** Starts a cluster, lets `play` use it, and leaves nothing of it. @throws if `signal` is aborted */
+export async function runOnce(subject: Subject, signal: AbortSignal, play: (rig: Rig) => Promise<unknown>): Promise<Run> {
+  const beganMs = performance.now();
+  const temporary = await start(subject, signal);
+  const cluster = running(temporary.cluster);
+  const load = new Load(cluster, subject.load);
+  const player = new Player(cluster, load, { startMs: performance.now() - beganMs, withinMs: subject.withinMs }, signal);
+  // This makes the present step fail soon. It can still start a process, so the cluster is closed only after it.
+  const interrupt = () => void killAll(cluster).catch(() => undefined);
+  signal.addEventListener("abort", interrupt);
+  try {
+    await play({ cluster, load, player });
+    const run = await outcomeOf({ cluster, load, player });
+    // A signal that is meant for all processes of a job looks like a crash.
+    await isAboutToStop(() => signal.aborted);
+    signal.throwIfAborted();
+    return run;
+  } finally {
+    signal.removeEventListener("abort", interrupt);
+    load.set(null);
+    await cluster.close().finally(() => temporary.close(false));
+  }
+}
+
+async function start({ system, size, load }: Subject, signal: AbortSignal): Promise<TemporaryCluster<AnyCluster>> {
+  async function create(dir: string): Promise<AnyCluster> {
+    if ("node" in system) return createNodes(dir, { ...system, ...size });
+    const service = await serviceToReplicate(system.service);
+    return { dir, config: await createCluster({ ...system, ...size, service, clients: load.clients, dir, basePort: null }) };
+  }
+  for (let attempt = 1; ; attempt++) {
+    signal.throwIfAborted();
+    const isLast = attempt === STARTS_MAX;
+    try {
+      return await startTemporary(create, isLast, signal);
+    } catch (error) {
+      if (isLast) throw error;
+    }
+  }
+}
+
+async function outcomeOf({ cluster, load, player }: Rig): Promise<Run> {
+  const { ruling, steps, plan } = player;
+  if (ruling.kind === "holds") return ruling;
+  const [heights, { nodes }] = await Promise.all([cluster.heights(), cluster.look()]);
+  const logs = (await Promise.all(range(heights.length).map((id) => cluster.logOf(id)))).map(readLog);
+  // The cluster's folder is about to be deleted.
+  const portable = (text: string) => text.replace(/; see [^;]*\.log/g, "").replaceAll(`${cluster.dir}/`, "");
+  if (ruling.kind === "unknown") {
+    const what = load.served === 0 ? `no request got through: ${load.lastFailure}` : ruling.why;
+    return { kind: "unknown", what: portable(what), steps, logs };
+  }
+  const { violation } = ruling;
+  const { checker } = violation;
+  const symptom = symptomOf(violation);
+  const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
+  const id = idOf({ checker, symptom, needs: [] });
+  const parting = partingOf(violation, lastSeen);
+  return { kind: "violated", id, checker, symptom, what: portable(violation.what), parting, plan, steps, logs };
+}

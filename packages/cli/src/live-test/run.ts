@@ -1,0 +1,236 @@
+import { randomInt } from "node:crypto";
+import { reasonOf, whyUnreadable } from "@bft/cluster/base/errors";
+import { counted, timeSpan } from "@bft/cluster/base/text";
+import { whyNever } from "@bft/cluster/loop/choices";
+import { type Choices, drawPlan } from "@bft/cluster/loop/draw";
+import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
+import type { RunningCluster } from "@bft/cluster/running/interface";
+import { clamp, range, truthy } from "@bft/core";
+import { sha256 } from "@bft/lies";
+import { seedFor } from "@bft/search";
+import type { Context } from "../command-line/command.js";
+import { processorMs } from "../explore/processor-time.js";
+import { UNCONFIRMED_MAX, type UnconfirmedFile } from "../explore/unconfirmed.js";
+import { ProgressLine } from "../sim/lines.js";
+import { isAboutToStop } from "../sim/signalled.js";
+import { codeOf } from "../test/code.js";
+import { prepareFolder, saveUnconfirmed, whyGitIgnores } from "../test/folder.js";
+import { keptFilesIn, readKept } from "../test/kept.js";
+import { whyKnown } from "../test/known.js";
+import type { Replay, Report } from "../test/report.js";
+import { SEED_MAX, type TestOrder } from "../test/run.js";
+import { Coverage } from "./coverage.js";
+import { LiveFindings } from "./findings.js";
+import { saveLogs } from "./logs.js";
+import { runOnce, type UnjudgedRun } from "./one-run.js";
+import { readScenario, scenarioText } from "./scenario-file.js";
+import { liesOf, nameOfSystem, notTestedIn, type Subject, scenarioFlagsOf } from "./subject.js";
+
+/** What the user asks of a test on real processes. */
+export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "faults"> {
+  readonly subject: Subject;
+  readonly faults: readonly FaultName[];
+}
+
+/** Shrinking and repeating come on top of the budget. Each attempt needs a new cluster. */
+const EXAMINING = { share: 0.5, msMin: 60_000, msMax: 600_000 };
+const REPLAYS_MAX = 3;
+const TICK_MS = 250;
+/** A longer gap between two ticks means that the job was suspended. */
+const TICK_MS_MAX = 5_000;
+
+/** One `bft test` on real processes: it replays the kept findings, searches, and examines what is new. */
+export class LiveTest {
+  readonly #order: LiveOrder;
+  readonly #context: Context;
+  readonly #test: Report["test"];
+  readonly #seed: number;
+  readonly #findings: LiveFindings;
+  readonly #coverage = new Coverage();
+  readonly #replays: Replay[] = [];
+  readonly #unjudged: UnconfirmedFile[] = [];
+  readonly #obstacles: string[] = [];
+  readonly #stopping = new AbortController();
+  #elapsedMs = 0;
+  #doing = () => "starting";
+
+  /** @param onFinding gets a report with the findings so far, because the process can be killed at any time */
+  constructor(order: LiveOrder, context: Context, onFinding?: (report: Report) => void) {
+    const { subject, faults, budgetMs, seed, folder } = order;
+    const protocol = nameOfSystem(subject.system);
+    const options = JSON.stringify({ ...subject, system: undefined, faults });
+    this.#order = order;
+    this.#context = context;
+    this.#test = { protocol, title: protocol, budgetMs, code: codeOf(protocol), release: context.version, options, seed };
+    this.#seed = seed ?? 1 + randomInt(SEED_MAX);
+    this.#findings = new LiveFindings(folder, subject, () => onFinding?.(this.#report(true)));
+  }
+
+  async run(): Promise<Report> {
+    const { folder, budgetMs } = this.#order;
+    void this.#context
+      .signals()
+      .first.then(() => this.#stopping.abort());
+    prepareFolder(folder);
+    this.#context.output.warn(whyGitIgnores(folder));
+    using _ = this.#ticking();
+    await this.#guarded(async () => {
+      for (const file of keptFilesIn(folder).scenarios) this.#replays.push({ file, ...(await this.#replay(file)) });
+    });
+    if (budgetMs > 0) await this.#search();
+    const isInterrupted = this.#stopping.signal.aborted;
+    await this.#guarded(() => this.#examine());
+    return this.#report(isInterrupted);
+  }
+
+  #ticking(): Disposable {
+    const line = new ProgressLine(true);
+    let lastMs = performance.now();
+    const timer = setInterval(() => {
+      this.#elapsedMs += Math.min(performance.now() - lastMs, TICK_MS_MAX);
+      lastMs = performance.now();
+      line.update(this.#doing);
+    }, TICK_MS);
+    return {
+      [Symbol.dispose]() {
+        clearInterval(timer);
+        line.clear();
+      },
+    };
+  }
+
+  /** An error must not lose the findings so far. */
+  async #guarded(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (error) {
+      if (!(await isAboutToStop(() => this.#stopping.signal.aborted))) this.#obstacles.push(reasonOf(error));
+    }
+  }
+
+  async #replay(file: string): Promise<Omit<Replay, "file">> {
+    const { folder, subject } = this.#order;
+    const kept = keptScenario(folder, file, subject);
+    if (typeof kept === "string") return { outcome: "unreadable", reason: kept };
+    const doubts: string[] = [];
+    for (const attempt of range(REPLAYS_MAX, 1)) {
+      this.#doing = () => `replaying ${file}, run ${attempt} of at most ${REPLAYS_MAX}`;
+      let refusal: string | undefined;
+      const run = await runOnce({ ...subject, size: kept.size }, this.#stopping.signal, async ({ player }) => {
+        await player.play(kept.steps);
+        [refusal] = player.refusals.values();
+      });
+      if (run.kind === "violated") {
+        this.#findings.addKept(run, file, kept.text, attempt);
+        return { outcome: "failed", reason: null };
+      }
+      doubts.push(...truthy([run.kind === "unknown" ? run.what : refusal]));
+    }
+    const judged = REPLAYS_MAX - doubts.length;
+    if (judged === 0) return { outcome: "stale", reason: `here: ${doubts[0]}` };
+    return { outcome: "not-shown", reason: `did not show in ${counted(judged, "run")}; timing varies, so the bug can still be there` };
+  }
+
+  async #search(): Promise<void> {
+    const { budgetMs, jobs, known, shard } = this.#order;
+    const beganMs = this.#elapsedMs;
+    const isOver = () => this.#elapsedMs - beganMs >= budgetMs || this.#obstacles.length > 0;
+    this.#doing = () => {
+      const { entries } = this.#findings;
+      const fresh = entries.filter((entry) => whyKnown(entry, known) === null).length;
+      const { episodes, requests } = this.#coverage.covered;
+      const time = `${timeSpan(this.#elapsedMs - beganMs)} of ${timeSpan(budgetMs)}`;
+      return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}`;
+    };
+    const work = async (job: number) => {
+      for (let count = 0; !isOver(); count++) await this.#searchOnce(seedFor(this.#seed, `${shard?.index ?? 1} ${job} ${count}`), isOver);
+    };
+    await Promise.all(range(jobs).map((job) => this.#guarded(() => work(job))));
+    const isEmpty = this.#coverage.covered.episodes === 0 && this.#obstacles.length === 0 && !this.#stopping.signal.aborted;
+    if (isEmpty) this.#obstacles.push("no episode of faults has got a verdict");
+  }
+
+  async #searchOnce(seed: number, isOver: () => boolean): Promise<void> {
+    const run = await runOnce(this.#order.subject, this.#stopping.signal, (rig) => {
+      const plan = drawPlan(seed, this.#choicesFor(rig.cluster));
+      return this.#coverage.during(rig, () => rig.player.playPlan(plan, isOver));
+    });
+    if (run.kind === "violated") this.#findings.add(run);
+    if (this.#coverage.covered.requests === 0) {
+      const advice = "give bft requests that your application accepts, with --load (docs/test-nodes.md)";
+      throw new Error(run.kind === "unknown" ? `${run.what}; ${advice}` : "no request got through");
+    }
+    if (run.kind === "unknown") this.#keepUnjudged(run);
+  }
+
+  #choicesFor(cluster: RunningCluster): Choices {
+    const { subject, faults: wanted } = this.#order;
+    const { reasons } = this.#coverage;
+    const choices = { system: cluster.quorums, faults: [] as FaultName[], lies: liesOf(subject.system), upgrade: subject.upgrade };
+    for (const name of FAULT_NAMES) {
+      const why = wanted.includes(name) ? whyNever(name, choices, cluster) : "left out by your flags";
+      if (why === null) choices.faults.push(name);
+      else reasons.set(name, why);
+    }
+    if (choices.faults.length > 0) return choices;
+    throw new Error(`none of the faults is possible here (${wanted.map((name) => `${name}: ${reasons.get(name)}`).join("; ")})`);
+  }
+
+  #keepUnjudged({ what, steps, logs }: UnjudgedRun): void {
+    const { folder, subject } = this.#order;
+    const transcript = scenarioText(subject, "unconfirmed", what, steps);
+    const name = `unconfirmed-${sha256(transcript).slice(0, 8)}`;
+    const saved = { file: `${name}.yaml`, suspicion: what, transcript };
+    if (this.#unjudged.push(saved) > UNCONFIRMED_MAX) return;
+    saveUnconfirmed(folder, saved);
+    saveLogs(folder, name, logs);
+  }
+
+  /** The new findings share the time, the most frequent one first. */
+  async #examine(): Promise<void> {
+    const { subject, budgetMs, known } = this.#order;
+    const fresh = this.#findings.entries.filter((entry) => entry.transcript !== null && whyKnown(entry, known) === null);
+    const endMs = this.#elapsedMs + clamp(EXAMINING.share * budgetMs, EXAMINING.msMin, EXAMINING.msMax);
+    for (const [index, { id }] of fresh.toSorted((a, b) => b.runs - a.runs).entries())
+      await this.#findings.examine(id, (endMs - this.#elapsedMs) / (fresh.length - index), (plan, doing) => {
+        this.#doing = () => doing;
+        return runOnce(subject, this.#stopping.signal, ({ player }) => player.playPlan(plan));
+      });
+  }
+
+  #report(isInterrupted: boolean): Report {
+    const { subject, shard, folder } = this.#order;
+    const { covered, runs, notTried, reasons } = this.#coverage;
+    const { transcripts, others, scenarios } = keptFilesIn(folder);
+    return {
+      test: this.#test,
+      shard,
+      isProgram: true,
+      seed: this.#seed,
+      endedAt: Date.now(),
+      processorMs: Math.round(processorMs()),
+      isInterrupted,
+      replays: this.#replays,
+      findings: this.#findings.entries,
+      tried: { views: 0, runs, unconfirmed: this.#unjudged.length, unexamined: 0 },
+      effort: covered.episodes === 0 ? undefined : { unit: "episodes", count: covered.episodes },
+      unconfirmedRuns: this.#unjudged.slice(0, UNCONFIRMED_MAX),
+      notReplayed: [...transcripts, ...others].filter((file) => !scenarios.includes(file)),
+      notTried,
+      notTested: notTestedIn(subject.system),
+      unused: [],
+      obstacles: this.#obstacles,
+      live: { ...covered, whyNot: Object.fromEntries(reasons), scenarioFlags: scenarioFlagsOf(subject) },
+    };
+  }
+}
+
+/** A text says why the file cannot be played. */
+function keptScenario(folder: string, file: string, subject: Subject) {
+  try {
+    const text = readKept(folder, file);
+    return { text, ...readScenario(text, subject) };
+  } catch (error) {
+    return whyUnreadable(error);
+  }
+}

@@ -1,0 +1,25 @@
+import { fittingIn, range, truthy } from "@bft/core";
+import type { RunningCluster } from "../running/interface.js";
+import { type Choices, exampleOf, LASTING } from "./draw.js";
+import type { FaultName } from "./rates.js";
+import type { Move } from "./steps.js";
+
+const NEED_PEERS: readonly FaultName[] = ["kill-all", "partition", "slow-link", "lossy-link"];
+
+/** Why this cluster can never have the fault, or null. */
+export function whyNever(name: FaultName, choices: Choices, cluster: Pick<RunningCluster, "whyNot">): string | null {
+  const { system, lies, upgrade } = choices;
+  if (system.replicas === 1 && [...NEED_PEERS, ...LASTING].includes(name)) return "there is only one replica";
+  if (LASTING.includes(name) && fittingIn(system, range(system.replicas), system.faults).length === 0)
+    return "no replica may be faulty";
+  if (name === "lie" && lies.length === 0) return "the system tolerates only crashes";
+
+  function whyNot(step: Move[number]): string | null {
+    if (step.kind === "wait" || step.kind === "load" || step.kind === "check") return null;
+    if (step.kind !== "aim") return cluster.whyNot(step);
+    return cluster.whyNot({ kind: "kill", replicas: [step.replica], at: { kind: step.at, text: "any", skip: 0 } });
+  }
+  if (name === "upgrade" && (upgrade.program ?? upgrade.app) === undefined)
+    return "it needs nodes, and --next-app or --next-program";
+  return truthy(exampleOf(name, choices).map(whyNot))[0] ?? null;
+}

@@ -1,0 +1,161 @@
+import type { Turn } from "@bft/nodes";
+import { ascending, fittingIn, type QuorumSystem, range, sum, without } from "@bft/core";
+import { Random } from "@bft/lies";
+import { type Fault, SOUND } from "@bft/sim/faults";
+import { type FaultName, RATES, type Span, WEIGHTS } from "./rates.js";
+import type { AimedKill, Episode, Move, Plan, Step } from "./steps.js";
+
+type Start = Omit<Extract<Fault, { kind: "restart" }>, "kind" | "replicas">;
+
+/** What the replicas run after an upgrade. */
+export type Upgrade = Pick<Start, "program" | "app">;
+
+/** What can be drawn for a cluster. */
+export interface Choices {
+  readonly system: QuorumSystem;
+  readonly faults: readonly FaultName[];
+  readonly lies: readonly string[];
+  readonly upgrade: Upgrade;
+}
+
+/** What one move is drawn from. */
+interface Draw extends Choices {
+  readonly random: Random;
+  /** The replicas that this episode can hit. */
+  readonly victims: readonly number[];
+  readonly replica: number;
+}
+
+/** A replica that has lied, or lost its data, can be faulty for the rest of the run. */
+export const LASTING: readonly FaultName[] = ["wipe", "state-sync", "lie"];
+const TURN_SEEDS = 2 ** 31;
+const LOAD_SEEDS = 1_000_000;
+
+export function drawPlan(seed: number, choices: Choices): Plan {
+  const random = new Random(seed, "plan");
+  const { system, faults } = choices;
+  const all = range(system.replicas);
+  const withinF = () => ascending(fittingIn(system, random.sample(all, all.length), system.faults));
+  // Only these get lasting faults. From the first such fault on, no other replica stays down.
+  const faulty = withinF();
+  let hasLasting = false;
+
+  function drawEpisode(): Episode {
+    const drawn = range(between(random, RATES.movesPerEpisode)).map(() => weighted(random, faults));
+    // A lie comes first, because a twin needs a cluster that works.
+    const names = drawn.includes("lie") ? ["lie" as const, ...without(drawn, "lie")] : drawn;
+    hasLasting ||= names.some((name) => LASTING.includes(name));
+    const few = hasLasting ? faulty : withinF();
+    const victims = few.length === 0 || random.chance(RATES.beyondF) ? all : few;
+    const moves = names.map((name): Move => {
+      const replica = random.pick(LASTING.includes(name) ? faulty : victims);
+      return [...MOVES[name]({ ...choices, random, victims, replica }), wait(random, RATES.gapMs)];
+    });
+    if (random.chance(RATES.idle)) moves.unshift([{ kind: "load", seed: null }, wait(random, RATES.holdMs)]);
+    return { moves, stayDown: faults.includes("kill") && random.chance(RATES.stayDown) ? few : [] };
+  }
+  return { loadSeed: random.below(LOAD_SEEDS), episodes: range(between(random, RATES.episodesPerRun)).map(drawEpisode) };
+}
+
+export function drawTurn(random: Random, client: number, count: number): Turn {
+  const seed = random.below(TURN_SEEDS);
+  const key = `k${random.below(random.chance(RATES.hotKey) ? RATES.hotKeys : RATES.coldKeys)}`;
+  return { client, count, seed, key, value: drawValue(random, seed) };
+}
+
+function drawValue(random: Random, seed: number): string {
+  if (random.chance(RATES.emptyValue)) return "";
+  if (random.chance(RATES.smallValue)) return `${seed}`.slice(-1);
+  return random.chance(RATES.longValue) ? `${seed}`.padEnd(between(random, RATES.longValueLength), "x") : `${seed}`;
+}
+
+/** A move with this fault, by which a cluster can tell whether it can have it. */
+export function exampleOf(name: FaultName, choices: Choices): Move {
+  return MOVES[name]({ ...choices, faults: [], random: new Random(0), victims: [0], replica: 0 });
+}
+
+const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
+  kill: (draw) => [kill(draw), ...perhapsRepaired(draw, start(draw))],
+  "kill-all"({ system }) {
+    const replicas = range(system.replicas);
+    return [
+      { kind: "kill", replicas },
+      { kind: "restart", replicas, noWait: true },
+    ];
+  },
+  "kill-at-height"(draw) {
+    const at = { kind: "height", height: 1, isRelative: true } as const;
+    return [{ ...kill(draw), at, withinMs: RATES.momentMs, anyway: true }, ...start(draw)];
+  },
+  "kill-at-log": (draw) => [aim(draw, "log"), ...start(draw)],
+  "kill-at-write": (draw) => [...slowDisk(draw), aim(draw, "write"), ...start(draw)],
+  restart: (draw) => start(draw),
+  pause(draw) {
+    const replicas = [draw.replica];
+    return [{ kind: "pause", replicas }, ...perhapsRepaired(draw, [{ kind: "resume", replicas }])];
+  },
+  partition(draw) {
+    const { random, system, victims, replica } = draw;
+    const group = random.chance(RATES.isolation) ? [replica] : ascending(random.sample(victims, system.replicas >> 1));
+    const groups = random.sample([group, without(range(system.replicas), ...group)], 2);
+    return [{ kind: "partition", groups, oneWay: random.chance(RATES.oneWay) }, ...perhapsRepaired(draw, [{ kind: "heal" }])];
+  },
+  "slow-link"(draw) {
+    const [delayMs, jitterMs] = [between(draw.random, RATES.linkDelayMs), between(draw.random, RATES.linkDelayMs)];
+    return link(draw, { ...SOUND, delayMs, jitterMs });
+  },
+  "lossy-link": (draw) => link(draw, { ...SOUND, drop: RATES.loss, duplicate: RATES.loss, reorder: RATES.loss }),
+  "slow-disk": slowDisk,
+  wipe: (draw) => start(draw, { wipe: true }),
+  "state-sync": (draw) => start(draw, { wipe: true, stateSync: true }),
+  upgrade: (draw) => start(draw, draw.upgrade),
+  lie: ({ random, replica, lies }) => [{ kind: "byzantine", replicas: [replica], behaviour: random.pick(lies) }],
+};
+
+function kill({ replica }: Draw) {
+  return { kind: "kill", replicas: [replica] } as const;
+}
+
+function aim({ random, replica }: Draw, at: AimedKill["at"]): AimedKill {
+  return { kind: "aim", replica, at, choice: random.next(), skip: between(random, RATES.skips), withinMs: RATES.momentMs };
+}
+
+/** Doesn't wait for the replica, so that the next fault can hit its recovery. */
+function start(draw: Draw, options: Start = {}): Move {
+  const plain = { kind: "restart", replicas: [draw.replica], noWait: true } as const;
+  const isInterrupted = draw.random.chance(options.wipe ? RATES.killInJoin : RATES.killInRecovery);
+  if (!isInterrupted || !draw.faults.includes("kill-at-log")) return [{ ...plain, ...options }];
+  const withinMs = options.wipe ? RATES.momentInJoinMs : RATES.momentMs;
+  return [{ ...plain, ...options }, { ...aim(draw, "log"), skip: 0, withinMs }, plain];
+}
+
+/** Waits for the replica, so that it serves requests from that disk. */
+function slowDisk({ random, replica }: Draw): Move {
+  return [{ kind: "restart", replicas: [replica], slowDiskMs: between(random, RATES.diskDelayMs) }, wait(random, RATES.holdMs)];
+}
+
+function link(draw: Draw, impairment: typeof SOUND): Move {
+  const to = without(range(draw.system.replicas), draw.replica);
+  return [{ kind: "link", from: [draw.replica], to, impairment }, ...perhapsRepaired(draw, [{ kind: "heal" }])];
+}
+
+function perhapsRepaired({ random }: Draw, repair: Move): Move {
+  return random.chance(RATES.overlap) ? [] : [wait(random, RATES.holdMs), ...repair];
+}
+
+function wait(random: Random, span: Span): Step {
+  return { kind: "wait", ms: Math.max(1, between(random, span)) };
+}
+
+export function between(random: Random, [least, greatest]: Span): number {
+  return least + Math.floor(random.next() ** 2 * (greatest - least + 1));
+}
+
+function weighted(random: Random, names: readonly FaultName[]): FaultName {
+  let rest = random.next() * sum(names, (name) => WEIGHTS[name]);
+  for (const name of names) {
+    rest -= WEIGHTS[name];
+    if (rest < 0) return name;
+  }
+  throw new RangeError("expected at least one fault to draw from");
+}

@@ -1,0 +1,129 @@
+import { clamp, sum } from "@bft/core";
+import { replicasNamed, replicasThat, timeSpan } from "../base/text.js";
+import { mightBeSlow } from "../check/nodes/liveness.js";
+import type { CheckLine } from "../check/report.js";
+
+/** One check of a repaired cluster. */
+export interface Look {
+  readonly checks: readonly CheckLine[];
+  /** The replicas that should be working. A height is null if the replica doesn't answer. */
+  readonly replicas: readonly Readonly<{ id: number; height: number | null; isDown: boolean }>[];
+  /** Whether a request of the load has got through since the repair. True if there is no load. */
+  readonly isServed: boolean;
+  readonly tookMs: number;
+}
+
+/** A promise that the cluster has broken. */
+export interface Violation {
+  readonly checker: string;
+  readonly what: string;
+  readonly replicas: readonly number[];
+  readonly height: number | null;
+  /** For a stall: whether other replicas go on. */
+  readonly isPartial?: boolean;
+}
+
+/** The verdict on an episode. */
+export type Ruling = Readonly<{ kind: "holds" } | { kind: "violated"; violation: Violation } | { kind: "unknown"; why: string }>;
+
+const PATIENCE = {
+  leastMs: 40_000,
+  /** Timeouts that double during faults can be as long as those faults, and the next one twice as long. */
+  perFaultMs: 3,
+  /** A replica that restarts can need longer than a new cluster. */
+  perStartMs: 5,
+  /** With more waiting processes than this for each core, the patience grows in proportion. */
+  calmLoad: 3,
+  factorMax: 4,
+  /** A cluster that keeps moving gets so many times the patience to arrive. */
+  whileMoving: 3,
+};
+/** An unknown verdict that is no matter of speed seldom changes. */
+const UNKNOWN_LOOKS = 3;
+/** A replica that is merely slow can violate these. */
+const TIMED = ["liveness", "durability"];
+/** A cause comes before its effects. */
+const ORDER = ["agreement", "broke"];
+
+/** How long a cluster must stand still before that is a finding. */
+export function patienceOf({ startMs, faultMs, loadPerCore }: Readonly<Record<"startMs" | "faultMs" | "loadPerCore", number>>) {
+  const forLoad = PATIENCE.leastMs * clamp(loadPerCore / PATIENCE.calmLoad, 1, PATIENCE.factorMax);
+  return Math.max(forLoad, PATIENCE.perFaultMs * faultMs, PATIENCE.perStartMs * startMs);
+}
+
+/** Judges the looks since a repair, oldest first. Null means that it needs another look. */
+export function rulingOn(looks: readonly Look[], patienceMs: number): Ruling | null {
+  const last = looks.at(-1);
+  if (last === undefined) return null;
+  const broken = brokenIn(last);
+  const certain = broken.find(({ name }) => !TIMED.includes(name)) ?? lostIn(looks);
+  if (certain !== undefined) return violatedBy(certain);
+  const doubt = doubtIn(last);
+  if (doubt === null) return { kind: "holds" };
+
+  const stalled = stalledIn(looks);
+  if (stalled.length > 1 && timeOf(stalled) >= patienceMs) return stallOf(last, timeOf(stalled));
+  const isEnough = isLate(last)
+    ? timeOf(looks) >= PATIENCE.whileMoving * patienceMs
+    : last.isServed || timeOf(looks) >= patienceMs;
+  const alike = looks.filter((look) => isLate(look) === isLate(last));
+  return isEnough && alike.length >= UNKNOWN_LOOKS ? { kind: "unknown", why: doubt } : null;
+}
+
+const timeOf = (looks: readonly Look[]) => sum(looks, ({ tookMs }) => tookMs);
+const lineOf = ({ checks }: Look, wanted: string) => checks.find(({ name }) => name === wanted);
+const lowestIn = ({ replicas }: Look) => Math.min(...replicas.map(({ height }) => height ?? 0));
+
+function brokenIn({ checks }: Look): readonly CheckLine[] {
+  const rank = ({ name }: CheckLine) => (ORDER.includes(name) ? ORDER.indexOf(name) : ORDER.length);
+  return checks.filter(({ verdict }) => verdict === "violated").sort((a, b) => rank(a) - rank(b));
+}
+
+function violatedBy({ name, why, replicas, seq }: CheckLine): Ruling {
+  return { kind: "violated", violation: { checker: name, what: why ?? "", replicas, height: seq } };
+}
+
+/** A request is lost if a working cluster lacks it twice. */
+function lostIn(looks: readonly Look[]): CheckLine | undefined {
+  const works = (look: Look) => look.isServed && lineOf(look, "liveness")?.verdict === "holds";
+  const lines = looks.slice(-2).flatMap((look) => (works(look) ? (lineOf(look, "durability") ?? []) : []));
+  return lines.filter(({ verdict }) => verdict === "violated")[1];
+}
+
+function doubtIn({ checks, replicas, isServed }: Look): string | null {
+  const open = checks.find(({ verdict }) => verdict !== "holds");
+  if (open !== undefined) return open.why ?? open.name;
+  const silent = replicas.filter(({ height }) => height === null).map(({ id }) => id);
+  if (silent.length > 0) return `${replicasThat(silent, "does", "do")} not answer`;
+  return isServed ? null : "no request of the load has got through since the repair";
+}
+
+/** Whether the cluster is behind, and no fault explains it. */
+function isLate(look: Look): boolean {
+  // Something else might have killed that replica, or taken its port.
+  if (look.replicas.some(({ isDown }) => isDown)) return false;
+  const liveness = lineOf(look, "liveness");
+  if (liveness?.verdict === "unknown") return mightBeSlow(liveness);
+  return brokenIn(look).length > 0 || look.replicas.some(({ height }) => height === null);
+}
+
+/** The latest looks in which the cluster was late, and did not move. */
+function stalledIn(looks: readonly Look[]): readonly Look[] {
+  const hasMoved = (look: Look, before: Look | undefined) => before !== undefined && lowestIn(look) > lowestIn(before);
+  // Blocks that no request gets into are no progress.
+  const isUseless = (look: Look) => !look.isServed && lineOf(look, "liveness")?.verdict === "violated";
+  const isStalled = (look: Look, index: number) => isLate(look) && (isUseless(look) || !hasMoved(look, looks[index - 1]));
+  return looks.slice(looks.findLastIndex((look, index) => !isStalled(look, index)) + 1);
+}
+
+function stallOf(last: Look, ms: number): Ruling {
+  const lost = brokenIn(last).find(({ name }) => name === "durability");
+  const liveness = lineOf(last, "liveness");
+  if (lost !== undefined && liveness?.verdict === "holds") return violatedBy(lost);
+  const slowest = last.replicas.filter(({ height }) => (height ?? 0) === lowestIn(last)).map(({ id }) => id);
+  const isNamed = liveness?.verdict === "violated";
+  const replicas = isNamed ? liveness.replicas : slowest;
+  const what = `${isNamed ? liveness.why : `${replicasNamed(slowest)} did not catch up`}; that has lasted for ${timeSpan(ms)}`;
+  const isPartial = last.isServed && replicas.length < last.replicas.length;
+  return { kind: "violated", violation: { checker: "liveness", what, replicas, height: null, isPartial } };
+}

@@ -1,0 +1,131 @@
+import { setTimeout } from "node:timers/promises";
+import { ClusterError } from "@bft/modules";
+import type { Fault } from "@bft/sim/faults";
+import { CliError } from "../base/errors.js";
+import type { RunningCluster } from "../running/interface.js";
+import type { Ruling } from "./judge.js";
+import type { Load } from "./load.js";
+import type { FaultName } from "./rates.js";
+import { type AimedKill, after, type Episode, fitted, type Move, NOTHING, namesOf, type Plan, repairsOf, type Step } from "./steps.js";
+import { type Circumstances, watch } from "./watch.js";
+
+export const WARM_UP_MS = 20_000;
+/** No episode begins after so many steps, so that the run fits into a scenario. */
+const STEPS_MAX = 400;
+
+/** Carries out steps on one cluster, and writes down what has really happened. */
+export class Player {
+  readonly steps: Step[] = [];
+  /** As far as it was played, and with the moments that its kills were aimed at. */
+  readonly plan = { loadSeed: 0, episodes: [] as Episode[] };
+  readonly caused: FaultName[] = [];
+  /** The latest reason for which the cluster has refused each fault. */
+  readonly refusals = new Map<FaultName, string>();
+  /** The episodes that were judged, and those of them in which replicas stayed down. */
+  readonly judged = { episodes: 0, withDown: 0 };
+  /** That of the latest check. No step follows one that doesn't hold. */
+  ruling: Ruling = { kind: "holds" };
+  inEffect = NOTHING;
+  readonly #cluster: RunningCluster;
+  readonly #load: Load;
+  readonly #limits: Pick<Circumstances, "startMs" | "withinMs">;
+  readonly #signal: AbortSignal;
+  #checkedAtMs = performance.now();
+
+  /** If `signal` is aborted, the methods throw. */
+  constructor(cluster: RunningCluster, load: Load, limits: Pick<Circumstances, "startMs" | "withinMs">, signal: AbortSignal) {
+    this.#cluster = cluster;
+    this.#load = load;
+    this.#limits = limits;
+    this.#signal = signal;
+  }
+
+  /** Once `isOver`, it causes no further fault, but still repairs and checks. The first move is always made. */
+  async playPlan({ loadSeed, episodes }: Plan, isOver = () => false): Promise<void> {
+    this.plan.loadSeed = loadSeed;
+    await this.play([{ kind: "load", seed: loadSeed }]);
+    // Faults would only hide why the load fails.
+    if (this.#load.served === 0 || episodes.length === 0) await this.play([{ kind: "check" }]);
+    for (const episode of episodes) {
+      if (this.ruling.kind !== "holds" || this.steps.length > STEPS_MAX) return;
+      await this.#playEpisode(episode, loadSeed, isOver);
+      if (isOver()) return;
+    }
+  }
+
+  async #playEpisode({ moves, stayDown }: Episode, loadSeed: number, isOver: () => boolean): Promise<void> {
+    const played: Move[] = [];
+    for (const move of moves) {
+      played.push(await this.play(move));
+      if (isOver()) break;
+    }
+    this.plan.episodes.push({ moves: played, stayDown });
+    await this.play(repairsOf(this.inEffect, stayDown, loadSeed));
+    if (this.ruling.kind === "unknown") return;
+    this.judged.episodes += 1;
+    if (stayDown.length > 0) this.judged.withDown += 1;
+  }
+
+  /** Returns the steps that it has carried out. */
+  async play(wanted: Move): Promise<readonly Step[]> {
+    const first = this.steps.length;
+    for (const each of wanted)
+      for (const step of fitted(each.kind === "aim" ? await this.#aimed(each) : each, this.inEffect)) {
+        this.#signal.throwIfAborted();
+        if (this.ruling.kind !== "holds" || !(await this.#carryOut(step))) continue;
+        this.steps.push(step);
+        this.inEffect = after(this.inEffect, step);
+      }
+    return this.steps.slice(first);
+  }
+
+  /** If no moment is known yet, the replica gets the time in which it can show some. */
+  async #aimed({ replica, at, choice, skip, withinMs }: AimedKill): Promise<Step> {
+    const points = (await this.#cluster.killPoints(replica)).flatMap((point) => (point.kind === at ? [{ ...point, skip }] : []));
+    const point = points[Math.floor(choice * points.length)];
+    if (point !== undefined) return { kind: "kill", replicas: [replica], at: point, withinMs, anyway: true };
+    await this.play([{ kind: "wait", ms: Math.ceil(choice * withinMs) }]);
+    return { kind: "kill", replicas: [replica] };
+  }
+
+  /** False if the step has had no effect. */
+  async #carryOut(step: Step): Promise<boolean> {
+    const signal = this.#signal;
+    switch (step.kind) {
+      case "wait":
+        return setTimeout(step.ms, true, { signal });
+      case "load":
+        this.#load.set(step.seed);
+        await this.#load.warmUp(this.#limits.withinMs ?? WARM_UP_MS, signal);
+        return true;
+      case "check": {
+        const absent = [...this.inEffect.down, ...this.inEffect.paused];
+        const faultMs = performance.now() - this.#checkedAtMs;
+        this.ruling = await watch(this.#cluster, this.#load, { ...this.#limits, absent, faultMs }, signal);
+        this.#checkedAtMs = performance.now();
+        return true;
+      }
+      default:
+        return this.#cause(step);
+    }
+  }
+
+  async #cause(fault: Fault): Promise<boolean> {
+    const names = namesOf(fault, this.inEffect, this.#cluster.quorums.replicas);
+    try {
+      if (fault.kind === "kill" && fault.at !== undefined) {
+        const hasHit = (await this.#cluster.cause<"kill">(fault)).some(({ moment }) => moment !== null);
+        this.caused.push(...(hasHit ? names : ["kill" as const]));
+      } else {
+        await this.#cluster.cause(fault);
+        this.caused.push(...names);
+      }
+      return true;
+    } catch (error) {
+      if (!(error instanceof ClusterError || error instanceof CliError)) throw error;
+      for (const name of names) this.refusals.set(name, error.message);
+      // A replica has ended by itself, or cannot start. The next check says why.
+      return error.code === "start-failed" || (error.code === "not-running" && fault.kind === "kill");
+    }
+  }
+}

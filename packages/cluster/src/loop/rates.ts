@@ -1,0 +1,76 @@
+// All numbers from which the loop draws its faults and its load. Times are in milliseconds.
+
+/** How often each fault is drawn, relative to the others. Most bugs of applications need a process to end. */
+export const WEIGHTS = {
+  kill: 5,
+  /** No replica can help another one, and each dies at another point of the same block. */
+  "kill-all": 2,
+  "kill-at-height": 2,
+  "kill-at-log": 1,
+  /** A commit takes so little time that other kills seldom fall into it. */
+  "kill-at-write": 4,
+  /** With SIGTERM, which runs the code that shuts down. */
+  restart: 2,
+  pause: 3,
+  partition: 5,
+  "slow-link": 3,
+  "lossy-link": 2,
+  "slow-disk": 2,
+  wipe: 1,
+  "state-sync": 2,
+  upgrade: 3,
+  /** It is rare because the checks ignore a liar for the rest of the run. */
+  lie: 0.5,
+} as const;
+
+/** A fault as `--faults` and the verdict name it. */
+export type FaultName = keyof typeof WEIGHTS;
+export const FAULT_NAMES = Object.keys(WEIGHTS) as readonly FaultName[];
+
+/** The least and the greatest value. Small values are drawn more often. */
+export type Span = readonly [number, number];
+
+export const RATES = {
+  /** A short run gives a short scenario, and a long one reaches snapshots and pruning. */
+  episodesPerRun: [3, 12],
+  movesPerEpisode: [2, 7],
+  /** The share of episodes whose faults can hit any number of replicas. */
+  beyondF: 0.7,
+  /** While f replicas stay down, the vote of each other one is needed. */
+  stayDown: 0.5,
+  /** Episodes without load have empty blocks. */
+  idle: 0.1,
+  /** The share of faults that stay until the episode ends, so that later ones add to them. */
+  overlap: 0.4,
+  /** The share of starts that a further kill interrupts. */
+  killInRecovery: 0.25,
+  /** The same after a wipe, where the recovery has more stages. */
+  killInJoin: 0.6,
+  /** The share of partitions that cut off a single replica. */
+  isolation: 0.6,
+  oneWay: 0.4,
+  holdMs: [100, 4_000],
+  gapMs: [0, 2_000],
+  linkDelayMs: [20, 1_000],
+  /** The share of messages that a lossy link drops, duplicates and reorders. */
+  loss: 0.1,
+  diskDelayMs: [10, 80],
+  /** How many matching lines or writes pass before a kill. */
+  skips: [0, 3],
+  /** If its moment has not come by then, a kill happens anyway. */
+  momentMs: 4_000,
+  momentInJoinMs: 20_000,
+  /** A client rests between two requests, so that a check still covers all requests of its episode. */
+  restMs: [20, 600],
+  /** The share of operations about which another replica is asked first. */
+  query: 0.2,
+  /** The share of operations that write one of a few keys again. */
+  hotKey: 0.6,
+  hotKeys: 8,
+  coldKeys: 2_000,
+  /** The shares of unusual values. All others are numbers that seldom repeat. */
+  emptyValue: 0.05,
+  smallValue: 0.1,
+  longValue: 0.1,
+  longValueLength: [20, 2_000],
+} as const;

@@ -1,0 +1,26 @@
+import { range, sum } from "@bft/core";
+import type { Episode, Plan } from "./steps.js";
+
+const partsOf = ({ moves, stayDown }: Episode) => moves.length + Math.min(1, stayDown.length);
+
+/** The number of its faults. The replicas that stay down in an episode count as one. */
+export function sizeOf({ episodes }: Plan): number {
+  return sum(episodes, partsOf);
+}
+
+/** The plan with only those faults whose position, from 0 on, `isKept`. */
+function keeping(plan: Plan, isKept: (position: number) => boolean): Plan {
+  const episodes = plan.episodes.map(({ moves, stayDown }, index) => {
+    const first = sum(plan.episodes.slice(0, index), partsOf);
+    return { moves: moves.filter((_, nth) => isKept(first + nth)), stayDown: isKept(first + moves.length) ? stayDown : [] };
+  });
+  return { ...plan, episodes: episodes.filter((episode) => partsOf(episode) > 0) };
+}
+
+/** Smaller plans, the boldest first: the last episode alone, and then the plan without a half, a quarter, and so on. */
+export function* smallerPlans(plan: Plan): Generator<Plan> {
+  const size = sizeOf(plan);
+  if (plan.episodes.length > 1) yield { ...plan, episodes: plan.episodes.slice(-1) };
+  for (let length = Math.ceil(size / 2); length >= 1; length = Math.floor(length / 2))
+    for (const part of range(Math.ceil(size / length))) yield keeping(plan, (position) => Math.floor(position / length) !== part);
+}

@@ -1,0 +1,35 @@
+import { withoutDetails } from "@bft/sim";
+import { replicasThat } from "../base/text.js";
+import { titleOf } from "../check/rules.js";
+import type { Violation } from "./judge.js";
+
+const SYMPTOM_MAX = 160;
+
+const SYMPTOMS: Readonly<Record<string, string>> = {
+  agreement: "replicas have decided differently",
+  durability: "an acknowledged request is lost",
+  evidence: "a correct replica has signed twice",
+};
+
+/** The height that each replica has reached, or null if that is unknown. */
+export type Heights = readonly (number | null)[];
+
+/** What stays the same when a finding shows again, with other replicas, heights and hashes. */
+export function symptomOf({ checker, what, isPartial }: Violation): string {
+  if (checker === "liveness") return isPartial ? "a replica stays behind the others" : "the cluster serves no requests";
+  if (checker !== "broke") return SYMPTOMS[checker] ?? `${titleOf(checker)} is violated`;
+  const failure = what.replace(/^replica \d+ has failed: |; see .*/gs, "").replace(/^".*" (?=has ended)/, "the application ");
+  return withoutDetails(failure).slice(0, SYMPTOM_MAX);
+}
+
+/** The first height at which the replicas differ, or which those that have failed don't reach. */
+export function partingOf({ replicas, height }: Violation, heights: Heights): Readonly<{ height: number; text: string }> | null {
+  if (height !== null) return { height, text: `at height ${height}` };
+  const known = replicas.flatMap((id) => heights[id] ?? []);
+  if (known.length === 0) return null;
+  const last = Math.min(...known);
+  const stopped = replicas.filter((id) => heights[id] === last);
+  const top = Math.max(...heights.map((each) => each ?? 0));
+  const others = top > last ? `while others have reached ${top}` : "and no other replica has gone further";
+  return { height: last + 1, text: `at height ${last + 1}: ${replicasThat(stopped, "was", "were")} last seen at ${last}, ${others}` };
+}

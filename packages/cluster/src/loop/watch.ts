@@ -1,0 +1,41 @@
+import { cpus, loadavg } from "node:os";
+import { setTimeout } from "node:timers/promises";
+import type { RunningCluster } from "../running/interface.js";
+import { type Look, patienceOf, type Ruling, rulingOn } from "./judge.js";
+import type { Load } from "./load.js";
+
+const LOOK_MS = 8_000;
+const BETWEEN_LOOKS_MS = 500;
+/** A look that took longer was probably suspended, so the rest doesn't count. */
+const COUNTED_MS_MAX = 3 * LOOK_MS;
+
+/** What a check must know about its run. */
+export interface Circumstances {
+  /** The replicas that are meant to be down or paused. */
+  readonly absent: readonly number[];
+  readonly startMs: number;
+  /** The time since the previous check. */
+  readonly faultMs: number;
+  /** The user's own limit for a stall. */
+  readonly withinMs: number | null;
+}
+
+/** Checks the cluster again and again, until there is a ruling. */
+export async function watch(cluster: RunningCluster, load: Load, run: Circumstances, signal: AbortSignal): Promise<Ruling> {
+  const lookMs = Math.min(LOOK_MS, run.withinMs ?? LOOK_MS);
+  const isServed = load.servedFromNow();
+  const looks: Look[] = [];
+  let loadPerCore = 0;
+  for (;;) {
+    const beganMs = performance.now();
+    await setTimeout(BETWEEN_LOOKS_MS, null, { signal });
+    const { checks, liars } = await cluster.check(lookMs);
+    const [model, heights] = await Promise.all([cluster.look(), cluster.heights()]);
+    const due = model.replicas.filter(({ id }) => !run.absent.includes(id) && !liars.includes(id));
+    const replicas = due.map(({ id, process }) => ({ id, height: heights[id] ?? null, isDown: process === "down" }));
+    looks.push({ checks, replicas, isServed: isServed(), tookMs: Math.min(performance.now() - beganMs, COUNTED_MS_MAX) });
+    loadPerCore = Math.max(loadPerCore, (loadavg()[0] ?? 0) / Math.max(1, cpus().length));
+    const ruling = rulingOn(looks, run.withinMs ?? patienceOf({ ...run, loadPerCore }));
+    if (ruling !== null) return ruling;
+  }
+}

@@ -1,0 +1,64 @@
+import { distinct, range, stakeOf } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { expect } from "chai";
+import { type Choices, drawPlan, LASTING } from "../../src/loop/draw.js";
+import { FAULT_NAMES } from "../../src/loop/rates.js";
+import { sizeOf, smallerPlans } from "../../src/loop/shrink.js";
+import { after, fitted, type Move, NOTHING, namesOf, type Plan, repairsOf, type Step } from "../../src/loop/steps.js";
+
+const pbft = protocolNamed("pbft");
+const USUAL: Choices = { system: pbft.quorums(4, 1), faults: FAULT_NAMES, lies: ["silent"], upgrade: { app: "next" } };
+const plansOf = (choices: Choices) => range(40).map((seed) => drawPlan(seed, choices));
+
+/** Each step of the plan, with the faults that are in effect before it. */
+function* walk({ episodes, loadSeed }: Plan, replicas = 4) {
+  let now = NOTHING;
+  const aimed = (step: Move[number]): Step =>
+    step.kind === "aim" ? { kind: "kill", replicas: [step.replica], at: { kind: step.at, text: "x", skip: 0 } } : step;
+  function* play(move: Move) {
+    for (const wanted of move)
+      for (const step of fitted(aimed(wanted), now)) {
+        const isFault = step.kind !== "wait" && step.kind !== "load" && step.kind !== "check";
+        yield { step, now, names: isFault ? namesOf(step, now, replicas) : [] };
+        now = after(now, step);
+      }
+  }
+  for (const { moves, stayDown } of episodes) {
+    yield* play(moves.flat());
+    yield* play(repairsOf(now, stayDown, loadSeed));
+  }
+}
+
+describe("the plan of a run on real processes", () => {
+  const namesIn = (choices: Choices) => distinct(plansOf(choices).flatMap((plan) => [...walk(plan)].flatMap(({ names }) => names)));
+
+  it("has each fault that is allowed, and no other", () => {
+    expect(namesIn(USUAL)).to.have.members([...FAULT_NAMES]);
+    expect(namesIn({ ...USUAL, faults: ["pause", "restart"] })).to.have.members(["pause", "restart"]);
+  });
+
+  for (const system of [USUAL.system, pbft.quorums(7, 2), { ...pbft.quorums(4, 1), faults: 3, stakes: [4, 3, 2, 1] }])
+    it(`checks only under load, and with at most f = ${system.faults} down, wiped or lying, even after shrinking`, () => {
+      let withDown = 0;
+      for (const plan of plansOf({ ...USUAL, system }).flatMap((each) => [each, ...[...smallerPlans(each)].slice(0, 3)])) {
+        const faulty: number[] = [];
+        for (const { step, now, names } of walk(plan, system.replicas)) {
+          if ("replicas" in step && names.some((name) => LASTING.includes(name))) faulty.push(...step.replicas);
+          if (step.kind !== "check") continue;
+          expect({ ...now, down: [] }).to.eql({ ...NOTHING, hasLoad: true });
+          expect(stakeOf(system, new Set([...faulty, ...now.down]))).to.be.at.most(system.faults);
+          withDown += now.down.length;
+        }
+      }
+      expect(withDown).to.be.above(0);
+    });
+
+  it("shrinks to the two faults that a finding needs", () => {
+    let plan = drawPlan(1, USUAL);
+    const movesOf = ({ episodes }: Plan) => episodes.flatMap(({ moves }) => moves);
+    const needed = movesOf(plan).filter((_, index) => index === 1 || index === 5);
+    const shows = (each: Plan) => needed.every((move) => movesOf(each).includes(move));
+    for (const _ of range(sizeOf(plan))) plan = [...smallerPlans(plan)].find(shows) ?? plan;
+    expect([sizeOf(plan), movesOf(plan)]).to.eql([2, needed]);
+  });
+});

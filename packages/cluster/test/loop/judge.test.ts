@@ -1,0 +1,71 @@
+import { range } from "@bft/core";
+import { expect } from "chai";
+import { type CheckLine, line, orUnknown, violated } from "../../src/check/report.js";
+import { type Look, patienceOf, rulingOn } from "../../src/loop/judge.js";
+import { partingOf, symptomOf } from "../../src/loop/symptom.js";
+
+const PATIENCE_MS = 40_000;
+const live = line("liveness", "");
+const stuck = violated(live, "no block", { replicas: [1] });
+const slow = orUnknown(live, "late, but might only be slow; allow more time with --within");
+const lost = violated(line("durability", ""), "x=1 is missing");
+
+/** A look of ten seconds, in which replica 1 has this height. */
+function look(checks: readonly CheckLine[], height: number | null = 5, { isServed = true, isDown = false } = {}): Look {
+  const replicas = [
+    { id: 0, height: 100, isDown: false },
+    { id: 1, height, isDown },
+  ];
+  return { checks, replicas, isServed, tookMs: 10_000 };
+}
+
+/** The first ruling, and how many looks it has needed. */
+function ruled(lookAt: (index: number) => Look): string {
+  for (const count of range(50, 1)) {
+    const ruling = rulingOn(range(count).map(lookAt), PATIENCE_MS);
+    if (ruling !== null) return `${ruling.kind === "violated" ? ruling.violation.checker : ruling.kind} after ${count}`;
+  }
+  return "none";
+}
+
+describe("the ruling on an episode", () => {
+  const cases: Readonly<Record<string, readonly [(index: number) => Look, string]>> = {
+    "a working cluster": [() => look([live]), "holds after 1"],
+    "a panic that has caused a stall": [() => look([stuck, violated(line("broke", ""), "panic")]), "broke after 1"],
+    "a standstill that lasts": [() => look([stuck]), "liveness after 4"],
+    "a standstill that ends in time": [(index) => look([index < 3 ? stuck : live]), "holds after 4"],
+    "a replica that starts for ever": [() => look([slow], null), "liveness after 4"],
+    "a replica that creeps on between two looks": [(index) => look([stuck], index >> 1), "unknown after 12"],
+    "blocks without any request": [(index) => look([stuck], index, { isServed: false }), "liveness after 4"],
+    "a standstill that faults explain": [() => look([orUnknown(live, "more than f faults")]), "unknown after 3"],
+    "a replica that somebody else has killed": [() => look([live], null, { isDown: true }), "unknown after 3"],
+    "checks that hold while no request gets through": [() => look([live], 5, { isServed: false }), "unknown after 4"],
+    "a request that stays missing": [() => look([live, lost]), "durability after 2"],
+    "a request that a slow replica executes again": [(index) => look(index < 1 ? [live, lost] : [live]), "holds after 2"],
+  };
+  for (const [title, [lookAt, expected]] of Object.entries(cases))
+    it(`is "${expected}" for ${title}`, () => {
+      expect(ruled(lookAt)).to.equal(expected);
+    });
+
+  it("waits longer on a busy machine, after long faults, and for nodes that start slowly", () => {
+    const calm = { startMs: 1_000, faultMs: 5_000, loadPerCore: 1 };
+    const changes = [{}, { loadPerCore: 9 }, { faultMs: 30_000 }, { startMs: 20_000 }];
+    expect(changes.map((change) => patienceOf({ ...calm, ...change }))).to.eql([40_000, 120_000, 90_000, 100_000]);
+  });
+});
+
+describe("a finding on real processes", () => {
+  const crash = (what: string) => ({ checker: "broke", what, replicas: [2], height: null });
+
+  it("keeps its symptom with other replicas, hashes and folders, but not with another error", () => {
+    const first = symptomOf(crash("replica 2 has failed: wrong hash 0A1B2C3D… at 7; see /a/node.log"));
+    expect(symptomOf(crash("replica 0 has failed: wrong hash FFEE0011… at 19; see /b/node.log"))).to.equal(first);
+    expect(symptomOf(crash("replica 2 has failed: nil map; see /a/node.log"))).to.not.equal(first);
+  });
+
+  it("parts at the height of a fork, or at the first one that a failed replica lacks", () => {
+    expect(partingOf({ ...crash(""), height: 4 }, [9, 9, 7])?.height).to.equal(4);
+    expect(partingOf(crash(""), [9, 3, 7])?.height).to.equal(8);
+  });
+});
