@@ -315,6 +315,9 @@ importers:
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
+      '@bft/sim':
+        specifier: workspace:*
+        version: link:../sim
       valibot:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)

@@ -1,12 +1,13 @@
 // Runs a chain of the Cosmos SDK. --app names its program, by an absolute path or from the PATH.
 //   bft new node cometbft.ts
 //   bft up --node ./cosmos.mjs --app simd
-import { copyFileSync, mkdirSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync } from "node:fs";
 import cometbft, { configure, flagsOf } from "./cometbft.ts";
 
 const DENOM = "stake";
 const TOKENS_PER_STAKE = 100_000_000n;
 const CHAIN = ["--chain-id", "bft"];
+const SNAPSHOTS = ["--state-sync.snapshot-interval", "10", "--state-sync.snapshot-keep-recent", "20"];
 const KEYRING = ["--keyring-backend", "test"];
 
 const coinsOf = (node, times) => `${BigInt(node.stake) * TOKENS_PER_STAKE * times}${DENOM}`;
@@ -19,6 +20,8 @@ export default {
   program: undefined,
   // Transactions must be signed, so send them with the chain's own program.
   submit: undefined,
+  wipe: { ...cometbft.wipe, keeps: ["config", "keyring-test"] },
+  hasSnapshot: (node) => readdirSync(`${node.dir}/data/snapshots`).some((name) => /^\d+$/.test(name)),
 
   async setUp({ replicas, app, run }) {
     const [first, ...others] = replicas;
@@ -44,6 +47,6 @@ export default {
     // The REST interface is two ports above the address that bft shows, and gRPC three.
     const [rest, grpc] = node.sparePorts;
     const servers = ["--api.enable", "--api.address", `tcp://127.0.0.1:${rest}`, "--grpc.address", `127.0.0.1:${grpc}`];
-    return [{ words: [app, "start", ...flagsOf(node), ...servers, "--minimum-gas-prices", `0${DENOM}`] }];
+    return [{ words: [app, "start", ...flagsOf(node), ...servers, ...SNAPSHOTS, "--minimum-gas-prices", `0${DENOM}`] }];
   },
 };

@@ -27,6 +27,7 @@ export type ClusterErrorCode =
   | "bad-node"
   | "no-program"
   | "not-for-nodes"
+  | "not-now"
   | "too-few-hosts"
   | "refused";
 

@@ -57,6 +57,8 @@ export function answerSchemas(replicas: number) {
   return {
     commands: v.pipe(atMost(8, command), v.nonEmpty()),
     setUpTwin: v.unknown(),
+    setUpWiped: v.unknown(),
+    hasSnapshot: v.boolean(),
     height: natural,
     isReady: v.boolean(),
     blockAt: v.object({ ...block.entries, nextBlocks: v.optional(v.array(block)) }),

@@ -3,6 +3,7 @@ import { natural } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import type { Answers } from "./answers.js";
+import { Wipes, wipeSchema } from "./wipes.js";
 
 /** Hashes are compared for this many of each replica's latest heights. */
 export const HEIGHTS_MAX = 10_000;
@@ -16,6 +17,11 @@ const side = v.object({ replica: natural, hash: v.string() });
 
 export const factSchema = v.variant("kind", [
   v.object({ kind: v.literal("twin"), replica: natural }),
+  wipeSchema,
+  /** A wiped replica has passed the height of its wipe. */
+  v.object({ kind: v.literal("rejoined"), replica: natural }),
+  /** What a replica runs from now on. Null stands for what the cluster began with. */
+  v.object({ kind: v.literal("programs"), replica: natural, program: v.nullable(v.string()), app: v.nullable(v.string()) }),
   /** `operation` is shortened for people, and `digest` is that of the whole operation. */
   v.object({ kind: v.literal("acknowledged"), replica: natural, height: natural, operation: v.string(), digest: v.string() }),
   /** Whether the block of an acknowledged request contained it, when that block was read from `replica`. */
@@ -34,6 +40,7 @@ export const factSchema = v.variant("kind", [
     height: natural,
     block: natural,
     hadNoTwin: v.optional(v.literal(true)),
+    wasWiped: v.optional(v.literal(true)),
   }),
   /** If both sides are the same replica, it has changed its own block. */
   v.object({ kind: v.literal("conflict"), height: natural, sides: v.tuple([side, side]) }),
@@ -75,6 +82,8 @@ export class History {
   readonly failures: Fact<"failure">[] = [];
   /** The first end of each kind, for each replica. */
   readonly ends: Fact<"ended">[] = [];
+  readonly wipes = new Wipes();
+  readonly programs = new Map<number, Fact<"programs">>();
   /** The latest overdue request, unless another one was acknowledged since. */
   overdue: Fact<"overdue"> | null = null;
   /** The latest height at which an honest replica's block has any operation. */
@@ -135,10 +144,14 @@ export class History {
       ];
       return [{ kind: "conflict", height, sides: id <= replica ? [earlier, later] : [later, earlier] }];
     });
-    // A twin that the accused replica gets later must not excuse it.
-    const standingOf = (accused: number) => (this.#liars.has(accused) ? {} : ({ hadNoTwin: true } as const));
-    const proofs = evidence.map((proof): Fact => ({ kind: "evidence", ...proof, block: height, ...standingOf(proof.replica) }));
+    const proofs = evidence.map((proof): Fact => ({ kind: "evidence", ...proof, block: height, ...this.#standingOf(proof) }));
     return [...conflicts, ...proofs, ...(operations === undefined ? [] : this.#readOperations(replica, height, operations))];
+  }
+
+  /** A twin or a wipe that comes later must not excuse the accused replica. */
+  #standingOf({ replica, height }: Answers["blockAt"]["evidence"][number]): Pick<Fact<"evidence">, "hadNoTwin" | "wasWiped"> {
+    if (this.#liars.has(replica)) return {};
+    return this.wipes.excuses(replica, height) ? { wasWiped: true } : { hadNoTwin: true };
   }
 
   #readOperations(replica: number, height: number, operations: readonly string[]): readonly Fact[] {
@@ -170,6 +183,15 @@ export class History {
     switch (fact.kind) {
       case "twin":
         this.#liars.add(fact.replica);
+        return true;
+      case "wiped":
+        // A wipe explains no fork that came before it.
+        this.wipes.add({ ...fact, isTooMuch: fact.isTooMuch && this.fork === null });
+        return true;
+      case "rejoined":
+        return this.wipes.end(fact.replica);
+      case "programs":
+        this.programs.set(fact.replica, fact);
         return true;
       case "acknowledged":
         if (this.#liars.has(fact.replica)) return false;
@@ -207,8 +229,9 @@ export class History {
   }
 }
 
-export function evidenceText({ replica, height, block }: Fact<"evidence">): string {
-  return `replica ${replica} signed twice at height ${height}; the evidence is in block ${block}`;
+export function evidenceText({ replica, height, block, wasWiped }: Fact<"evidence">): string {
+  const cause = wasWiped ? ", after it had lost what it signed" : "";
+  return `replica ${replica} signed twice at height ${height}${cause}; the evidence is in block ${block}`;
 }
 
 export function forkText({ height, sides: [a, b] }: Fact<"conflict">): string {

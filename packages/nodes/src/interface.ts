@@ -22,6 +22,8 @@ export interface NodeSystem {
   readonly isStore?: boolean;
   /** Matches a line of a node's output which says that the node has failed, such as a panic. */
   readonly failure?: RegExp;
+  /** Allows `bft restart --wipe`. */
+  readonly wipe?: Wiping;
 
   /** Writes keys and configuration into the folders of `cluster.replicas`. Runs once, for a new cluster. */
   setUp?(cluster: Cluster): void | Promise<void>;
@@ -43,6 +45,32 @@ export interface NodeSystem {
   voters?(node: Node, cluster: Cluster): Promise<readonly Voter[]>;
   /** Allows `bft byzantine`. The twin's folder is a copy of its replica's; give it another identity on the network. */
   setUpTwin?(twin: Node, cluster: Cluster): void | Promise<void>;
+  /** Runs before each start of a wiped node, until it has caught up. If it throws, bft waits, and calls it again. */
+  setUpWiped?(node: Node, joining: Joining, cluster: Cluster): void | Promise<void>;
+  /** Allows `--state-sync`. True if a wiped peer could fetch a snapshot from this node now. */
+  hasSnapshot?(node: Node, cluster: Cluster): boolean | Promise<boolean>;
+}
+
+/** What a wipe leaves in a node's folder, and what the node then needs. Paths are relative to that folder. */
+export interface Wiping {
+  /** The files and folders with its keys and configuration. */
+  readonly keeps: readonly string[];
+  /**
+   * The files that keep it from signing twice. They stay, except with `--forget-votes`.
+   * The list is empty if the node returns as a new member. Without this field, each wipe loses what it has signed.
+   */
+  readonly votes?: readonly string[];
+  /** True if a node cannot catch up by itself once the others have pruned its next block. */
+  readonly needsOldBlocks?: boolean;
+  /** Matches a line which says that a wiped node has given up because it reached no peer. bft starts it again. */
+  readonly retryAfter?: RegExp;
+}
+
+/** How a wiped node gets its data back. */
+export interface Joining {
+  /** The other honest replicas that answer and have their data, the furthest first. There might be none. */
+  readonly sources: readonly Node[];
+  readonly usesStateSync: boolean;
 }
 
 /** The program that the user must have installed. */
@@ -78,7 +106,7 @@ export interface Cluster {
   readonly replicas: readonly Node[];
   /** One for each replica, whether it runs or not. Empty if the system has no `setUpTwin`. */
   readonly twins: readonly Node[];
-  /** The value of `--app`, or "" if the system has none. */
+  /** The value of `--app`, or "" if the system has none. `bft restart --app` changes it for one node. */
   readonly app: string;
   /** The folder in which the user created the cluster. */
   readonly cwd: string;

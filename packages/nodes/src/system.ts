@@ -1,6 +1,10 @@
+import { accessSync, constants, statSync } from "node:fs";
+import type { RestartOptions } from "@bft/sim/faults";
+import { whyNoSlowDisk } from "./slow-disk.js";
+import { orNull } from "@bft/modules";
 import { execFile } from "node:child_process";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { isCustomModule, listed } from "@bft/core";
 import { builtModule, ClusterError, reasonOf, systemCode } from "@bft/modules";
@@ -15,6 +19,10 @@ export const NODE_NAMES = [...BUILT_IN.keys()];
 
 const RUN_MS = 120_000;
 
+const innerPaths = v.array(
+  v.pipe(v.string(), v.regex(/^(?!\/|\.\/?$|.*\.\.)[^*]+$/, "expected a path within the node's folder, without *")),
+);
+
 const systemSchema = v.strictObject({
   title: v.pipe(v.string(), v.regex(/^\P{Cc}{1,40}$/u, "expected 1 to 40 characters")),
   tolerates: v.picklist(["lies", "crashes"]),
@@ -24,6 +32,15 @@ const systemSchema = v.strictObject({
   ),
   defaultApp: v.optional(v.string()),
   failure: v.optional(v.instance(RegExp)),
+  wipe: v.optional(
+    v.strictObject({
+      keeps: innerPaths,
+      votes: v.optional(innerPaths),
+      needsOldBlocks: v.optional(v.boolean()),
+      retryAfter: v.optional(v.instance(RegExp)),
+    }),
+  ),
+  ...v.entriesFromList(["setUpWiped", "hasSnapshot"], v.optional(v.function())),
   ...v.entriesFromList(["acceptsStakes", "idles", "isStore"], v.optional(v.boolean())),
   ...v.entriesFromList(["commands", "height", "blockAt"], v.function()),
   ...v.entriesFromList(["setUp", "isReady", "submit", "sample", "position", "voters", "setUpTwin"], v.optional(v.function())),
@@ -68,6 +85,29 @@ export async function requireProgram({ title, wiring, program }: NodeSystem): Pr
   if (printed.search(accepts) >= 0) return;
   const found = oneLine(printed.split("\n")[0] ?? "");
   throw new ClusterError("no-program", `${version[0]} has the wrong version (${found}); ${advice}`);
+}
+
+/** Throws unless `path` can take the place of the system's own program. */
+export async function requireOtherProgram(system: NodeSystem, path: string): Promise<void> {
+  const folders = path.includes("/") ? ["."] : (process.env["PATH"] ?? "").split(delimiter);
+  const isProgram = (file: string) => orNull(() => accessSync(file, constants.X_OK)) !== null && statSync(file).isFile();
+  if (!folders.some((folder) => isProgram(resolve(folder, path))))
+    throw new ClusterError("no-program", `${oneLine(path)} is no program that can be run; give its path, without arguments`);
+  const { program } = system;
+  if (program) await requireProgram({ ...system, program: { ...program, version: program.version.with(0, path) } });
+}
+
+/** Why these nodes can never restart in this way, or null. */
+export function whyNoRestart(system: NodeSystem, replicas: number, options: RestartOptions): string | null {
+  const { title, wipe, hasSnapshot, setUpWiped, defaultApp } = system;
+  const lacks = (flag: string, field: string) => `${flag} needs ${field} in the file for ${title}; see docs/node-files.md`;
+  if (options.wipe && wipe === undefined) return lacks("--wipe", "the field wipe");
+  if (options.wipe && replicas === 1) return "a single node cannot get its data back after a wipe";
+  if (options.stateSync && !(hasSnapshot && setUpWiped)) return lacks("--state-sync", "hasSnapshot() and setUpWiped()");
+  if (options.forgetsVotes && wipe?.votes?.length === 0)
+    return `a wiped node of ${title} returns as a new member, so it has no votes to forget`;
+  if (options.app !== undefined && defaultApp === undefined) return `nodes of ${title} have no application; use --program`;
+  return options.slowDiskMs === undefined ? null : whyNoSlowDisk();
 }
 
 /** Returns the program's standard output or, if that is empty, its standard error. */

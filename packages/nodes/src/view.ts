@@ -23,6 +23,12 @@ export interface NodeView {
   /** Why something could not be read. */
   readonly problem: string | null;
   readonly log: string;
+  /** Set while a wiped node cannot start, for example because no peer answers. */
+  readonly waitsFor?: string | undefined;
+  /** Set if `bft restart` has given it a slow disk, another program or another application. */
+  readonly slowDiskMs?: number | undefined;
+  readonly program?: string | undefined;
+  readonly app?: string | undefined;
 }
 
 /** Something that has happened to the cluster, for people. Events are numbered in their order. */
@@ -45,6 +51,8 @@ export interface NodesView {
   readonly isArranging: boolean;
   /** The replicas that have, or once had, a twin. */
   readonly liars: readonly number[];
+  /** The replicas that count as faulty because they have lost their data (wipes.ts). */
+  readonly wiped?: readonly number[];
   /** The hashes of the latest heights, or of those around the fork, by replica. Null if it has not been read. */
   readonly blocks: readonly { readonly height: number; readonly hashes: readonly (string | null)[] }[];
   /** The lowest height at which replicas that never had a twin disagree. */
@@ -72,6 +80,10 @@ export interface NodesReading {
   readonly failures: readonly Fact<"failure">[];
   readonly ends?: readonly Fact<"ended">[];
   readonly overdue?: Fact<"overdue"> | null;
+  /** The latest wipe that has made more faults than the protocol is safe with. */
+  readonly excess?: Fact<"wiped"> | null;
+  /** The replicas that need a block which all others have pruned. */
+  readonly stranded?: readonly number[];
   /** Null if the node's file has no sample. */
   readonly probe?: ProbeResult | null;
   readonly readsLogs: boolean;

@@ -142,7 +142,17 @@ export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Sp
       whyDown === null ? [] : span(`replica ${replica} is down: ${whyDown}`, "warn"),
     ),
     ...unread.map(({ replica, problem }) => span(`replica ${replica}: ${problem}`, "warn")),
+    ...replicas.flatMap(restartNotes),
   ];
+}
+
+function restartNotes({ replica, waitsFor, slowDiskMs, program, app }: NodeView): readonly Span[] {
+  return truthy([
+    waitsFor && span(`replica ${replica} was wiped, and ${waitsFor}`, "warn"),
+    slowDiskMs !== undefined && span(`replica ${replica} has a slow disk: each write takes ${slowDiskMs} ms more`, "warn"),
+    program && span(`replica ${replica} has the program ${program}`),
+    app && span(`replica ${replica} has the application ${app}`),
+  ]);
 }
 
 export function nodesStatusLines(model: ClusterModel, view: NodesView, width: number): readonly Line[] {
@@ -156,7 +166,7 @@ export function nodesStatusLines(model: ClusterModel, view: NodesView, width: nu
   ];
 }
 
-export function nodesStatusJson(model: ClusterModel, { isRunning, nodes, links, liars, evidence, fork }: NodesView) {
+export function nodesStatusJson(model: ClusterModel, { isRunning, nodes, links, liars, wiped, evidence, fork }: NodesView) {
   const { dir, clusterId, protocol: system, service: app, faults, quorum, addresses } = model.facts;
   const described = (areTwins: boolean) =>
     nodes
@@ -165,6 +175,6 @@ export function nodesStatusJson(model: ClusterModel, { isRunning, nodes, links, 
   const replicas = described(false).map((replica) => ({ ...replica, address: addresses[replica.id] }));
   const cluster = { dir, clusterId, system, app, faults, ...stakesField(model.facts), quorum };
   // Only a running supervisor knows these.
-  const history = isRunning && { liars, evidence, fork };
+  const history = isRunning && { liars, wiped, evidence, fork };
   return { ...cluster, verdict: verdictOf(model), replicas, twins: described(true), links, ...history };
 }

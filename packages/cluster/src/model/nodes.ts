@@ -93,6 +93,7 @@ const FAULTS = {
   down: ["is down", "are down", (ids: string) => `restart ${ids}`],
   paused: ["is paused", "are paused", (ids: string) => `resume ${ids}`],
   "cut off": ["is cut off", "are cut off", () => "heal"],
+  wiped: ["has yet to recover from a wipe", "have yet to recover from a wipe", () => null],
   twin: ["has a twin", "have twins", (ids: string) => `byzantine ${ids} --off`],
 } as const;
 
@@ -109,6 +110,7 @@ export function nodeFaults(view: NodesView, facts: Staked): ReadonlyMap<number, 
     if (hasHalted) faults.set(replica, "failed");
     else if (process === "down" || process === "paused") faults.set(replica, process);
     else if (!together.includes(replica)) faults.set(replica, "cut off");
+    else if (view.wiped?.includes(replica)) faults.set(replica, "wiped");
   }
   return faults;
 }
@@ -186,7 +188,7 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   }
   if (!excess) return [];
   const canFork = stakeOf(facts, twinnedIn(view)) > facts.faults;
-  const remedies = byKind(faults).map(({ remedy }) => `bft ${remedy}${at}`);
+  const remedies = byKind(faults).flatMap(({ remedy }) => (remedy === null ? [] : `bft ${remedy}${at}`));
   const lost = canFork ? "safety can break: honest replicas might disagree" : "requests might get no answer";
   return truthy([excess, lost, remedies.length > 0 && `to get back: ${remedies.join(", then ")}`]);
 }

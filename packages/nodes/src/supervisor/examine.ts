@@ -5,6 +5,7 @@ import { CallError } from "./call-error.js";
 import type { NodeProcess } from "./node-process.js";
 import { Probe } from "./probe.js";
 import type { Supervisor } from "./supervisor.js";
+import { strandedIn } from "./wipe.js";
 
 /** One block proves little: it might have been decided before, and a wrong result shows only in the next. */
 const NEW_BLOCKS = 2;
@@ -25,12 +26,15 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
   const wanted = replicas.map(({ height }) => height ?? 0);
   await cluster.readUntil(() => replicas.every(({ reader }, id) => reader.last >= (wanted[id] ?? 0)), withinMs, signal);
   const found = await Promise.all(replicas.map((node) => lookFor(cluster, requests, node, signal)));
+  const stranded = await strandedIn(cluster);
   for (const node of replicas) node.readLog("findInRest");
   return {
     view: cluster.view,
     failures: history.failures,
     ends: history.ends,
     overdue: history.overdue,
+    excess: history.wipes.excess,
+    stranded,
     probe: probe?.result ?? null,
     readsLogs: cluster.system.failure !== undefined,
     compared: replicas.map(({ reader }, id) => ({ from: reader.first, to: reader.last, wanted: wanted[id] ?? 0 })),

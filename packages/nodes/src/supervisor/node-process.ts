@@ -1,15 +1,20 @@
+import type { KillPoint } from "@bft/sim/faults";
+import { withResolvers } from "@bft/replica";
+import { type Victim, writePoints } from "../kill-at.js";
+import type { Activity, Phrases } from "../phrases.js";
+import { type SlowDisk, slowDiskWords } from "../slow-disk.js";
 import { cp, lstat, rm } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/modules";
 import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken } from "@bft/replica";
-import type { Answers } from "../answers.js";
-import type { Fact } from "../history.js";
+import { type Answers, oneLine } from "../answers.js";
+import type { Fact, History } from "../history.js";
 import type { Cluster, Command, Node, NodeSystem } from "../interface.js";
 import { logOf } from "../layout.js";
 import { type ProcessGroup, startGroup } from "../process-groups.js";
 import type { NodeView } from "../view.js";
 import { endingOf } from "./endings.js";
-import { LogReader } from "./log-reader.js";
+import { LogReader } from "../log-reader.js";
 import { NodeReader } from "./node-reader.js";
 import { until } from "./until.js";
 
@@ -22,14 +27,28 @@ const PORT_FREE_MS = 1_000;
 const STALE_HEIGHT_MS = 1_500;
 /** A node that went on after a failure counts as halted after this long without a block. */
 const HALTED_MS = 8_000;
+const JOIN_AGAIN_MS = 1_000;
 
 /** What a node needs from its supervisor. */
 export interface Owner {
   readonly dir: string;
   readonly system: NodeSystem;
   readonly layout: Cluster;
+  readonly history: History;
+  readonly phrases: Phrases;
+  sourcesFor(wiped: NodeProcess): readonly NodeProcess[];
   onTrouble(node: NodeProcess, fact: Fact<"failure" | "ended">): void;
   onEnd(node: NodeProcess): void;
+}
+
+/** A node from one start to its end. */
+interface Run {
+  readonly groups: ProcessGroup[];
+  readonly log: LogReader;
+  readonly disk: SlowDisk | null;
+  /** The line in which a wiped node has said that it reached no peer. */
+  gaveUp: string | null;
+  waitsFor: string | undefined;
 }
 
 /** The programs of one replica or twin, through all its restarts. */
@@ -42,14 +61,30 @@ export class NodeProcess {
   #whyDown: string | null = null;
   readonly #owner: Owner;
   /** Null while the node is down. */
-  #run: { readonly groups: ProcessGroup[]; readonly log: LogReader } | null = null;
+  #run: Run | null = null;
   #isPaused = false;
   #ending = Promise.resolve();
 
   constructor(node: Node, owner: Owner) {
     this.node = node;
-    this.reader = new NodeReader(node, owner.system, owner.layout);
     this.#owner = owner;
+    this.reader = new NodeReader(node, owner.system, () => ({ ...owner.layout, app: this.#programs.app ?? owner.layout.app }));
+  }
+
+  get #programs(): Pick<NodeView, "program" | "app"> {
+    const chosen = this.#owner.history.programs.get(this.node.replica);
+    return { program: chosen?.program ?? undefined, app: chosen?.app ?? undefined };
+  }
+
+  /** The wipe from which it has yet to recover. */
+  get wipe(): Fact<"wiped"> | null {
+    return this.#owner.history.wipes.pendingOf(this.node.id);
+  }
+
+  get #activity(): Activity {
+    if (this.reader.hasJoined) return "running";
+    if (this.wipe === null) return "starting";
+    return this.wipe.usesStateSync ? "joining by state sync" : "joining after a wipe";
   }
 
   get isTwin(): boolean {
@@ -97,37 +132,103 @@ export class NodeProcess {
     const problem = this.isUp ? reader.problem : null;
     const pid = this.pids.at(-1) ?? null;
     const health = { failure, hasHalted, whyDown: this.#whyDown, isReady: height !== null && reader.isReady, problem };
-    return { replica: node.replica, isTwin, process, pid, height, position, ...health, log: logOf(node) };
+    const changes = { ...this.#programs, slowDiskMs: this.#run?.disk?.delayMs, waitsFor: this.#run?.waitsFor };
+    return { replica: node.replica, isTwin, process, pid, height, position, ...health, log: logOf(node), ...changes };
   }
 
-  /** If that is impossible, its view says why. */
-  async start(): Promise<void> {
+  get victim(): Omit<Victim, "kill"> {
+    return {
+      replica: this.node.replica,
+      log: logOf(this.node),
+      logFrom: this.process === "starting" ? this.#run?.log.firstOffset : undefined,
+      diskTrace: this.#run?.disk?.trace ?? null,
+      height: async () => (this.isUp ? this.reader.readHeight().then(() => this.height) : null),
+      hasEnded: () => this.#run === null,
+    };
+  }
+
+  /** What it can be expected to print or to write soon. */
+  get killPoints(): readonly KillPoint[] {
+    const phrases = this.#owner.phrases.expected(this.#activity, performance.now());
+    return [...phrases.map((text): KillPoint => ({ kind: "log", text, skip: 0 })), ...writePoints(this.victim.diskTrace)];
+  }
+
+  /** If that is impossible, its view says why. A wiped node that has to wait for its peers starts later by itself. */
+  async start(disk: SlowDisk | null = null): Promise<void> {
     await this.#ending;
     if (this.#run !== null) return;
-    const { node } = this;
-    const run = { groups: [] as ProcessGroup[], log: new LogReader(logOf(node)) };
-    const isOver = () => this.#run !== run;
+    const waiting = withResolvers<void>();
+    await Promise.race([this.#launch(this.#newRun(disk), waiting.resolve), waiting.promise]);
+  }
+
+  #newRun(disk: SlowDisk | null): Run {
+    const { phrases, system } = this.#owner;
+    const run: Run = { groups: [], log: new LogReader(logOf(this.node)), disk, gaveUp: null, waitsFor: undefined };
+    run.log.onLine = (line) => {
+      phrases.add(this.#activity, line, performance.now());
+      const retryAfter = this.wipe && system.wipe?.retryAfter;
+      if (retryAfter && line.search(retryAfter) >= 0) run.gaveUp = line;
+    };
     this.#run = run;
     this.failure = null;
     this.#whyDown = null;
     this.reader.restarted();
+    return run;
+  }
+
+  async #launch(run: Run, onWait?: () => void): Promise<void> {
+    const isOver = () => this.#run !== run;
     try {
-      await requireFreePorts(node);
-      const commands = await this.reader.call("commands");
-      for (const command of commands) {
-        const words = await wordsOf(command, isOver);
-        if (isOver()) return;
-        const group = await startGroup(this.#owner.dir, { cwd: node.dir, ...command, words }, logOf(node));
-        run.groups.push(group);
-        void group.ended.then((how) => (isOver() ? undefined : this.#endedAlone(command, how, command === commands.at(-1))));
-        if (!(await until(() => isOver() || hasOpened(command), OPENS_WITHIN_MS)))
-          throw new Error(`${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`);
+      while (!isOver() && !(await this.#canJoin(run))) {
+        onWait?.();
+        await setTimeout(JOIN_AGAIN_MS);
       }
+      if (isOver()) return;
+      await requireFreePorts(this.node);
+      const commands = await this.reader.call("commands");
+      for (const command of commands) await this.#startProgram(run, command, command === commands.at(-1));
     } catch (error) {
       if (isOver()) return;
       this.#whyDown = reasonOf(error);
       await this.end("SIGKILL");
     }
+  }
+
+  async #canJoin(run: Run): Promise<boolean> {
+    try {
+      const sources = this.#owner.sourcesFor(this).map(({ node }) => node);
+      if (this.wipe !== null && this.#owner.system.setUpWiped)
+        await this.reader.call("setUpWiped", [{ sources, usesStateSync: this.wipe.usesStateSync }]);
+      run.waitsFor = undefined;
+    } catch (error) {
+      run.waitsFor = `it cannot join yet: ${reasonOf(error)}`;
+    }
+    return run.waitsFor === undefined;
+  }
+
+  async #startProgram(run: Run, usual: Command, isMain: boolean): Promise<void> {
+    const isOver = () => this.#run !== run;
+    const { program } = this.#programs;
+    const command = isMain && program !== undefined ? { ...usual, words: usual.words.with(0, program) } : usual;
+    const words = [...(run.disk ? slowDiskWords(run.disk) : []), ...(await wordsOf(command, isOver))];
+    await until(() => isOver() || !this.#isPaused, Number.POSITIVE_INFINITY);
+    if (isOver()) return;
+    const group = await startGroup(this.#owner.dir, { cwd: this.node.dir, ...command, words }, logOf(this.node));
+    run.groups.push(group);
+    void group.ended.then((how) => (isOver() ? undefined : this.#endedAlone(command, how, isMain)));
+    if (!(await until(() => isOver() || hasOpened(command), OPENS_WITHIN_MS)))
+      throw new Error(`${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`);
+  }
+
+  /** Starts a wiped node again if it has given up on its peers, as its operator would. Returns whether it has. */
+  retryJoining(): boolean {
+    if (!this.#run?.gaveUp || this.failure !== null) return false;
+    const { disk, gaveUp } = this.#run;
+    const ended = this.end("SIGKILL");
+    const run = this.#newRun(disk);
+    run.waitsFor = `it cannot join yet: ${oneLine(gaveUp)}`;
+    void Promise.all([ended, setTimeout(JOIN_AGAIN_MS)]).then(() => this.#launch(run));
+    return true;
   }
 
   /** What a node prints while it is being stopped is no failure. */
@@ -178,8 +279,9 @@ export class NodeProcess {
     for (const group of this.#run?.groups ?? []) group.signal(name);
   }
 
-  #endedAlone(command: Command, how: string, isMain: boolean): Promise<void> {
+  async #endedAlone(command: Command, how: string, isMain: boolean): Promise<void> {
     this.readLog("findInRest");
+    if (this.retryJoining()) return;
     const lastLine = this.#run?.log.lastLine;
     const why = `${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`;
     const ending = this.failure === null ? endingOf(how, isMain, this.reader.hasJoined) : "failed";

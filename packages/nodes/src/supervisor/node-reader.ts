@@ -34,17 +34,17 @@ export class NodeReader {
   #furthest = 0;
   readonly #node: Node;
   readonly #system: NodeSystem;
-  readonly #cluster: Cluster;
+  readonly #cluster: () => Cluster;
   readonly #schemas;
   readonly #problems = new Map<string, string>();
   /** The reads that are under way. A slow node gets only one of each kind at a time. */
   readonly #reads = new Map<string, Promise<void>>();
 
-  constructor(node: Node, system: NodeSystem, cluster: Cluster) {
+  constructor(node: Node, system: NodeSystem, cluster: () => Cluster) {
     this.#node = node;
     this.#system = system;
     this.#cluster = cluster;
-    this.#schemas = answerSchemas(cluster.replicas.length);
+    this.#schemas = answerSchemas(cluster().replicas.length);
   }
 
   get problem(): string | null {
@@ -66,7 +66,7 @@ export class NodeReader {
     const node = { ...this.#node, ...httpOf(this.#node.clientPort, connections.signal) };
     const beganMs = performance.now();
     try {
-      const answer = Reflect.apply(this.#system[name] as never, this.#system, [node, ...args, this.#cluster]);
+      const answer = Reflect.apply(this.#system[name] as never, this.#system, [node, ...args, this.#cluster()]);
       const { issues, output } = v.safeParse(this.#schemas[name], await Promise.race([answer, late.promise]));
       if (issues !== undefined) throw new Error(`the result of ${name}() is not valid (${problemOf(issues)})`);
       return output as Answers[Name];

@@ -1,3 +1,6 @@
+import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import { killAt } from "../kill-at.js";
+import { restart } from "./restart.js";
 import type { Socket } from "node:net";
 import { truthy } from "@bft/core";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/modules";
@@ -9,13 +12,9 @@ import type { Supervisor } from "./supervisor.js";
 import { signTwice, type TwinsRequest } from "./twins.js";
 
 const ALIVE_EVERY_MS = 1_000;
-const CATCH_UP_MS = 60_000;
-/** A replica that cannot catch up gets this long to answer, or to fail. */
-const ALONE_MS = 3_000;
-const FAULT_REQUESTS: readonly (keyof Requests)[] = ["restart", "kill", "pause", "links", "twins", "endTwins"];
 
 /** What commands can ask the supervisor. `signal` is aborted when the command has ended. */
-function requestsTo(cluster: Supervisor, signal: AbortSignal) {
+function questionsTo(cluster: Supervisor, signal: AbortSignal) {
   return {
     async look(_: null) {
       await cluster.read(true);
@@ -25,10 +24,21 @@ function requestsTo(cluster: Supervisor, signal: AbortSignal) {
     sample: (_: null) => cluster.sample(),
     submit: (request: SubmitRequest) => submit(cluster, request, signal),
     examine: (withinMs: number) => examine(cluster, withinMs, signal),
-    restart: (replica: number) => restart(cluster, replica, signal),
-    async kill(replica: number) {
-      await Promise.all(cluster.copiesOf(replica).map((node) => node.end("SIGKILL")));
-    },
+    killPoints: (replica: number) => cluster.replica(replica).killPoints,
+  };
+}
+
+/** The requests that start or end a fault. A running supervisor of 0.7.0 lacks `killAt` and `restartWith`. */
+function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
+  async function kill(replica: number): Promise<void> {
+    await Promise.all(cluster.copiesOf(replica).map((node) => node.end("SIGKILL")));
+  }
+  return {
+    kill,
+    killAt: ({ replica, options }: { replica: number; options: KillOptions }) =>
+      killAt({ ...cluster.replica(replica).victim, kill: () => kill(replica) }, options, signal),
+    restart: (replica: number) => restart(cluster, replica, {}, signal),
+    restartWith: ({ replica, options }: { replica: number; options: RestartOptions }) => restart(cluster, replica, options, signal),
     pause({ replica, isPaused }: { replica: number; isPaused: boolean }) {
       for (const node of cluster.copiesOf(replica)) node.setPaused(isPaused);
       cluster.tell(`replica ${replica} ${isPaused ? "is paused" : "continues"}`, isPaused ? "warn" : "plain");
@@ -45,7 +55,7 @@ function requestsTo(cluster: Supervisor, signal: AbortSignal) {
 }
 
 /** The supervisor's requests, by name. */
-export type Requests = ReturnType<typeof requestsTo>;
+export type Requests = ReturnType<typeof questionsTo> & ReturnType<typeof faultRequestsTo>;
 
 /** The last line that the supervisor writes for a request. */
 export type Reply = Readonly<{ ok: true; answer: unknown } | { ok: false; code: ClusterErrorCode; message: string }>;
@@ -53,7 +63,8 @@ export type Reply = Readonly<{ ok: true; answer: unknown } | { ok: false; code: 
 /** Only the owner of the cluster's folder can reach `socket`. */
 export function serve(cluster: Supervisor, socket: Socket): void {
   const asking = new AbortController();
-  const requests = requestsTo(cluster, asking.signal);
+  const faults = faultRequestsTo(cluster, asking.signal);
+  const requests = { ...questionsTo(cluster, asking.signal), ...faults };
   const timer = setInterval(() => writeJsonLine(socket, {}), ALIVE_EVERY_MS);
   socket.on("close", () => {
     clearInterval(timer);
@@ -63,7 +74,7 @@ export function serve(cluster: Supervisor, socket: Socket): void {
     const { command, asked } = Object(line) as { command: keyof Requests; asked: never };
     if (!Object.hasOwn(requests, command)) return void socket.destroy();
     const noteChange = () => {
-      if (FAULT_REQUESTS.includes(command)) cluster.faultsChangedAtMs = performance.now();
+      if (command in faults) cluster.faultsChangedAtMs = performance.now();
     };
     noteChange();
     try {
@@ -74,28 +85,6 @@ export function serve(cluster: Supervisor, socket: Socket): void {
     }
     noteChange();
   });
-}
-
-/** Waits until the replica has caught up, so that it no longer counts as a fault. `recovers` says why it has not. */
-async function restart(cluster: Supervisor, replica: number, signal: AbortSignal) {
-  const node = cluster.replicas[replica];
-  if (node === undefined) throw new ClusterError("no-such-replica", `replica ${replica} does not exist`);
-  const wasRunning = node.process !== "down";
-  await Promise.all(cluster.copiesOf(replica).map((copy) => copy.end("SIGTERM")));
-  await node.start();
-  const goal = cluster.top;
-  const hasQuorum = cluster.connected.includes(node) && cluster.isQuorum(cluster.connected);
-  const hasCaughtUp = () => node.process === "running" && (node.height ?? -1) >= Math.max(goal, cluster.top - 1);
-  const hasFailed = () => node.process === "down" || node.failure !== null;
-  const waitMs = hasQuorum && cluster.history.fork === null ? CATCH_UP_MS : ALONE_MS;
-  await cluster.readUntil(() => hasFailed() || hasCaughtUp(), waitMs, signal);
-  const { pid, height, failure, whyDown, log } = node.view;
-  if (pid === null || failure !== null)
-    throw new ClusterError("start-failed", `${node.name} did not start: ${failure ?? whyDown ?? "it was killed"}; see ${log}`);
-  const why = hasQuorum ? `it has not caught up within ${waitMs / 1000} s` : "it reaches no quorum, so it has not caught up";
-  const recovers = hasCaughtUp() ? null : why;
-  cluster.tell(`${node.name} has started; ${recovers ?? `it has caught up at height ${height}`}`);
-  return { pid, wasRunning, recovers };
 }
 
 /** Mistakes in a node's file that would otherwise go unnoticed. */

@@ -1,3 +1,5 @@
+import { ClusterError } from "@bft/modules";
+import { Phrases } from "../phrases.js";
 import { randomBytes } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
@@ -34,6 +36,7 @@ export class Supervisor implements Owner {
   readonly replicas: readonly NodeProcess[];
   readonly relays: Relays;
   readonly history: History;
+  readonly phrases = new Phrases();
   isArranging = false;
   /** When a command last worked on the faults. */
   faultsChangedAtMs = 0;
@@ -54,10 +57,10 @@ export class Supervisor implements Owner {
     this.layout = layoutOf(cluster, system);
     this.#firstQuorums = quorumsOfNodes(cluster.config);
     this.quorums = this.#firstQuorums;
+    this.history = new History(this.layout.replicas.length);
     this.nodes = [...this.layout.replicas, ...this.layout.twins].map((node) => new NodeProcess(node, this));
     this.replicas = this.nodes.filter(({ isTwin }) => !isTwin);
     this.relays = new Relays(this.nodes, this.layout);
-    this.history = new History(this.replicas.length);
     this.#journal = new ClusterPaths(this.dir).journal;
     for (const line of textIfThere(this.#journal)?.split("\n") ?? []) {
       const fact = readJson(factSchema, line);
@@ -95,6 +98,19 @@ export class Supervisor implements Owner {
     return stakeIn(this.quorums, nodes, ({ node }) => node.replica) >= this.quorums.quorum;
   }
 
+  replica(id: number): NodeProcess {
+    const node = this.replicas[id];
+    if (node === undefined) throw new ClusterError("no-such-replica", `replica ${id} does not exist`);
+    return node;
+  }
+
+  /** The replicas from which a wiped one can get its data, the furthest first. */
+  sourcesFor(wiped: NodeProcess): readonly NodeProcess[] {
+    const hasData = (each: NodeProcess) => each.height !== null && !each.hasHalted && each.wipe === null;
+    const sources = this.replicas.filter((each) => each !== wiped && this.isHonest(each) && hasData(each));
+    return sources.sort((a, b) => (b.height ?? 0) - (a.height ?? 0));
+  }
+
   /** A replica and its twin. */
   copiesOf(replica: number): readonly NodeProcess[] {
     return this.nodes.filter(({ node }) => node.replica === replica);
@@ -117,9 +133,12 @@ export class Supervisor implements Owner {
     const reads = this.nodes.map(async (each) => {
       if (!each.isUp) return;
       each.readLog();
+      if (each.retryJoining()) return;
       const details = withPositions ? [each.reader.readPosition(), each.reader.readReadiness()] : [];
       await Promise.all([each.reader.readHeight(), ...details]);
       if (each.isTwin) return;
+      if (each.wipe !== null && each.takesRequests && (each.height ?? 0) >= each.wipe.upTo)
+        this.record({ kind: "rejoined", replica: each.node.id });
       await each.reader.readBlocks((height, block) => {
         this.#newestRead = Math.max(this.#newestRead, height);
         for (const fact of this.history.read(each.node.id, height, block)) this.record(fact);
@@ -160,6 +179,7 @@ export class Supervisor implements Owner {
       links: this.relays.links,
       isArranging: this.isArranging,
       liars: history.liars,
+      wiped: history.wipes.faulty,
       blocks: heights.map((each) => ({ height: each, hashes: history.hashesAt(each) })),
       fork: history.fork,
       evidence: history.evidence,

@@ -1,9 +1,10 @@
 // Runs unchanged CometBFT validators. docs/node-files.md explains each field.
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import * as http2 from "node:http2";
 import { connect } from "node:net";
+import type { Duplex } from "node:stream";
 import { setTimeout } from "node:timers/promises";
-import type { Cluster, Command, ErrorDetails, Node, NodeSystem } from "../interface.js";
+import type { Cluster, Command, ErrorDetails, Joining, Node, NodeSystem } from "../interface.js";
 
 /** These applications are part of the program `cometbft`. Any other value of --app is a command. */
 const BUILT_IN_APPS = /^(noop|(kvstore|persistent_kvstore|e2e)(_connsync)?)$/;
@@ -17,21 +18,32 @@ const FAILURES = [
   /recovered from panic: |\w+ connection terminated\. Did the application crash/,
   // The applications of two nodes have computed different results from the same block.
   /wrong Block\.Header\.(AppHash|LastResultsHash)/,
+  // An application has restored something else than the state of its snapshot.
+  /appHash verification failed|ABCI app reported unexpected last block height/,
 ];
 
 /** With these errors, the transaction has not entered the mempool. */
 const BUSY = /mempool is full|still rechecking|max_subscription|ECONNREFUSED/;
+const LAST_VOTE = "data/priv_validator_state.json";
+/** The application e2e makes a snapshot every 100 blocks. */
+const E2E_SNAPSHOT_HEIGHT = 100;
+// Two requests of ABCI, each after its length.
+const FLUSH = "021200";
+const LIST_SNAPSHOTS = "026200";
 const GREETING_MS = 10_000;
 const MEMPOOL_EVERY_MS = 500;
 
+type Settings = Readonly<Record<string, string | number | boolean>>;
+
 /** Changes to config.toml. */
-const SETTINGS: Readonly<Record<string, string | number | boolean>> = {
+const SETTINGS: Settings = {
   // Nodes must not find each other behind the relays, and all of them have the same IP address.
   pex: false,
   persistent_peers: "",
   allow_duplicate_ip: true,
   pprof_laddr: "",
-  log_level: "error",
+  // `bft kill --at-log` needs lines to wait for.
+  log_level: "p2p:error,rpc-server:error,rpc:error,txindex:error,*:info",
   timeout_propose: "1s",
   timeout_prevote: "300ms",
   timeout_precommit: "300ms",
@@ -76,10 +88,29 @@ const fromBase64 = (text: string) => Buffer.from(text, "base64").toString();
 const heightOf = async (node: Node) => Number((await rpc<Status>(node, "status")).sync_info.latest_block_height);
 const withDetails = (error: Error, details: ErrorDetails) => Object.assign(error, details);
 
+function withSettings(toml: string, settings: Settings): string {
+  const set = (line: string, name: string) => (name in settings ? `${name} = ${JSON.stringify(settings[name])}` : line);
+  return toml.replace(/^(\w+) = .*$/gm, set);
+}
+
+function editConfig(node: Node, edit: (toml: string) => string): void {
+  writeFileSync(`${node.dir}/config/config.toml`, edit(readConfig(node, "config.toml")));
+}
+
 /** Writes `SETTINGS` into the node's config.toml. */
 export function configure(node: Node): void {
-  const set = (line: string, name: string) => (name in SETTINGS ? `${name} = ${JSON.stringify(SETTINGS[name])}` : line);
-  writeFileSync(`${node.dir}/config/config.toml`, readConfig(node, "config.toml").replace(/^(\w+) = .*$/gm, set));
+  editConfig(node, (toml) => withSettings(toml, SETTINGS));
+}
+
+/** A light client checks the snapshot. It needs two servers, which can be the same, and a block that it trusts. */
+async function stateSyncSettings({ usesStateSync, sources: [source] }: Joining): Promise<Settings> {
+  if (!usesStateSync) return { enable: false };
+  if (source === undefined) throw new Error("state sync needs another replica that answers");
+  const height = await heightOf(source);
+  const { block_id } = await rpc<BlockAnswer>(source, "block", { height: String(height) });
+  const server = `http://127.0.0.1:${source.clientPort}`;
+  const trusted = { rpc_servers: `${server},${server}`, trust_height: height, trust_hash: block_id.hash };
+  return { enable: true, ...trusted, discovery_time: "5s", temp_dir: "." };
 }
 
 /** The flags that tell a node its folder and its ports. */
@@ -93,15 +124,24 @@ function voteOf(address: string, votes: readonly string[]): string | null {
   return hash === "000000000000" ? "nil" : hash;
 }
 
+/** The first bytes that come, or null if none do. */
+async function firstAnswer(stream: Duplex): Promise<Buffer | null> {
+  const answer = await new Promise((resolve) => {
+    for (const event of ["data", "error", "close", "timeout"]) stream.on(event, resolve);
+  });
+  stream.end();
+  return Buffer.isBuffer(answer) ? answer : null;
+}
+
+function askOverSocket(port: number, hex: string): Promise<Buffer | null> {
+  const socket = connect(port, "127.0.0.1").setTimeout(GREETING_MS);
+  socket.write(Buffer.from(hex, "hex"));
+  return firstAnswer(socket);
+}
+
 /** Sends Flush, which changes nothing, until a server for gRPC has enough bytes to see that this is no HTTP/2. */
 async function answersOverSocket(port: number): Promise<boolean> {
-  const socket = connect(port, "127.0.0.1").setTimeout(GREETING_MS);
-  socket.write(Buffer.from("021200".repeat(8), "hex"));
-  const answer = await new Promise((resolve) => {
-    for (const event of ["data", "error", "close", "timeout"]) socket.on(event, resolve);
-  });
-  socket.end();
-  return Buffer.isBuffer(answer) && answer[0] === 2;
+  return (await askOverSocket(port, FLUSH.repeat(8)))?.[0] === 2;
 }
 
 async function speaksGrpc(port: number): Promise<boolean> {
@@ -112,6 +152,21 @@ async function speaksGrpc(port: number): Promise<boolean> {
     session.on("remoteSettings", () => resolve(true));
     for (const event of ["error", "close", "timeout"]) session.on(event, () => resolve(false));
   }).finally(() => session.destroy());
+}
+
+/** Asks an application. Each answer begins with its length, which shows whether the list is empty. */
+async function listsSnapshots(port: number): Promise<boolean> {
+  if (!(await speaksGrpc(port))) {
+    const [length = 0, tag] = (await askOverSocket(port, LIST_SNAPSHOTS + FLUSH)) ?? [];
+    const isException = length < 128 && tag === 0x0a;
+    return length > 2 && !isException;
+  }
+  const session = http2.connect(`http://127.0.0.1:${port}`).on("error", () => undefined);
+  const path = "/tendermint.abci.ABCI/ListSnapshots";
+  const request = session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" });
+  request.end(Buffer.alloc(5)).setTimeout(GREETING_MS);
+  const answer = await firstAnswer(request).finally(() => session.destroy());
+  return answer !== null && answer.readUInt32BE(1) > 0;
 }
 
 /** CometBFT checks a waiting transaction again after each block, but doesn't tell the client if it is refused then. */
@@ -150,6 +205,12 @@ export default {
   acceptsStakes: true,
   defaultApp: "noop",
   failure: new RegExp(FAILURES.map(({ source }) => source).join("|")),
+  wipe: {
+    keeps: ["config"],
+    votes: [LAST_VOTE],
+    needsOldBlocks: true,
+    retryAfter: /failed to set up light client|failed to fetch and verify/,
+  },
 
   async setUp({ replicas, run }) {
     const unset = Object.keys(process.env).flatMap((name) => (UNSET.test(name) ? ["-u", name] : []));
@@ -165,6 +226,19 @@ export default {
 
   // The twin keeps the validator's key. CometBFT makes a new key for the network when it starts.
   setUpTwin: (twin) => rmSync(`${twin.dir}/config/node_key.json`),
+
+  async setUpWiped(node, joining) {
+    const lastVote = `${node.dir}/${LAST_VOTE}`;
+    mkdirSync(`${node.dir}/data`, { recursive: true });
+    if (!existsSync(lastVote)) writeFileSync(lastVote, JSON.stringify({ height: "0", round: 0, step: 0 }));
+    const settings = await stateSyncSettings(joining);
+    editConfig(node, (toml) => toml.replace(/^\[statesync\].*?^\[/ms, (section) => withSettings(section, settings)));
+  },
+
+  async hasSnapshot(node, { app }) {
+    if (!BUILT_IN_APPS.test(app)) return listsSnapshots(node.sparePorts[0]);
+    return app.startsWith("e2e") && (await heightOf(node)) > E2E_SNAPSHOT_HEIGHT;
+  },
 
   commands(node, { app, cwd }): Command[] {
     const words = ["cometbft", "start", ...flagsOf(node)];

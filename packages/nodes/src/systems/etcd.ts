@@ -1,5 +1,6 @@
 // Runs unchanged members of etcd. docs/node-files.md explains each field.
 import { createHash } from "node:crypto";
+import { existsSync, writeFileSync } from "node:fs";
 import type { Block, ErrorDetails, Node, NodeSystem } from "../interface.js";
 
 /** Variables such as ETCD_CONFIG_FILE or ETCD_WAL_DIR can lead to a real member. These stay, as they name no place. */
@@ -30,6 +31,9 @@ const url = (port: number) => `http://127.0.0.1:${port}`;
 const toBase64 = (text: string) => Buffer.from(text).toString("base64");
 const fromBase64 = (text = "") => Buffer.from(text, "base64").toString();
 const withDetails = (error: Error, details: ErrorDetails) => Object.assign(error, details);
+
+/** This file marks a member that has joined after the cluster began. */
+const markOf = (node: Node) => `${node.dir}/joined-later`;
 
 /** etcd has no blocks, so each revision counts as one. An empty store has revision 1. */
 const heightOf = ({ header }: Headed) => Number(header.revision) - 1;
@@ -97,6 +101,22 @@ export default {
   idles: true,
   isStore: true,
   failure: /^panic: |^fatal error: /,
+  wipe: { keeps: [], votes: [], retryAfter: /cannot fetch cluster info|error validating peerURLs/ },
+
+  // A member must never return without its log. So it is removed, and added as a new one.
+  async setUpWiped(node, { sources: [source] }, { portTo }) {
+    if (existsSync(`${node.dir}/data/member/wal`)) return;
+    if (source === undefined) throw new Error("no other member answers");
+    const address = url(portTo(node, node));
+    // After a read, the source knows the present members.
+    await call(source, "kv/range", { key: toBase64("bft") });
+    const { members } = await call<Members>(source, "cluster/member/list");
+    const old = members.find(({ peerURLs }) => peerURLs.includes(address));
+    // A member that has never run has no name.
+    if (old?.name) await call(source, "cluster/member/remove", { ID: old.ID });
+    if (old === undefined || old.name) await call(source, "cluster/member/add", { peerURLs: [address] });
+    writeFileSync(markOf(node), "");
+  },
 
   commands(node, { replicas, portTo }) {
     const flags = {
@@ -106,6 +126,7 @@ export default {
       "initial-advertise-peer-urls": url(portTo(node, node)),
       "listen-client-urls": url(node.clientPort),
       "advertise-client-urls": url(node.clientPort),
+      "initial-cluster-state": existsSync(markOf(node)) ? "existing" : "new",
       "initial-cluster": replicas.map((peer) => `${peer.id}=${url(portTo(peer, peer))}`).join(),
     };
     return [{ words: ["etcd", ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)], unset: UNSET }];

@@ -1,5 +1,8 @@
-import { quoted, range, without } from "@bft/core";
+import { range, without } from "@bft/core";
 import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
+import { type KillOptions, optionWords, parseKillOptions, parseRestartOptions, type RestartOptions, shown } from "./process-faults.js";
+
+export { KILL_WITHIN_MS, type KillOptions, type KillPoint, killOptionsOf, optionWords, type RestartOptions, restartOptionsOf } from "./process-faults.js";
 
 const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
 
@@ -11,9 +14,10 @@ export const CUT: LinkImpairment = { ...SOUND, drop: 1 };
 
 /** A fault, or the repair of a fault. `R` stands for one or more replicas. */
 export type Fault<R = readonly number[]> = Readonly<
-  | { kind: "kill"; replicas: R }
+  | ({ kind: "kill"; replicas: R } & KillOptions)
+  | ({ kind: "restart"; replicas: R } & RestartOptions)
   /** With `pause`, a process keeps its memory and its connections, but sends nothing. */
-  | { kind: "restart" | "pause" | "resume"; replicas: R }
+  | { kind: "pause" | "resume"; replicas: R }
   /** A `behaviour` of null makes the replicas honest again. */
   | { kind: "byzantine"; replicas: R; behaviour: string | null }
   /** With `oneWay`, only messages from the first group to the second are lost. */
@@ -23,7 +27,21 @@ export type Fault<R = readonly number[]> = Readonly<
   | { kind: "heal" }
 >;
 
-export const FAULT_WORDS = ["kill", "restart", "pause", "resume", "byzantine", "partition", "link", "heal"] as const;
+type Parser = <R>(words: readonly string[], replicas: ReplicaWords<R>) => Parsed<Fault<R>>;
+
+/** Each reads the words after the fault's name. */
+const PARSERS: Readonly<Record<Fault["kind"], Parser>> = {
+  kill: onReplicas("kill"),
+  restart: onReplicas("restart"),
+  pause: onReplicas("pause"),
+  resume: onReplicas("resume"),
+  byzantine: parseLie,
+  partition: parsePartition,
+  link: parseLink,
+  heal: parseHeal,
+};
+
+export const FAULT_WORDS = Object.keys(PARSERS) as readonly Fault["kind"][];
 
 export function parseEach<T>(texts: readonly string[], parse: (text: string) => Parsed<T>): Parsed<readonly T[]> {
   const all = texts.map(parse);
@@ -58,33 +76,58 @@ export function parseFaultWith<R>(text: string, replicas: ReplicaWords<R>): Pars
   const [word = "", ...all] = replicas.split(text.trim());
   const kind = FAULT_WORDS.find((each) => each === word);
   if (kind === undefined) return refuse(`${shown(word)} is not a fault; available faults: ${FAULT_WORDS.join(", ")}`);
-  if (kind === "link") return parseLink(all, replicas);
-  const isOneWay = kind === "partition" && all.includes("--one-way");
-  const rest = all.filter((each) => !(isOneWay && each === "--one-way"));
-  const option = rest.find((each) => each.startsWith("--"));
-  if (option !== undefined) return refuse(`${kind} has no option ${shown(option)}`);
-  switch (kind) {
-    case "heal":
-      return rest.length === 0 ? accept({ kind }) : refuse("heal takes no arguments; it repairs all links");
-    case "partition": {
-      if (rest.length === 0) return refuse("partition needs groups of replicas, such as: partition 0,1 2,3");
-      const groups = parseEach(rest, (group) => replicas.parse(group));
-      return groups.ok ? accept({ kind, groups: groups.value, ...(isOneWay && { oneWay: true }) }) : groups;
-    }
-    case "byzantine": {
-      const [who, behaviour = "equivocate", ...more] = rest;
-      if (who === undefined || more.length > 0 || !LIE.test(behaviour))
-        return refuse("byzantine needs a replica and a behaviour, such as: byzantine 1 silent");
-      const liars = replicas.parse(who);
-      return liars.ok ? accept({ kind, replicas: liars.value, behaviour: behaviour === "off" ? null : behaviour }) : liars;
-    }
-    default: {
-      const [who, ...more] = rest;
-      if (who === undefined || more.length > 0) return refuse(`${kind} needs the id of a replica, or several ids such as 0,1`);
-      const named = replicas.parse(who);
-      return named.ok ? accept({ kind, replicas: named.value }) : named;
-    }
-  }
+  return PARSERS[kind](all, replicas);
+}
+
+/** Also reads the options of `kill` and `restart`. They can name programs, so no text from a browser may get here. */
+export function parseFaultWithOptions<R>(text: string, replicas: ReplicaWords<R>): Parsed<Fault<R>> {
+  const [, head = text, tail = ""] = /^(\s*(?:kill|restart)\b.*?)\s(--.*)$/s.exec(text) ?? [];
+  const fault = parseFaultWith(head, replicas);
+  if (!fault.ok || tail === "") return fault;
+  const options = fault.value.kind === "kill" ? parseKillOptions(tail) : parseRestartOptions(tail);
+  return options.ok ? accept({ ...fault.value, ...options.value }) : options;
+}
+
+function unknownOption(kind: Fault["kind"], words: readonly string[]): Parsed<never> | null {
+  const option = words.find((each) => each.startsWith("--"));
+  return option === undefined ? null : refuse(`${kind} has no option ${shown(option)}`);
+}
+
+function onReplicas(kind: "kill" | "restart" | "pause" | "resume"): Parser {
+  return (words, replicas) => {
+    const [who, ...more] = words;
+    const refusal = unknownOption(kind, words);
+    if (refusal !== null) return refusal;
+    if (who === undefined || more.length > 0) return refuse(`${kind} needs the id of a replica, or several ids such as 0,1`);
+    const named = replicas.parse(who);
+    return named.ok ? accept({ kind, replicas: named.value }) : named;
+  };
+}
+
+function parseLie<R>(words: readonly string[], replicas: ReplicaWords<R>): Parsed<Fault<R>> {
+  const [who, behaviour = "equivocate", ...more] = words;
+  const refusal = unknownOption("byzantine", words);
+  if (refusal !== null) return refusal;
+  if (who === undefined || more.length > 0 || !LIE.test(behaviour))
+    return refuse("byzantine needs a replica and a behaviour, such as: byzantine 1 silent");
+  const liars = replicas.parse(who);
+  if (!liars.ok) return liars;
+  return accept({ kind: "byzantine", replicas: liars.value, behaviour: behaviour === "off" ? null : behaviour });
+}
+
+function parsePartition<R>(words: readonly string[], replicas: ReplicaWords<R>): Parsed<Fault<R>> {
+  const rest = without(words, "--one-way");
+  const refusal = unknownOption("partition", rest);
+  if (refusal !== null) return refusal;
+  if (rest.length === 0) return refuse("partition needs groups of replicas, such as: partition 0,1 2,3");
+  const groups = parseEach(rest, (group) => replicas.parse(group));
+  if (!groups.ok) return groups;
+  return accept({ kind: "partition", groups: groups.value, ...(rest.length < words.length && { oneWay: true }) });
+}
+
+function parseHeal(words: readonly string[]): Parsed<{ kind: "heal" }> {
+  if (words.length === 0) return accept({ kind: "heal" });
+  return unknownOption("heal", words) ?? refuse("heal takes no arguments; it repairs all links");
 }
 
 const LINK_DELAY_MS_MAX = 60_000;
@@ -123,12 +166,8 @@ function parseShare(text: string): Parsed<number> {
   return value >= 0 && value <= 1 ? accept(value) : refuse(`${shown(text)} is not a number from 0 to 1, such as 0.1`);
 }
 
-function shown(text: string): string {
-  return quoted(text.slice(0, 40));
-}
-
 /**
- * `parseFault` reads this text back.
+ * `parseFaultWithOptions` reads this text back.
  * A link from or to no replicas is written with `none`, which only `IDS_OR_NONE` can read.
  */
 export function faultText(fault: Fault): string {
@@ -142,7 +181,11 @@ export function faultText(fault: Fault): string {
       return `link ${fault.from.join() || "none"} ${fault.to.join() || "none"} ${impairmentText(fault.impairment)}${oneWay}`;
     case "heal":
       return "heal";
-    default:
+    case "kill":
+    case "restart":
+      return [fault.kind, fault.replicas.join(), ...optionWords(fault)].join(" ");
+    case "pause":
+    case "resume":
       return `${fault.kind} ${fault.replicas.join()}`;
   }
 }

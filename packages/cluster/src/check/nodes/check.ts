@@ -4,7 +4,7 @@ import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../bas
 import { replicasOf } from "../../model/nodes.js";
 import {
   type CheckLine,
-  type CheckReport,
+  type CheckReport, doubted,
   line,
   NOT_TESTED,
   orUnknown,
@@ -27,15 +27,25 @@ export interface NodesReport extends CheckReport {
 export function judgeNodes(reading: NodesReading, system: QuorumSystem): NodesReport {
   const { view } = reading;
   const honest = replicasOf(view).filter(({ replica }) => !view.liars.includes(replica));
-  const checks = [
+  const checks = unlessWipesExplain(reading, [
     agreement(reading, honest),
     durability(reading, honest),
     failures(reading, honest),
     liveness(reading, honest, view.quorums ?? system),
     accusations(reading),
-  ];
+  ]);
   const report = reportOf(checks, view.liars);
   return { ...report, summary: summaryOf(report), evidence: view.evidence, unseen: unseenIn(reading, honest) };
+}
+
+/** No protocol is safe if too many replicas lose their data. A fork then explains the halts and panics after it. */
+function unlessWipesExplain({ excess, view }: NodesReading, checks: readonly CheckLine[]): readonly CheckLine[] {
+  if (!excess) return checks;
+  const isCovered = (height: number | null) => height !== null && height <= excess.upTo;
+  const isExplained = ({ name, seq }: CheckLine) =>
+    isCovered(view.fork?.height ?? null) || (name === "durability" && isCovered(seq));
+  const but = `the wipe of replica ${excess.replica} made more faults than the protocol tolerates`;
+  return checks.map((check) => (isExplained(check) ? doubted(check, but) : check));
 }
 
 /** A check that had nothing to judge doesn't count as one that holds. */
@@ -118,14 +128,14 @@ function failures({ failures, ends = [], view, readsLogs }: NodesReading, honest
   return violated(checked, `replica ${first.replica} has failed: ${first.why}; see ${log}${more}`, { replicas: idsOf(failures) });
 }
 
-/** A replica that signs twice without a twin has forgotten its vote, for example in a crash. */
+/** A replica that signs twice without a twin or a wipe has forgotten its vote, for example in a crash. */
 function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
   const [first] = evidence;
   const looked = first
     ? `against ${replicasNamed(distinct(idsOf(evidence)))}, first in block ${first.block}`
     : "no evidence was read";
   const checked = unlessEmpty(line("evidence", looked), evidence.length);
-  const wrong = evidence.find(({ replica, hadNoTwin }) => hadNoTwin || !liars.includes(replica));
+  const wrong = evidence.find(({ replica, hadNoTwin, wasWiped }) => hadNoTwin || !(wasWiped || liars.includes(replica)));
   if (wrong === undefined) return checked;
   return violated(checked, `${evidenceText(wrong)}, but it had no twin`, { replicas: [wrong.replica], seq: wrong.block });
 }

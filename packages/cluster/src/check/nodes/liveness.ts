@@ -1,4 +1,4 @@
-import type { QuorumSystem } from "@bft/core";
+import { distinct, type QuorumSystem } from "@bft/core";
 import { mainGroup, missingStake, type NodesReading, type NodeView } from "@bft/nodes";
 import { counted, idsOf, replicasNamed, replicasThat, timeSpan } from "../../base/text.js";
 import { missingText, nodeFaults } from "../../model/nodes.js";
@@ -26,6 +26,8 @@ export function liveness(reading: NodesReading, honest: readonly NodeView[], sys
   const excused = (why: string) => orUnknown(checked, `${what}, but ${why}`);
   const excuse = excuseIn(reading, system);
   if (excuse !== null) return excused(excuse);
+  if (late.every(({ replica, hasHalted }) => !hasHalted && reading.stranded?.includes(replica)))
+    return excused("the others have pruned the next block; try bft restart with --wipe --state-sync");
   if (idles && probe?.refusal) return excused(`the check's requests were refused: ${probe.refusal}`);
   const isOnItsWay = ({ replica, height, process, hasHalted }: NodeView) =>
     !hasHalted && (process === "starting" || (height ?? 0) > (before[replica] ?? 0));
@@ -51,16 +53,21 @@ function inclusion(checked: CheckLine, reading: NodesReading, due: readonly Node
 }
 
 /** The faults that allow a correct system to stand still, or null if there are none. */
-function excuseIn({ view, haveFaultsChanged }: NodesReading, system: QuorumSystem): string | null {
+function excuseIn({ view, haveFaultsChanged, stranded = [] }: NodesReading, system: QuorumSystem): string | null {
   const together = mainGroup(view, system);
   // A failure is the system's own fault, so it excuses nothing.
   const faults = new Map([...nodeFaults(view, system)].filter(([, fault]) => fault !== "failed"));
   const areTooMany = (ids: Iterable<number>) => missingStake(system, system.replicas, ids) > system.faults;
   const bound = system.stakes ? ` (the stakes are ${system.stakes}, so f = ${system.faults})` : "";
   if (areTooMany(faults.keys())) return `there are more than f faults: ${missingText(view, system, faults)}${bound}`;
-  if (areTooMany([...faults.keys(), ...view.liars]))
-    return `${replicasNamed(view.liars)} might have lost the right to vote, which makes more than f faults`;
+  const accused = distinct([...view.liars, ...idsOf(view.evidence.filter(({ wasWiped }) => wasWiped))]);
+  if (areTooMany([...faults.keys(), ...accused]))
+    return `${replicasNamed(accused)} might have lost the right to vote, which makes more than f faults`;
+  if (areTooMany([...faults.keys(), ...stranded]))
+    return `the others have pruned the next block of ${replicasNamed(stranded)}, which makes more than f faults`;
   if (haveFaultsChanged) return "the faults have changed during the check; try again";
   if (view.isArranging) return "bft byzantine holds back messages";
+  const slow = view.nodes.filter(({ replica, slowDiskMs }) => slowDiskMs !== undefined && together.includes(replica));
+  if (slow.length > 0) return replicasThat(slow, "has a slow disk", "have slow disks");
   return view.links.some(({ from, to }) => together.includes(from) && together.includes(to)) ? "links have faults" : null;
 }

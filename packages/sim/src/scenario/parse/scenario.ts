@@ -15,7 +15,7 @@ import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } f
 import { behavioursOf } from "@bft/lies";
 import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { FAULT_WORDS, parseFaultWith } from "../../base/faults.js";
+import { FAULT_WORDS, parseFaultWithOptions } from "../../base/faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import type { Action, ScenarioStep, Submission } from "../scenario.js";
 import { selectorsFor } from "../selector.js";
@@ -192,7 +192,7 @@ function stepReader(file: YamlFile, protocol: ProtocolName, like: ProtocolName, 
     reads((value) => {
       if (value !== null && typeof value !== "string")
         return expected(`a text as on the command line, such as "${EXAMPLES[verb] ?? `${verb}: 0,1`}"`, value);
-      const fault = parseFaultWith(`${verb} ${value ?? ""}`, selectors);
+      const fault = parseFaultWithOptions(`${verb} ${value ?? ""}`, selectors);
       const lie = fault.ok && fault.value.kind === "byzantine" ? fault.value.behaviour : null;
       if (lie === null || isCustomModule(lie)) return fault;
       const known = behavioursOf(protocol).map(({ name }) => name);

@@ -1,28 +1,33 @@
 import { readSync } from "node:fs";
 import { openFile, sizeOfFile } from "@bft/modules";
-import { oneLine } from "../answers.js";
+import { oneLine } from "./answers.js";
 
 const PIECE_BYTES = 4 << 20;
 const LAST_PIECES_MAX = 64;
 /** The rest of a longer line is ignored. */
 const LINE_MAX = 4096;
 
-/** Follows what a node prints from now on. */
+/** Follows what a program prints from now on, or from an offset. */
 export class LogReader {
+  readonly file: string;
+  readonly firstOffset: number;
   /** The latest line that is not indented like a stack trace. */
   lastLine = "";
-  readonly #file: string;
+  /** What follows the last line break. */
+  unfinished = "";
+  /** Gets each complete line that is read. */
+  onLine: (line: string) => void = () => undefined;
   #offset: number;
-  #unfinished = "";
 
-  constructor(file: string) {
-    this.#file = file;
-    this.#offset = sizeOfFile(file);
+  constructor(file: string, offset = sizeOfFile(file)) {
+    this.file = file;
+    this.firstOffset = offset;
+    this.#offset = offset;
   }
 
   /** Like `find`, but reads more than one piece, because a panic is at the end of what a talkative node has printed. */
   findInRest(pattern: RegExp | undefined): string | null {
-    const size = sizeOfFile(this.#file);
+    const size = sizeOfFile(this.file);
     this.#offset = Math.max(this.#offset, size - LAST_PIECES_MAX * PIECE_BYTES);
     let found = this.find(pattern);
     for (let count = 1; count < LAST_PIECES_MAX && found === null && this.#offset < size; count++) found = this.find(pattern);
@@ -31,19 +36,26 @@ export class LogReader {
 
   /** Reads on, and returns the text from the first match of `pattern` to the end of its line. */
   find(pattern: RegExp | undefined): string | null {
-    const size = sizeOfFile(this.#file);
-    // Somebody has emptied the log.
-    if (size < this.#offset) this.#offset = 0;
-    if (size === this.#offset) return null;
-    using file = openFile(this.#file);
-    const piece = Buffer.alloc(Math.min(size - this.#offset, PIECE_BYTES));
-    this.#offset += readSync(file.fd, piece, { position: this.#offset });
-    const lines = `${this.#unfinished}${piece}`.split("\n").map((line) => line.slice(0, LINE_MAX));
-    this.#unfinished = lines.at(-1) ?? "";
+    const lines = [...this.read(), this.unfinished];
     this.lastLine = oneLine(lines.findLast((line) => /^\S/.test(line)) ?? this.lastLine);
     if (pattern === undefined) return null;
     const found = lines.find((line) => line.search(pattern) >= 0);
     return found === undefined ? null : gistOf(found.slice(found.search(pattern)));
+  }
+
+  /** Reads the next piece, and returns its complete lines. */
+  read(): readonly string[] {
+    const size = sizeOfFile(this.file);
+    // Somebody has emptied the log.
+    if (size < this.#offset) this.#offset = 0;
+    if (size === this.#offset) return [];
+    using file = openFile(this.file);
+    const piece = Buffer.alloc(Math.min(size - this.#offset, PIECE_BYTES));
+    this.#offset += readSync(file.fd, piece, { position: this.#offset });
+    const lines = `${this.unfinished}${piece}`.split("\n").map((line) => line.slice(0, LINE_MAX));
+    this.unfinished = lines.pop() ?? "";
+    for (const line of lines) this.onLine(line);
+    return lines;
   }
 }
 

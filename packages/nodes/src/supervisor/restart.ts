@@ -1,0 +1,72 @@
+import { writeFileSync } from "node:fs";
+import type { RestartOptions } from "@bft/sim/faults";
+import { ClusterError } from "@bft/modules";
+import { likelyPaths, type SlowDisk } from "../slow-disk.js";
+import { requireOtherProgram, whyNoRestart } from "../system.js";
+import type { NodeProcess } from "./node-process.js";
+import type { Supervisor } from "./supervisor.js";
+import { requireSource, wipe } from "./wipe.js";
+
+const CATCH_UP_MS = 60_000;
+/** A replica that cannot catch up gets this long to answer, or to fail. */
+const ALONE_MS = 3_000;
+const DEFAULT = "default";
+
+/** `recovers` says why the replica has not caught up. `pid` is null while a wiped replica waits for its peers. */
+export async function restart(cluster: Supervisor, replica: number, options: RestartOptions, signal: AbortSignal) {
+  const node = cluster.replica(replica);
+  await refuseIfImpossible(cluster, node, options);
+  const wasRunning = node.process !== "down";
+  await Promise.all(cluster.copiesOf(replica).map((copy) => copy.end("SIGTERM")));
+  if (options.wipe) {
+    await cluster.read();
+    // Another command might have started it meanwhile.
+    await node.end("SIGKILL");
+    wipe(cluster, node, options);
+  }
+  choosePrograms(cluster, replica, options);
+  await node.start(slowDiskFor(cluster, node, options));
+  const recovers = options.noWait ? "bft has not waited for it" : await catchUp(cluster, node, signal);
+  const { pid, process, height, failure, whyDown, log } = node.view;
+  if (process === "down" || failure !== null)
+    throw new ClusterError("start-failed", `${node.name} did not start: ${failure ?? whyDown ?? "it was killed"}; see ${log}`);
+  cluster.tell(`${node.name} has started; ${recovers ?? `it has caught up at height ${height}`}`);
+  return { pid, wasRunning, recovers };
+}
+
+async function refuseIfImpossible(cluster: Supervisor, node: NodeProcess, options: RestartOptions): Promise<void> {
+  const { program = DEFAULT } = options;
+  const why = whyNoRestart(cluster.system, cluster.replicas.length, options);
+  if (why !== null) throw new ClusterError("refused", why);
+  if (program !== DEFAULT) await requireOtherProgram(cluster.system, program);
+  if (options.wipe) await requireSource(cluster, node, options);
+}
+
+function choosePrograms(cluster: Supervisor, replica: number, options: RestartOptions): void {
+  if (options.program === undefined && options.app === undefined) return;
+  const before = cluster.history.programs.get(replica);
+  const chosen = (name: "program" | "app") => (options[name] === DEFAULT ? null : (options[name] ?? before?.[name] ?? null));
+  cluster.record({ kind: "programs", replica, program: chosen("program"), app: chosen("app") });
+}
+
+function slowDiskFor({ layout }: Supervisor, { node }: NodeProcess, { slowDiskMs }: RestartOptions): SlowDisk | null {
+  if (slowDiskMs === undefined) return null;
+  const trace = `${node.dir}-writes.log`;
+  writeFileSync(trace, "");
+  const folders = layout.replicas.map(({ dir }) => dir);
+  return { delayMs: slowDiskMs, trace, paths: likelyPaths(node.dir, folders) };
+}
+
+/** Waits until the replica no longer counts as a fault. Returns why it still does, or null. */
+async function catchUp(cluster: Supervisor, node: NodeProcess, signal: AbortSignal): Promise<string | null> {
+  const { history, system } = cluster;
+  const goal = Math.max(cluster.top, system.idles ? 0 : (history.wipes.pendingOf(node.node.id)?.upTo ?? 0));
+  const hasQuorum = cluster.connected.includes(node) && cluster.isQuorum(cluster.connected);
+  const hasCaughtUp = () => node.process === "running" && (node.height ?? -1) >= Math.max(goal, cluster.top - 1);
+  const hasFailed = () => node.process === "down" || node.failure !== null;
+  const waitMs = hasQuorum && history.fork === null ? CATCH_UP_MS : ALONE_MS;
+  await cluster.readUntil(() => hasFailed() || hasCaughtUp(), waitMs, signal);
+  if (hasCaughtUp()) return null;
+  const why = hasQuorum ? `it has not caught up within ${waitMs / 1000} s` : "it reaches no quorum, so it has not caught up";
+  return node.view.waitsFor ?? why;
+}
