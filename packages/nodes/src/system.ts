@@ -1,16 +1,15 @@
-import { accessSync, constants, statSync } from "node:fs";
-import type { RestartOptions } from "@bft/sim/faults";
-import { whyNoSlowDisk } from "./slow-disk.js";
-import { orNull } from "@bft/modules";
 import { execFile } from "node:child_process";
+import { accessSync, constants, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { isCustomModule, listed } from "@bft/core";
-import { builtModule, ClusterError, reasonOf, systemCode } from "@bft/modules";
+import { builtModule, ClusterError, orNull, reasonOf, systemCode } from "@bft/modules";
+import type { RestartOptions } from "@bft/sim/faults";
 import * as v from "valibot";
 import { oneLine, problemOf } from "./answers.js";
 import type { NodeSystem } from "./interface.js";
+import { whyNoSlowDisk } from "./slow-disk.js";
 import cometbft from "./systems/cometbft.js";
 import etcd from "./systems/etcd.js";
 

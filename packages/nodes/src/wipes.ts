@@ -1,6 +1,6 @@
 import { ascending, type QuorumSystem, stakeOf } from "@bft/core";
-import * as v from "valibot";
 import { natural } from "@bft/modules";
+import * as v from "valibot";
 import type { NodeSystem } from "./interface.js";
 
 /** A node can have one block more than bft has read, and can have voted on the block after that. */
@@ -48,7 +48,12 @@ export class Wipes {
   }
 
   /** What it means if this replica is wiped now. */
-  next(replica: number, how: Readonly<{ forgetsVotes?: boolean; stateSync?: boolean }>, liars: readonly number[], moment: Moment): Wipe {
+  next(
+    replica: number,
+    how: Readonly<{ forgetsVotes?: boolean; stateSync?: boolean }>,
+    liars: readonly number[],
+    moment: Moment,
+  ): Wipe {
     const { system, quorums, peak } = moment;
     const hasForgotten = how.forgetsVotes === true || system.wipe?.votes === undefined;
     const areTooMany = stakeOf(quorums, new Set([...this.faulty, ...liars, replica])) > quorums.faults;

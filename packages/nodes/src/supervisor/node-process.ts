@@ -1,20 +1,19 @@
-import type { KillPoint } from "@bft/sim/faults";
-import { withResolvers } from "@bft/replica";
-import { type Victim, writePoints } from "../kill-at.js";
-import type { Activity, Phrases } from "../phrases.js";
-import { type SlowDisk, slowDiskWords } from "../slow-disk.js";
 import { cp, lstat, rm } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/modules";
-import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken } from "@bft/replica";
+import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken, withResolvers } from "@bft/replica";
+import type { KillPoint } from "@bft/sim/faults";
 import { type Answers, oneLine } from "../answers.js";
 import type { Fact, History } from "../history.js";
 import type { Cluster, Command, Node, NodeSystem } from "../interface.js";
+import { type Victim, writePoints } from "../kill-at.js";
 import { logOf } from "../layout.js";
+import { LogReader } from "../log-reader.js";
+import type { Activity, Phrases } from "../phrases.js";
 import { type ProcessGroup, startGroup } from "../process-groups.js";
+import { type SlowDisk, slowDiskWords } from "../slow-disk.js";
 import type { NodeView } from "../view.js";
 import { endingOf } from "./endings.js";
-import { LogReader } from "../log-reader.js";
 import { NodeReader } from "./node-reader.js";
 import { until } from "./until.js";
 

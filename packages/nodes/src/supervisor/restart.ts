@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
-import type { RestartOptions } from "@bft/sim/faults";
 import { ClusterError } from "@bft/modules";
+import type { RestartOptions } from "@bft/sim/faults";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";
 import { requireOtherProgram, whyNoRestart } from "../system.js";
 import type { NodeProcess } from "./node-process.js";

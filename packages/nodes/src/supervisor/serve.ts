@@ -1,11 +1,11 @@
-import type { KillOptions, RestartOptions } from "@bft/sim/faults";
-import { killAt } from "../kill-at.js";
-import { restart } from "./restart.js";
 import type { Socket } from "node:net";
 import { truthy } from "@bft/core";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/modules";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
+import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import { killAt } from "../kill-at.js";
 import { examine } from "./examine.js";
+import { restart } from "./restart.js";
 import { filesOf, tcpSockets } from "./sockets.js";
 import { type SubmitRequest, submit } from "./submit.js";
 import type { Supervisor } from "./supervisor.js";
@@ -38,7 +38,8 @@ function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
     killAt: ({ replica, options }: { replica: number; options: KillOptions }) =>
       killAt({ ...cluster.replica(replica).victim, kill: () => kill(replica) }, options, signal),
     restart: (replica: number) => restart(cluster, replica, {}, signal),
-    restartWith: ({ replica, options }: { replica: number; options: RestartOptions }) => restart(cluster, replica, options, signal),
+    restartWith: ({ replica, options }: { replica: number; options: RestartOptions }) =>
+      restart(cluster, replica, options, signal),
     pause({ replica, isPaused }: { replica: number; isPaused: boolean }) {
       for (const node of cluster.copiesOf(replica)) node.setPaused(isPaused);
       cluster.tell(`replica ${replica} ${isPaused ? "is paused" : "continues"}`, isPaused ? "warn" : "plain");

@@ -1,15 +1,14 @@
-import { ClusterError } from "@bft/modules";
-import { Phrases } from "../phrases.js";
 import { randomBytes } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { type QuorumSystem, range, stakeIn } from "@bft/core";
-import { readJson, textIfThere } from "@bft/modules";
+import { ClusterError, readJson, textIfThere } from "@bft/modules";
 import { ClusterPaths } from "@bft/replica";
 import { type NodeCluster, quorumsOfNodes } from "../config.js";
 import { evidenceText, type Fact, factSchema, forkText, History } from "../history.js";
 import type { Cluster, NodeSystem } from "../interface.js";
 import { layoutOf } from "../layout.js";
+import { Phrases } from "../phrases.js";
 import { mainGroup, type NodeEvent, type NodesView } from "../view.js";
 import { quorumsOfVoters } from "../voters.js";
 import { NodeProcess, type Owner } from "./node-process.js";

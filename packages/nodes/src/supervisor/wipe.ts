@@ -1,5 +1,5 @@
-import type { RestartOptions } from "@bft/sim/faults";
 import { ClusterError } from "@bft/modules";
+import type { RestartOptions } from "@bft/sim/faults";
 import { wipeFolder } from "../wipe-folder.js";
 import { CallError } from "./call-error.js";
 import type { NodeProcess } from "./node-process.js";

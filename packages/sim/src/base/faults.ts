@@ -1,8 +1,23 @@
 import { range, without } from "@bft/core";
 import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
-import { type KillOptions, optionWords, parseKillOptions, parseRestartOptions, type RestartOptions, shown } from "./process-faults.js";
+import {
+  type KillOptions,
+  optionWords,
+  parseKillOptions,
+  parseRestartOptions,
+  type RestartOptions,
+  shown,
+} from "./process-faults.js";
 
-export { KILL_WITHIN_MS, type KillOptions, type KillPoint, killOptionsOf, optionWords, type RestartOptions, restartOptionsOf } from "./process-faults.js";
+export {
+  KILL_WITHIN_MS,
+  type KillOptions,
+  type KillPoint,
+  killOptionsOf,
+  optionWords,
+  type RestartOptions,
+  restartOptionsOf,
+} from "./process-faults.js";
 
 const LINK_FIELDS = ["delayMs", "jitterMs", "drop", "duplicate", "reorder"] as const;
 

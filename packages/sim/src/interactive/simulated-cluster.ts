@@ -97,7 +97,10 @@ export class SimulatedCluster {
     // A restart makes a lying replica honest, as it does with a real process.
     const honest = (replica: number): UntimedAction[] =>
       this.world.replicas[replica]?.isLying ? [{ kind: "behave", replica, behaviour: null, accomplices: [] }] : [];
-    if (order.kind === "restart") return order.replicas.flatMap((id) => [kill(id), ...honest(id), restart(id)]);
+    if (order.kind === "restart") {
+      const stop = (replica: number): UntimedAction => (order.wipe ? { kind: "wipe", replica } : kill(replica));
+      return order.replicas.flatMap((id) => [stop(id), ...honest(id), restart(id)]);
+    }
     const untimedActions = actionsOfFault(order, this.world.plan.replicas);
     if (order.kind === "heal") this.#impaired.length = 0;
     if (order.kind === "link") this.#impaired.push(...untimedActions);

@@ -1,6 +1,6 @@
 import { ascending, type ByKind, byKind, listed, type QuorumSystem, stakeOf } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { allGroups, faultText } from "../base/faults.js";
+import { allGroups, faultText, optionWords } from "../base/faults.js";
 import { type Expectations, PROPERTIES } from "./parse/conditions.js";
 import type { Scenario } from "./parse/scenario.js";
 import {
@@ -305,10 +305,13 @@ async function changeProcesses(fault: ProcessFault, now: Situation, needsUp: boo
   const statuses = await now.stage.look();
   const ids = notEmpty(await now.select(fault.replicas));
   const wrong = ids.filter((id) => (statuses[id] !== null) !== needsUp);
-  if (wrong.length > 0) throw new RangeError(`${replicasText(wrong)} ${are(wrong)} ${wrongly}`);
+  const options = fault.kind === "kill" || fault.kind === "restart" ? optionWords(fault).join(" ") : "";
+  // A plain restart of a running replica is probably a mistake, but an upgrade or a wipe is not.
+  const fitsAnyState = fault.kind === "restart" && options !== "";
+  if (wrong.length > 0 && !fitsAnyState) throw new RangeError(`${replicasText(wrong)} ${are(wrong)} ${wrongly}`);
   const who = await described(ids, now);
-  await now.cause({ kind: fault.kind, replicas: ids });
-  return result("done", `${who} ${are(ids)} ${isDone}`);
+  await now.cause({ ...fault, replicas: ids });
+  return result("done", `${who} ${are(ids)} ${isDone}${options && ` (${options})`}`);
 }
 
 /** A run without lies expects each named property to hold, and needs no evidence. */

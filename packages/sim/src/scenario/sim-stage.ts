@@ -1,5 +1,5 @@
 import { getOrCreate, type MachineStatus, type ProtocolName, type QuorumSystem, range, sum, type TraceEvent } from "@bft/core";
-import type { Fault } from "../base/faults.js";
+import { type Fault, KILL_WITHIN_MS, type KillOptions, optionWords } from "../base/faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
 import { type Change, quietPlan } from "../plan/plan.js";
 import type { Answer, Judgement, Stage } from "./scenario.js";
@@ -41,7 +41,25 @@ export class SimStage implements Stage {
   }
 
   async cause(fault: Fault): Promise<void> {
+    if (fault.kind === "kill" && fault.at !== undefined) return this.#killAt(fault.replicas, fault);
+    const [option] = fault.kind === "restart" ? optionWords({ ...fault, wipe: false, stateSync: false, forgetsVotes: false, noWait: false }) : [];
+    if (option !== undefined) throw needsProcesses(option);
     this.#cluster.obey(fault);
+  }
+
+  #killAt(replicas: readonly number[], { at, withinMs = KILL_WITHIN_MS, anyway }: KillOptions): void {
+    if (at?.kind !== "height") throw needsProcesses(`--at-${at?.kind}`);
+    const heightOf = (id: number) => this.#cluster.status(id)?.lastExecuted ?? 0;
+    const goals = new Map(replicas.map((id) => [id, at.height + (at.isRelative ? heightOf(id) : 0)]));
+    for (const end = this.now + withinMs; ; this.#cluster.runTo(Math.min(end, this.#cluster.nextDue))) {
+      const isLate = this.now >= end;
+      const due = [...goals].filter(([id, goal]) => heightOf(id) >= goal || (isLate && anyway)).map(([id]) => id);
+      for (const id of due) goals.delete(id);
+      this.#cluster.obey({ kind: "kill", replicas: due });
+      const [missed] = goals;
+      if (missed === undefined) return;
+      if (isLate) throw new RangeError(`replica ${missed[0]} was not killed, because it did not reach height ${missed[1]} in time`);
+    }
   }
 
   async change(change: Change): Promise<void> {
@@ -84,4 +102,8 @@ export class SimStage implements Stage {
     if (event.kind === "answered")
       request.answer = { results: event.results, seq: event.seq, latencyMs: event.at - request.invokedAt };
   }
+}
+
+function needsProcesses(option: string): RangeError {
+  return new RangeError(`${option} needs real processes; omit --sim`);
 }

@@ -4,7 +4,8 @@ import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../bas
 import { replicasOf } from "../../model/nodes.js";
 import {
   type CheckLine,
-  type CheckReport, doubted,
+  type CheckReport,
+  doubted,
   line,
   NOT_TESTED,
   orUnknown,
