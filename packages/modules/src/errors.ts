@@ -28,6 +28,7 @@ export type ClusterErrorCode =
   | "no-program"
   | "not-for-nodes"
   | "not-now"
+  | "no-moment"
   | "too-few-hosts"
   | "refused";
 

@@ -2,11 +2,12 @@ export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes } from "./c
 export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js";
 export { createNodes, type NodesOptions } from "./create.js";
 export { evidenceText, forkText } from "./history.js";
-export { killAt, type Victim, writePoints } from "./kill-at.js";
+export { killAt, writePoints } from "./kill-at.js";
 export { addressOf } from "./layout.js";
 export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";
 export type { TwinsOutcome } from "./supervisor/twins.js";
-export { loadSystem, NODE_NAMES, requireProgram, whyNoRestart } from "./system.js";
+export { loadSystem, NODE_NAMES, requireProgram } from "./system.js";
 export { mainGroup, type NodesReading, type NodesView, type NodeView } from "./view.js";
 export { missingStake } from "./voters.js";
 export { wipeFolder } from "./wipe-folder.js";
+export { whyNoRestart, whyNoTwins } from "./limits.js";

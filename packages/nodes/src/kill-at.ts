@@ -9,7 +9,7 @@ import { LogReader } from "./log-reader.js";
 import { fileWrittenIn } from "./slow-disk.js";
 
 const POLL_MS = 20;
-const RECENT_BYTES = 64 << 10;
+const RECENT_BYTES = 16 << 10;
 
 /** A running node or replica, as far as a kill needs it. */
 export interface Victim {
@@ -28,12 +28,13 @@ export interface Victim {
 /** Returns the moment in words, such as `at height 12`, or null if the kill came at no chosen moment. */
 export async function killAt(victim: Victim, options: KillOptions, signal?: AbortSignal): Promise<string | null> {
   const { at, withinMs = KILL_WITHIN_MS, anyway } = options;
+  if (victim.hasEnded()) throw new ClusterError("not-running", `replica ${victim.replica} is not running; restart it first`);
   const deadline = performance.now() + withinMs;
   const isOver = () => signal?.aborted === true || victim.hasEnded() || performance.now() > deadline;
   const moment = at === undefined ? null : await reach(victim, at, isOver);
   if (at !== undefined && moment === null && (!anyway || signal?.aborted)) {
     const when = victim.hasEnded() ? "before it went down" : `within ${withinMs / 1000} s`;
-    throw new ClusterError("no-answer", `replica ${victim.replica} was not killed, because it did not ${deedOf(at)} ${when}`);
+    throw new ClusterError("no-moment", `replica ${victim.replica} was not killed, because it did not ${deedOf(at)} ${when}`);
   }
   await victim.kill();
   return moment;

@@ -10,10 +10,11 @@ const RECENT_MS = 5_000;
 /** What a node is doing while it prints a line. */
 export type Activity = "running" | "starting" | "joining after a wipe" | "joining by state sync";
 
-/** The first plain words of a line, without its time, numbers and fields. They are the same when it comes again. */
+/** The longest run of plain words in a line. Unlike its time and numbers, it is the same when the line comes again. */
 export function phraseOf(line: string): string | null {
   const plain = stripVTControlCharacters(line.slice(0, SEARCHED_CHARACTERS));
-  return /\b[a-z]{2,24}(?: [a-z]{1,24}){1,6}(?![\w=])/i.exec(plain)?.[0] ?? null;
+  const runs = plain.match(/\b[a-z]{2,24}(?: [a-z]{1,24}){1,6}(?![\w=])/gi) ?? [];
+  return runs.toSorted((a, b) => b.length - a.length)[0] ?? null;
 }
 
 /** What the nodes of a cluster print, so that a kill can wait for a line without any knowledge of the system. */

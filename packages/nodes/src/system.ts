@@ -5,11 +5,9 @@ import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { isCustomModule, listed } from "@bft/core";
 import { builtModule, ClusterError, orNull, reasonOf, systemCode } from "@bft/modules";
-import type { RestartOptions } from "@bft/sim/faults";
 import * as v from "valibot";
 import { oneLine, problemOf } from "./answers.js";
 import type { NodeSystem } from "./interface.js";
-import { whyNoSlowDisk } from "./slow-disk.js";
 import cometbft from "./systems/cometbft.js";
 import etcd from "./systems/etcd.js";
 
@@ -94,19 +92,6 @@ export async function requireOtherProgram(system: NodeSystem, path: string): Pro
     throw new ClusterError("no-program", `${oneLine(path)} is no program that can be run; give its path, without arguments`);
   const { program } = system;
   if (program) await requireProgram({ ...system, program: { ...program, version: program.version.with(0, path) } });
-}
-
-/** Why these nodes can never restart in this way, or null. */
-export function whyNoRestart(system: NodeSystem, replicas: number, options: RestartOptions): string | null {
-  const { title, wipe, hasSnapshot, setUpWiped, defaultApp } = system;
-  const lacks = (flag: string, field: string) => `${flag} needs ${field} in the file for ${title}; see docs/node-files.md`;
-  if (options.wipe && wipe === undefined) return lacks("--wipe", "the field wipe");
-  if (options.wipe && replicas === 1) return "a single node cannot get its data back after a wipe";
-  if (options.stateSync && !(hasSnapshot && setUpWiped)) return lacks("--state-sync", "hasSnapshot() and setUpWiped()");
-  if (options.forgetsVotes && wipe?.votes?.length === 0)
-    return `a wiped node of ${title} returns as a new member, so it has no votes to forget`;
-  if (options.app !== undefined && defaultApp === undefined) return `nodes of ${title} have no application; use --program`;
-  return options.slowDiskMs === undefined ? null : whyNoSlowDisk();
 }
 
 /** Returns the program's standard output or, if that is empty, its standard error. */

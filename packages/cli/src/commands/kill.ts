@@ -1,19 +1,52 @@
-import { replicasArg } from "../command-line/flags.js";
-import { actingOn } from "../faults/acting-on.js";
+import { misuse } from "@bft/cluster/base/errors";
+import { prefixed } from "@bft/cluster/base/text";
+import { killOptionsOf } from "@bft/sim/faults";
+import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
+import { actingOn, howToUndo } from "../faults/acting-on.js";
+import { type Meant, replicasIn } from "../faults/roles.js";
+import { warnOfExcess } from "../faults/warning.js";
 import { anyClusterCommand } from "../running/command.js";
+
+const isUp: Meant = ({ process }) => process !== "down";
+const killAtOnce = actingOn((replicas) => ({ kind: "kill", replicas }), "killed", "restart", isUp);
 
 export default anyClusterCommand({
   summary: "kill a replica immediately, as if it had crashed (SIGKILL)",
   description: [
     "The others continue if enough of them are up. bft restart brings the replica back. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",
-    'With --json: {replica, did: "killed"}.',
+    "With --at-height, --at-log or --at-write, the command first waits for that moment (docs/crashes.md). If the moment doesn't come, the replica keeps running, and the exit code is 1.",
+    'With --json: {replica, did: "killed"}. After a wait, the field "moment" says when, or is null.',
   ],
-  examples: ["bft kill 0", "bft kill 0,1", "bft kill primary # whichever replica leads now"],
+  examples: [
+    "bft kill 0",
+    "bft kill 0,1",
+    "bft kill primary # whichever replica leads now",
+    "bft kill all --at-height 20",
+    'bft kill 2 --at-log "finalized block"',
+  ],
   args: { replica: replicasArg },
-  run: actingOn(
-    (replicas) => ({ kind: "kill", replicas }),
-    "killed",
-    "restart",
-    ({ process }) => process !== "down",
-  ),
+  flags: {
+    "at-height": textFlag("wait until it has this block or sequence number; +2 means two more", "<number>"),
+    "at-log": textFlag("wait until it prints a line with this text", "<text>"),
+    "at-write": textFlag("wait until it writes a file with this in its name; needs bft restart --slow-disk", "<text>"),
+    skip: textFlag("first let this many such lines or writes pass", "<number>"),
+    within: textFlag("how long to wait (default: 1m)", "<time>"),
+    anyway: switchFlag("kill it even if the moment has not come by then"),
+  },
+  async run({ args, flags, cluster, output }) {
+    const options = killOptionsOf(flags);
+    if (!options.ok) throw misuse(options.error);
+    if (options.value.at === undefined) return killAtOnce({ args, cluster, output });
+    // Each replica waits for its own moment, and is reported even if another one misses it.
+    const kills = (await replicasIn(args.replica, cluster, isUp)).map(async (id) => {
+      for (const { replica, moment } of await cluster.cause({ kind: "kill", replicas: [id], ...options.value })) {
+        const when = prefixed(" ", moment) || ", although the moment did not come";
+        const text = `killed replica ${replica}${when}; ${howToUndo(cluster, "restart", replica)}`;
+        output.answer({ replica, did: "killed", moment }, text);
+      }
+    });
+    await Promise.allSettled(kills);
+    await warnOfExcess(cluster, output);
+    await Promise.all(kills);
+  },
 });

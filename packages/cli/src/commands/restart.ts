@@ -1,6 +1,8 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { restartOptionsOf } from "@bft/sim/faults";
 import { prefixed } from "@bft/cluster/base/text";
 import type { Restarted, RunningCluster } from "@bft/cluster/running/interface";
-import { replicasArg } from "../command-line/flags.js";
+import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { replicasIn } from "../faults/roles.js";
 import { warnOfExcess } from "../faults/warning.js";
@@ -12,22 +14,36 @@ export default anyClusterCommand({
   summary: "start a replica, or restart it if it is running",
   description: [
     "The command returns when the replica answers. The replica continues with the data on its disk. If it was lying or had link faults, the restart ends them. A node (bft up --node) keeps its link faults, and the command waits until it has caught up.",
+    "A slow disk ends with the next restart. Another program or application stays. A wiped replica counts as one of the f faults until it has caught up (docs/crashes.md).",
     'With --json: {replica, did: "started" | "restarted", pid, recovers}. If the replica has to fetch its state from the others, the field "recovers" gives the reason; otherwise it is null.',
   ],
-  examples: ["bft restart 0", "bft restart 0,1", "bft restart all # one after the other"],
+  examples: ["bft restart 0", "bft restart 0,1", "bft restart all # one after the other", "bft restart 2 --wipe", "bft restart 1 --slow-disk 30ms", "bft restart all --program ./new/etcd # a rolling upgrade"],
   args: { replica: replicasArg },
-  async run({ args, cluster, output }) {
+  flags: {
+    wipe: switchFlag("first delete its data, so that it has to fetch all from the others"),
+    "state-sync": switchFlag("with --wipe: a node fetches a snapshot, instead of all blocks"),
+    "forget-votes": switchFlag("with --wipe: a node also loses the record of what it has signed"),
+    "slow-disk": textFlag("delay each write to its files, such as by 30ms; needs Linux and strace", "<time>"),
+    program: textFlag("for a node: run this program from now on", "<path|default>"),
+    app: textFlag("for a node: run this application from now on", "<command|default>"),
+    "no-wait": switchFlag("don't wait until a node has caught up"),
+  },
+  async run({ args, flags, cluster, output }) {
+    const options = restartOptionsOf(flags);
+    if (!options.ok) throw misuse(options.error);
     for (const replica of await replicasIn(args.replica, cluster)) {
-      const started = await cluster.cause({ kind: "restart", replicas: [replica] }, { onReplay: replayNotes(output) });
-      for (const each of started) report(each, cluster, output);
+      const fault = { kind: "restart", replicas: [replica], ...options.value } as const;
+      const started = await cluster.cause(fault, { onReplay: replayNotes(output) });
+      for (const each of started) report(each, flags.wipe, cluster, output);
     }
     await warnOfExcess(cluster, output);
   },
 });
 
-function report({ replica, pid, recovers, wasRunning }: Restarted, { facts }: RunningCluster, output: Output): void {
+function report({ replica, pid, recovers, wasRunning }: Restarted, isWiped: boolean, { facts }: RunningCluster, output: Output): void {
   const did = wasRunning ? "restarted" : "started";
   const hasCaughtUp = facts.hasNodes && recovers === null;
   const why = hasCaughtUp ? span("; it has caught up") : span(prefixed("; it has to recover: ", recovers), "warn");
-  output.answer({ replica, did, pid, recovers }, [[span(`${did} replica ${replica} (process ${pid})`), why]]);
+  const what = `${isWiped ? "wiped and " : ""}${did} replica ${replica}${pid === null ? "" : ` (process ${pid})`}`;
+  output.answer({ replica, did, pid, recovers }, [[span(what), why]]);
 }

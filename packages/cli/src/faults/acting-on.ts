@@ -15,12 +15,14 @@ export function actingOn(faultAt: (replicas: readonly number[]) => Fault, did: s
   return async ({ args, cluster, output }: Given) => {
     for (const replica of await replicasIn(args.replica, cluster, isMeant)) {
       await cluster.cause(faultAt([replica]));
-      const how =
-        undo === "restart" && cluster.facts.isSpread
-          ? "its host starts it again if systemd, Docker or Kubernetes runs it"
-          : `${undo} it with: bft ${undo} ${replica}${dirFlag(cluster.dir)}`;
-      output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${how}`}`);
+      output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${howToUndo(cluster, undo, replica)}`}`);
     }
     await warnOfExcess(cluster, output);
   };
+}
+
+/** @param undo the command that ends the fault */
+export function howToUndo({ facts, dir }: RunningCluster, undo: string, replica: number): string {
+  if (undo === "restart" && facts.isSpread) return "its host starts it again if systemd, Docker or Kubernetes runs it";
+  return `${undo} it with: bft ${undo} ${replica}${dirFlag(dir)}`;
 }

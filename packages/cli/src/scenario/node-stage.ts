@@ -65,7 +65,7 @@ export function nodeStage(
 
   async function restartAndWarn(fault: FaultOf<"restart">): Promise<void> {
     for (const { replica, recovers } of await nodes.cause(fault))
-      if (recovers !== null) warn(`replica ${replica} has started, but ${recovers}`);
+      if (recovers !== null && !fault.noWait) warn(`replica ${replica} has started, but ${recovers}`);
   }
 
   async function cause(fault: Fault): Promise<void> {

@@ -67,9 +67,9 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
         await look();
       }
       await makeFault(replicas, fault, true).catch((error: unknown) => {
-        // A replica refuses an unknown lie, and lists the valid ones.
+        // For example, a replica refuses an unknown lie, or the moment of a kill does not come.
         // The runner shows a RangeError to the scenario's author.
-        if (error instanceof ClusterError && error.code === "refused") throw new RangeError(error.message);
+        if (isRefusal(error)) throw new RangeError(error.message);
         throw error;
       });
     },
@@ -108,6 +108,10 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       await replicas.close().finally(() => close(keep));
     },
   };
+}
+
+function isRefusal(error: unknown): error is Error {
+  return (error instanceof ClusterError || error instanceof CliError) && ["refused", "not-now", "no-moment"].includes(error.code);
 }
 
 /** `until` is a time from `traceNow`. */

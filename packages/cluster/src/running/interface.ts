@@ -1,7 +1,7 @@
 import type { QuorumSystem } from "@bft/core";
 import type { TwinsOutcome } from "@bft/nodes";
 import type { ClusterConfig, SubmitOutcome } from "@bft/replica";
-import type { Fault } from "@bft/sim/faults";
+import type { Fault, KillPoint } from "@bft/sim/faults";
 import type { NodesReport } from "../check/nodes/check.js";
 import type { CheckReport } from "../check/report.js";
 import type { Members } from "../folder/cluster.js";
@@ -31,6 +31,8 @@ export interface RunningCluster {
   whyNot(fault: Fault): string | null;
   /** A link fault lasts through the restarts that the same object causes. A pause and a lie end with the process. */
   cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options?: CauseOptions): Promise<FaultOutcomes[Kind]>;
+  /** Lines and writes that can be expected of the replica soon, judging by what this cluster has done so far. */
+  killPoints(replica: number): Promise<readonly KillPoint[]>;
 
   /** @param patienceMs how long to wait for a busy replica of our own */
   look(patienceMs?: number): Promise<ClusterModel>;
@@ -65,7 +67,7 @@ export type FaultOf<Kind extends Fault["kind"]> = Fault & { readonly kind: Kind 
 
 /** What each kind of fault reports once it is in effect. */
 export interface FaultOutcomes {
-  readonly kill: unknown;
+  readonly kill: readonly Killed[];
   readonly restart: readonly Restarted[];
   readonly pause: unknown;
   readonly resume: unknown;
@@ -84,8 +86,11 @@ export type FaultHandlers = {
 /** How a slow fault reports its progress. */
 export type CauseOptions = Partial<Pick<StartReport, "onReplay">>;
 
-/** A replica that has started. `recovers` says why it takes no part yet. */
-export type Restarted = Readonly<{ replica: number; pid: number; wasRunning: boolean; recovers: string | null }>;
+/** A replica that was killed. `moment` is such as `at height 12`, or null if it had none, or that never came. */
+export type Killed = Readonly<{ replica: number; moment: string | null }>;
+
+/** A replica that has started. `recovers` says why it takes no part yet. A node that waits for peers has no `pid`. */
+export type Restarted = Readonly<{ replica: number; pid: number | null; wasRunning: boolean; recovers: string | null }>;
 
 /** Who submits a request, and how long it waits. */
 export interface RequestOptions {

@@ -1,8 +1,9 @@
+import { whyNoRestart } from "../limits.js";
 import { writeFileSync } from "node:fs";
 import { ClusterError } from "@bft/modules";
 import type { RestartOptions } from "@bft/sim/faults";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";
-import { requireOtherProgram, whyNoRestart } from "../system.js";
+import { requireOtherProgram } from "../system.js";
 import type { NodeProcess } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
 import { requireSource, wipe } from "./wipe.js";
@@ -52,7 +53,7 @@ function choosePrograms(cluster: Supervisor, replica: number, options: RestartOp
 function slowDiskFor({ layout }: Supervisor, { node }: NodeProcess, { slowDiskMs }: RestartOptions): SlowDisk | null {
   if (slowDiskMs === undefined) return null;
   const trace = `${node.dir}-writes.log`;
-  writeFileSync(trace, "");
+  writeFileSync(trace, "", { mode: 0o600 });
   const folders = layout.replicas.map(({ dir }) => dir);
   return { delayMs: slowDiskMs, trace, paths: likelyPaths(node.dir, folders) };
 }

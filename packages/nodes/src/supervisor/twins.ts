@@ -1,3 +1,4 @@
+import { whyNoTwins } from "../limits.js";
 import { setTimeout as sleep } from "node:timers/promises";
 import { distinct, type QuorumSystem, range, stakeOf, without } from "@bft/core";
 import { ClusterError } from "@bft/modules";
@@ -40,11 +41,9 @@ export function sideFor(system: QuorumSystem, liars: readonly number[], honest: 
 }
 
 export async function signTwice(cluster: Supervisor, request: TwinsRequest, signal: AbortSignal): Promise<TwinsOutcome> {
-  const { title, tolerates, setUpTwin } = cluster.system;
   const refuse = (why: string) => new ClusterError("refused", why);
-  if (setUpTwin === undefined && tolerates === "crashes")
-    throw refuse(`${title} tolerates only crashes, so its nodes have no twins; try bft kill, pause or partition`);
-  if (setUpTwin === undefined) throw refuse(`the file for ${title} has no setUpTwin(); see docs/node-files.md`);
+  const never = whyNoTwins(cluster.system);
+  if (never !== null) throw refuse(never);
   if (cluster.isArranging) throw refuse("another command is making replicas sign twice; wait until it ends");
   if (cluster.history.fork !== null) throw refuse("the replicas have already forked, so another lie would show nothing");
   if (distinct([...cluster.history.liars, ...request.replicas]).length === cluster.replicas.length)

@@ -22,6 +22,8 @@ export interface StartOptions {
   readonly id: number;
   /** The arguments for `node`, without `--dir` and `--id`. */
   readonly command: readonly string[];
+  /** A command that runs `node`, and leaves it its process id. */
+  readonly wrapper?: readonly string[];
   readonly onReplay?: (progress: ReplayProgress) => void;
   readonly signal?: AbortSignal;
   readonly stalledAfterMs?: number;
@@ -62,7 +64,7 @@ async function spawned(options: StartOptions): Promise<StartedProcess> {
   const paths = new ClusterPaths(dir);
   mkdirSync(paths.replica(id), { recursive: true, mode: 0o700 });
   const args = [...command, "--dir", paths.dir, "--id", String(id)];
-  return spawnDetached(args, paths.textLog(id), (signal) => watchStart(options, signal), options.signal);
+  return spawnDetached(args, paths.textLog(id), (signal) => watchStart(options, signal), options.signal, options.wrapper);
 }
 
 /** Starts `node` with `args`, and waits for its `reportStart`. Kills it if it reports a failure, or `watch` throws. */
@@ -71,11 +73,13 @@ export async function spawnDetached(
   log: string,
   watch: (signal: AbortSignal) => Promise<never>,
   abort?: AbortSignal,
+  wrapper: readonly string[] = [],
 ): Promise<StartedProcess> {
   const output = openSync(log, "a", 0o600);
   // Node.js would take 50 ms to read these certificates, which replicas don't need.
   const { NODE_EXTRA_CA_CERTS: _, ...env } = process.env;
-  const child = spawn(process.execPath, args, {
+  const [program = "", ...words] = [...wrapper, process.execPath, ...args];
+  const child = spawn(program, words, {
     // Ctrl-C must not reach the replicas, because `bft up` shuts them down cleanly.
     detached: true,
     stdio: ["ignore", output, output, "ipc"],

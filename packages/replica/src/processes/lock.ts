@@ -4,7 +4,7 @@ import { constants, existsSync, linkSync, mkdirSync, rmSync, statSync, writeFile
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { ignoring, linkAt, openFile, orNull, readJson, textIfThere, unfinishedFor } from "@bft/modules";
+import { ignoring, linkAt, openFile, orNull, readJson, namesIn, textIfThere, unfinishedFor } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/host-clock.js";
@@ -86,7 +86,13 @@ function lookUpLinux(pid: number): FoundProcess | null {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const state = fields[0];
   if (state === "Z" || state === "X") return null;
-  return { started: fields[19] ?? "", paused: state === "T" || state === "t" };
+  return { started: fields[19] ?? "", paused: state === "T" || (state === "t" && areAllThreadsStopped(pid)) };
+}
+
+/** A tracer stops all threads of a paused process, but only one thread for a write to a slow disk. */
+function areAllThreadsStopped(pid: number): boolean {
+  const threads = `/proc/${pid}/task`;
+  return namesIn(threads).every((id) => /\) t [^)]*$/i.test(textIfThere(`${threads}/${id}/stat`) ?? ""));
 }
 
 /** For macOS, which has no /proc. */

@@ -10,7 +10,7 @@ import {
 } from "./process-faults.js";
 
 export {
-  KILL_WITHIN_MS,
+  firstRefusal, KILL_WITHIN_MS,
   type KillOptions,
   type KillPoint,
   killOptionsOf,

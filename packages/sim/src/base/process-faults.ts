@@ -31,6 +31,15 @@ export interface RestartOptions {
   readonly app?: string;
 }
 
+/** For each option, a function that says why a cluster cannot have it, or null if it always can. */
+type Limits = Readonly<Record<keyof RestartOptions, (() => string | null) | null>>;
+
+/** Each kind of cluster lists all options here, so that none ignores a new one. */
+export function firstRefusal(options: RestartOptions, limits: Limits): string | null {
+  const names = Object.keys(limits) as (keyof RestartOptions)[];
+  return truthy(names.map((name) => (options[name] ? limits[name]?.() : null)))[0] ?? null;
+}
+
 export const KILL_WITHIN_MS = 60_000;
 const SLOW_DISK_MS_MAX = 1_000;
 

@@ -1,5 +1,5 @@
 import { getOrCreate, type MachineStatus, type ProtocolName, type QuorumSystem, range, sum, type TraceEvent } from "@bft/core";
-import { type Fault, KILL_WITHIN_MS, type KillOptions, optionWords } from "../base/faults.js";
+import { type Fault, KILL_WITHIN_MS, type KillOptions, firstRefusal, type RestartOptions } from "../base/faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
 import { type Change, quietPlan } from "../plan/plan.js";
 import type { Answer, Judgement, Stage } from "./scenario.js";
@@ -42,13 +42,13 @@ export class SimStage implements Stage {
 
   async cause(fault: Fault): Promise<void> {
     if (fault.kind === "kill" && fault.at !== undefined) return this.#killAt(fault.replicas, fault);
-    const [option] = fault.kind === "restart" ? optionWords({ ...fault, wipe: false, stateSync: false, forgetsVotes: false, noWait: false }) : [];
-    if (option !== undefined) throw needsProcesses(option);
+    const why = fault.kind === "restart" ? whyNotSimulated(fault) : null;
+    if (why !== null) throw new RangeError(why);
     this.#cluster.obey(fault);
   }
 
   #killAt(replicas: readonly number[], { at, withinMs = KILL_WITHIN_MS, anyway }: KillOptions): void {
-    if (at?.kind !== "height") throw needsProcesses(`--at-${at?.kind}`);
+    if (at?.kind !== "height") throw new RangeError(`--at-${at?.kind} needs real processes; omit --sim`);
     const heightOf = (id: number) => this.#cluster.status(id)?.lastExecuted ?? 0;
     const goals = new Map(replicas.map((id) => [id, at.height + (at.isRelative ? heightOf(id) : 0)]));
     for (const end = this.now + withinMs; ; this.#cluster.runTo(Math.min(end, this.#cluster.nextDue))) {
@@ -104,6 +104,14 @@ export class SimStage implements Stage {
   }
 }
 
-function needsProcesses(option: string): RangeError {
-  return new RangeError(`${option} needs real processes; omit --sim`);
+function whyNotSimulated(options: RestartOptions): string | null {
+  return firstRefusal(options, {
+    slowDiskMs: () => "--slow-disk needs real processes; omit --sim",
+    program: () => "--program needs nodes; use --node instead of --sim",
+    app: () => "--app needs nodes; use --node instead of --sim",
+    wipe: null,
+    stateSync: null,
+    forgetsVotes: null,
+    noWait: null,
+  });
 }

@@ -11,7 +11,7 @@ import { newModel, observe } from "../../model/observe.js";
 import type { FaultOf, RunningCluster } from "../interface.js";
 import { noLeaderError, withExisting } from "../refusals.js";
 import { nodeFaultHandlers } from "./faults.js";
-import { whyNotForNodes } from "./limits.js";
+import { limitsOfNodes, whyNotForNodes } from "./limits.js";
 import { startAllNodes } from "./start.js";
 import { submitToNode } from "./submit.js";
 
@@ -40,7 +40,7 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
     },
     start: (report, signal) => startAllNodes(cluster, command, report, signal),
 
-    whyNot: whyNotForNodes,
+    whyNot: limitsOfNodes(cluster),
     async cause<Kind extends Fault["kind"]>(fault: FaultOf<Kind>, options = {}) {
       const checked = withExisting(fault, cluster.config);
       const why = whyNotForNodes(checked);
@@ -48,6 +48,7 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
       const kind: Kind = fault.kind;
       return faults[kind](checked, options);
     },
+    killPoints: (replica) => askNodes(dir, "killPoints", replica),
 
     look,
     lookUntilSure: look,

@@ -1,5 +1,7 @@
+import { resolve } from "node:path";
+import { type KillOptions, optionWords, type RestartOptions } from "@bft/sim/faults";
 import { askNodes, type NodeCluster, type TwinsOutcome } from "@bft/nodes";
-import type { FaultHandlers, FaultOf, Restarted } from "../interface.js";
+import type { FaultHandlers, FaultOf, Killed, Restarted } from "../interface.js";
 import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.js";
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
 
@@ -8,8 +10,8 @@ const SIGNS_TWICE_WITHIN_MS = 60_000;
 /** The supervisor owns all faults of nodes. Its relays keep link faults while a node restarts. */
 export function nodeFaultHandlers(cluster: NodeCluster): FaultHandlers {
   return {
-    kill: ({ replicas }) => Promise.all(replicas.map((id) => kill(cluster, id))),
-    restart: ({ replicas }) => Promise.all(replicas.map((id) => restart(cluster, id))),
+    kill: ({ replicas, ...options }) => Promise.all(replicas.map((id) => kill(cluster, id, options))),
+    restart: ({ replicas, ...options }) => Promise.all(replicas.map((id) => restart(cluster, id, options))),
     pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
     resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id))),
     byzantine: (fault) => changeTwins(cluster, fault),
@@ -19,13 +21,18 @@ export function nodeFaultHandlers(cluster: NodeCluster): FaultHandlers {
   };
 }
 
-async function kill({ dir }: NodeCluster, replica: number): Promise<void> {
+async function kill({ dir }: NodeCluster, replica: number, options: KillOptions): Promise<Killed> {
+  // The supervisor itself looks at the state, because the moment might pass during a look at all nodes.
+  if (options.at !== undefined) return { replica, moment: await askNodes(dir, "killAt", { replica, options }) };
   await stateOf(dir, replica);
   await askNodes(dir, "kill", replica);
+  return { replica, moment: null };
 }
 
-async function restart({ dir }: NodeCluster, replica: number): Promise<Restarted> {
-  return { replica, ...(await askNodes(dir, "restart", replica)) };
+async function restart({ dir }: NodeCluster, replica: number, given: RestartOptions): Promise<Restarted> {
+  if (optionWords(given).length === 0) return { replica, ...(await askNodes(dir, "restart", replica)) };
+  const options = given.program?.includes("/") ? { ...given, program: resolve(given.program) } : given;
+  return { replica, ...(await askNodes(dir, "restartWith", { replica, options })) };
 }
 
 async function pause({ dir }: NodeCluster, replica: number): Promise<void> {

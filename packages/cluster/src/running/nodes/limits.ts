@@ -1,3 +1,4 @@
+import { loadSystem, type NodeCluster, sourceOf, whyNoRestart, whyNoTwins } from "@bft/nodes";
 import { listed } from "@bft/core";
 import type { Fault } from "@bft/sim/faults";
 
@@ -22,6 +23,20 @@ export function whyNotForNodes(fault: Fault<unknown>): string | null {
     case "heal":
       return null;
   }
+}
+
+/** Adds the limits of the node's file, which it loads when it first needs them. The supervisor enforces those. */
+export function limitsOfNodes(cluster: NodeCluster): (fault: Fault) => string | null {
+  let loaded: ReturnType<typeof loadSystem> | null = null;
+  function system() {
+    loaded ??= loadSystem(sourceOf(cluster.config));
+    return loaded;
+  }
+  return (fault) => {
+    if (fault.kind === "restart") return whyNoRestart(system(), cluster.config.replicas.length, fault);
+    const needsTwins = fault.kind === "byzantine" && fault.behaviour !== null;
+    return whyNotForNodes(fault) ?? (needsTwins ? whyNoTwins(system()) : null);
+  };
 }
 
 function whyNoNodeLie(behaviour: string | null): string | null {

@@ -1,3 +1,5 @@
+import { writePoints } from "@bft/nodes";
+import { diskTraceOf } from "./disk.js";
 import { getOrCreate } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { ClusterPaths, quorumsOf } from "@bft/replica";
@@ -46,6 +48,7 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
       const kind: Kind = fault.kind;
       return faults[kind](checked, options);
     },
+    killPoints: async (replica) => writePoints(diskTraceOf(cluster, replica)),
 
     look: (patienceMs) => lookAt(cluster, patienceMs),
     lookUntilSure: () => lookUntilSure(cluster),

@@ -1,3 +1,6 @@
+import { killAt } from "@bft/nodes";
+import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import { diskTraceOf, refuseRiskyWipe, slowedBy, wipe } from "./disk.js";
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
 import {
@@ -15,7 +18,7 @@ import {
 } from "@bft/replica";
 import { CliError } from "../../base/errors.js";
 import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.js";
-import type { CauseOptions, FaultHandlers, Restarted } from "../interface.js";
+import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interface.js";
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
 import { ReplicaLinks } from "./links.js";
 
@@ -23,8 +26,11 @@ import { ReplicaLinks } from "./links.js";
 export function replicaFaults(cluster: Cluster, command: readonly string[]): FaultHandlers {
   const links = new ReplicaLinks(cluster);
   return {
-    kill: ({ replicas }) => Promise.all(replicas.map((id) => kill(cluster, id))),
-    restart: ({ replicas }, options) => Promise.all(replicas.map((id) => restart(cluster, id, links, command, options))),
+    kill: ({ replicas, ...options }) => Promise.all(replicas.map((id) => kill(cluster, id, options))),
+    async restart({ replicas, ...how }, options) {
+      if (how.wipe) await refuseRiskyWipe(cluster, replicas);
+      return Promise.all(replicas.map((id) => restart(cluster, id, links, command, { ...how, ...options })));
+    },
     pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
     resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id, links))),
     byzantine: ({ replicas, behaviour }) => behave(cluster, replicas, behaviour).then(() => null),
@@ -34,7 +40,25 @@ export function replicaFaults(cluster: Cluster, command: readonly string[]): Fau
   };
 }
 
-async function kill(cluster: Cluster, id: number): Promise<void> {
+async function kill(cluster: Cluster, replica: number, options: KillOptions): Promise<Killed> {
+  if (options.at === undefined) return killAtOnce(cluster, replica).then(() => ({ replica, moment: null }));
+  const { dir } = cluster;
+  const heightAt = async (admin: AdminClient) => {
+    const status = await admin.status();
+    return "machine" in status ? status.machine.lastExecuted : null;
+  };
+  const victim = {
+    replica,
+    log: new ClusterPaths(dir).textLog(replica),
+    diskTrace: diskTraceOf(cluster, replica),
+    height: () => AdminClient.use(dir, replica, heightAt).catch(() => null),
+    hasEnded: () => replicaProcess(dir, replica) === null,
+    kill: () => killReplica(dir, replica),
+  };
+  return { replica, moment: await killAt(victim, options) };
+}
+
+async function killAtOnce(cluster: Cluster, id: number): Promise<void> {
   if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
@@ -44,13 +68,15 @@ async function restart(
   id: number,
   links: ReplicaLinks,
   command: readonly string[],
-  { onReplay }: CauseOptions,
+  { onReplay, slowDiskMs, wipe: isWiped }: CauseOptions & RestartOptions,
 ): Promise<Restarted> {
   const { dir, config } = cluster;
   if (runningReplicas(cluster).length === 0) await refuseIfRunningElsewhere(dir, config);
   refuseOtherResults(dir, id, config);
   const wasRunning = await stopReplica(dir, id);
-  const { pid, recovers } = await startReplica({ dir, id, command, onReplay: (progress) => onReplay?.(id, progress) });
+  if (isWiped) wipe(cluster, id);
+  const wrapper = slowDiskMs === undefined ? [] : slowedBy(cluster, id, slowDiskMs);
+  const { pid, recovers } = await startReplica({ dir, id, command, wrapper, onReplay: (progress) => onReplay?.(id, progress) });
   await links.afterStart(id);
   return { replica: id, pid, wasRunning, recovers };
 }

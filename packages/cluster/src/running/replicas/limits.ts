@@ -1,5 +1,6 @@
+import { whyNoSlowDisk } from "@bft/nodes";
 import { isSpread } from "@bft/replica";
-import type { Fault } from "@bft/sim/faults";
+import { type Fault, firstRefusal, type RestartOptions } from "@bft/sim/faults";
 import { CliError } from "../../base/errors.js";
 import { type Cluster, isHere } from "../../folder/cluster.js";
 
@@ -7,17 +8,32 @@ import { type Cluster, isHere } from "../../folder/cluster.js";
 export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | null {
   switch (fault.kind) {
     case "restart":
-      return startedByRun(cluster, fault.replicas) ?? elsewhere(cluster, fault.replicas, fault.kind);
+      return startedByRun(cluster, fault.replicas) ?? elsewhere(cluster, fault.replicas, fault.kind) ?? refusedOption(fault);
     case "pause":
     case "resume":
       return elsewhere(cluster, fault.replicas, fault.kind);
     case "kill":
+      return fault.at === undefined ? null : elsewhere(cluster, fault.replicas, `kill --at-${fault.at.kind}`);
     case "byzantine":
     case "partition":
     case "link":
     case "heal":
       return null;
   }
+}
+
+function refusedOption(options: RestartOptions): CliError | null {
+  const why = firstRefusal(options, {
+    program: () => "--program works only for nodes; to run another version of bft, use bft restart of that version",
+    app: () => "--app works only for nodes; to change the code of a service, use bft service upgrade",
+    slowDiskMs: whyNoSlowDisk,
+    wipe: null,
+    // A wiped replica always loses its votes and fetches the state, and no restart waits until it has caught up.
+    stateSync: null,
+    forgetsVotes: null,
+    noWait: null,
+  });
+  return why === null ? null : new CliError("refused", why);
 }
 
 /** In a cluster on several hosts, only the terminal or tool that started `bft run` can start a replica again. */

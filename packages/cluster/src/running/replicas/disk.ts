@@ -1,0 +1,43 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { stakeOf } from "@bft/core";
+import { ClusterError, makeFolder, textIfThere } from "@bft/modules";
+import { isTraced, slowDiskWords, wipeFolder } from "@bft/nodes";
+import { ClusterPaths, replicaProcess } from "@bft/replica";
+import { idsOf, replicasNamed } from "../../base/text.js";
+import type { Cluster } from "../../folder/cluster.js";
+import { lookAt } from "../../look/look.js";
+
+// The disk faults of our own replicas.
+
+const traceOf = (dir: string, id: number) => join(new ClusterPaths(dir).replica(id), "writes.log");
+
+/** The words to put before the replica's command. It writes its log with `pwrite`, so strace needs no paths. */
+export function slowedBy({ dir }: Cluster, id: number, delayMs: number): readonly string[] {
+  const trace = traceOf(dir, id);
+  makeFolder(new ClusterPaths(dir).replica(id));
+  writeFileSync(trace, "", { mode: 0o600 });
+  return slowDiskWords({ delayMs, trace, paths: [] });
+}
+
+/** Null unless the replica runs with a slow disk. */
+export function diskTraceOf({ dir }: Cluster, id: number): string | null {
+  const found = replicaProcess(dir, id);
+  return found !== null && isTraced(textIfThere(`/proc/${found.pid}/status`) ?? "") ? traceOf(dir, id) : null;
+}
+
+/** The cluster can hold real data, so a wipe needs proof that all but f replicas still have theirs. */
+export async function refuseRiskyWipe(cluster: Cluster, ids: readonly number[]): Promise<void> {
+  const { replicas, facts } = await lookAt(cluster);
+  const lacking = idsOf(replicas.filter(({ id, status }) => ids.includes(id) || status?.machine.abstaining !== null));
+  if (stakeOf(facts, lacking) <= facts.faults) return;
+  const why = `${replicasNamed(lacking)} would be silent or without data, but f = ${facts.faults}`;
+  throw new ClusterError("not-now", `nothing was wiped, because ${why}`);
+}
+
+/** The replica must be down. What it has recorded for people and checkers stays. */
+export function wipe({ dir }: Cluster, id: number): void {
+  const paths = new ClusterPaths(dir);
+  makeFolder(paths.replica(id));
+  wipeFolder(paths.replica(id), [paths.trace(id), paths.recording(id), paths.textLog(id)]);
+}

@@ -1,0 +1,28 @@
+import { firstRefusal, type RestartOptions } from "@bft/sim/faults";
+import type { NodeSystem } from "./interface.js";
+import { whyNoSlowDisk } from "./slow-disk.js";
+
+// Why a node's file, or this host, doesn't allow a fault. Null means that it does.
+
+export function whyNoTwins({ title, tolerates, setUpTwin }: NodeSystem): string | null {
+  if (setUpTwin !== undefined) return null;
+  if (tolerates === "lies") return `the file for ${title} has no setUpTwin(); see docs/node-files.md`;
+  return `${title} tolerates only crashes, so its nodes have no twins; try bft kill, pause or partition`;
+}
+
+export function whyNoRestart(system: NodeSystem, replicas: number, options: RestartOptions): string | null {
+  const { title, wipe, hasSnapshot, setUpWiped, defaultApp } = system;
+  const lacks = (flag: string, field: string) => `${flag} needs ${field} in the file for ${title}; see docs/node-files.md`;
+  return firstRefusal(options, {
+    wipe() {
+      if (replicas === 1) return "a single node cannot get its data back after a wipe";
+      return wipe ? null : lacks("--wipe", "the field wipe");
+    },
+    stateSync: () => (hasSnapshot && setUpWiped ? null : lacks("--state-sync", hasSnapshot ? "setUpWiped()" : "hasSnapshot()")),
+    forgetsVotes: () => (wipe?.votes?.length === 0 ? `a wiped node of ${title} is a new member, and has no votes to forget` : null),
+    app: () => (defaultApp === undefined ? `nodes of ${title} have no application; use --program` : null),
+    slowDiskMs: whyNoSlowDisk,
+    program: null,
+    noWait: null,
+  });
+}
