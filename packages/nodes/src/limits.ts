@@ -19,7 +19,8 @@ export function whyNoRestart(system: NodeSystem, replicas: number, options: Rest
       return wipe ? null : lacks("--wipe", "the field wipe");
     },
     stateSync: () => (hasSnapshot && setUpWiped ? null : lacks("--state-sync", hasSnapshot ? "setUpWiped()" : "hasSnapshot()")),
-    forgetsVotes: () => (wipe?.votes?.length === 0 ? `a wiped node of ${title} is a new member, and has no votes to forget` : null),
+    forgetsVotes: () =>
+      wipe?.votes?.length === 0 ? `a wiped node of ${title} is a new member, and has no votes to forget` : null,
     app: () => (defaultApp === undefined ? `nodes of ${title} have no application; use --program` : null),
     slowDiskMs: whyNoSlowDisk,
     program: null,

@@ -1,7 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { restartOptionsOf } from "@bft/sim/faults";
 import { prefixed } from "@bft/cluster/base/text";
 import type { Restarted, RunningCluster } from "@bft/cluster/running/interface";
+import { restartOptionsOf } from "@bft/sim/faults";
 import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { replicasIn } from "../faults/roles.js";
@@ -17,7 +17,14 @@ export default anyClusterCommand({
     "A slow disk ends with the next restart. Another program or application stays. A wiped replica counts as one of the f faults until it has caught up (docs/crashes.md).",
     'With --json: {replica, did: "started" | "restarted", pid, recovers}. If the replica has to fetch its state from the others, the field "recovers" gives the reason; otherwise it is null.',
   ],
-  examples: ["bft restart 0", "bft restart 0,1", "bft restart all # one after the other", "bft restart 2 --wipe", "bft restart 1 --slow-disk 30ms", "bft restart all --program ./new/etcd # a rolling upgrade"],
+  examples: [
+    "bft restart 0",
+    "bft restart 0,1",
+    "bft restart all # one after the other",
+    "bft restart 2 --wipe",
+    "bft restart 1 --slow-disk 30ms",
+    "bft restart all --program ./new/etcd # a rolling upgrade",
+  ],
   args: { replica: replicasArg },
   flags: {
     wipe: switchFlag("first delete its data, so that it has to fetch all from the others"),
@@ -40,7 +47,12 @@ export default anyClusterCommand({
   },
 });
 
-function report({ replica, pid, recovers, wasRunning }: Restarted, isWiped: boolean, { facts }: RunningCluster, output: Output): void {
+function report(
+  { replica, pid, recovers, wasRunning }: Restarted,
+  isWiped: boolean,
+  { facts }: RunningCluster,
+  output: Output,
+): void {
   const did = wasRunning ? "restarted" : "started";
   const hasCaughtUp = facts.hasNodes && recovers === null;
   const why = hasCaughtUp ? span("; it has caught up") : span(prefixed("; it has to recover: ", recovers), "warn");

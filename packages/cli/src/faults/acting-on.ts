@@ -15,7 +15,10 @@ export function actingOn(faultAt: (replicas: readonly number[]) => Fault, did: s
   return async ({ args, cluster, output }: Given) => {
     for (const replica of await replicasIn(args.replica, cluster, isMeant)) {
       await cluster.cause(faultAt([replica]));
-      output.answer({ replica, did }, `${did} replica ${replica}${undo === null ? "" : `; ${howToUndo(cluster, undo, replica)}`}`);
+      output.answer(
+        { replica, did },
+        `${did} replica ${replica}${undo === null ? "" : `; ${howToUndo(cluster, undo, replica)}`}`,
+      );
     }
     await warnOfExcess(cluster, output);
   };

@@ -1,7 +1,7 @@
-import { whyNoRestart } from "../limits.js";
 import { writeFileSync } from "node:fs";
 import { ClusterError } from "@bft/modules";
 import type { RestartOptions } from "@bft/sim/faults";
+import { whyNoRestart } from "../limits.js";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";
 import { requireOtherProgram } from "../system.js";
 import type { NodeProcess } from "./node-process.js";

@@ -1,9 +1,9 @@
-import { whyNoTwins } from "../limits.js";
 import { setTimeout as sleep } from "node:timers/promises";
 import { distinct, type QuorumSystem, range, stakeOf, without } from "@bft/core";
 import { ClusterError } from "@bft/modules";
 import type { Fact } from "../history.js";
 import type { Node } from "../interface.js";
+import { whyNoTwins } from "../limits.js";
 import { type NodeProcess, requireFreePorts } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
 

@@ -10,7 +10,8 @@ import {
 } from "./process-faults.js";
 
 export {
-  firstRefusal, KILL_WITHIN_MS,
+  firstRefusal,
+  KILL_WITHIN_MS,
   type KillOptions,
   type KillPoint,
   killOptionsOf,

@@ -1,5 +1,5 @@
 import { getOrCreate, type MachineStatus, type ProtocolName, type QuorumSystem, range, sum, type TraceEvent } from "@bft/core";
-import { type Fault, KILL_WITHIN_MS, type KillOptions, firstRefusal, type RestartOptions } from "../base/faults.js";
+import { type Fault, firstRefusal, KILL_WITHIN_MS, type KillOptions, type RestartOptions } from "../base/faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
 import { type Change, quietPlan } from "../plan/plan.js";
 import type { Answer, Judgement, Stage } from "./scenario.js";
@@ -58,7 +58,8 @@ export class SimStage implements Stage {
       this.#cluster.obey({ kind: "kill", replicas: due });
       const [missed] = goals;
       if (missed === undefined) return;
-      if (isLate) throw new RangeError(`replica ${missed[0]} was not killed, because it did not reach height ${missed[1]} in time`);
+      if (isLate)
+        throw new RangeError(`replica ${missed[0]} was not killed, because it did not reach height ${missed[1]} in time`);
     }
   }
 

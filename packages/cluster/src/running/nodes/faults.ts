@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { type KillOptions, optionWords, type RestartOptions } from "@bft/sim/faults";
 import { askNodes, type NodeCluster, type TwinsOutcome } from "@bft/nodes";
+import { type KillOptions, optionWords, type RestartOptions } from "@bft/sim/faults";
 import type { FaultHandlers, FaultOf, Killed, Restarted } from "../interface.js";
 import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.js";
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";

@@ -1,5 +1,5 @@
-import { loadSystem, type NodeCluster, sourceOf, whyNoRestart, whyNoTwins } from "@bft/nodes";
 import { listed } from "@bft/core";
+import { loadSystem, type NodeCluster, sourceOf, whyNoRestart, whyNoTwins } from "@bft/nodes";
 import type { Fault } from "@bft/sim/faults";
 
 /** An unchanged node lies only through a twin. */

@@ -1,7 +1,6 @@
-import { writePoints } from "@bft/nodes";
-import { diskTraceOf } from "./disk.js";
 import { getOrCreate } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
+import { writePoints } from "@bft/nodes";
 import { ClusterPaths, quorumsOf } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
@@ -12,6 +11,7 @@ import { currentPrimary, factsOf } from "../../model/model.js";
 import type { FaultOf, RunningCluster } from "../interface.js";
 import { noLeaderError, withExisting } from "../refusals.js";
 import { clientOnDemand } from "./client.js";
+import { diskTraceOf } from "./disk.js";
 import { replicaFaults } from "./faults.js";
 import { refusalOfReplicas } from "./limits.js";
 import { startAllReplicas } from "./start.js";

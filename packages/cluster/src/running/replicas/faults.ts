@@ -1,8 +1,6 @@
-import { killAt } from "@bft/nodes";
-import type { KillOptions, RestartOptions } from "@bft/sim/faults";
-import { diskTraceOf, refuseRiskyWipe, slowedBy, wipe } from "./disk.js";
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
+import { killAt } from "@bft/nodes";
 import {
   AdminClient,
   ClusterPaths,
@@ -16,10 +14,12 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
-import { CliError } from "../../base/errors.js";
+import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import type { CliError } from "../../base/errors.js";
 import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.js";
 import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interface.js";
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
+import { diskTraceOf, refuseRiskyWipe, slowedBy, wipe } from "./disk.js";
 import { ReplicaLinks } from "./links.js";
 
 /** @param command the arguments that make `node` run a replica */
@@ -43,10 +43,7 @@ export function replicaFaults(cluster: Cluster, command: readonly string[]): Fau
 async function kill(cluster: Cluster, replica: number, options: KillOptions): Promise<Killed> {
   if (options.at === undefined) return killAtOnce(cluster, replica).then(() => ({ replica, moment: null }));
   const { dir } = cluster;
-  const heightAt = async (admin: AdminClient) => {
-    const status = await admin.status();
-    return "machine" in status ? status.machine.lastExecuted : null;
-  };
+  const heightAt = async (admin: AdminClient) => (await admin.status()).status.machine.lastExecuted;
   const victim = {
     replica,
     log: new ClusterPaths(dir).textLog(replica),
