@@ -1,0 +1,139 @@
+import { getOrCreate, range } from "@bft/core";
+import {
+  distinctSignatures,
+  fingerprintOf,
+  type Heard,
+  hasSignatures,
+  newlyTold,
+  type Seat,
+  type Signature,
+  signaturesOfLiars,
+} from "@bft/core/classics";
+import { everyWay } from "./choices.js";
+import { Vocabulary } from "./liar.js";
+import { LIMITS, type Standing, type Task, TooLarge, type Work } from "./task.js";
+import { audiblesOf, firstTurn, nextTurn, type Turn } from "./turn.js";
+
+/** A state of one correct replica. Equal states are the same object. */
+export interface Local extends Standing {
+  readonly key: number;
+  /** Identifies its outputs and its error. */
+  readonly resultKey: number;
+  /** What it tells in this round, by receiver. */
+  readonly mail: readonly Readonly<{ key: number; heard: readonly Heard[] }>[];
+}
+
+/** One turn for each state that a replica can be in after a round. The key identifies those states. */
+export type Options = Readonly<{ key: number; turns: readonly Turn<Local>[] }>;
+
+/** What the liars can say in a round. */
+export type Means = Readonly<{ key: number; vocabulary: Vocabulary }>;
+
+/** Finds all that certain liars can make of one replica in one round, and keeps the results. */
+export class Outcomes {
+  readonly #task: Task;
+  readonly #replicas: number;
+  readonly #liars: readonly number[];
+  readonly #keys = new Map<string, number>();
+  readonly #locals = new Map<string, Local>();
+  readonly #means = new Map<string, Means>();
+  readonly #options = new Map<string, Options>();
+  #kept = 0;
+
+  constructor(task: Task, replicas: number, liars: readonly number[]) {
+    this.#task = task;
+    this.#replicas = replicas;
+    this.#liars = liars;
+  }
+
+  /** The liars rush: they get the signatures of a round before they speak in it. */
+  meansWith(earlier: Means | null, locals: readonly Local[]): Means {
+    const { classic } = this.#task;
+    if (earlier !== null && !hasSignatures(classic)) return earlier;
+    const told = locals.flatMap(({ mail }) => mail.flatMap(({ heard }) => heard));
+    const kept: readonly Signature[] = earlier?.vocabulary.signatures ?? [];
+    const signatures = distinctSignatures([...kept, ...signaturesOfLiars(classic, this.#liars, told)]);
+    return getOrCreate(this.#means, JSON.stringify(signatures), () => ({
+      key: this.#means.size,
+      vocabulary: new Vocabulary(classic, this.#replicas, signatures),
+    }));
+  }
+
+  atStart(seat: Seat): Work<Options> {
+    return this.#distinct([everyWay((choose) => firstTurn(seat, choose))]);
+  }
+
+  /** The options of each replica. @throws TooLarge */
+  *afterRound(locals: readonly Local[], means: Means): Work<readonly Options[]> {
+    const all: Options[] = [];
+    for (const local of locals) {
+      let key = `${local.key} ${means.key}`;
+      for (const { mail } of locals) key += ` ${mail[local.seat.id]?.key}`;
+      let options = this.#options.get(key);
+      if (options === undefined) {
+        options = yield* this.#tryAll(local, locals, means);
+        this.#options.set(key, options);
+      }
+      all.push(options);
+    }
+    return all;
+  }
+
+  *#tryAll(local: Local, locals: readonly Local[], { vocabulary }: Means): Work<Options> {
+    const liars = this.#liars;
+    const truths = locals.flatMap(({ mail }) => mail[local.seat.id]?.heard ?? []);
+    const ways = audiblesOf(local, truths, liars).map((audible) =>
+      everyWay((choose) => {
+        const pick = <Lie>(open: readonly Lie[]) => [undefined, ...open][choose(open.length + 1)];
+        const turn = nextTurn(local, truths, audible, { liars, vocabulary, choose, pick });
+        if (vocabulary.isCut) throw new TooLarge("a liar has too many messages to choose from");
+        return turn;
+      }),
+    );
+    return yield* this.#distinct(ways);
+  }
+
+  *#distinct(ways: readonly Iterable<Turn | null>[]): Work<Options> {
+    const best = new Map<Local, Turn<Local>>();
+    for (const turns of ways) {
+      for (const turn of turns) {
+        this.#task.counts.choices += 1;
+        yield;
+        if (turn === null) continue;
+        const after = this.#localOf(turn.after);
+        const rival = best.get(after);
+        if (rival === undefined) this.#keep(1);
+        if (rival === undefined || isSimpler(turn, rival)) best.set(after, { ...turn, after });
+      }
+    }
+    const keys = Array.from(best.keys(), ({ key }) => key).sort();
+    return { key: this.#keyOf(keys), turns: [...best.values()] };
+  }
+
+  #localOf(standing: Standing): Local {
+    const { seat, state, error } = standing;
+    return getOrCreate(this.#locals, JSON.stringify([seat.id, seat.input, error]) + fingerprintOf(seat, state), () => {
+      const told = newlyTold(seat, null, state);
+      this.#keep(1 + told.length);
+      const mail = range(seat.replicas).map((receiver) => {
+        const heard = told.filter(({ to }) => to === receiver);
+        return { key: this.#keyOf(heard.map(({ message }) => message)), heard };
+      });
+      return { ...standing, key: this.#locals.size, resultKey: this.#keyOf([state.outputs, error]), mail };
+    });
+  }
+
+  #keyOf(data: unknown): number {
+    return getOrCreate(this.#keys, JSON.stringify(data), () => this.#keys.size);
+  }
+
+  #keep(count: number): void {
+    this.#kept += count;
+    if (this.#kept > LIMITS.kept) throw new TooLarge("a replica has too many states");
+  }
+}
+
+/** Coins count first, because only a turn without one can repeat forever. */
+function isSimpler(a: Turn, b: Turn): boolean {
+  return (a.coins.length - b.coins.length || a.lies.length - b.lies.length) < 0;
+}

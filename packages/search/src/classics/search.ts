@@ -1,0 +1,200 @@
+import { range, sum } from "@bft/core";
+import {
+  type Attack,
+  type Classic,
+  type ClassicSize,
+  hasInput,
+  MAX_ROUNDS,
+  type Opening,
+  promisesOf,
+  roundsOf,
+  timingOf,
+  type Value,
+} from "@bft/core/classics";
+import { Random } from "@bft/lies";
+import { groupsOf, product } from "./choices.js";
+import type { Coverage } from "./coverage.js";
+import { DeliverySearch } from "./deliveries.js";
+import { type ClassicCrash, type ClassicFinding, findingOf, runOrError, shrink } from "./finding.js";
+import { refuseLostState, unrepeatable } from "./lost-state.js";
+import { Outcomes } from "./outcomes.js";
+import { RoundSearch } from "./rounds.js";
+import { Sample } from "./sample.js";
+import { type Task, TooLarge, type Work } from "./task.js";
+
+/** What to search. */
+export interface ClassicOptions extends ClassicSize {
+  /** Exactly these replicas lie. By default, the search tries each group of up to `mostLiars`. */
+  readonly liars?: readonly number[] | undefined;
+  /** The default is f. */
+  readonly mostLiars?: number | undefined;
+  /** By replica. By default, the search tries all inputs. */
+  readonly inputs?: readonly (Value | null)[] | undefined;
+  /** The bound on asynchronous rounds. */
+  readonly phases?: number | undefined;
+  readonly seed?: number | undefined;
+}
+
+/** One finding for each broken promise, one crash for each error, and what was tried. */
+export interface ClassicResult {
+  readonly findings: readonly ClassicFinding[];
+  readonly crashes: readonly ClassicCrash[];
+  readonly coverage: Coverage;
+}
+
+export const USUAL_PHASES = 3;
+/** The samples that look for lost variables, before the search begins. */
+const TRIALS = 16;
+/** The complete search has the first steps for itself. So in a small cluster, the findings don't depend on the seed. */
+const HEAD_START = 50_000;
+const STEPS_PER_SAMPLED_STEP = 16;
+const ERRORS_MAX = 5;
+
+/** Tries every attack on a classic. As long as that has not finished, it also tries random attacks. */
+export class ClassicSearch {
+  readonly #options: ClassicOptions;
+  readonly #task: Task;
+  readonly #phases: number | null;
+  readonly #liarGroups: readonly (readonly number[])[];
+  readonly #found = new Map<string, ClassicFinding | ClassicCrash>();
+  readonly #unshrunk: Work[] = [];
+  #openingsDone = 0;
+  #samples = 0;
+  #obstacle: string | null = null;
+
+  /** @throws ClassicMisuse */
+  constructor(classic: Classic, options: ClassicOptions) {
+    const { replicas, faults, liars, mostLiars = faults, phases = USUAL_PHASES } = options;
+    const rounds = roundsOf(classic, options);
+    this.#options = options;
+    this.#liarGroups = liars ? [liars] : range(mostLiars + 1).flatMap((size) => groupsOf(range(replicas), size));
+    this.#phases = timingOf(classic) === "asynchronous rounds" ? Math.min(phases, Math.floor((MAX_ROUNDS - 1) / rounds)) : null;
+    this.#task = {
+      classic,
+      lastRound: this.#phases === null ? null : this.#phases * rounds,
+      counts: { states: 0, choices: 0 },
+      suspect: (harm, attack) => this.#suspect(harm, attack),
+    };
+  }
+
+  /** True at any moment. */
+  get result(): ClassicResult {
+    const found = [...this.#found.values()];
+    const { faults, liars = null, mostLiars = faults, inputs } = this.#options;
+    const openings = sum(this.#liarGroups, (group) => this.#inputsWith(group).reduce((all, { length }) => all * length, 1));
+    return {
+      findings: found.filter((each) => "breach" in each),
+      crashes: found.filter((each) => "error" in each),
+      coverage: {
+        isComplete: this.#openingsDone === openings,
+        liars: liars ?? mostLiars,
+        hasAllInputs: inputs === undefined,
+        phases: this.#phases,
+        openings,
+        openingsDone: this.#openingsDone,
+        ...this.#task.counts,
+        samples: this.#samples,
+        obstacle: this.#obstacle,
+      },
+    };
+  }
+
+  /** Pauses after each step, and ends only if it has tried everything. @throws a misuse of the interface */
+  *work(): Work {
+    yield* this.#lookForLostState();
+    const complete = this.#tryEverything();
+    const samples = this.#sampleForever();
+    for (let step = 0; ; step++) {
+      const isSampled = this.#obstacle !== null || (step > HEAD_START && step % STEPS_PER_SAMPLED_STEP === 0);
+      const { done } = (isSampled ? samples : complete).next();
+      while (this.#unshrunk.length > 0) yield* this.#unshrunk.pop() as Work;
+      if (done === true && this.#obstacle === null) return;
+      yield;
+    }
+  }
+
+  *#lookForLostState(): Work {
+    const random = new Random(0);
+    const task = { ...this.#task, suspect: () => undefined };
+    for (const _ of range(TRIALS))
+      refuseLostState(task.classic, yield* new Sample(task, this.#drawOpening(random), random).run());
+  }
+
+  *#tryEverything(): Work {
+    const task = this.#task;
+    const { replicas, faults } = this.#options;
+    try {
+      for (const liars of this.#liarGroups) {
+        const outcomes = new Outcomes(task, replicas, liars);
+        const deliveries = timingOf(task.classic) === "no rounds" ? new DeliverySearch(task) : null;
+        for (const inputs of product(this.#inputsWith(liars))) {
+          const opening = { replicas, faults, liars, inputs };
+          yield* deliveries?.run(opening) ?? new RoundSearch(task, opening, outcomes).run();
+          this.#openingsDone += 1;
+        }
+      }
+    } catch (error) {
+      if (!(error instanceof TooLarge)) throw error;
+      this.#obstacle = error.message;
+    }
+  }
+
+  *#sampleForever(): Work {
+    const random = new Random(this.#options.seed ?? 1);
+    for (;;) {
+      yield* new Sample(this.#task, this.#drawOpening(random), random).run();
+      this.#samples += 1;
+      yield;
+    }
+  }
+
+  /** Validity needs equal inputs, which independent draws would rarely give. */
+  #drawOpening(random: Random): Opening {
+    const { replicas, faults } = this.#options;
+    const liars = random.pick(this.#liarGroups);
+    const shared = random.pick([random.pick(this.#task.classic.values), null, null]);
+    const inputs = this.#inputsWith(liars).map((choices) => (choices.includes(shared) ? shared : random.pick(choices)));
+    return { replicas, faults, liars, inputs };
+  }
+
+  /** The inputs that each replica can have. */
+  #inputsWith(liars: readonly number[]): readonly (readonly (Value | null)[])[] {
+    const { problem, values } = this.#task.classic;
+    return range(this.#options.replicas).map((id) => {
+      if (liars.includes(id) || !hasInput(problem, id)) return [null];
+      const given = this.#options.inputs?.[id] ?? null;
+      return given === null ? values : [given];
+    });
+  }
+
+  #suspect(harm: string, attackOf: () => Attack): void {
+    const { classic } = this.#task;
+    if (this.#found.has(harm)) return;
+    const isPromise = promisesOf(classic.problem).some((promise) => promise === harm);
+    if (!isPromise && this.#found.size >= ERRORS_MAX) return;
+    const attack = attackOf();
+    refuseLostState(classic, attack);
+    const found = findingOf(classic, attack, harm);
+    if (found !== null) {
+      this.#found.set(harm, found);
+      this.#unshrunk.push(shrink(classic, found.attack, harm, (smaller) => this.#found.set(harm, smaller)));
+      return;
+    }
+    // An error of the rules can end the run before it is judged.
+    const error = runOrError(classic, attack);
+    if (typeof error !== "string") throw unrepeatable();
+    this.#suspect(error, () => attack);
+  }
+}
+
+const STEPS_PER_PAUSE = 100;
+const USUAL_STEPS = 5_000_000;
+
+/** A whole search, which ends after so many `steps` at the latest. Each step runs the rules about once. */
+export function* searchClassic(classic: Classic, options: ClassicOptions & { readonly steps?: number }): Work<ClassicResult> {
+  const { steps = USUAL_STEPS } = options;
+  const search = new ClassicSearch(classic, options);
+  const work = search.work();
+  for (let step = 1; step <= steps && work.next().done !== true; step++) if (step % STEPS_PER_PAUSE === 0) yield;
+  return search.result;
+}
