@@ -72,15 +72,37 @@ export function faultInjector(cluster: RunningCluster): FaultInjector {
       return;
     }
     await makeFault(cluster, fault);
-    if (fault.kind === "heal") linksAreFaulty = false;
-    for (const id of "replicas" in fault ? fault.replicas : []) {
-      if (fault.kind !== "byzantine") for (const stopped of [down, paused]) stopped.delete(id);
-      // Killing or restarting a replica ends its lie too.
-      if (fault.kind !== "pause" && fault.kind !== "resume") lying.delete(id);
-      if (fault.kind === "byzantine" && fault.behaviour !== null) lying.add(id);
-      // A replica on another host does not stay down, because that machine restarts it.
-      if (fault.kind === "kill" && cluster.isHere(id)) down.add(id);
-      if (fault.kind === "pause") paused.add(id);
+    noteEffect(fault);
+  }
+
+  function noteEffect(fault: Fault): void {
+    const mark = (state: Set<number>, ids: readonly number[], isIn: boolean) => {
+      for (const id of ids) isIn ? state.add(id) : state.delete(id);
+    };
+    switch (fault.kind) {
+      case "kill":
+        for (const state of [paused, lying]) mark(state, fault.replicas, false);
+        // A replica on another host does not stay down, because that machine restarts it.
+        return mark(
+          down,
+          fault.replicas.filter((id) => cluster.isHere(id)),
+          true,
+        );
+      case "restart":
+        for (const state of [down, paused, lying]) mark(state, fault.replicas, false);
+        return;
+      case "pause":
+      case "resume":
+        return mark(paused, fault.replicas, fault.kind === "pause");
+      case "byzantine":
+        return mark(lying, fault.replicas, fault.behaviour !== null);
+      case "partition":
+      case "link":
+      case "heal":
+        linksAreFaulty = fault.kind !== "heal";
+        return;
+      default:
+        fault satisfies never;
     }
   }
 

@@ -50,7 +50,7 @@ export interface Definition<F extends FlagInput, A extends ArgInput, More> {
 /**
  * Each file in commands/ exports one command; `status.ts` is an example.
  * Shared or long code goes into another folder, such as status/.
- * To get the status of all replicas, call `lookAt`. To ask a single replica, call `AdminClient.use`.
+ * To act on a running cluster, use `anyClusterCommand`. To ask one of our own replicas, call `AdminClient.use`.
  */
 export function command<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, unknown>): Command.Class {
   return class extends Command {

@@ -7,7 +7,7 @@ import { anyClusterCommand } from "../running/command.js";
 export default anyClusterCommand({
   summary: "split the cluster into groups that cannot reach each other",
   description: [
-    "Replicas that you do not name form one more group. A new partition replaces the old one, and bft heal removes it. Clients still reach every replica. If you restart a replica during a partition, run the command again; only nodes (bft up --node) stay partitioned.",
+    "Replicas that you do not name form one more group. A new partition replaces the old one, and bft heal removes it. Clients still reach every replica. A replica that you restart can send to the other groups, but still receives nothing from them; to cut it off, run the command again. Nodes (bft up --node) stay partitioned.",
     "With --json: {groups, notNamed, oneWay, told, notTold: [{replica, state}], done}.",
     "Exit codes: 0 if the cluster is partitioned; 1 if a link could not be cut because a replica was down, paused or busy.",
   ],

@@ -5,7 +5,7 @@ import { anyClusterCommand } from "../running/command.js";
 export default anyClusterCommand({
   summary: "freeze a replica without killing it (SIGSTOP)",
   description: [
-    "To the other replicas, a paused replica looks extremely slow. To let it continue, use bft resume.",
+    "To the other replicas, a paused replica looks extremely slow. To let it continue, use bft resume. A restart ends the pause too.",
     'With --json: {replica, did: "paused"}.',
   ],
   examples: ["bft pause 2"],

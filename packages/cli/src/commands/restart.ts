@@ -11,7 +11,8 @@ import { span } from "../terminal/line.js";
 export default anyClusterCommand({
   summary: "start a replica, or restart it if it is running",
   description: [
-    "The command returns when the replica answers. The replica continues with the data on its disk. If it was lying or had link faults, the restart ends them. A node (bft up --node) keeps its link faults, and the command waits until it has caught up.",
+    "The command returns when the replica answers. The replica continues with the data on its disk. For a node (bft up --node), the command waits until it has caught up.",
+    "A restart ends a pause and a lie. It also ends the faults of the replica's outgoing links, but not of its incoming ones: after bft partition 0, a restarted replica 0 can send but not receive. A node keeps all its link faults (docs/link-faults.md).",
     'With --json: {replica, did: "started" | "restarted", pid, recovers}. If the replica has to fetch its state from the others, the field "recovers" gives the reason; otherwise it is null.',
   ],
   examples: ["bft restart 0", "bft restart 0,1", "bft restart all # one after the other"],
