@@ -122,8 +122,8 @@ export const glyphs = {
 export const blocks = " ▁▂▃▄▅▆▇█";
 
 /** On an ASCII terminal, each symbol becomes the character at the same position in `inAscii`. */
-const unicode = "◆●▲‖○◌·▸─…–→↑↓←✗×◔◑◕━▴▁▂▃▄▅▆▇█│┼▶◀▷◁■□◇△✓≠┌├└┬┴┐┘┤";
-const inAscii = "*o!=x~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'+#++++++++";
+const unicode = "◆●▲‖○◌·▸─…–→↑↓←✗×◔◑◕━▴▁▂▃▄▅▆▇█│┼▶◀▷◁■□◇△✓≠┌├└┬┴┐┘┤⊥";
+const inAscii = "*o!=x~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'+#++++++++_";
 const symbols = new RegExp(`[${unicode}]`, "g");
 
 /** Matches text in which every character is one column wide. */
