@@ -27,6 +27,8 @@ export type ClusterErrorCode =
   | "bad-node"
   | "no-program"
   | "not-for-nodes"
+  | "not-now"
+  | "no-moment"
   | "too-few-hosts"
   | "refused";
 
