@@ -1,16 +1,20 @@
 // Runs a chain of the Cosmos SDK. --app names its program, by an absolute path or from the PATH.
 //   bft new node cometbft.ts
 //   bft up --node ./cosmos.mjs --app simd
-import { copyFileSync, mkdirSync, readdirSync } from "node:fs";
+//   bft test --node ./cosmos.mjs --app simd
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import cometbft, { configure, flagsOf } from "./cometbft.ts";
 
 const DENOM = "stake";
 const TOKENS_PER_STAKE = 100_000_000n;
+/** Each client of `bft test` has an account of its own, so that their sequence numbers don't collide. */
+const ACCOUNTS = 8;
 const CHAIN = ["--chain-id", "bft"];
 const SNAPSHOTS = ["--state-sync.snapshot-interval", "10", "--state-sync.snapshot-keep-recent", "20"];
 const KEYRING = ["--keyring-backend", "test"];
 
 const coinsOf = (node, times) => `${BigInt(node.stake) * TOKENS_PER_STAKE * times}${DENOM}`;
+const addressFile = (node, client) => `${node.dir}/config/client-${client % ACCOUNTS}.txt`;
 const genesisOf = (node) => `${node.dir}/config/genesis.json`;
 
 export default {
@@ -18,8 +22,8 @@ export default {
   title: "Cosmos SDK",
   defaultApp: "simd",
   program: undefined,
-  // Transactions must be signed, so send them with the chain's own program.
-  submit: undefined,
+  // Transactions must be signed, so a plain word is none.
+  sample: undefined,
   wipe: { ...cometbft.wipe, keeps: ["config", "keyring-test"] },
   hasSnapshot: (node) => readdirSync(`${node.dir}/data/snapshots`).some((name) => /^\d+$/.test(name)),
 
@@ -32,6 +36,11 @@ export default {
       const { address } = JSON.parse(await at(node, "keys", "add", "validator", "--output", "json", ...KEYRING));
       await at(first, "genesis", "add-genesis-account", address, coinsOf(node, 2n));
     }
+    for (let client = 0; client < ACCOUNTS; client++) {
+      const { address } = JSON.parse(await at(first, "keys", "add", `client-${client}`, "--output", "json", ...KEYRING));
+      await at(first, "genesis", "add-genesis-account", address, coinsOf(first, 1n));
+      writeFileSync(addressFile(first, client), address);
+    }
     for (const node of others) copyFileSync(genesisOf(first), genesisOf(node));
     mkdirSync(gentxs);
     for (const node of replicas) {
@@ -41,6 +50,17 @@ export default {
     await at(first, "genesis", "collect-gentxs");
     for (const node of others) copyFileSync(genesisOf(first), genesisOf(node));
     for (const node of replicas) configure(node);
+  },
+
+  /** A signed transfer to some client. The node tells the signer its sequence number. */
+  async load(node, { client, seed }, { replicas: [first], app, run }) {
+    const flags = ["--home", first.dir, "--node", `tcp://127.0.0.1:${node.clientPort}`, ...CHAIN, ...KEYRING];
+    const tx = (...words) => run(app, "tx", ...words, ...flags);
+    const [from, to] = [client, seed].map((each) => readFileSync(addressFile(first, each), "utf8"));
+    const file = `${first.dir}/config/transfer-${client}.json`;
+    writeFileSync(file, await tx("bank", "send", from, to, `${1 + (seed % 1000)}${DENOM}`, "--generate-only"));
+    writeFileSync(file, await tx("sign", file, "--from", from));
+    return `base64:${await tx("encode", file)}`;
   },
 
   commands(node, { app }) {

@@ -149,23 +149,24 @@ export function protocolFlag(summary: string) {
   return Flags.string({
     summary,
     helpValue: "<name|./file.js>",
-    parse: async (name) => checkedProtocol(name) });
+    parse: async (name) => checkedProtocol(name),
+  });
 }
 
 /** @throws CliError unless real replicas can run it */
 export function checkedProtocol(name: string): string {
-      if (ALL_PROTOCOL_NAMES.includes(name)) return name;
-      if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
-      if (isExecutable(name)) {
-        const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
-        throw misuse(
-          `${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft sim run --protocol ${shellWord(name)}`,
-        );
-      }
-      if (isCustomModule(name)) return name;
-      if (/\s/.test(name))
-        throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
-      throw misuse(`unknown protocol "${name}"; use ${ALL_PROTOCOL_NAMES.join(", ")} or the path of your own module`);
+  if (ALL_PROTOCOL_NAMES.includes(name)) return name;
+  if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
+  if (isExecutable(name)) {
+    const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
+    throw misuse(
+      `${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft sim run --protocol ${shellWord(name)}`,
+    );
+  }
+  if (isCustomModule(name)) return name;
+  if (/\s/.test(name))
+    throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
+  throw misuse(`unknown protocol "${name}"; use ${ALL_PROTOCOL_NAMES.join(", ")} or the path of your own module`);
 }
 
 export const nodeFlags = {

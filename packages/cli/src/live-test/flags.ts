@@ -1,15 +1,15 @@
-import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { misuse } from "@bft/cluster/base/errors";
 import { FAULT_NAMES } from "@bft/cluster/loop/rates";
+import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import type { Interfaces } from "@oclif/core";
-import { durationFlag, listFlag, nodeFlags, serviceFlag, switchFlag, textFlag } from "../command-line/flags.js";
+import { durationFlag, listFlag, nodeFlags, switchFlag, textFlag } from "../command-line/flags.js";
 import { loadFlags } from "../scenario/under-load.js";
 import type { System } from "./subject.js";
 
 export const systemFlags = {
   ...nodeFlags,
   live: switchFlag("test real processes of the protocol, as --node does, and not the simulator", { exclusive: ["node"] }),
-  service: { ...serviceFlag("kv"), dependsOn: ["live"] },
+  service: textFlag("with --live: the service to replicate (default: kv)", "<name|./file.js>", { dependsOn: ["live"] }),
 };
 
 /** These need --node or --live. */
@@ -26,7 +26,8 @@ export type SystemFlags = Omit<Interfaces.InferredFlags<typeof systemFlags>, "js
 
 /** Null if the flags ask for the simulator. */
 export function systemIn({ node, app, live, service = "kv" }: SystemFlags, protocol: string | undefined): System | null {
-  if (node !== undefined && protocol !== undefined) throw misuse(`--node takes no protocol; if ${protocol} is the application, write --app before it`);
+  if (node !== undefined && protocol !== undefined)
+    throw misuse(`--node takes no protocol; if ${protocol} is the application, write --app before it`);
   if (node !== undefined) return { node, app };
   if (app !== undefined) throw misuse("--app works only with --node");
   return live ? { protocol: protocol ?? DEFAULT_PROTOCOL, service } : null;

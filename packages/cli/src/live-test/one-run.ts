@@ -1,8 +1,8 @@
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { Load } from "@bft/cluster/loop/load";
 import { Player } from "@bft/cluster/loop/player";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
 import { partingOf, symptomOf } from "@bft/cluster/loop/symptom";
-import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { killAll } from "@bft/cluster/running/stop";
 import { range } from "@bft/core";

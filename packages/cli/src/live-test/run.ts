@@ -68,9 +68,7 @@ export class LiveTest {
 
   async run(): Promise<Report> {
     const { folder, budgetMs } = this.#order;
-    void this.#context
-      .signals()
-      .first.then(() => this.#stopping.abort());
+    void this.#context.signals().first.then(() => this.#stopping.abort());
     prepareFolder(folder);
     this.#context.output.warn(whyGitIgnores(folder));
     using _ = this.#ticking();
@@ -128,7 +126,10 @@ export class LiveTest {
     }
     const judged = REPLAYS_MAX - doubts.length;
     if (judged === 0) return { outcome: "stale", reason: `here: ${doubts[0]}` };
-    return { outcome: "not-shown", reason: `did not show in ${counted(judged, "run")}; timing varies, so the bug can still be there` };
+    return {
+      outcome: "not-shown",
+      reason: `did not show in ${counted(judged, "run")}; timing varies, so the bug can still be there`,
+    };
   }
 
   async #search(): Promise<void> {
@@ -143,7 +144,8 @@ export class LiveTest {
       return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}`;
     };
     const work = async (job: number) => {
-      for (let count = 0; !isOver(); count++) await this.#searchOnce(seedFor(this.#seed, `${shard?.index ?? 1} ${job} ${count}`), isOver);
+      for (let count = 0; !isOver(); count++)
+        await this.#searchOnce(seedFor(this.#seed, `${shard?.index ?? 1} ${job} ${count}`), isOver);
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(() => work(job))));
     const isEmpty = this.#coverage.covered.episodes === 0 && this.#obstacles.length === 0 && !this.#stopping.signal.aborted;
@@ -166,7 +168,12 @@ export class LiveTest {
   #choicesFor(cluster: RunningCluster): Choices {
     const { subject, faults: wanted } = this.#order;
     const { reasons } = this.#coverage;
-    const choices = { system: cluster.quorums, faults: [] as FaultName[], lies: liesOf(subject.system), upgrade: subject.upgrade };
+    const choices = {
+      system: cluster.quorums,
+      faults: [] as FaultName[],
+      lies: liesOf(subject.system),
+      upgrade: subject.upgrade,
+    };
     for (const name of FAULT_NAMES) {
       const why = wanted.includes(name) ? whyNever(name, choices, cluster) : "left out by your flags";
       if (why === null) choices.faults.push(name);

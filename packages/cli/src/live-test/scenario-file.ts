@@ -57,7 +57,9 @@ function stepOf(step: ScenarioStep, { upgrade }: Subject): Step {
     case "expect":
       return refuse("is no fault, wait, load or check; play such a file with bft scenario run");
     default: {
-      const fault = withIds(step, (parts) => parts.map((part) => (part.kind === "id" ? part.id : refuse("must name replicas by id"))));
+      const fault = withIds(step, (parts) =>
+        parts.map((part) => (part.kind === "id" ? part.id : refuse("must name replicas by id"))),
+      );
       if (fault.kind !== "restart") return fault;
       // A program that only a file names must never run.
       const given = (flag: "program" | "app") =>

@@ -1,11 +1,11 @@
-import { protocolNamed } from "@bft/core/protocols";
-import { behavioursOf } from "@bft/lies";
-import { loadSystem } from "@bft/nodes";
 import path from "node:path";
 import type { Upgrade } from "@bft/cluster/loop/draw";
 import { CLIENTS, type LoadOptions } from "@bft/cluster/loop/load";
 import { type Staked, truthy } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { behavioursOf } from "@bft/lies";
 import { shellWord } from "@bft/modules";
+import { loadSystem } from "@bft/nodes";
 import { HOME, protocolFromHere, wordsIn } from "../sim/places.js";
 
 const NAME_LENGTH_MAX = 100;
@@ -27,7 +27,8 @@ export interface Subject {
 
 /** It has the form of a command, so that shards compare the files which it names. */
 export function nameOfSystem(system: System): string {
-  const words = "node" in system ? [system.node, system.app] : ["live", system.protocol, system.service !== "kv" && system.service];
+  const words =
+    "node" in system ? [system.node, system.app] : ["live", system.protocol, system.service !== "kv" && system.service];
   return protocolFromHere(truthy(words).join(" "));
 }
 
@@ -53,5 +54,8 @@ export function liesOf(system: System): readonly string[] {
 
 export function notTestedIn(system: System): readonly string[] {
   if (!("node" in system)) return ["power failures, full disks, wrong clocks, changes of the members"];
-  return ["power failures, full disks, wrong clocks, changed messages", "answers to reads, and state that no hash in a block covers"];
+  return [
+    "power failures, full disks, wrong clocks, changed messages",
+    "answers to reads, and state that no hash in a block covers",
+  ];
 }

@@ -1,5 +1,3 @@
-import { running } from "../running/running.js";
-import { type LoadFlags, loadOptionsIn, underLoad } from "./under-load.js";
 import { misuse } from "@bft/cluster/base/errors";
 import type { ProtocolName } from "@bft/core";
 import { askNodes, createNodes, loadSystem } from "@bft/nodes";
@@ -7,6 +5,7 @@ import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type St
 import type { Context } from "../command-line/command.js";
 import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
+import { running } from "../running/running.js";
 import { startTemporary, startTemporaryCluster } from "../running/temporary-cluster.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
@@ -15,19 +14,21 @@ import { allowCustomModules, allowProgram, allowService } from "../user-code/cus
 import { loadScenario } from "./load.js";
 import { nodeStage, whyNotOnNodes } from "./node-stage.js";
 import { realStage } from "./real-stage.js";
+import { type LoadFlags, loadOptionsIn, underLoad } from "./under-load.js";
 
 const COLUMNS = 110;
 
 export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
 
-type PlayFlags = LoadFlags & Readonly<{
-  sim: boolean;
-  honest: boolean;
-  seed: number;
-  keep?: boolean;
-  node?: string | undefined;
-  app?: string | undefined;
-}>;
+type PlayFlags = LoadFlags &
+  Readonly<{
+    sim: boolean;
+    honest: boolean;
+    seed: number;
+    keep?: boolean;
+    node?: string | undefined;
+    app?: string | undefined;
+  }>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, { output, signals }: Context, guest?: string) {

@@ -9,7 +9,10 @@ import type { Stage } from "@bft/sim/scenario";
 import { numberFlag, textFlag } from "../command-line/flags.js";
 
 export const loadFlags = {
-  load: textFlag("on real processes: a command that prints the load, one operation in each line (docs/test-nodes.md)", "<command>"),
+  load: textFlag(
+    "on real processes: a command that prints the load, one operation in each line (docs/test-nodes.md)",
+    "<command>",
+  ),
   clients: numberFlag(`on real processes: number of clients in the load (default: ${CLIENTS})`, 1, 64),
 };
 
@@ -38,7 +41,12 @@ export function underLoad(stage: Stage, cluster: RunningCluster, options: LoadOp
       await load.warmUp(WARM_UP_MS, closing.signal);
     },
     async check() {
-      const run = { absent: [...inEffect.down, ...inEffect.paused], startMs: 0, faultMs: stage.now - checkedAtMs, withinMs: null };
+      const run = {
+        absent: [...inEffect.down, ...inEffect.paused],
+        startMs: 0,
+        faultMs: stage.now - checkedAtMs,
+        withinMs: null,
+      };
       const ruling = await watch(cluster, load, run, closing.signal);
       checkedAtMs = stage.now;
       if (ruling.kind === "unknown") throw new RangeError(`the check has no verdict: ${ruling.why}`);

@@ -7,7 +7,13 @@ import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {
   const at = (name: string) => path.join(folder, name);
-  return { findings: at("findings"), known: at("known.txt"), shards: at("shards"), unconfirmed: at("unconfirmed"), logs: at("logs") };
+  return {
+    findings: at("findings"),
+    known: at("known.txt"),
+    shards: at("shards"),
+    unconfirmed: at("unconfirmed"),
+    logs: at("logs"),
+  };
 }
 
 /** Creates the files that a user expects there, unless they exist. */

@@ -1,5 +1,4 @@
 import path from "node:path";
-import { faultsText, loadText, notTriedTexts } from "./covered.js";
 import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, isCustomModule, listed, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
@@ -7,6 +6,7 @@ import { shortfallText, TOO_SHORT } from "../explore/effort.js";
 import { neverRanText } from "../explore/never-ran.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { faultsText, loadText, notTriedTexts } from "./covered.js";
 import { pathsIn } from "./folder.js";
 import { ANY_FAULTS, marksOf } from "./known.js";
 import type { Entry, Replay } from "./report.js";
@@ -41,7 +41,11 @@ export function entryLines({ protocol, isProgram, live, folder }: Verdict, { id,
   const told = story.length > 0 ? story : what.split("\n").map((text) => [span(text)]);
   if (live !== undefined) {
     const logs = path.join(pathsIn(folder).logs, id);
-    return [...told, [span(`  logs       ${logs}`)], [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)]];
+    return [
+      ...told,
+      [span(`  logs       ${logs}`)],
+      [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)],
+    ];
   }
   return [...told, [span(`  watch it   bft dashboard ${subject}`)], [span(`  replay it  bft sim replay ${subject}`)]];
 }
@@ -82,7 +86,11 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ...rows("problem", obstacles, "warn"),
     ...rows("note", verdict.notes),
     ...rows("replayed", [replays.length > 0 && replaysText(replays, live ? "scenario" : "transcript")]),
-    ...rows("not shown", replays.map(({ file, outcome, reason }) => outcome === "not-shown" && `${file} ${reason}`), "warn"),
+    ...rows(
+      "not shown",
+      replays.map(({ file, outcome, reason }) => outcome === "not-shown" && `${file} ${reason}`),
+      "warn",
+    ),
     ...rows("stale", stale),
     ...rows("searched", [hasSearched ? searchedText(verdict) : "nothing"]),
     ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
@@ -102,7 +110,9 @@ function entryText(entry: Entry): string {
 }
 
 function replaysText(replays: readonly Replay[], noun: string): string {
-  const counts = [...groupBy(replays, ({ outcome }) => outcome)].map(([outcome, { length }]) => `${length} ${outcome.replace("-", " ")}`);
+  const counts = [...groupBy(replays, ({ outcome }) => outcome)].map(
+    ([outcome, { length }]) => `${length} ${outcome.replace("-", " ")}`,
+  );
   return `${counted(replays.length, noun)}: ${counts.join(", ")}`;
 }
 

@@ -1,8 +1,8 @@
-import { LIVE } from "./covered.js";
 import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../experiment/shard.js";
 import { styles, type Tone } from "../terminal/line.js";
+import { LIVE } from "./covered.js";
 import { UNCONFIRMED_NAME } from "./folder.js";
 
 const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());

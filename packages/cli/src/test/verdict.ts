@@ -1,9 +1,9 @@
-import { addedUp, type Live } from "./covered.js";
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "../explore/effort.js";
 import { type NeverRan, neverRanIn } from "../explore/never-ran.js";
 import { UNCONFIRMED_MAX, type UnconfirmedFile } from "../explore/unconfirmed.js";
+import { addedUp, type Live } from "./covered.js";
 import { pathsIn } from "./folder.js";
 import { ANY_FAULTS, marksOf, whyKnown } from "./known.js";
 import type { Entry, Replay, Report } from "./report.js";

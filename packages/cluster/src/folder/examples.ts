@@ -1,5 +1,5 @@
-import type { Turn } from "@bft/nodes";
 import { dirFlag } from "@bft/modules";
+import type { Turn } from "@bft/nodes";
 import { serviceInUse } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
 

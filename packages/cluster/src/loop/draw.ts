@@ -1,6 +1,6 @@
-import type { Turn } from "@bft/nodes";
 import { ascending, fittingIn, type QuorumSystem, range, sum, without } from "@bft/core";
 import { Random } from "@bft/lies";
+import type { Turn } from "@bft/nodes";
 import { type Fault, SOUND } from "@bft/sim/faults";
 import { type FaultName, RATES, type Span, WEIGHTS } from "./rates.js";
 import type { AimedKill, Episode, Move, Plan, Step } from "./steps.js";

@@ -44,7 +44,8 @@ async function* split(chunks: AsyncIterable<string> | Iterable<string>) {
   let rest = "";
   for await (const chunk of chunks) {
     const lines = (rest + chunk).split(/\r?\n/);
-    if (lines.some(({ length }) => length > LINE_MAX)) throw new Error("the command of --load has printed a line of more than 1 MB");
+    if (lines.some(({ length }) => length > LINE_MAX))
+      throw new Error("the command of --load has printed a line of more than 1 MB");
     rest = lines.pop() ?? "";
     yield* lines;
   }

@@ -1,7 +1,7 @@
-import type { Turn } from "@bft/nodes";
 import { setTimeout } from "node:timers/promises";
 import { range, without } from "@bft/core";
 import { Random } from "@bft/lies";
+import type { Turn } from "@bft/nodes";
 import { reasonOf } from "../base/errors.js";
 import type { RunningCluster } from "../running/interface.js";
 import { between, drawTurn } from "./draw.js";
@@ -80,7 +80,7 @@ export class Load {
     }
   }
 
-  async *#operations(replica: number, turn: Turn, signal: AbortSignal) {
+  async *#operations(replica: number, turn: Turn, signal: AbortSignal): AsyncGenerator<string, void, void> {
     const { command } = this.#options;
     if (command === null) return yield await this.#cluster.operation(replica, turn);
     const [address = "", home] = [this.#cluster.facts.addresses[replica], this.#cluster.homeOf(replica)];

@@ -6,7 +6,18 @@ import type { RunningCluster } from "../running/interface.js";
 import type { Ruling } from "./judge.js";
 import type { Load } from "./load.js";
 import type { FaultName } from "./rates.js";
-import { type AimedKill, after, type Episode, fitted, type Move, NOTHING, namesOf, type Plan, repairsOf, type Step } from "./steps.js";
+import {
+  type AimedKill,
+  after,
+  type Episode,
+  fitted,
+  type Move,
+  NOTHING,
+  namesOf,
+  type Plan,
+  repairsOf,
+  type Step,
+} from "./steps.js";
 import { type Circumstances, watch } from "./watch.js";
 
 export const WARM_UP_MS = 20_000;

@@ -31,5 +31,8 @@ export function partingOf({ replicas, height }: Violation, heights: Heights): Re
   const stopped = replicas.filter((id) => heights[id] === last);
   const top = Math.max(...heights.map((each) => each ?? 0));
   const others = top > last ? `while others have reached ${top}` : "and no other replica has gone further";
-  return { height: last + 1, text: `at height ${last + 1}: ${replicasThat(stopped, "was", "were")} last seen at ${last}, ${others}` };
+  return {
+    height: last + 1,
+    text: `at height ${last + 1}: ${replicasThat(stopped, "was", "were")} last seen at ${last}, ${others}`,
+  };
 }

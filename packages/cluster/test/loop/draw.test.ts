@@ -30,7 +30,8 @@ function* walk({ episodes, loadSeed }: Plan, replicas = 4) {
 }
 
 describe("the plan of a run on real processes", () => {
-  const namesIn = (choices: Choices) => distinct(plansOf(choices).flatMap((plan) => [...walk(plan)].flatMap(({ names }) => names)));
+  const namesIn = (choices: Choices) =>
+    distinct(plansOf(choices).flatMap((plan) => [...walk(plan)].flatMap(({ names }) => names)));
 
   it("has each fault that is allowed, and no other", () => {
     expect(namesIn(USUAL)).to.have.members([...FAULT_NAMES]);

@@ -132,7 +132,18 @@ export class NodeProcess {
     const pid = this.pids.at(-1) ?? null;
     const health = { failure, hasHalted, whyDown: this.#whyDown, isReady: height !== null && reader.isReady, problem };
     const changes = { ...this.#programs, slowDiskMs: this.#run?.disk?.delayMs, waitsFor: this.#run?.waitsFor };
-    return { replica: node.replica, isTwin, process, pid, height, lastHeight: reader.lastHeight, position, ...health, log: logOf(node), ...changes };
+    return {
+      replica: node.replica,
+      isTwin,
+      process,
+      pid,
+      height,
+      lastHeight: reader.lastHeight,
+      position,
+      ...health,
+      log: logOf(node),
+      ...changes,
+    };
   }
 
   get victim(): Omit<Victim, "kill"> {

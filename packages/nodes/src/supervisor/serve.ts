@@ -1,12 +1,12 @@
-import type { Turn } from "../interface.js";
-import { operationFor, query } from "./load.js";
 import type { Socket } from "node:net";
 import { truthy } from "@bft/core";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/modules";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
 import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import type { Turn } from "../interface.js";
 import { killAt } from "../kill-at.js";
 import { examine } from "./examine.js";
+import { operationFor, query } from "./load.js";
 import { restart } from "./restart.js";
 import { filesOf, tcpSockets } from "./sockets.js";
 import { type SubmitRequest, submit } from "./submit.js";

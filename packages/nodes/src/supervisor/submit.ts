@@ -1,9 +1,9 @@
-import { servingNode } from "./load.js";
 import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "@bft/modules";
 import { type Answers, oneLine } from "../answers.js";
 import { digestOf } from "../history.js";
 import { CallError } from "./call-error.js";
+import { servingNode } from "./load.js";
 import type { NodeProcess } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
 

@@ -3,5 +3,5 @@ export type { Problem } from "./parse/yaml-file.js";
 export { executedText, operationsText, resultText } from "./play/words.js";
 export { type Outcome, runScenario } from "./runner.js";
 export type { Answer, Divergence, Entry, Judgement, ScenarioStep, Stage } from "./scenario.js";
-export { SimStage } from "./sim-stage.js";
 export { withIds } from "./selector.js";
+export { SimStage } from "./sim-stage.js";

@@ -273,7 +273,9 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
     if (now.stage.check === undefined) throw new RangeError("check needs real processes; use expect, or omit --sim");
     const violation = await now.stage.check();
     now.renewDeadline();
-    return violation === null ? result("held", "the cluster works, and all checks hold") : result("failed", "a check fails", violation);
+    return violation === null
+      ? result("held", "the cluster works, and all checks hold")
+      : result("failed", "a check fails", violation);
   },
 
   async wait({ ms }, now) {

@@ -1,4 +1,3 @@
-import { loadFlags } from "../../scenario/under-load.js";
 import path from "node:path";
 import { misuse } from "@bft/cluster/base/errors";
 import { stakesField } from "@bft/core";
@@ -7,6 +6,7 @@ import { fileFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-lin
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
+import { loadFlags } from "../../scenario/under-load.js";
 
 export default command({
   summary: "run a scenario, and explain what happens",

@@ -1,11 +1,11 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { testLive } from "../../live-test/command.js";
-import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../live-test/flags.js";
 import { usableCores } from "@bft/replica";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
+import { testLive } from "../../live-test/command.js";
+import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../live-test/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
 import { folderFor, nearby, protocolFromHere } from "../../sim/places.js";
 import { announce, junitFlag } from "../../test/announce.js";
@@ -37,7 +37,11 @@ export default command({
     "bft test ./mine.ts --shard 3/40 --seed 7 # one of forty machines; bft test merge gives their verdict",
   ],
   givesVerdict: true,
-  args: { protocol: optionalArg('your own module, a program such as ./replica or "python3 replica.py", or a built-in name; omit it with --node') },
+  args: {
+    protocol: optionalArg(
+      'your own module, a program such as ./replica or "python3 replica.py", or a built-in name; omit it with --node',
+    ),
+  },
   flags: {
     budget: durationFlag(
       "search for this time on the clock; replays and shrinking come on top (default: 1m; with --mutants, it is for all copies, and by default 20s for each copy of a job)",

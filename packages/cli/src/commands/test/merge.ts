@@ -1,9 +1,9 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { systemFlags, systemIn } from "../../live-test/flags.js";
-import { folderOfSystem } from "../../live-test/subject.js";
 import { command } from "../../command-line/command.js";
 import { optionalArg, switchFlag } from "../../command-line/flags.js";
 import { failIfShortFlag } from "../../explore/flags.js";
+import { systemFlags, systemIn } from "../../live-test/flags.js";
+import { folderOfSystem } from "../../live-test/subject.js";
 import { announceMutants } from "../../mutants/announce.js";
 import { minCaughtFlag } from "../../mutants/command.js";
 import { gatherMutants } from "../../mutants/shards.js";
@@ -23,7 +23,11 @@ export default command({
     "With --json: see bft test.",
     "Exit codes: 0 if all shards have found nothing new; 1 for a finding that is not marked as known; otherwise 2 if a shard is missing or could not test.",
   ],
-  examples: ["bft test merge ./mine.ts", "bft test merge --node cometbft --app ./my-app", "bft test merge bft-test/replica from-host-2 from-host-3 --junit report.xml"],
+  examples: [
+    "bft test merge ./mine.ts",
+    "bft test merge --node cometbft --app ./my-app",
+    "bft test merge bft-test/replica from-host-2 from-host-3 --junit report.xml",
+  ],
   strict: false,
   givesVerdict: true,
   args: { folder: optionalArg("the protocol or its folder, and any further folders with shards") },
@@ -35,7 +39,7 @@ export default command({
     "min-caught": minCaughtFlag,
   },
   run({ argv, flags, output }) {
-    const [typed, ...others] = flags.node === undefined ? argv : [undefined, ...argv];
+    const [typed, others] = flags.node === undefined ? [argv[0], argv.slice(1)] : [undefined, argv];
     const system = systemIn(flags, typed);
     const subject = system === null ? typed : folderOfSystem(system);
     if (subject === undefined) throw misuse("name what the shards have tested, as in: bft test merge ./mine.ts");

@@ -119,7 +119,9 @@ const timeSpan = reads((value) => {
 
 const LOAD_SEED = reads<number | null>((value) => {
   if (value === "off") return accept(null);
-  return typeof value === "string" && /^\d{1,9}$/.test(value) ? accept(Number(value)) : expected("a seed such as 1, or off", value);
+  return typeof value === "string" && /^\d{1,9}$/.test(value)
+    ? accept(Number(value))
+    : expected("a seed such as 1, or off", value);
 });
 const NO_VALUE = reads((value) => (value === null || value === "" ? accept(null) : expected("nothing after check", value)));
 
