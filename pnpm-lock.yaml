@@ -336,6 +336,9 @@ importers:
       '@bft/observe':
         specifier: workspace:*
         version: link:../observe
+      '@bft/search':
+        specifier: workspace:*
+        version: link:../search
       '@bft/sim':
         specifier: workspace:*
         version: link:../sim

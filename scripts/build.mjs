@@ -131,6 +131,7 @@ function isBundleOld() {
   const inputs = [
     "pnpm-lock.yaml",
     "packages/play/src/style.css",
+    "packages/play/src/rounds.css",
     "packages/grader/src/fork-server.py",
     ...sourcesIn(inRoot("adapters")).map(({ source }) => path.relative(root, source)),
     "packages/cli/package.json",

@@ -101,7 +101,7 @@ export async function bundlePage() {
   const font = fromPlay.resolve("@fontsource-variable/inter/files/inter-latin-wght-normal.woff2");
   // Browsers from before 2024 do not understand nested rules.
   const target = ["chrome100", "firefox100", "safari15"];
-  const css = readFileSync(path.join(play, "src", "style.css"), "utf8");
+  const css = ["style.css", "rounds.css"].map((file) => readFileSync(path.join(play, "src", file), "utf8")).join("\n");
   const { code } = await transform(css, { loader: "css", minify: true, target });
   const style = code.trim().replace("INTER", `data:font/woff2;base64,${(await smallerFont(font)).toString("base64")}`);
   const files = Object.keys(metafile.inputs).map((file) => path.join(play, file));

@@ -6,13 +6,22 @@ import { Live } from "./live.js";
 import { Playback } from "./playback.js";
 import { type Recording, runOf, type Times, timesOf } from "./run/recording.js";
 import { show } from "./screen.js";
+import type { Sheet } from "@bft/observe/picture";
+import { levelIn } from "./traitor/address.js";
+import { Game } from "./traitor/game.js";
+import { LEVELS } from "./traitor/levels.js";
+import { RoundsPage } from "./view/Rounds.js";
+import { TraitorPage } from "./view/TraitorPage.js";
 import { LabPage } from "./view/LabPage.js";
 import { Page } from "./view/Page.js";
 import { StoryPage } from "./view/StoryPage.js";
 
 const recorded = document.getElementById("recording")?.textContent;
 const told = document.getElementById("story")?.textContent;
-if (told != null) {
+const drawn = document.getElementById("sheet")?.textContent;
+if (drawn != null) {
+  render(<RoundsPage sheet={JSON.parse(drawn) as Sheet} />, document.getElementById("app") as HTMLElement);
+} else if (told != null) {
   render(<StoryPage story={JSON.parse(told) as Story} />, document.getElementById("app") as HTMLElement);
 } else if (recorded != null) {
   const recording = JSON.parse(recorded) as Recording;
@@ -25,10 +34,22 @@ if (told != null) {
   void live.follow();
 } else {
   const lab = new Lab();
-  const follow = () => lab.follow(location.hash.slice(1));
-  addEventListener("hashchange", follow);
-  follow();
-  show(lab, () => <LabPage lab={lab} />);
+  const start = document.getElementById("start")?.textContent;
+  if (start != null && location.hash === "") history.replaceState(null, "", JSON.parse(start) as string);
+  addEventListener("hashchange", () => followAddress(lab));
+  followAddress(lab);
+}
+
+function followAddress(lab: Lab): void {
+  const level = levelIn(location.hash);
+  if (level === null) {
+    lab.follow(location.hash.slice(1));
+    show(lab, () => <LabPage lab={lab} />);
+    return;
+  }
+  const game = new Game(LEVELS[level - 1] ?? LEVELS[0]);
+  show({ playback: null }, () => <TraitorPage game={game} />);
+  scrollTo(0, 0);
 }
 
 function recordPage(playback: Playback, { chart, violation }: Recording, timeOf: Times) {

@@ -57,6 +57,12 @@ export interface PicturePair {
   readonly choices: readonly string[];
 }
 
+/** The content of a page with recorded instances. */
+export interface Sheet {
+  readonly title: string;
+  readonly parts: readonly { readonly verdict: string; readonly drawing: Picture | PicturePair }[];
+}
+
 /** How a picture names replicas and values. */
 export interface Names {
   readonly liar: "liar" | "traitor";

@@ -4,6 +4,7 @@ import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.js";
 import { FAULTS_MAX, linkText } from "../run/orders.js";
 import { screen } from "../screen.js";
 import { CHAPTERS, type Chapter, freePlay } from "../text/chapters.js";
+import { addressOfLevel } from "../traitor/address.js";
 import { Button } from "./drawing.js";
 import { Page } from "./Page.js";
 
@@ -17,7 +18,10 @@ export function LabPage({ lab }: LabProps) {
       playback={player}
       state={lab}
       title="bft play"
-      header={<Chapters lab={lab} />}
+      header={<>
+<Chapters lab={lab} />
+<a class="to-game outlined" href={addressOfLevel(1)}>{screen.isCompact ? "Traitor" : "Be the traitor"}</a>
+</>}
       actions={
         <>
           <Button class="wide" title="Copy a link to this run" onClick={() => share(lab)} text="Share" />

@@ -49,8 +49,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
               {state?.notice}
             </span>
             {actions}
-            <Button class="wide" title="Large text for a projector (p)" onClick={() => screen.project()} text="Projector" />
-            <Button class="wide" aria-label="Light or dark" title="Light or dark" onClick={changeTheme} text="◐" />
+<Looks />
           </header>
         )}
         <main class={runs.length > 1 ? "pair" : ""}>
@@ -101,6 +100,13 @@ export function Page({ playback, state, title, header, actions, story, compact }
       {details !== null && <Details {...momentOf(details.run, t)} replica={details.replica} onClose={() => setDetails(null)} />}
     </>
   );
+}
+
+export function Looks() {
+ return (<>
+            <Button class="wide" title="Large text for a projector (p)" onClick={() => screen.project()} text="Projector" />
+            <Button class="wide" aria-label="Light or dark" title="Light or dark" onClick={changeTheme} text="◐" />
+</>);
 }
 
 function changeTheme(): void {
