@@ -1,4 +1,5 @@
 import { capital } from "@bft/core";
+import type { Sheet } from "@bft/observe/picture";
 import type { Story } from "@bft/sim";
 import { render } from "preact";
 import { Lab } from "./lab.js";
@@ -6,15 +7,14 @@ import { Live } from "./live.js";
 import { Playback } from "./playback.js";
 import { type Recording, runOf, type Times, timesOf } from "./run/recording.js";
 import { show } from "./screen.js";
-import type { Sheet } from "@bft/observe/picture";
 import { levelIn } from "./traitor/address.js";
 import { Game } from "./traitor/game.js";
 import { LEVELS } from "./traitor/levels.js";
-import { RoundsPage } from "./view/Rounds.js";
-import { TraitorPage } from "./view/TraitorPage.js";
 import { LabPage } from "./view/LabPage.js";
 import { Page } from "./view/Page.js";
+import { RoundsPage } from "./view/Rounds.js";
 import { StoryPage } from "./view/StoryPage.js";
+import { TraitorPage } from "./view/TraitorPage.js";
 
 const recorded = document.getElementById("recording")?.textContent;
 const told = document.getElementById("story")?.textContent;

@@ -18,10 +18,14 @@ export function LabPage({ lab }: LabProps) {
       playback={player}
       state={lab}
       title="bft play"
-      header={<>
-<Chapters lab={lab} />
-<a class="to-game outlined" href={addressOfLevel(1)}>{screen.isCompact ? "Traitor" : "Be the traitor"}</a>
-</>}
+      header={
+        <>
+          <Chapters lab={lab} />
+          <a class="to-game outlined" href={addressOfLevel(1)}>
+            {screen.isCompact ? "Traitor" : "Be the traitor"}
+          </a>
+        </>
+      }
       actions={
         <>
           <Button class="wide" title="Copy a link to this run" onClick={() => share(lab)} text="Share" />

@@ -49,7 +49,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
               {state?.notice}
             </span>
             {actions}
-<Looks />
+            <Looks />
           </header>
         )}
         <main class={runs.length > 1 ? "pair" : ""}>
@@ -103,10 +103,12 @@ export function Page({ playback, state, title, header, actions, story, compact }
 }
 
 export function Looks() {
- return (<>
-            <Button class="wide" title="Large text for a projector (p)" onClick={() => screen.project()} text="Projector" />
-            <Button class="wide" aria-label="Light or dark" title="Light or dark" onClick={changeTheme} text="◐" />
-</>);
+  return (
+    <>
+      <Button class="wide" title="Large text for a projector (p)" onClick={() => screen.project()} text="Projector" />
+      <Button class="wide" aria-label="Light or dark" title="Light or dark" onClick={changeTheme} text="◐" />
+    </>
+  );
 }
 
 function changeTheme(): void {

@@ -1,6 +1,15 @@
 import { range, truthy } from "@bft/core";
 import type { Passage } from "@bft/core/classics";
-import { type Cell, type Picture, type PicturePair, passageKey, type Row, type Sheet, SIGNS, type Word } from "@bft/observe/picture";
+import {
+  type Cell,
+  type Picture,
+  type PicturePair,
+  passageKey,
+  type Row,
+  type Sheet,
+  SIGNS,
+  type Word,
+} from "@bft/observe/picture";
 
 /** Orange for the first value and blue for the second, as in the terminal. */
 const COLOURS = [1, 0, 2, 3, 4, 5];
