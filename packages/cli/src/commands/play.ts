@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { TRAITOR_CHAPTER } from "@bft/play";
 import { folderCommand } from "../command-line/command.js";
 import { fileFlag, numberFlag, portFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, writingTo } from "../command-line/output.js";
@@ -14,16 +15,15 @@ import { labPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
 import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
 
-const CHAPTERS = 8;
-
 export default folderCommand({
   summary: "break a cluster in the browser, and see why it survives or fails",
   description: [
-    "The command writes one HTML file and opens it. The page runs a simulated cluster in slow motion, with the same code as a real one. Eight short chapters show what replicas do when one of them crashes or lies. The file works offline.",
+    "The command writes one HTML file and opens it. The page runs a simulated cluster in slow motion, with the same code as a real one. Eight short chapters show what replicas do when one of them crashes or lies. In the ninth, you are the traitor among the Byzantine generals. The file works offline.",
     "With --json: {output}, or {url} with --live.",
   ],
   examples: [
     "bft play # play with a simulated cluster",
+    "bft play --chapter 9 # be the traitor",
     "bft play --output lesson.html --no-open # write the file without opening it, for example to share it with students",
     "bft play --protocol hotstuff # play with another protocol",
     "bft play --protocol ./mine.js # play with your own protocol",
@@ -38,7 +38,7 @@ export default folderCommand({
       { exclusive: ["live", "chapter"] },
     ),
     behaviour: textFlag("add your own lie to the choices on the page", "<./file.js>", { exclusive: ["live"] }),
-    chapter: numberFlag("the chapter to begin with", 1, CHAPTERS, { exclusive: ["live"] }),
+    chapter: numberFlag("the chapter to begin with", 1, TRAITOR_CHAPTER, { exclusive: ["live"] }),
     live: switchFlag("follow the running cluster instead; whatever you do on the page then happens to the real cluster"),
     port: portFlag("serve the page on this local port", { dependsOn: ["live"] }),
     open: switchFlag("open the page in the browser", { default: true, allowNo: true }),

@@ -2,13 +2,15 @@ import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
-import { isCustomModule } from "@bft/core";
-import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import { capital, isCustomModule } from "@bft/core";
+import { classicNamed, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { behaviourOf } from "@bft/lies";
-import { builtModule, runnable } from "@bft/modules";
-import type { Violation } from "@bft/observe";
+import { builtModule, runnable, shellWord } from "@bft/modules";
+import type { InstanceRun, Violation } from "@bft/observe";
 import type { Chart } from "@bft/observe/chart";
-import { factsOf, type Recording } from "@bft/play";
+import type { Classic } from "@bft/core/classics";
+import { type DrawnRun, pictureOfPair, pictureOfRun, type SecondRun, type Sheet } from "@bft/observe/picture";
+import { addressOfLevel, LEVELS, factsOf, type Recording } from "@bft/play";
 import type { Story } from "@bft/sim";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
@@ -35,6 +37,35 @@ export function writeStoryPage(file: string, story: Story): void {
   writingTo(file, "--page", () => writeFileSync(file, pageWithData("story", story)));
 }
 
+/** The picture of a classic's run, or of two that look alike. @throws CliError if the file cannot be written */
+export function writeRoundsPage(file: string, classic: Classic, run: DrawnRun, verdict: string, second?: SecondRun | null): void {
+  const drawing = second == null ? pictureOfRun(classic, run) : pictureOfPair(classic, run, second);
+  writingTo(file, "--page", () => writeFileSync(file, sheetPage(classic, [{ verdict, drawing }])));
+}
+
+/** The pictures of a classic's instances, each with its verdict. */
+export function roundsPage(classic: Classic, runs: readonly InstanceRun[]): string {
+  const parts = runs.map((run) => {
+    const { kind, sentence } = run.verdict;
+    const verdict = `Instance ${run.instance}: ${kind === "assumption-broken" ? "an assumption is broken: " : ""}${sentence}`;
+    return { verdict, drawing: pictureOfRun(classic, run) };
+  });
+  return sheetPage(classic, parts);
+}
+
+function sheetPage({ title, problem }: Classic, parts: Sheet["parts"]): string {
+  return pageWithData("sheet", { title: title ?? capital(problem), parts } satisfies Sheet);
+}
+
+/** @throws RangeError unless a level of the game has this classic */
+function gamePage(protocol: string, classic: Classic, lie: string | undefined): string {
+  const level = LEVELS.findIndex((each) => each.classic === classic) + 1;
+  if (level === 0)
+    throw new RangeError(`of the classics, the page plays only oral-messages and dolev-strong; watch this one with: bft up --protocol ${shellWord(protocol)}`);
+  if (lie !== undefined) throw new RangeError(`with ${protocol}, you choose the lies on the page; omit --behaviour`);
+  return pageWithData("start", addressOfLevel(level));
+}
+
 function pageWithData(id: string, value: unknown): string {
   // Escape `<`, so that a hostile operation from a client cannot close the script element.
   const data = JSON.stringify(value).replaceAll("<", "\\u003c");
@@ -54,6 +85,8 @@ export function labPage(protocol: string | undefined, lie: string | undefined): 
   if (protocol === undefined && lie === undefined) return readFileSync(PAGE_FILE, "utf8");
   try {
     // Load the modules now. Otherwise, their mistakes would appear only in the browser.
+    const classic = protocol === undefined ? null : classicNamed(protocol);
+    if (protocol !== undefined && classic !== null) return gamePage(protocol, classic, lie);
     if (protocol !== undefined && protocolNamed(protocol).hasLinks)
       throw new RangeError(`the page cannot show a DAG; watch one with: bft up --protocol ${protocol}`);
     if (lie !== undefined) behaviourOf(DEFAULT_PROTOCOL, lie);

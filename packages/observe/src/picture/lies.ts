@@ -57,7 +57,9 @@ function compared({ told, liars, isOver, down = [] }: DrawnRun, liar: number, tr
   const said = told.filter(({ from }) => from === liar);
   const [trueKeys, topics] = [new Set(truth.map(keyOf)), new Set(said.map(topicOf))];
   const latest = told.at(-1)?.round ?? 0;
-  const isDue = ({ round, to }: Told) => (isOver || round < latest) && !liars.includes(to) && !down.includes(liar);
+  // A trace has a lie only if somebody has heard it.
+  const deaf = [...liars, ...down];
+  const isDue = ({ round, to }: Told) => (isOver || round < latest) && !deaf.includes(to) && !down.includes(liar);
   return {
     told: said.filter((each) => !trueKeys.has(keyOf(each))),
     withheld: truth.filter((each) => isDue(each) && !topics.has(topicOf(each))),

@@ -3,6 +3,8 @@ import type { ClassicRun, Passage, Value } from "@bft/core/classics";
 /** A run of a classic, and the replicas that have crashed in it. */
 export interface DrawnRun extends ClassicRun {
   readonly down?: readonly number[];
+  /** The verdict on an observed run. It blames nobody if an assumption was broken. */
+  readonly verdict?: { readonly breaches: readonly { readonly promise: string; readonly replicas: readonly number[] }[] };
 }
 
 /** An input, an output, a toss of a coin, or what one message says. */

@@ -106,7 +106,7 @@ class Drawing {
 
   #outputRow(): Row {
     const { liars, down = [], outputs, isOver, loop, timing } = this.#run;
-    const breaches = judge({ ...this.#run, liars: [...liars, ...down] });
+    const breaches = this.#run.verdict?.breaches ?? judge({ ...this.#run, liars: [...liars, ...down] });
     // If two replicas disagree, validity can tell which of them is right.
     const wrong = (breaches.find(({ promise }) => promise === "validity") ?? breaches[0])?.replicas ?? [];
     const cells = this.#ids.map((id): Cell => {

@@ -12,7 +12,7 @@ import {
 } from "@bft/core/classics";
 import { GENERALS, type Picture, type PicturePair, passageKey, pictureOfPair, pictureOfRun } from "@bft/observe/picture";
 import { lookalikeOf, searchClassic } from "@bft/search/classics";
-import { finished } from "@bft/sim";
+import { finished } from "@bft/sim/interactive";
 import type { Level } from "./levels.js";
 import { ATTACK, allAttacks, loyalMessages, movesIn, RETREAT, type Role, saying, truthfulAttack, turnsOf } from "./moves.js";
 
