@@ -1,5 +1,5 @@
 import { bytesEqual, type MessageBase, type SignedOf, stakesField } from "@bft/core";
-import { ANY_TIME, type Lie } from "./lie.js";
+import { ANY_TIME, type Liar, type Lie } from "./lie.js";
 import type { Lie as CustomLie, Message } from "./lie-interface.js";
 
 /** Returns a new copy of the lie. The command line sets this function, because the simulator reads no files. */
@@ -26,24 +26,13 @@ export function customLie<M extends MessageBase>(path: string): Lie<M> {
     holds: "",
     occasion: ANY_TIME,
     create(liar) {
-      const lie = read(path);
-      const { config, context, random, protocol } = liar;
-      const { self: id, replicas, faults } = config;
-      const self = {
-        id,
-        replicas,
-        faults,
-        ...stakesField(config),
-        accomplices: context.accomplices,
-        random: () => random.next(),
-      };
+      const { protocol } = liar;
+      const ask = askingLie(path, liar);
 
       const insteadOf = ({ message, payload }: SignedOf<M>, to: number | "client"): readonly M[] | null => {
         const { plain } = protocol;
-        const shown = structuredClone<MessageBase>(plain === undefined ? message : plain.read(message as M));
-        const answer = explainingErrors(path, () => lie(shown as unknown as Message, to, self));
-        if (answer === undefined) return null;
-        const told: readonly MessageBase[] = answer === null ? [] : [answer].flat();
+        const told = ask(plain === undefined ? message : plain.read(message as M), to);
+        if (told === null) return null;
         const messages = (plain === undefined ? told : told.map((each) => plain.write(each, message as M))) as readonly M[];
         const encoded = explainingErrors(`${path} returned a message that cannot be sent`, () =>
           messages.map(protocol.codec.encode),
@@ -67,6 +56,27 @@ export function customLie<M extends MessageBase>(path: string): Lie<M> {
           );
         });
     },
+  };
+}
+
+/** The returned function says what a user's lie sends instead of a message. Null keeps the message. */
+export function askingLie(path: string, liar: Pick<Liar, "config" | "context" | "random">) {
+  const lie = read(path);
+  const { config, context, random } = liar;
+  const { self: id, replicas, faults } = config;
+  const self = {
+    id,
+    replicas,
+    faults,
+    ...stakesField(config),
+    accomplices: context.accomplices,
+    random: () => random.next(),
+  };
+  return (message: MessageBase, to: number | "client"): readonly MessageBase[] | null => {
+    const shown = structuredClone(message) as unknown as Message;
+    const answer = explainingErrors(path, () => lie(shown, to, self));
+    if (answer === undefined) return null;
+    return answer === null ? [] : [answer].flat();
   };
 }
 

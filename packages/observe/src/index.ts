@@ -17,6 +17,8 @@ export { lagMsOf } from "./checkers/liveness.js";
 export { orderFrom } from "./checkers/pbft/new-view.js";
 export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.js";
 export { type VoteStatement, votesIn } from "./checkers/votes.js";
+export { type InstanceRun, Instances } from "./instances/instances.js";
+export { correctIn } from "./instances/run.js";
 export type { Watch } from "./linearizability/budget.js";
 export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
 export { type HistoryFile, parseHistory } from "./linearizability/file.js";

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import { asMisuse, misuse } from "@bft/cluster/base/errors";
 import { adviceAbout, getOrCreate, isCustomModule, warningAbout } from "@bft/core";
-import { ALL_PROTOCOL_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
+import { BUILT_IN_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
 import { Programs } from "@bft/grader";
 import { lieOf, readLiesWith } from "@bft/lies";
 import type { Bundle } from "@bft/modules";
@@ -78,7 +78,7 @@ export async function allowService(name: string | undefined): Promise<void> {
 
 /** True for a command such as `python3 replica.py`, and for a file that is not a JavaScript module. */
 export function isProgram(name: string): boolean {
-  if (ALL_PROTOCOL_NAMES.includes(name)) return false;
+  if (BUILT_IN_NAMES.includes(name)) return false;
   return existsSync(name) ? !/\.[cm]?[jt]s$/.test(name) : /\S\s+\S/.test(name);
 }
 

@@ -1,9 +1,13 @@
 import type { MessageBase } from "../base/messages.js";
+import { isClassic } from "../runtime/classic/check.js";
+import type { Classic } from "../runtime/classic/interface.js";
+import { noLogText, protocolOfClassic } from "../runtime/classic/machine/protocol.js";
 import type { Protocol as CustomProtocol } from "../runtime/one-file/interface.js";
 import { type ProtocolModule, protocolOfModule } from "../runtime/one-file/protocol.js";
 import type { ProtocolWords } from "../runtime/replication/explanations.js";
 import { isCustomModule, type Protocol, type ProtocolName } from "../runtime/replication/protocol.js";
 import { reconfiguring } from "../runtime/replication/reconfiguring.js";
+import { CLASSIC_NAMES, CLASSICS } from "./classics/index.js";
 import { DAG_PROTOCOLS } from "./dag.js";
 import { MULTIPAXOS } from "./multipaxos/protocol.js";
 import hotstuff from "./one-file/hotstuff.js";
@@ -22,11 +26,14 @@ const MODERN = Object.entries({ hotstuff, tendermint, ...DAG_PROTOCOLS }).map(([
 
 /** The protocols that `bft compare` runs, and that a scenario runs unless it names its own. */
 export const PROTOCOL_NAMES: readonly ProtocolName[] = BUILT_IN.map(({ name }) => name);
+/** The built-in protocols with a log. */
 export const ALL_PROTOCOL_NAMES: readonly ProtocolName[] = [...BUILT_IN, ...MODERN].map(({ name }) => name);
+export const BUILT_IN_NAMES: readonly ProtocolName[] = [...ALL_PROTOCOL_NAMES, ...CLASSIC_NAMES];
 
 export const DEFAULT_PROTOCOL: ProtocolName = PBFT.name;
 
 const protocols = new Map([...BUILT_IN, ...MODERN].map((protocol) => [protocol.name, reconfiguring(protocol)]));
+for (const [name, classic] of Object.entries(CLASSICS)) addClassic(name, classic);
 /** Loads a user's protocol. The driver provides this function, because this package cannot read files. */
 let read: ((path: string) => CustomProtocol) | null = null;
 
@@ -37,7 +44,13 @@ export function readProtocolsWith(reader: (path: string) => CustomProtocol): voi
 export function addProtocol(path: string, protocol: CustomProtocol): void;
 export function addProtocol(path: string, protocol: ProtocolModule): void;
 export function addProtocol(path: string, protocol: ProtocolModule): void {
-  protocols.set(path, reconfiguring(protocolOfModule(path, protocol) as unknown as Protocol));
+  if (isClassic(protocol)) addClassic(path, protocol);
+  else protocols.set(path, reconfiguring(protocolOfModule(path, protocol) as unknown as Protocol));
+}
+
+/** @throws RangeError if `exported` is no valid classic */
+export function addClassic(name: string, exported: unknown): void {
+  protocols.set(name, protocolOfClassic(name, exported) as unknown as Protocol);
 }
 
 /** For a protocol that is not a JavaScript module, such as a program in another language. */
@@ -53,8 +66,19 @@ export function protocolNamed(name: string): Protocol {
   if (isCustomModule(name) && !protocols.has(name) && read !== null) addProtocol(name, read(name));
   const protocol = protocols.get(name);
   if (protocol === undefined)
-    throw new RangeError(`unknown protocol "${name.slice(0, 40)}"; available protocols: ${ALL_PROTOCOL_NAMES.join(", ")}`);
+    throw new RangeError(`unknown protocol "${name.slice(0, 40)}"; available protocols: ${BUILT_IN_NAMES.join(", ")}`);
   return protocol;
+}
+
+/** Null for a protocol with a log, and for an unknown name. @throws RangeError if a user's module can't be loaded */
+export function classicNamed(name: string): Classic | null {
+  const isKnown = protocols.has(name) || (isCustomModule(name) && read !== null);
+  return isKnown ? (protocolNamed(name).classic ?? null) : null;
+}
+
+/** @throws RangeError if the protocol is a classic */
+export function requireLog(name: string): void {
+  if (classicNamed(name) !== null) throw new RangeError(`${noLogText(name)}; try: bft test ${name}`);
 }
 
 export function wordsOf(protocol: string): ProtocolWords {
@@ -70,7 +94,7 @@ export function trustsLeader(protocol: string): boolean {
 }
 
 export function isOfUser(protocol: string): boolean {
-  return !ALL_PROTOCOL_NAMES.includes(protocol);
+  return !BUILT_IN_NAMES.includes(protocol);
 }
 
 /** True for HotStuff, Tendermint, and users' own protocols with certificates. */

@@ -1,6 +1,7 @@
 import type { ClientId, Digest, Principal, ReplicaId, SeqNum } from "../base/ids.js";
 import type { MessageBase, Signed, SignedOf } from "../base/messages.js";
 import type { Snapshot } from "../state/store/trie.js";
+import type { Value } from "./classic/interface.js";
 import type { ReplicaState } from "./one-file/interface.js";
 import type { HeldStates } from "./replication/held-states.js";
 import type { DagBlock, DagGrounds, ReportEffect, Retained } from "./trace/events.js";
@@ -118,6 +119,16 @@ export interface MachineStatus {
   readonly dag?: DagStatus;
   /** Only if the protocol names its leaders in advance. */
   readonly turn?: Turn | undefined;
+  /** Only for a classic. */
+  readonly instance?: InstanceStatus;
+}
+
+/** The latest instance that a replica has begun, or number 0. After a restart, the replica knows only the number. */
+export interface InstanceStatus {
+  readonly number: number;
+  readonly round: number;
+  readonly input: Value | null;
+  readonly outputs: readonly (Value | null)[];
 }
 
 /** The next sequence number or view that a replica leads. It can be the current one. */

@@ -1,6 +1,7 @@
 import { ascending, isCustomModule, type Machine, type ProtocolName, type ReplicaId } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { Random } from "../base/random.js";
+import { classicLies, customClassicLie } from "../classic.js";
 import { LIES_OF_ANY } from "../common.js";
 import { customLie } from "../custom-lie.js";
 import { excessLies } from "../excess.js";
@@ -21,6 +22,7 @@ export function addLies(protocol: ProtocolName, lies: readonly Lie[]): void {
  */
 export function liesFor(protocol: ProtocolName): readonly Lie[] {
   const core = protocolNamed(protocol);
+  if (core.classic !== undefined) return classicLies(core.classic);
   return known.get(protocol) ?? (core.usesRuntime ? oneFileLies(core) : [...LIES_OF_ANY, ...excessLies({})]);
 }
 
@@ -32,7 +34,8 @@ export function behavioursOf(protocol: ProtocolName): readonly BehaviourInfo[] {
 export function behaviourOf(protocol: ProtocolName, name: string) {
   const core = protocolNamed(protocol);
   const lies = liesFor(protocol);
-  const lie = isCustomModule(name) ? customLie(name) : lies.find((each) => each.name === name);
+  const custom = () => (core.classic === undefined ? customLie(name) : customClassicLie(core.classic, name));
+  const lie = isCustomModule(name) ? custom() : lies.find((each) => each.name === name);
   if (lie !== undefined) return { ...lie, create: (context: LiarContext) => lie.create(new Liar(core, context)) };
   const names = lies.map((each) => each.name).join(", ");
   throw new RangeError(`unknown behaviour "${name.slice(0, 40)}" for ${core.name}; available behaviours: ${names}`);

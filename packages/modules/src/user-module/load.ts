@@ -4,6 +4,7 @@ import { pathToFileURL } from "node:url";
 import { inspect, types } from "node:util";
 import { Script } from "node:vm";
 import { isObject, mapFields } from "@bft/core";
+import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { orNull } from "../errors.js";
 import { Places, type Position, splitOrigin } from "./origin.js";
@@ -26,6 +27,7 @@ type CertificateRule = NonNullable<CustomProtocol["certificates"]>[string];
 type Exports = { readonly __esModule?: boolean; readonly default?: unknown };
 
 const RULES = ["accepts", "onMessage", "advance", "leaderOf", "restore", "onRequests", "onTick"];
+const CLASSIC_RULES = ["send", "receive", "advance"];
 
 /** A user's protocol or lie. Each copy has its own variables, and its errors name the user's file and line. */
 export class UserModule {
@@ -69,26 +71,30 @@ export class UserModule {
   /** `next` returns the copy for each call of `start`. If `first` is no protocol, the caller must refuse the result. */
   asProtocol(first: unknown, next: () => unknown): CustomProtocol {
     if (!isProtocol(first)) return first as CustomProtocol;
+    const names = isClassic(first) ? CLASSIC_RULES : RULES;
     const start: CustomProtocol["start"] = (replica) => {
       const rules = this.#atOnce("start", this.#method(next() as object, "start")(replica)) as Record<string, unknown>;
       const located: Record<string, Call> = {};
-      for (const name of RULES) if (typeof rules?.[name] === "function") located[name] = this.#method(rules, name);
+      for (const name of names) if (typeof rules?.[name] === "function") located[name] = this.#method(rules, name);
       return Object.keys(located).length === 0 ? rules : located;
     };
     const { replicas, certificates, invariants } = first as CustomProtocol;
+    const { rounds, waitsFor } = first as Classic;
     const counting = (rule: CertificateRule) => ({ ...rule, votes: this.#size(rule.votes) });
     const rules = () => mapFields(certificates ?? {}, (rule) => (typeof rule?.votes === "function" ? counting(rule) : rule));
     const checking = (each: unknown, name: string) => (typeof each === "function" ? this.#method({ [name]: each }, name) : each);
     const replaced = {
       start,
       ...(typeof replicas === "function" && { replicas: this.#size(replicas) }),
+      ...(typeof rounds === "function" && { rounds: this.#size(rounds) }),
+      ...(typeof waitsFor === "function" && { waitsFor: this.#size(waitsFor) }),
       ...(isObject(certificates) && { certificates: rules() }),
       ...(isObject(invariants) && { invariants: mapFields(invariants, checking) }),
     };
     return Object.create(first, { ...Object.getOwnPropertyDescriptors(first), ...Object.getOwnPropertyDescriptors(replaced) });
   }
 
-  /** For the functions that say how many replicas or votes a protocol needs. */
+  /** For the functions that say how many replicas, votes or rounds a protocol needs. */
   #size<Cluster>(size: ((cluster: Cluster) => number) | undefined) {
     return (cluster: Cluster) => this.#loading(() => size?.(cluster));
   }

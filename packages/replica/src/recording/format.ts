@@ -171,6 +171,16 @@ const CODES: Readonly<Record<Effect["kind"], number>> = {
   "block-received": 23,
   "block-added": 24,
   "leader-decided": 25,
+  "instance-began": 26,
+  "round-began": 27,
+  "told": 28,
+  "heard": 29,
+  "round-ended": 30,
+  "tossed": 31,
+  "output": 32,
+  "instance-ended": 33,
+  "instance-forgotten": 34,
+  "rules-failed": 35,
 };
 const KINDS = Object.keys(CODES);
 

@@ -1,4 +1,5 @@
 import { distinct, type ReplicaConfig, type Staked, stakesField } from "@bft/core";
+import type { Toss, Value } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkImpairment } from "../base/faults.js";
 import type { SentWording, Wording } from "./wording.js";
@@ -53,6 +54,8 @@ export interface Plan extends Staked {
   readonly faults: number;
   readonly replicas: number;
   readonly clients: number;
+  /** Only for a classic: the input of each replica, or null. The instance begins after the actions of time 0. */
+  readonly inputs?: readonly (Value | null)[];
   readonly settings: PlanSettings;
   readonly network: NetworkPlan;
   /** Replicas that lie from the start. There can be more than `faults` of them, to show how safety breaks. */
@@ -104,6 +107,8 @@ type Limits = "batchOperationsMax" | "batchBytesMax" | "answerBytesMax" | "diges
 
 export interface PlanSettings extends Required<Pick<ReplicaConfig, Pace | Limits>> {
   readonly clientRetryMs: number;
+  /** Only for a classic. */
+  readonly roundMs?: number;
   readonly reads: "ordered" | "fast";
   /** If true, a stable checkpoint replaces the records before it. */
   readonly compact: boolean;
@@ -190,6 +195,9 @@ export type UntimedAction = Readonly<
   | { kind: "slow"; replica: number; inputMs: number }
   | Delivery
   | Telling
+  | Hearing
+  /** In a classic, a coin shows the first of the `values`, unless the plan has its toss. */
+  | ({ kind: "toss" } & Toss)
   | { kind: "fire"; replica: number; timer: string }
   /** The liar `replica`, which must behave `on-cue`, asks its program for this lie about its messages of one round. */
   | { kind: "cue"; replica: number; behaviour: string; message: string; height: number; round: number }
@@ -203,6 +211,9 @@ export type UntimedAction = Readonly<
 
 /** Delivers a sent message, although the network loses everything else. A string is its id (`messageIdOf`). */
 export type Delivery = Readonly<{ kind: "deliver"; message: string | SentWording; receiver: number }>;
+
+/** In a classic, what these `replicas` have sent to `replica` in this round arrives now, in this order. */
+export type Hearing = Readonly<{ kind: "hear"; round: number; replica: number; replicas: Ids }>;
 
 /** The liar `replica` signs this message, which arrives at once. `payload` and `attachment` are in hexadecimal. */
 export type Telling = Readonly<

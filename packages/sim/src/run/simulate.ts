@@ -1,5 +1,14 @@
 import { distinct, type ExecutedRequest, isCodeOperation, sum, type TraceEvent } from "@bft/core";
-import { answered, Checks, checkHistory, ExecutedOrder, historyOf, invariantIn, type Violation } from "@bft/observe";
+import {
+  answered,
+  Checks,
+  checkHistory,
+  ExecutedOrder,
+  historyOf,
+  type InstanceRun,
+  invariantIn,
+  type Violation,
+} from "@bft/observe";
 import { finished, type Pausable } from "../base/pausable.js";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
@@ -12,6 +21,7 @@ import type { SimClient } from "../world/sim-client.js";
 import { type Flight, World } from "../world/world.js";
 import { factsOf } from "./facts.js";
 import { FruitlessViews } from "./fruitless-views.js";
+import { InstanceChecks } from "./instance-checks.js";
 import { watchInvariants } from "./invariants.js";
 
 /** The result of one simulated run. */
@@ -23,6 +33,8 @@ export interface SimulationReport {
   /** How many views have ended without a decision after the faults, since the last decision. */
   readonly fruitlessViews: number;
   readonly stats: SimulationStats;
+  /** Only for a classic. Its verdict can be a broken assumption, which is no violation and no pass. */
+  readonly instance?: InstanceRun;
   /** The situations that the run has covered. */
   readonly situations: readonly string[];
 }
@@ -72,8 +84,9 @@ export function* simulating(
   watcher: Watcher = {},
 ): Pausable<SimulationReport, SimulationPause> {
   const { without = [] } = plan;
-  const checks = new Checks(factsOf(plan), further, without);
-  requireCheckers(plan, [...checks.names, ...BEYOND_TRACES]);
+  const { classic } = simProtocolNamed(plan.protocol).core;
+  const checks = classic === undefined ? new Checks(factsOf(plan), further, without) : new InstanceChecks(classic, plan);
+  requireCheckers(plan, classic === undefined ? [...checks.names, ...BEYOND_TRACES] : checks.names);
   const counted = (found: Violation | null) => (found !== null && without.includes(found.checker) ? null : found);
   const fruitless = new FruitlessViews(plan);
   const coverage = coverageOf(plan);
@@ -131,6 +144,7 @@ export function* simulating(
     undecided: history.undecided,
     fruitlessViews: fruitless.count,
     stats,
+    ...(checks instanceof InstanceChecks && { instance: checks.run() }),
     situations: [...coverage.situations],
   };
 }

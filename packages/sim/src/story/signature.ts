@@ -103,7 +103,7 @@ export function symptomOf(plan: Plan, latestCrash?: LatestCrash): Symptom | null
   if (violation === null) return null;
   const harm = harmOf(violation.checker);
   if (harm === "stall") return { violation, ...stallIn(new Plot(plan, recording, violation)) };
-  if (harm === "fork") return { violation, ...forkIn(new Plot(plan, recording, violation)) };
+  if (harm === "fork" && plan.inputs === undefined) return { violation, ...forkIn(new Plot(plan, recording, violation)) };
   if (harm === "crash") return crashIn(violation, recording, latestCrash?.(plan.protocol) ?? null);
   return { violation, symptom: `${violation.checker} is violated` };
 }

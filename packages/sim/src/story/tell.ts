@@ -26,6 +26,8 @@ export const STORY_SIZE = { rows: 22, columns: 108 };
 
 /** Runs the plan, and tells its violation. Null if there is none. @throws RangeError as `simulate` does */
 export function storyOf(plan: Plan, tracer?: Tracer): Story | null {
+  // A classic has a picture instead.
+  if (plan.inputs !== undefined) return null;
   const recording = new Recording();
   const { violation } = simulate(plan, recording.observe, [], recording);
   return violation && storyFrom(plan, recording, violation, tracer);

@@ -2,7 +2,7 @@ import { idList, quoted, truthy } from "@bft/core";
 import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "../base/faults.js";
 import { actionsOfFault } from "../plan/actions.js";
 import { type Heal, MILESTONES, MISLAID, MOMENTS, PARTS, STRIKE_FAULTS, type Trial, type UntimedAction } from "../plan/plan.js";
-import { readIds, readNumber, readOperations, readWhole, refuse, Unreadable } from "./text.js";
+import { readIds, readNumber, readOperations, readValue, readWhole, refuse, Unreadable } from "./text.js";
 import { readSentWording, readWording, SENT_WORDING, WORDING, writeSentWording, writeWording } from "./wording.js";
 
 /** These templates both write and read actions. Old transcripts must stay valid. */
@@ -40,6 +40,8 @@ const SENTENCES: Readonly<Record<Exclude<UntimedAction["kind"], "impair">, strin
   "carry-request": "the {nth} {message}{view} from client {client} to {receiver} {delays}",
   "carry-reply": "the {nth} {message}{view} from {replica} to client {client} {delays}",
   tell: "liar {replica} tells {receiver}: {payload}{attachment}",
+  hear: "in round {round}, the messages to {replica} arrive in the order {replicas}",
+  toss: "after round {round}, the coin of {replica} shows {value}",
   fire: "fire {replica}'s timer {timer}",
   replace: "replace {replica}",
   grow: "grow --f {faults}",
@@ -71,6 +73,8 @@ export const EXAMPLES = [
   "slow 3 to 5 ms per input",
   "deliver vote {view: 1} from 2 to 3",
   "liar 1 tells 3: vote {view: 1}",
+  "in round 1, the messages to 3 arrive in the order 2, 0, 1",
+  "after round 2, the coin of 3 shows 1",
   "fire 2's timer view",
   "replace 2",
   "grow --f 2",
@@ -116,6 +120,7 @@ const FIELDS: Readonly<Record<string, Field>> = {
   seq: field(/\d{1,9}/, Number),
   ...{ height: whole, attempt: whole, late: { ...optional(/(?: for \d{1,9} ms)?/, (ms) => ` for ${ms} ms`), name: "ms" } },
   round: whole,
+  value: field(/\S+/, readValue),
   version: { ...optional(/(?: number \d{1,9})?/, (nth) => ` number ${nth}`), name: "nth" },
   onward: {
     pattern: /(?: and later)?/,
@@ -209,7 +214,11 @@ function readTrials(text: string): readonly Trial[] {
   });
 }
 
+/** The last line in the script of a classic, which has nothing to recover. */
+export const END_OF_RUN = "end of the run";
+
 export function readHeal(at: number, text: string): Heal | null {
+  if (text === END_OF_RUN) return { at, core: [], withinMs: 0 };
   const [, core, withinMs = "", clients, deaf, trials, canStayBehind] = END.exec(text) ?? [];
   if (core === undefined) return null;
   return {

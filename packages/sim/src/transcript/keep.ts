@@ -8,6 +8,8 @@ import { type Transcript, tracedRun } from "./transcript.js";
 
 /** The transcript of a finding, in the form that outlasts changes to the protocol. This repeats the run. */
 export function keptTranscript(purpose: string, found: Plan, violation: Violation): Transcript {
+  // The script of a classic is its whole attack, in words.
+  if (found.inputs !== undefined) return { purpose, plan: found, violated: violation.checker, trace: null };
   const keep = (plan: Plan) => {
     const watcher = new CourseWatcher(plan);
     const { report, trace } = tracedRun(plan, (_, onEvent) => simulate(plan, onEvent, [], watcher));

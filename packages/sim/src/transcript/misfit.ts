@@ -25,8 +25,15 @@ export interface Observed {
 export function misfitIn(transcript: Transcript, observed: Observed): Misfit | null {
   const { course } = transcript;
   const missed = missedLines(observed);
+  if (observed.report.instance !== undefined)
+    return missed[0] ?? brokenAssumption(observed.report) ?? unjudged(transcript, observed.report);
   const left = course === undefined ? (missed[0] ?? withoutCourse(transcript)) : offCourse(course, observed, missed);
   return left ?? doubtfulLie(observed) ?? unjudged(transcript, observed.report);
+}
+
+function brokenAssumption({ instance }: SimulationReport): Misfit | null {
+  if (instance?.verdict.kind !== "assumption-broken") return null;
+  return { action: 0, reason: `an assumption is broken: ${instance.verdict.sentence}` };
 }
 
 /** The first line with a field that its message lacks. That is a typing error, unless the protocol has changed. */

@@ -1,6 +1,7 @@
 import { areUneven, idList, readStakes } from "@bft/core";
+import { classicPlan } from "../plan/classic.js";
 import type { Plan } from "../plan/plan.js";
-import { clipped, readIds, readNumber, readWhole, refuse, Unreadable } from "./text.js";
+import { clipped, readIds, readNumber, readValue, readWhole, refuse, Unreadable } from "./text.js";
 
 export type Head = Plan & { readonly purpose: string };
 
@@ -52,6 +53,16 @@ const stakes: Format<readonly number[] | undefined> = {
     if (typeof read === "string") throw new Unreadable(read);
     return read;
   },
+};
+
+const inputs: Format<Plan["inputs"]> = {
+  write: (all) => all?.map((value) => value ?? "-").join(" ") ?? "none",
+  read: (text) => (text === "none" ? undefined : text.split(/[ ,]+/).map((word) => (word === "-" ? null : readValue(word)))),
+};
+
+const roundLength: Format<number | undefined> = {
+  write: (ms) => (ms === undefined ? "none" : milliseconds.write(ms)),
+  read: (text, name) => (text === "none" ? undefined : milliseconds.read(text, name)),
 };
 
 function choice<const T>(values: Readonly<Record<string, T>>): Format<T> {
@@ -124,6 +135,7 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofPlan("service", "service", matching(/^\S{1,100}$/, "one word")),
   ofPlan("f", "faults", whole),
   ofPlan("replicas", "replicas", count(1)),
+  ofPlan("inputs", "inputs", inputs, "none"),
   ofPlan("stakes", "stakes", stakes, "none"),
   leaders,
   ofPlan("clients", "clients", count(0)),
@@ -137,6 +149,7 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofSettings("client window", "clientWindow", whole),
   ofSettings("view change timeout", "viewChangeTimeoutMs", milliseconds),
   ofSettings("status interval", "statusIntervalMs", milliseconds),
+  ofSettings("round", "roundMs", roundLength, "none"),
   ofSettings("client retry", "clientRetryMs", milliseconds),
   ofSettings("reads", "reads", choice({ ordered: "ordered", fast: "fast" })),
   ofSettings("compact log", "compact", yesNo),
@@ -160,3 +173,12 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofNetwork("reorder", "reorder", yesNo),
   ofNetwork("repeated messages", "once", choice({ arrive: undefined, lost: true }), "arrive"),
 ];
+
+const NEEDED_BY_CLASSICS = ["purpose", "protocol", "f", "replicas", "inputs", "liars"];
+
+/** The transcript of a classic can leave out most settings. */
+export function settingsFor(head: Head): readonly TranscriptSetting[] {
+  if (head.inputs === undefined) return SETTINGS;
+  const plain = { ...classicPlan(head.protocol, { ...head, inputs: head.inputs }), purpose: "" };
+  return SETTINGS.map((each) => (NEEDED_BY_CLASSICS.includes(each.name) ? each : { ...each, usual: each.write(plain) }));
+}

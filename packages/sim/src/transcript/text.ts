@@ -45,3 +45,9 @@ export function withPlainSpaces(line: string): string {
   });
   return plain + path;
 }
+
+/** An input of a classic, or a side of its coin. */
+export function readValue(text: string): number | string {
+  if (/^-?\d{1,16}$/.test(text)) return Number(text);
+  return /^[a-z][\w-]{0,19}$/i.test(text) ? text : refuse("a value must be a whole number or a word", text);
+}

@@ -3,10 +3,10 @@ import { usesRuntime } from "@bft/core/protocols";
 import type { Action, Plan, Trial, UntimedAction } from "../plan/plan.js";
 import { drawPlan } from "../random-plans/draw.js";
 import type { SimulationReport } from "../run/simulate.js";
-import { readHeal, readUntimedActions, writeHeal, writeUntimedAction } from "./actions.js";
+import { END_OF_RUN, readHeal, readUntimedActions, writeHeal, writeUntimedAction } from "./actions.js";
 import { type Course, readCourse, writeCourse } from "./course.js";
 import { formatterFor, inWordsOf, isImportant, isOutsidePhases } from "./event.js";
-import { COUNT_MAX, type Head, SETTINGS } from "./settings.js";
+import { COUNT_MAX, type Head, SETTINGS, settingsFor } from "./settings.js";
 import { clipped, readNumber, refuse, Unreadable, withPlainSpaces } from "./text.js";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
@@ -24,7 +24,7 @@ export interface Transcript {
 export function writeTranscript({ purpose, plan, violated, course, trace }: Transcript): string {
   const timed = (at: number, what: string) => `${String(at).padStart(7)} ms  ${what}`;
   const head = { ...plan, purpose: purpose.replace(/\s+/g, " ").trim() };
-  const unusual = SETTINGS.filter(({ usual, write }) => write(head) !== usual);
+  const unusual = settingsFor(head).filter(({ usual, write }) => write(head) !== usual);
   const [first, ...settings] = unusual.map(({ name, write }) => `${name}: ${write(head)}`);
   return [
     first,
@@ -33,7 +33,7 @@ export function writeTranscript({ purpose, plan, violated, course, trace }: Tran
     "",
     "script:",
     ...plan.actions.map((action) => timed(action.at, writeUntimedAction(action))),
-    timed(plan.heal.at, writeHeal(plan.heal)),
+    timed(plan.heal.at, plan.inputs === undefined ? writeHeal(plan.heal) : END_OF_RUN),
     "",
     `expect: ${verdictText(violated)}`,
     ...(course === undefined ? [] : [`course: ${writeCourse(course)}`]),
@@ -169,7 +169,7 @@ function readSettings(lines: Lines): Head {
     numbers.set(name, lines.number);
     setting.read(plan, value);
   }
-  const absent = SETTINGS.filter(({ name }) => !numbers.has(name));
+  const absent = settingsFor(plan).filter(({ name }) => !numbers.has(name));
   for (const { usual, read } of absent) if (usual !== undefined) read(plan, usual);
   if (!areUneven(plan.stakes)) Reflect.deleteProperty(plan.settings, "leaders");
   const missing = absent.filter(({ usual }) => usual === undefined).map(({ name }) => name);
@@ -261,6 +261,8 @@ export function settingsFault(plan: Plan): { readonly setting: string; readonly 
     return { setting: "f", why: `it must be from 0 to ${COUNT_MAX}, got ${faults}` };
   if (stakes !== undefined && (stakes.length !== replicas || faultyStake(stakes) !== faults))
     return { setting: "stakes", why: `these need "replicas: ${stakes.length}" and "f: ${faultyStake(stakes)}"` };
+  if (plan.inputs !== undefined && plan.inputs.length !== replicas)
+    return { setting: "inputs", why: `expected a value or - for each of the ${replicas} replicas, got ${plan.inputs.length}` };
   const rates = settings.clockRates.length;
   if (rates !== replicas)
     return { setting: "clock rates", why: `expected one for each of the ${replicas} replicas, got ${rates}` };
@@ -291,6 +293,7 @@ function checkIds(what: string, ids: readonly number[], count: number): void {
 
 function processesOf(action: UntimedAction | Trial): readonly number[] {
   if ("from" in action) return [...action.from, ...action.to];
+  if (action.kind === "hear") return [action.replica, ...action.replicas];
   if ("replicas" in action) return action.replicas;
   if ("accomplices" in action) return [action.replica, ...action.accomplices];
   return [

@@ -16,6 +16,7 @@ import {
   type TraceEvent,
   type UntimedEvent,
 } from "@bft/core";
+import { requireLog } from "@bft/core/protocols";
 import { asReceived, falseCopy, type MacRule, Random, simPorts } from "@bft/lies";
 import type { Violation } from "@bft/observe";
 import { faultText } from "../base/faults.js";
@@ -26,6 +27,7 @@ import {
   type Change,
   type Delivery,
   forgetful,
+  type Hearing,
   type Plan,
   type Strike,
   type Telling,
@@ -40,6 +42,7 @@ import { type Breach, frameBytesOf, kindOf, limitsBetween } from "./limits.js";
 import { Milestones } from "./milestones.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
 import { Scheduler } from "./scheduler.js";
+import { ClassicScript } from "./script/classic.js";
 import { ScriptedMessages } from "./script/messages.js";
 import { SimClient } from "./sim-client.js";
 import { SimMember } from "./sim-member.js";
@@ -90,6 +93,7 @@ export class World implements Environment {
   withholds: Environment["withholds"];
   readonly #onEvent: (event: TraceEvent) => void;
   readonly #onFlight: ((flight: Flight) => void) | undefined;
+  readonly #classic: ClassicScript | null;
   readonly #carriesMac: MacRule;
   #ended = false;
   readonly #fields = new WeakMap<object, Fields>();
@@ -105,6 +109,7 @@ export class World implements Environment {
   constructor(plan: Plan, onEvent: (event: TraceEvent) => void, detail: boolean, onFlight?: (flight: Flight) => void) {
     this.plan = plan;
     this.protocol = simProtocolNamed(plan.protocol);
+    if (plan.inputs === undefined) requireLog(plan.protocol);
     this.protocol.begin?.(plan, () => this.scheduler.now);
     this.detail = detail;
     this.milestones = new Milestones(plan.settings.began !== undefined && (plan.stakes === undefined || areUneven(plan.stakes)));
@@ -118,6 +123,11 @@ export class World implements Environment {
       const liar = this.replicas[id];
       return liar?.isLying ? { signer: liar.principal, sign: this.portsOf(liar.principal, liar.cluster).sign } : null;
     });
+    const { classic } = this.protocol.core;
+    if (classic === undefined && plan.inputs !== undefined)
+      throw new RangeError(`${plan.protocol} is no classic, so it has no inputs`);
+    const portsOf = (id: number) => simPorts(replicaPrincipal(id as ReplicaId));
+    this.#classic = classic === undefined ? null : new ClassicScript(plan, classic, portsOf, this.scripted.missed);
     this.#onEvent = onEvent;
     this.#onFlight = onFlight;
     const sizes = plan.actions.flatMap((each) => (each.kind === "grow" ? this.protocol.core.replicasFor(each.faults) : []));
@@ -180,6 +190,8 @@ export class World implements Environment {
           beforeAction?.(action);
           this.carryOut(action);
         });
+      const classic = this.#classic;
+      if (classic !== null) this.scheduler.at(0, () => this.#beginInstance(classic));
       this.scheduler.at(this.plan.heal.at, heal);
       for (let tasks = 1; !this.#ended && this.scheduler.step(); tasks++) if (tasks % TASKS_PER_PAUSE === 0) yield;
       for (const replica of this.replicas) replica.flush();
@@ -297,7 +309,12 @@ export class World implements Environment {
         say("all links are whole again");
         return network.healLinks();
       case "deliver":
-        return this.#deliverSent(untimed);
+        return this.#classic === null ? this.#deliverSent(untimed) : this.#deliverPackets(untimed);
+      case "hear":
+        return this.#deliverPackets(untimed);
+      case "toss":
+        // A replica gets its tosses when the instance begins.
+        return;
       case "carry":
       case "carry-request":
       case "carry-reply": {
@@ -310,7 +327,7 @@ export class World implements Environment {
       }
       case "tell":
         say(`${name} lies to replica ${untimed.receiver}`);
-        return this.#tellFrom(replica, untimed);
+        return this.#classic === null ? this.#tellFrom(replica, untimed) : this.#deliverPackets(untimed);
       case "fire":
         say(`the timer ${untimed.timer} of ${name} fires`);
         if (replica?.timers.dueAt(untimed.timer) === null) this.scripted.missed.set(untimed, "this timer is not running");
@@ -361,6 +378,20 @@ export class World implements Environment {
     if (this.scheduler.now + ms < this.plan.heal.at) this.scheduler.after(ms, () => this.carryOut(restart(replica)));
   }
 
+  #beginInstance(classic: ClassicScript): void {
+    const absent = this.replicas.flatMap(({ id, up }) => (up ? [] : id));
+    for (const replica of this.replicas)
+      replica.take({ kind: "message", signed: classic.beginFor(replica, absent), via: replica.principal });
+  }
+
+  #deliverPackets(action: Delivery | Telling | Hearing): void {
+    if (this.#classic === null) throw new RangeError(`${this.plan.protocol} is no classic, so a script cannot order its rounds`);
+    for (const { to, signed } of this.#classic.packetsFor(action)) {
+      if (action.kind === "tell") this.scripted.told.set(action, signed);
+      this.#deliver(to, { from: signed.signer, to: replicaPrincipal(to as ReplicaId), signed }, this.clusters.first);
+    }
+  }
+
   #deliverSent(delivery: Delivery): void {
     const { message, receiver } = delivery;
     const sent = this.scripted.sentFor(delivery);
@@ -380,7 +411,8 @@ export class World implements Environment {
 
   send(sender: Sender, to: Principal, sent: Signed): void {
     const { process, principal: from, isLying, cluster } = sender;
-    if (this.scripted.needsMessages)
+    if (this.#classic !== null) this.#classic.overhear(to.id, sent);
+    else if (this.scripted.needsMessages)
       this.scripted.add(sent, (id) => this.#deliver(id, { from, to: replicaPrincipal(id), signed: sent }, sender.cluster));
     if (from.role === "replica") this.sent += 1;
     // A liar can address a client that does not exist.

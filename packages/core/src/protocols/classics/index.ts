@@ -11,6 +11,18 @@ export { checkedClassic, hasInput, isClassic, MAX_ROUNDS, replicasFor, roundsOf,
 export type * from "../../runtime/classic/interface.js";
 export * from "../../runtime/classic/interpreter.js";
 export * from "../../runtime/classic/judge.js";
+export { inPackets } from "../../runtime/classic/machine/instance.js";
+export { DEFAULT_ROUND_MS, INSTANCES_KEPT } from "../../runtime/classic/machine/machine.js";
+export { ValueProofs } from "../../runtime/classic/machine/proofs.js";
+export { noLogText } from "../../runtime/classic/machine/protocol.js";
+export {
+  type Begin,
+  CLASSIC_REPLICAS_MAX,
+  classicCodec,
+  type Packet,
+  type ValueProof,
+  type WireMessage,
+} from "../../runtime/classic/machine/wire.js";
 export * from "../../runtime/classic/messages.js";
 export { ClassicMisuse, isMisuse } from "../../runtime/classic/misuse.js";
 export * from "../../runtime/classic/play.js";

@@ -1,5 +1,6 @@
 import { isObject, without } from "../../base/collections.js";
 import { nearest } from "../../base/nearest.js";
+import { isClassic } from "../classic/check.js";
 import type { CertificateRule, Protocol } from "./interface.js";
 
 const FIELDS: Readonly<Record<keyof Protocol, true>> = {
@@ -25,6 +26,8 @@ const CERTIFICATE_FIELDS: Readonly<Record<keyof CertificateRule, true>> = { of: 
  * @throws RangeError if a field is probably misspelt, because bft would then run another protocol than the user expects
  */
 export function unknownFields(name: string, own: Protocol): readonly string[] {
+  // A classic has a check of its own.
+  if (isClassic(own)) return [];
   const rules = Object.entries(own?.certificates ?? {});
   if (own?.certificates === undefined && looksLikeTable(own?.messages))
     throw new RangeError(`${name} has messages, but no certificates; if it needs none, add: certificates: {}`);

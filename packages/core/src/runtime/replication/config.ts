@@ -17,6 +17,8 @@ export interface ReplicaConfig extends Staked {
   readonly viewChangeTimeoutMs: number;
   /** How often replicas report their progress, and leaders send heartbeats. */
   readonly statusIntervalMs: number;
+  /** Only for a classic: the length of a synchronous round. */
+  readonly roundMs?: number;
   /**
    * True if an idle replica sends only the statuses and heartbeats that others need (docs/adr/0120). Real replicas do.
    * A transcript of an earlier release lacks this setting, because it must lead to the same run as it did then.

@@ -2,6 +2,7 @@ import type { MessageBase, Ports, Signed } from "../../base/messages.js";
 import type { CertificateSize, QuorumSystem } from "../../base/quorum.js";
 import type { MessageCodec } from "../../base/wire/schema.js";
 import type { Service } from "../../state/service.js";
+import type { Classic } from "../classic/interface.js";
 import type { Machine } from "../machine.js";
 import type { Protocol as CustomProtocol } from "../one-file/interface.js";
 import type { MessageTable } from "../one-file/table/table.js";
@@ -72,6 +73,8 @@ export interface Protocol<M extends MessageBase = MessageBase> {
   readonly acknowledgesPrefix: boolean;
   readonly explanations: Explanations;
   readonly telling: Telling<M>;
+  /** Set if the protocol solves a problem once in each instance. It then has no log, service or clients. */
+  readonly classic?: Classic;
   /** True if the runtime runs the protocol. */
   readonly usesRuntime?: boolean;
   /** True if its messages link to each other, and so form a DAG. */

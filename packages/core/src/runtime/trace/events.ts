@@ -3,6 +3,7 @@ import type { ClientId, Digest, ReplicaId, SeqNum, Timestamp, View } from "../..
 import { quoted } from "../../base/wire/text.js";
 import type { OperationResult } from "../../state/service.js";
 import { viewName } from "../replication/epochs.js";
+import { CLASSIC_REPORTS } from "./classic-events.js";
 import {
   boolean,
   type Field,
@@ -75,6 +76,7 @@ export interface CertifiedBlock extends Struct<typeof certifiedBlock> {}
  * Otherwise, `bft replay` finds a difference in older recordings.
  */
 const REPORTS = {
+  ...CLASSIC_REPORTS,
   /** `chain` is set if it took the votes for a later block to commit this one. */
   executed: kind(
     {

@@ -20,7 +20,7 @@ export class Malformed extends Error {}
 const TEXT_MAX = 200;
 const LIST_MAX = 2048;
 
-function field<T>(accepts: (value: unknown) => boolean, read = (value: T): T => value): Field<T> {
+export function field<T>(accepts: (value: unknown) => boolean, read = (value: T): T => value): Field<T> {
   return {
     accepts,
     read(value) {
