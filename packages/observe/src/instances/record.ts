@@ -19,6 +19,8 @@ export interface Participant {
   readonly counted: Map<number, readonly number[]>;
   /** True once its rules have stopped or failed. */
   hasEnded: boolean;
+  /** Without a clock: true if its trace has all of its latest step. */
+  isWaiting: boolean;
   error: string | null;
   /** When it crashed, or forgot the instance. That can be long after its last step. */
   leftAt: number | null;
@@ -54,7 +56,12 @@ export class InstanceRecord {
     if (event.kind === "instance-began") this.#begin(event);
     const participant = this.participants.get(replica);
     if (participant === undefined) return;
-    if (event.kind !== "instance-forgotten") this.lastAt = Math.max(this.lastAt, event.at);
+    if (event.kind === "instance-forgotten") {
+      participant.leftAt ??= event.at;
+      return;
+    }
+    this.lastAt = Math.max(this.lastAt, event.at);
+    participant.isWaiting = event.kind === "waits";
     if (event.kind === "told" || event.kind === "round-began") participant.isLiar ||= participant.isLying;
     switch (event.kind) {
       case "round-began":
@@ -82,9 +89,6 @@ export class InstanceRecord {
         break;
       case "instance-ended":
         participant.hasEnded = true;
-        break;
-      case "instance-forgotten":
-        participant.leftAt ??= event.at;
     }
   }
 
@@ -98,6 +102,7 @@ export class InstanceRecord {
       fingerprints: new Map(),
       counted: new Map(),
       hasEnded: false,
+      isWaiting: false,
       error: null,
       leftAt: null,
     });
@@ -116,9 +121,11 @@ export class InstanceRecord {
     });
   }
 
-  /** Whether others have heard more of this replica than its own trace has. A trace lags behind its process. */
+  /** Without a clock: whether the replica's trace stops within a step, or lacks something that others have heard. */
   isTraceBehind(replica: number): boolean {
-    return !this.participants.has(replica) || [...this.heard].some(([key, { from }]) => from === replica && !this.told.has(key));
+    const participant = this.participants.get(replica);
+    if (!participant?.isWaiting) return !participant?.hasEnded;
+    return [...this.heard].some(([key, { from }]) => from === replica && !this.told.has(key));
   }
 
   /** Whether the receiver has ended the message's round without it. */

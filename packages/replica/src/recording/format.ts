@@ -173,14 +173,15 @@ const CODES: Readonly<Record<Effect["kind"], number>> = {
   "leader-decided": 25,
   "instance-began": 26,
   "round-began": 27,
-  "told": 28,
-  "heard": 29,
+  told: 28,
+  heard: 29,
   "round-ended": 30,
-  "tossed": 31,
-  "output": 32,
+  tossed: 31,
+  output: 32,
   "instance-ended": 33,
   "instance-forgotten": 34,
   "rules-failed": 35,
+  waits: 36,
 };
 const KINDS = Object.keys(CODES);
 

@@ -44,6 +44,8 @@ export const CLASSIC_REPORTS = {
   ),
   tossed: kind({ instance, round, value }, ({ value }) => `tosses its coin: ${value}`),
   output: kind({ instance, round, value: orNull(value) }, ({ value }) => `outputs ${value}`),
+  /** Ends each step without a clock. If a trace stops before it, the replica might have had more to do. */
+  waits: kind({ instance }, () => "waits for messages"),
   "instance-ended": kind({ instance }, ({ instance }) => `ends instance ${instance}`),
   "instance-forgotten": kind({ instance }, ({ instance }) => `forgets instance ${instance}, to make room`),
   "rules-failed": kind({ instance, error: text }, ({ instance, error }) => `gives up instance ${instance}: ${error}`),

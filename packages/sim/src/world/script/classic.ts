@@ -17,7 +17,7 @@ import {
   type WireMessage,
 } from "@bft/core/classics";
 import { signAs } from "@bft/lies";
-import { type Delivery, type Hearing, type Plan, type Telling, type UntimedAction } from "../../plan/plan.js";
+import type { Delivery, Hearing, Plan, Telling, UntimedAction } from "../../plan/plan.js";
 import type { Wording } from "../../plan/wording.js";
 import { Inapplicable } from "./forger.js";
 
@@ -60,7 +60,10 @@ export class ClassicScript {
       throw new RangeError(`${plan.protocol} has no value ${unknown}; its values are: ${classic.values.join(", ")}`);
   }
 
-  beginFor({ id: replica, isLying: behaves }: Readonly<{ id: number; isLying: boolean }>, absent: readonly number[]): Signed<Begin> {
+  beginFor(
+    { id: replica, isLying: behaves }: Readonly<{ id: number; isLying: boolean }>,
+    absent: readonly number[],
+  ): Signed<Begin> {
     const input = hasInput(this.#classic.problem, replica) ? (this.#plan.inputs?.[replica] ?? null) : null;
     const tosses = this.#plan.actions.flatMap((action) => (action.kind === "toss" && action.replica === replica ? action : []));
     const isLying = behaves || this.#liars.includes(replica);

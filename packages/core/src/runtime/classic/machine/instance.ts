@@ -120,6 +120,7 @@ export class Instance {
   #guarded(run: () => void): void {
     try {
       run();
+      if (this.isRunning && this.#timing !== "synchronous rounds") this.#context.emit({ kind: "waits", instance: this.#number });
     } catch (error) {
       this.#state = null;
       this.#context.emit({ kind: "rules-failed", instance: this.#number, error: String(error) });
