@@ -3,14 +3,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { capital, isCustomModule } from "@bft/core";
+import type { Classic } from "@bft/core/classics";
 import { classicNamed, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { behaviourOf } from "@bft/lies";
 import { builtModule, runnable, shellWord } from "@bft/modules";
 import type { InstanceRun, Violation } from "@bft/observe";
 import type { Chart } from "@bft/observe/chart";
-import type { Classic } from "@bft/core/classics";
 import { type DrawnRun, pictureOfPair, pictureOfRun, type SecondRun, type Sheet } from "@bft/observe/picture";
-import { addressOfLevel, LEVELS, factsOf, type Recording } from "@bft/play";
+import { addressOfLevel, factsOf, LEVELS, type Recording } from "@bft/play";
 import type { Story } from "@bft/sim";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
@@ -61,7 +61,9 @@ function sheetPage({ title, problem }: Classic, parts: Sheet["parts"]): string {
 function gamePage(protocol: string, classic: Classic, lie: string | undefined): string {
   const level = LEVELS.findIndex((each) => each.classic === classic) + 1;
   if (level === 0)
-    throw new RangeError(`of the classics, the page plays only oral-messages and dolev-strong; watch this one with: bft up --protocol ${shellWord(protocol)}`);
+    throw new RangeError(
+      `of the classics, the page plays only oral-messages and dolev-strong; watch this one with: bft up --protocol ${shellWord(protocol)}`,
+    );
   if (lie !== undefined) throw new RangeError(`with ${protocol}, you choose the lies on the page; omit --behaviour`);
   return pageWithData("start", addressOfLevel(level));
 }
