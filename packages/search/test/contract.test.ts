@@ -68,6 +68,25 @@ describe("the contract of the searches", () => {
     expect(starts).to.deep.equal([0, 7]);
   });
 
+  it("goes on with new tries while the simulator works on a long run, and reports that run's finding with its route", () => {
+    const plan = planFor({ protocol: "raft" }, []);
+    const violation = { checker: "liveness", at: 0, what: "", replicas: [], seq: null };
+    function* slowly() {
+      for (let piece = 0; piece < 500; piece++) yield;
+      return { plan, violation, cycle: null };
+    }
+    let tries = 0;
+    const search = searchWith((_, { suspect }) => (tries++ === 0 ? suspect("stall", slowly, { script: () => plan }) : null), {
+      leads: [],
+    });
+    let found = search.next();
+    expect([found, search.stalling]).to.deep.equal([null, plan]);
+    while (found === null && tries < 10_000) found = search.next();
+    expect(tries).to.be.above(400);
+    expect(found?.route?.moves).to.have.length(1);
+    expect([search.stalling, search.unconfirmed]).to.deep.equal([null, 0]);
+  });
+
   it("asks the simulator less and less often about a suspicion that it has refuted", () => {
     const saved: unknown[] = [];
     const plan = planFor({ protocol: "raft" }, []);

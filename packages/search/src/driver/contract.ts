@@ -2,7 +2,7 @@ import type { Random } from "@bft/lies";
 import type { Plan } from "@bft/sim";
 import type { Changes, Tuning } from "../tuning/table.js";
 import type { Score } from "./archive.js";
-import type { Finding } from "./finding.js";
+import type { Confirmation, Finding } from "./finding.js";
 import type { Freedom, Freedoms } from "./freedoms.js";
 import type { Survey } from "./survey.js";
 
@@ -58,6 +58,9 @@ export interface Suspicion {
   readonly look?: string | undefined;
 }
 
+/** Asks the simulator. A long `Confirmation` is paused, and the loop reports its finding later. */
+export type Confirm = () => Finding | null | Confirmation;
+
 /** What a target gets for one try, and how it reports. */
 export interface Try<State> {
   readonly variant: string;
@@ -83,7 +86,9 @@ export interface Try<State> {
   /** Offers a timely run in which `length` leaders have decided nothing. */
   stalled(state: State, length: number, cell: number): void;
   /** For a run that looks wrong. If `confirm` finds nothing, the verdict counts the run as unconfirmed. */
-  suspect(kind: string, confirm: () => Finding | null, details: Suspicion): Finding | null;
+  suspect(kind: string, confirm: Confirm, details: Suspicion): Finding | null;
   /** The same for a run that is often harmless, such as a slow recovery. The verdict doesn't count it. */
-  doubt(kind: string, confirm: () => Finding | null): Finding | null;
+  doubt(kind: string, confirm: Confirm): Finding | null;
+  /** For a run that doesn't look wrong, but that the checkers should see. */
+  inspect(work: Confirmation): Finding | null;
 }

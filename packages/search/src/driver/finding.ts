@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { type Plan, simulate } from "@bft/sim";
+import { type Pausable, type Plan, simulate } from "@bft/sim";
 
 /** A run in which the ordinary simulator has seen a rule break. */
 export interface Finding {
@@ -11,6 +11,9 @@ export interface Finding {
   /** Set by a search view by view of `bft test`. */
   readonly route?: Route | undefined;
 }
+
+/** The simulator's work on a run, with pauses. */
+export type Confirmation = Pausable<Finding | null, unknown>;
 
 export function failing(plan: Plan, onEvent: ((event: TraceEvent) => void) | null = null): Finding | null {
   const { violation } = simulate(plan, onEvent);

@@ -1,16 +1,21 @@
 import { ascending, invariant } from "@bft/core";
 import { Random } from "@bft/lies";
+import type { Plan } from "@bft/sim";
 import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
 import type { Tuning } from "../tuning/table.js";
 import { Archive, pickWeighted } from "./archive.js";
-import type { Search, Suspicion, Target, Try } from "./contract.js";
-import type { Finding } from "./finding.js";
+import { Confirmations } from "./confirmations.js";
+import type { Confirm, Search, Suspicion, Target, Try } from "./contract.js";
+import type { Confirmation, Finding, Route } from "./finding.js";
 import type { Freedom } from "./freedoms.js";
 import type { SampleOptions } from "./options.js";
 import type { Choice, Pool } from "./pool.js";
 import { RoutedTries } from "./routes.js";
 import { Stalls } from "./stalls.js";
 import type { Survey } from "./survey.js";
+
+/** What a try has handed to the simulator. `script` is null if the run doesn't count as unconfirmed. */
+type Question = Readonly<{ kind: string; look: string; script: Suspicion["script"] | null; route: Route | undefined }>;
 
 /** The search view by view: the one loop that chooses, keeps and confirms the runs of every target. */
 export class GuidedSearch<State = unknown, Played extends Target<State> = Target<State>> implements Search {
@@ -28,6 +33,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
   readonly #routed: RoutedTries<State> | undefined;
   readonly #repeats: SampleOptions["repeats"];
   readonly #onUnconfirmed: SampleOptions["onUnconfirmed"];
+  readonly #confirmations = new Confirmations();
   readonly #pauses = new Map<string, { readonly until: number; readonly refuted: number }>();
 
   constructor(options: SampleOptions, targetFor: (common: Tuning) => Played) {
@@ -56,7 +62,13 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     return { ...counts, viewByView, used: [...this.used], freedoms };
   }
 
+  get stalling(): Plan | null {
+    return this.#confirmations.suspected;
+  }
+
   next(): Finding | null {
+    const confirmed = this.#confirmations.takeTurn();
+    if (confirmed !== null) return confirmed;
     if (this.#routed !== undefined) return this.#routed.next();
     const choice = this.#choose();
     return this.target.play(choice.from.state, this.#tryOf(choice));
@@ -88,7 +100,7 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     return { pool, from: keepsRates ? known : { ...known, rates }, seeksLivelock };
   }
 
-  #tryOf({ pool, from: { rates }, seeksLivelock }: Choice<State>): Try<State> {
+  #tryOf({ pool, from: { rates }, seeksLivelock }: Choice<State>, route?: Route): Try<State> {
     return {
       variant: pool.variant.name,
       seeksLivelock,
@@ -106,9 +118,9 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
       reached: (state, score) => pool.archive.add({ state, rates }, score),
       decided: (state, score) => void pool.decisions.add({ state, rates }, score),
       stalled: (state, length, cell) => pool.stalls.add({ state, rates }, length, cell),
-      suspect: (kind, confirm, { look = "", script }) =>
-        this.#examine(`${kind} ${look}`, () => this.#confirm(kind, confirm, script)),
-      doubt: (kind, confirm) => this.#examine(kind, () => this.#confirm(kind, confirm, null)),
+      suspect: (kind, confirm, { look = "", script }) => this.#examine({ kind, look: `${kind} ${look}`, script, route }, confirm),
+      doubt: (kind, confirm) => this.#examine({ kind, look: kind, script: null, route }, confirm),
+      inspect: (work) => this.#begin({ kind: "inspection", look: "inspection", script: null, route }, work),
     };
   }
 
@@ -120,21 +132,38 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
     }
   }
 
-  #examine(look: string, confirm: () => Finding | null): Finding | null {
-    return this.#repeats === undefined ? confirm() : this.#repeats.examine(look, confirm);
+  #examine(question: Question, confirm: Confirm): Finding | null {
+    const ask = () => this.#confirm(question, confirm);
+    return this.#repeats === undefined ? ask() : this.#repeats.examine(question.look, ask);
   }
 
-  /** @param script null if the run doesn't count as unconfirmed */
-  #confirm(kind: string, confirm: () => Finding | null, script: Suspicion["script"] | null): Finding | null {
+  #confirm(question: Question, confirm: Confirm): Finding | null {
+    const { kind } = question;
     const { until, refuted } = this.#pauses.get(kind) ?? { until: 0, refuted: 0 };
     if (this.views < until) return null;
-    const found = confirm();
-    if (found !== null) return found;
-    if (script !== null) {
-      this.unconfirmed += 1;
-      this.#onUnconfirmed?.(script(), kind);
-    }
-    this.#pauses.set(kind, { until: this.views + refuted * this.target.pauseViews, refuted: refuted + 1 });
-    return null;
+    const found = this.#begin(question, confirming(confirm));
+    if (found === null) this.#pauses.set(kind, { until: this.views + refuted * this.target.pauseViews, refuted: refuted + 1 });
+    return found;
   }
+
+  #begin({ kind, look, script, route }: Question, work: Confirmation): Finding | null {
+    return this.#confirmations.begin({
+      work,
+      script,
+      resume: (piece) => {
+        const found = this.#repeats === undefined ? piece() : this.#repeats.count(look, piece);
+        return found && { ...found, route };
+      },
+      fail: () => {
+        if (script === null) return;
+        this.unconfirmed += 1;
+        this.#onUnconfirmed?.(script(), kind);
+      },
+    });
+  }
+}
+
+function* confirming(confirm: Confirm): Confirmation {
+  const answer = confirm();
+  return answer !== null && "next" in answer ? yield* answer : answer;
 }

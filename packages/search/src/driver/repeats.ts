@@ -13,12 +13,16 @@ export class Repeats {
   #hasRepeated = false;
 
   examine(look: string, confirm: () => Finding | null): Finding | null {
-    const isRepeat = this.#confirmed.has(look);
-    if (isRepeat && this.#creditMs < 0) {
+    if (this.#confirmed.has(look) && this.#creditMs < 0) {
       this.skipped += 1;
       return null;
     }
-    this.#hasRepeated ||= isRepeat;
+    return this.count(look, confirm);
+  }
+
+  /** Like `examine`, but never skips. */
+  count(look: string, confirm: () => Finding | null): Finding | null {
+    this.#hasRepeated ||= this.#confirmed.has(look);
     const found = confirm();
     if (found !== null) this.#confirmed.add(look);
     return found;

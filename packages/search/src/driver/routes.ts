@@ -12,7 +12,7 @@ export interface Loop<State> {
   readonly target: Target<State>;
   readonly pools: readonly Pool<State>[];
   choose(): Choice<State>;
-  tryOf(choice: Choice<State>): Try<State>;
+  tryOf(choice: Choice<State>, route: Route): Try<State>;
 }
 
 type Played<State> = Readonly<{ found: Finding | null; reached: readonly Choice<State>[] }>;
@@ -85,7 +85,7 @@ export class RoutedTries<State> {
       return kept;
     };
     const found = this.#loop.target.play(from.state, {
-      ...this.#loop.tryOf({ pool, from, seeksLivelock }),
+      ...this.#loop.tryOf({ pool, from, seeksLivelock }, route),
       // A target's periodic inspection must not take the place of a repeated try.
       ...(isRecall && { views: 0 }),
       random,

@@ -75,3 +75,13 @@ export const campaign = {
     nearby: 0.25,
   },
 };
+
+/** confirmations.ts. A piece is the simulator's work between two pauses: a few hundred messages. */
+export const confirmations = {
+  /** Enough for a hundred views of four replicas, so that most stalls are reported at once. */
+  piecesAtOnce: 100,
+  /** A piece takes about as long as this many tries. */
+  triesPerPiece: 3,
+  /** A further long run is saved as unconfirmed. */
+  pausedMax: 3,
+};

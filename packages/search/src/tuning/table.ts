@@ -3,7 +3,7 @@
 
 import { forgeries, liars, network, restarts, synchrony, timers } from "./adversary.js";
 import { dag } from "./dag.js";
-import { archive, campaign, portfolio, stale, stalls } from "./driver.js";
+import { archive, campaign, confirmations, portfolio, stale, stalls } from "./driver.js";
 import { machines } from "./machines.js";
 import { overturn, sabotage, score, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
@@ -14,6 +14,7 @@ export const TABLE = {
   portfolio,
   archive,
   stalls,
+  confirmations,
   stale,
   campaign,
   network,

@@ -1,6 +1,6 @@
 import { ascending, distinct } from "@bft/core";
-import { HEALED_WITHIN_MS, type Plan, simulate } from "@bft/sim";
-import { type Finding, failing } from "../../driver/finding.js";
+import { HEALED_WITHIN_MS, type Plan, simulating } from "@bft/sim";
+import { type Confirmation, type Finding } from "../../driver/finding.js";
 import { breaking } from "../../driver/invariants.js";
 import { TIMERS_MAX } from "../../driver/plan.js";
 import { TUNING } from "../../tuning/table.js";
@@ -100,9 +100,9 @@ function recoveryOf({ nodes, synchrony }: Snapshot, down: readonly number[] = []
 }
 
 /** A timer that starts after the faults can be longer than the time limit. So a stall of few views must last. */
-function lasting(run: Replayed, recovery: Recovery, stepMs: number): Finding | null {
+function* lasting(run: Replayed, recovery: Recovery, stepMs: number): Confirmation {
   let longestMs = 0;
-  const { plan, violation, fruitlessViews } = simulate(scriptOf(run, recovery, stepMs), null, [], {
+  const { plan, violation, fruitlessViews } = yield* simulating(scriptOf(run, recovery, stepMs), null, [], {
     onStep({ honest }) {
       for (const effect of honest) {
         if (effect.kind === "start-timer") longestMs = Math.max(longestMs, effect.delayMs);
@@ -112,21 +112,22 @@ function lasting(run: Replayed, recovery: Recovery, stepMs: number): Finding | n
   const found = violation && { plan, violation, cycle: null };
   if (violation?.checker !== "liveness" || fruitlessViews >= stallViews(run.run.roles) - 1) return found;
   const longer = { ...recovery, withinMs: STALL_FACTOR * Math.min(recovery.withinMs, 2 * longestMs) + recovery.withinMs };
-  return failing(scriptOf(run, longer, stepMs)) && found;
+  const later = yield* simulating(scriptOf(run, longer, stepMs));
+  return later.violation && found;
 }
 
-function simulated(run: Replayed, recovery: Recovery): Finding | null {
+function* simulated(run: Replayed, recovery: Recovery): Confirmation {
   // The times of the first script are easier to read, but a short timer might fire in between.
-  return lasting(run, recovery, 1) ?? lasting(run, recovery, 0);
+  return (yield* lasting(run, recovery, 1)) ?? (yield* lasting(run, recovery, 0));
 }
 
 /** For a run in which correct replicas have executed different batches, or in which the rules have thrown. */
-export function confirmEnding(end: Snapshot, ending: Ending): Finding | null {
+export function* confirmEnding(end: Snapshot, ending: Ending): Confirmation {
   const shows = (run: Replayed) => run.ending === ending;
   const whole = repeated(end, shows);
   if (whole === null) return null;
   const short = shortened(whole, shows);
-  return simulated(short, recoveryOf(short.end)) ?? simulated(whole, recoveryOf(whole.end));
+  return (yield* simulated(short, recoveryOf(short.end))) ?? (yield* simulated(whole, recoveryOf(whole.end)));
 }
 
 /** For a run that has broken a user's invariant. */
@@ -140,14 +141,14 @@ export function confirmInvariant(end: Snapshot, checker: string): Finding | null
 }
 
 /** For a snapshot from which the cluster doesn't decide, even if nobody disturbs it. Its run keeps the `look`. */
-export function confirmStall(from: Snapshot, down: readonly number[], look?: string): Finding | null {
+export function* confirmStall(from: Snapshot, down: readonly number[], look?: string): Confirmation {
   const stallOf = ({ end, ending }: Replayed) =>
     ending === null && isUnfinished(end) ? runWithoutFaults(end, down).stalled : null;
-  const confirm = (run: Replayed) => {
+  function* confirm(run: Replayed): Confirmation {
     const stalled = stallOf(run);
-    const found = stalled && simulated(run, recoveryOf(stalled, down));
+    const found = stalled && (yield* simulated(run, recoveryOf(stalled, down)));
     return found && { ...found, cycle: cycleIn(stalled) };
-  };
+  }
   const whole = repeated(from, (run) => stallOf(run) !== null);
   const stall = whole && stallOf(whole);
   if (whole === null || stall === null) return null;
@@ -156,16 +157,16 @@ export function confirmStall(from: Snapshot, down: readonly number[], look?: str
     const stalled = stallOf(run);
     return stalled !== null && (look === undefined || lookOf(stalled) === look);
   };
-  const shortest = confirm(shortened(whole, stalls, testSteps));
+  const shortest = yield* confirm(shortened(whole, stalls, testSteps));
   if (shortest !== null) return shortest;
   // The shortest run can depend on the times at which lost messages are repeated. So keep what the replicas remember.
   const beginnings = prefixesOf(from.history).map((history) => replayedTo(from, stepsOf(history)));
   // Last, the script also dictates the timely views, in case the stall needs their order of events.
   for (const run of [...beginnings.slice(0, -1).filter(stalls).slice(0, BEGINNINGS_MAX), whole, replayedTo(stall)]) {
-    const found = confirm(run);
+    const found = yield* confirm(run);
     const { shape } = fingerprintOf(run.end);
-    if (found !== null)
-      return confirm(shortened(run, (each) => fingerprintOf(each.end).shape === shape && stalls(each), testSteps)) ?? found;
+    const isAlike = (each: Replayed) => fingerprintOf(each.end).shape === shape && stalls(each);
+    if (found !== null) return (yield* confirm(shortened(run, isAlike, testSteps))) ?? found;
   }
   return null;
 }
@@ -176,7 +177,7 @@ function prefixesOf(history: History | null): readonly History[] {
 }
 
 /** For a timely run in which an adversary has prevented a decision in view after view, or in one endless view. */
-export function confirmLivelock(end: Snapshot): Finding | null {
+export function* confirmLivelock(end: Snapshot): Confirmation {
   const { after, now, down } = end.synchrony as Synchrony;
   const beforeGst = replayedTo(end, stepsOf(after)).run.steps.length;
   const { phases = [] } = end.roles.setting.module;
@@ -184,13 +185,14 @@ export function confirmLivelock(end: Snapshot): Finding | null {
     ({ envelope, author }) => end.roles.correct.includes(author) && phases.includes(envelope.message.kind),
   );
   let reached = 0;
-  const found = failing(timelyScriptOf(replayedTo(end), beforeGst, { down, withinMs: now - GST_MS }), (event) => {
+  const plan = timelyScriptOf(replayedTo(end), beforeGst, { down, withinMs: now - GST_MS });
+  const { violation } = yield* simulating(plan, (event) => {
     if (event.kind === "sent" && "view" in event.statement && end.roles.correct.includes(event.replica))
       reached = Math.max(reached, event.statement.view ?? 0);
   });
   // The time limit ends with the script. It proves nothing unless the real replicas have gone through these views.
   const hasFollowed = votes.every(({ envelope }) => envelope.view <= reached + 1);
-  return found !== null && hasFollowed ? { ...found, cycle: cycleIn(end) } : null;
+  return violation !== null && hasFollowed ? { plan, violation, cycle: cycleIn(end) } : null;
 }
 
 /** The whole run, for people who want to see why it was not confirmed. */
@@ -199,7 +201,7 @@ export function unconfirmedScriptOf(end: Snapshot, down: readonly number[] = [])
 }
 
 /** For any snapshot: the checkers see the run to it, and the cluster must recover. */
-export function inspect(snapshot: Snapshot): Finding | null {
+export function inspect(snapshot: Snapshot): Confirmation {
   return lasting(replayedTo(snapshot), recoveryOf(snapshot), 0);
 }
 

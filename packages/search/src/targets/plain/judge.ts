@@ -1,5 +1,5 @@
 import type { Try } from "../../driver/contract.js";
-import type { Finding } from "../../driver/finding.js";
+import type { Confirmation, Finding } from "../../driver/finding.js";
 import type { Freedom } from "../../driver/freedoms.js";
 import { InvariantFindings } from "../../driver/invariants.js";
 import type { Ending, Snapshot } from "./cluster.js";
@@ -27,16 +27,18 @@ export class Judge {
     attempt: Try<Snapshot>,
     kind: string,
     end: Snapshot,
-    confirm: () => Finding | null,
+    confirm: () => Confirmation,
     { look, down }: StallDetails = {},
   ): Finding | null {
-    const confirmOrProbe = () => {
-      const found = confirm();
-      if (found === null) this.hasHiddenState ||= hasHiddenState(end);
-      return found;
-    };
+    const confirmOrProbe = () => this.#probeUnless(confirm(), end);
     const script = () => unconfirmedScriptOf(end, down);
     return attempt.suspect(end.roles.restarts === true ? `${kind} after restarts` : kind, confirmOrProbe, { look, script });
+  }
+
+  *#probeUnless(confirmation: Confirmation, end: Snapshot): Confirmation {
+    const found = yield* confirmation;
+    if (found === null) this.hasHiddenState ||= hasHiddenState(end);
+    return found;
   }
 }
 

@@ -90,7 +90,7 @@ export class PlainTarget implements Target<Snapshot> {
     if (from.history === null) return this.#playBeforeGst(attempt, from, overturn.swings.ofNewRun);
     if (attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + tries.inspect.every;
-      return inspect(from);
+      return attempt.inspect(inspect(from));
     }
     if (attempt.random.chance(tries.probe)) this.#judge.hasHiddenState ||= hasHiddenState(from);
     return attempt.seeksLivelock ? this.#stalls.delay(attempt, from) : this.#playBeforeGst(attempt, from, overturn.swings.rate);
@@ -116,7 +116,7 @@ export class PlainTarget implements Target<Snapshot> {
     if (ending !== null) return this.#judge.ending(attempt, ending, next);
     if (!this.#hasShownDoubleVote && next.brokenPromises.length > from.brokenPromises.length && countOf(next).hasDoubleVote) {
       this.#hasShownDoubleVote = true;
-      return inspect(next);
+      return attempt.inspect(inspect(next));
     }
     const depth = next.history?.depth ?? 0;
     const hasDecided = next.decision !== from.decision && attempt.variant !== "livelocks";
