@@ -1,7 +1,7 @@
 import { getOrCreate, range, type Signed, type UntimedEvent } from "@bft/core";
 import { claimOf } from "@bft/core/pbft";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Action, type Pins, type Plan, simulate } from "@bft/sim";
+import { type Action, type Pins, type Plan, simulate, simulating } from "@bft/sim";
 import type { SampleOptions } from "../driver/options.js";
 import { extend, planFor, withScript } from "../driver/plan.js";
 import { NO_PROGRESS, type Progress } from "../driver/survey.js";
@@ -65,7 +65,7 @@ function* search(
     if (found === null && isNew && isWorthContinuing(cluster)) {
       const run = runTo(graph, cluster);
       const script = scripted(plan, replicas, run, false) ?? scripted(plan, replicas, run, true);
-      if (script !== null && simulate(script).violation !== null) found = script;
+      if (script !== null && (yield* fails(script))) found = script;
       yield counts;
     }
     // With more than f liars, the checkers of votes complain early.
@@ -73,6 +73,16 @@ function* search(
     if (found !== null && plan.liars.length <= plan.faults) break;
   }
   return found;
+
+  /** A run that stalls can be long, so the other searches get their turns in between. */
+  function* fails(script: Plan): Generator<Progress, boolean> {
+    const run = simulating(script);
+    for (;;) {
+      const { done, value } = run.next();
+      if (done === true) return value.violation !== null;
+      yield counts;
+    }
+  }
 
   /**
    * Messages never disappear, so each run that can't succeed within the bound leads to a dead end, or out of the bound.

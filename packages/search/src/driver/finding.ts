@@ -1,6 +1,6 @@
 import type { TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { type Pausable, type Plan, simulate } from "@bft/sim";
+import { type Pausable, type Plan, type SimulationPause, simulate, simulating } from "@bft/sim";
 
 /** A run in which the ordinary simulator has seen a rule break. */
 export interface Finding {
@@ -17,6 +17,12 @@ export type Confirmation = Pausable<Finding | null, unknown>;
 
 export function failing(plan: Plan, onEvent: ((event: TraceEvent) => void) | null = null): Finding | null {
   const { violation } = simulate(plan, onEvent);
+  return violation && { plan, violation, cycle: null };
+}
+
+/** Like `failing`, with pauses. */
+export function* findingIn(plan: Plan): Pausable<Finding | null, SimulationPause> {
+  const { violation } = yield* simulating(plan);
   return violation && { plan, violation, cycle: null };
 }
 

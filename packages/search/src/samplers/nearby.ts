@@ -1,8 +1,9 @@
 import { distinct } from "@bft/core";
 import { Random } from "@bft/lies";
 import { type Action, isSteered, type Plan } from "@bft/sim";
+import { findingIn } from "../driver/finding.js";
 import { TUNING } from "../tuning/table.js";
-import { findingIn, type Run, Sampler } from "./sampler.js";
+import { type Run, Sampler } from "./sampler.js";
 
 /** Without one of these lines, a run has only another order of events, and no more faulty replicas. */
 const OPTIONAL: readonly Action["kind"][] = ["deliver", "tell", "fire", "miss", "arrive", "cue", "carry", "hold", "lose"];

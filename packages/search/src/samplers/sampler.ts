@@ -1,5 +1,5 @@
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
-import { finished, type Pausable, type Plan, type SimulationPause, simProtocolNamed, simulating } from "@bft/sim";
+import { finished, type Pausable, type Plan, type SimulationPause, simProtocolNamed } from "@bft/sim";
 import { isProgramProtocol } from "@bft/sim/program";
 import type { Search } from "../driver/contract.js";
 import type { Finding } from "../driver/finding.js";
@@ -36,10 +36,4 @@ export abstract class Sampler implements Search {
     if (value?.isStalling === true) this.stalling = value.plan;
     return null;
   }
-}
-
-/** Like `failing`, with pauses. */
-export function* findingIn(plan: Plan): Run {
-  const { violation } = yield* simulating(plan);
-  return violation && { plan, violation, cycle: null };
 }

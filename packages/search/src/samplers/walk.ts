@@ -2,6 +2,7 @@ import { getOrCreate, messageIdOf, mostFaulty, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { Random } from "@bft/lies";
 import { finished, type Pins, type Plan, sampleLiars } from "@bft/sim";
+import { findingIn } from "../driver/finding.js";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import { planFor } from "../driver/plan.js";
 import type { Survey } from "../driver/survey.js";
@@ -19,7 +20,7 @@ import {
 import { MachineCluster, type MachineNode } from "../targets/machines/cluster.js";
 import { drawn } from "../tuning/rates.js";
 import { TABLE, type Tuning } from "../tuning/table.js";
-import { findingIn, type Run, Sampler } from "./sampler.js";
+import { type Run, Sampler } from "./sampler.js";
 
 /** Each seed has its own numbers of random runs. */
 const RUNS_PER_SEED = 1_000_000;

@@ -2,7 +2,7 @@ import { ascending, stakeOf, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import { type Pins, sampleLiars, sampleWithin, simulate } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
-import { type Finding, failing } from "../../driver/finding.js";
+import { type Confirmation, type Finding, failing, findingIn } from "../../driver/finding.js";
 import { type Freedoms, NO_DISKS, ONLY_IN_WHOLE_RUNS } from "../../driver/freedoms.js";
 import { breaking, favouring, InvariantFindings } from "../../driver/invariants.js";
 import type { Allowed } from "../../driver/options.js";
@@ -84,7 +84,7 @@ export class DagTarget implements Target<Reached> {
     const { snapshot } = from;
     if (attempt.variant === "bivalence") return this.#playWithEndings(snapshot, attempt);
     if (attempt.variant === "livelock") return this.#playTimely(from, attempt);
-    if (attempt.random.chance(attempt.tuning().dag.tries.inspect)) return this.#checkRecovery(snapshot, attempt);
+    if (attempt.random.chance(attempt.tuning().dag.tries.inspect)) return attempt.inspect(this.#checkRecovery(snapshot, attempt));
     return this.#playAsynchronous(from, attempt);
   }
 
@@ -201,13 +201,13 @@ export class DagTarget implements Target<Reached> {
   }
 
   /** Liars and replicas that stop for good together have at most f. */
-  #checkRecovery(snapshot: Snapshot, { random, tuning, used }: Try<Reached>): Finding | null {
+  #checkRecovery(snapshot: Snapshot, { random, tuning, used }: Try<Reached>): Confirmation {
     const plan = scriptOf(snapshot);
     const spare = plan.faults - stakeOf(plan, snapshot.liars);
     const stops = spare > 0 && random.chance(tuning().tries.stopForGood);
     const down = stops ? sampleWithin(random, plan, plan.heal.core, spare, this.#allowed.crashes) : [];
     used([down.length > 0 && "stops-for-good"]);
-    return failing({ ...plan, heal: { ...plan.heal, core: without(plan.heal.core, ...down) } });
+    return findingIn({ ...plan, heal: { ...plan.heal, core: without(plan.heal.core, ...down) } });
   }
 }
 

@@ -1,6 +1,6 @@
 import { ascending, distinct } from "@bft/core";
 import { HEALED_WITHIN_MS, type Plan, simulating } from "@bft/sim";
-import { type Confirmation, type Finding } from "../../driver/finding.js";
+import type { Confirmation, Finding } from "../../driver/finding.js";
 import { breaking } from "../../driver/invariants.js";
 import { TIMERS_MAX } from "../../driver/plan.js";
 import { TUNING } from "../../tuning/table.js";
