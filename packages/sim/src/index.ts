@@ -33,6 +33,7 @@ export {
   simulating,
   whyDifferent,
 } from "./run/simulate.js";
+export { simulateVariation } from "./run/variations.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
 export { PROBES, shrinkSteps } from "./shrink/shrink.js";
 export { type Attack, type AttackOptions, attackOf, type Culprit, culpritsOf } from "./slowdown/attack.js";

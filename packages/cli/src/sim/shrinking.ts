@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { orNull } from "@bft/modules";
 import type { Violation } from "@bft/observe";
-import { type Plan, PROBES, shrinkSteps, simulate } from "@bft/sim";
+import { type Plan, PROBES, shrinkSteps, simulate, simulateVariation } from "@bft/sim";
 import type { Signals } from "../command-line/signals.js";
 import { ProgressLine, sizeText } from "./lines.js";
 
@@ -19,7 +19,7 @@ export async function shrunk(
   violation: Violation,
   runsMax: number,
   signals: Pick<Signals, "stopped">,
-  violationOf = (plan: Plan) => orNull(() => simulate(plan).violation),
+  violationOf = violationsNear(whole),
 ): Promise<Shrinking> {
   const line = new ProgressLine();
   const steps = shrinkSteps(whole, violation, runsMax, PROBES);
@@ -39,4 +39,9 @@ export async function shrunk(
   } finally {
     line.clear();
   }
+}
+
+function violationsNear(whole: Plan): (plan: Plan) => Violation | null {
+  const { delivered } = simulate(whole).stats;
+  return (plan) => orNull(() => simulateVariation(plan, delivered)?.violation ?? null);
 }

@@ -171,8 +171,9 @@ export class Findings {
       onId(id);
       const endMs = performance.now() + ms / groups.length;
       const signals = { stopped: () => stopped() || performance.now() > endMs };
+      const { delivered } = simulate(plan).stats;
       const small = await shrunk(plan, violation, SHRINK_RUNS, signals, (candidate) => {
-        const other = orNull(() => symptomOf(candidate, latestCrashIn));
+        const other = orNull(() => symptomOf(candidate, latestCrashIn, delivered));
         return other?.symptom === symptom ? other.violation : null;
       });
       const last = small.plan === plan ? null : simulate(small.plan).violation;

@@ -1,7 +1,7 @@
 import { distinct, truthy, without } from "@bft/core";
 import { harmOf, type Violation } from "@bft/observe";
 import { type Action, isSteered, type Plan } from "../plan/plan.js";
-import { simulate } from "../run/simulate.js";
+import { simulateVariation } from "../run/variations.js";
 import { isWithinFaults } from "../shrink/passes.js";
 import { type Crash, crashOfProgram, crashSymptom, firstLineOf, formerSymptomsOf } from "./crash.js";
 import { type Message, Plot } from "./plot.js";
@@ -17,6 +17,8 @@ export interface Symptom {
   readonly violation: Violation;
   readonly symptom: string;
   readonly title?: string;
+  /** How many messages the run has delivered. */
+  readonly delivered?: number;
   /** Only for a crash: its symptoms in earlier releases. */
   readonly formerSymptoms?: readonly string[];
 }
@@ -70,7 +72,7 @@ export function signatureOf(whole: Plan, violation: Violation, latestCrash?: Lat
   return { violation, symptom: DOES_NOT_REPEAT, needs: [] };
 }
 
-function needsOf(whole: Plan, { symptom, violation }: Symptom, latestCrash?: LatestCrash): readonly string[] {
+function needsOf(whole: Plan, { symptom, violation, delivered }: Symptom, latestCrash?: LatestCrash): readonly string[] {
   // The time limit of a livelock ends with its script, so as many views must fail as before.
   const viewsMin = isSteered(whole) ? (violation.fruitlessViews ?? 0) : 0;
   const needs: string[] = [];
@@ -78,7 +80,7 @@ function needsOf(whole: Plan, { symptom, violation }: Symptom, latestCrash?: Lat
   for (const [fault, remove] of Object.entries(FAULTS)) {
     const plan = remove(plainest);
     if (JSON.stringify(plan) === JSON.stringify(plainest)) continue;
-    const other = isWithinFaults(plan) || !isWithinFaults(whole) ? symptomOf(plan, latestCrash) : null;
+    const other = isWithinFaults(plan) || !isWithinFaults(whole) ? symptomOf(plan, latestCrash, delivered) : null;
     const isSame = other?.symptom === symptom && other.violation.checker === violation.checker;
     if (isSame && (other.violation.fruitlessViews ?? 0) >= viewsMin) plainest = plan;
     else needs.push(fault);
@@ -96,11 +98,18 @@ export function withBriefLimit(plan: Plan): Plan {
   return isSteered(plan) || withinMs > plan.heal.withinMs / 2 ? plan : { ...plan, heal: { ...plan.heal, withinMs } };
 }
 
-/** Runs the plan. Null if it has no violation. */
-export function symptomOf(plan: Plan, latestCrash?: LatestCrash): Symptom | null {
+/**
+ * Runs the plan. Null if it has no violation.
+ * @param original for a variation of another run: how many messages that one has delivered
+ */
+export function symptomOf(plan: Plan, latestCrash?: LatestCrash, original = Number.POSITIVE_INFINITY): Symptom | null {
   const recording = new Recording();
-  const { violation } = simulate(plan, recording.observe, [], recording);
-  if (violation === null) return null;
+  const report = simulateVariation(plan, original, recording.observe, recording);
+  if (report === null || report.violation === null) return null;
+  return { ...symptomIn(plan, recording, report.violation, latestCrash), delivered: report.stats.delivered };
+}
+
+function symptomIn(plan: Plan, recording: Recording, violation: Violation, latestCrash?: LatestCrash): Symptom {
   const harm = harmOf(violation.checker);
   if (harm === "stall") return { violation, ...stallIn(new Plot(plan, recording, violation)) };
   if (harm === "fork") return { violation, ...forkIn(new Plot(plan, recording, violation)) };

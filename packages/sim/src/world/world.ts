@@ -81,7 +81,7 @@ export class World implements Environment {
   /** The highest sequence number that a correct replica has executed. */
   executed = 0;
   /** Far more messages than any healthy run needs. */
-  readonly messagesMax: number;
+  messagesMax: number;
   sent = 0;
   /** The first broken rule that the world has noticed itself. */
   breach: Violation | null = null;
