@@ -1,9 +1,10 @@
 import { execFile } from "node:child_process";
+import { accessSync, constants, statSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { isCustomModule, listed } from "@bft/core";
-import { builtModule, ClusterError, reasonOf, systemCode } from "@bft/modules";
+import { builtModule, ClusterError, orNull, reasonOf, systemCode } from "@bft/modules";
 import * as v from "valibot";
 import { oneLine, problemOf } from "./answers.js";
 import type { NodeSystem } from "./interface.js";
@@ -15,6 +16,10 @@ export const NODE_NAMES = [...BUILT_IN.keys()];
 
 const RUN_MS = 120_000;
 
+const innerPaths = v.array(
+  v.pipe(v.string(), v.regex(/^(?!\/|\.\/?$|.*\.\.)[^*]+$/, "expected a path within the node's folder, without *")),
+);
+
 const systemSchema = v.strictObject({
   title: v.pipe(v.string(), v.regex(/^\P{Cc}{1,40}$/u, "expected 1 to 40 characters")),
   tolerates: v.picklist(["lies", "crashes"]),
@@ -24,6 +29,15 @@ const systemSchema = v.strictObject({
   ),
   defaultApp: v.optional(v.string()),
   failure: v.optional(v.instance(RegExp)),
+  wipe: v.optional(
+    v.strictObject({
+      keeps: innerPaths,
+      votes: v.optional(innerPaths),
+      needsOldBlocks: v.optional(v.boolean()),
+      retryAfter: v.optional(v.instance(RegExp)),
+    }),
+  ),
+  ...v.entriesFromList(["setUpWiped", "hasSnapshot"], v.optional(v.function())),
   ...v.entriesFromList(["acceptsStakes", "idles", "isStore"], v.optional(v.boolean())),
   ...v.entriesFromList(["commands", "height", "blockAt"], v.function()),
   ...v.entriesFromList(["setUp", "isReady", "submit", "sample", "position", "voters", "setUpTwin"], v.optional(v.function())),
@@ -68,6 +82,16 @@ export async function requireProgram({ title, wiring, program }: NodeSystem): Pr
   if (printed.search(accepts) >= 0) return;
   const found = oneLine(printed.split("\n")[0] ?? "");
   throw new ClusterError("no-program", `${version[0]} has the wrong version (${found}); ${advice}`);
+}
+
+/** Throws unless `path` can take the place of the system's own program. */
+export async function requireOtherProgram(system: NodeSystem, path: string): Promise<void> {
+  const folders = path.includes("/") ? ["."] : (process.env["PATH"] ?? "").split(delimiter);
+  const isProgram = (file: string) => orNull(() => accessSync(file, constants.X_OK)) !== null && statSync(file).isFile();
+  if (!folders.some((folder) => isProgram(resolve(folder, path))))
+    throw new ClusterError("no-program", `${oneLine(path)} is no program that can be run; give its path, without arguments`);
+  const { program } = system;
+  if (program) await requireProgram({ ...system, program: { ...program, version: program.version.with(0, path) } });
 }
 
 /** Returns the program's standard output or, if that is empty, its standard error. */

@@ -1,12 +1,13 @@
+import { planPartition } from "@bft/cluster/running/links";
 import { dirFlag } from "@bft/modules";
-import { anyClusterCommand } from "../command-line/command.js";
 import { listArg, switchFlag } from "../command-line/flags.js";
-import { concluded, partition, partitionLines, planPartition } from "../faults/link-faults.js";
+import { concluded, partitionLines } from "../faults/link-faults.js";
+import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
   summary: "split the cluster into groups that cannot reach each other",
   description: [
-    "Replicas that you do not name form one more group. A new partition replaces the old one, and bft heal removes it. Clients still reach every replica. If you restart a replica during a partition, run the command again; only nodes (bft up --node) stay partitioned.",
+    "Replicas that you do not name form one more group. A new partition replaces the old one, and bft heal removes it. Clients still reach every replica. A replica that you restart can send to the other groups, but still receives nothing from them; to cut it off, run the command again. Nodes (bft up --node) stay partitioned.",
     "With --json: {groups, notNamed, oneWay, told, notTold: [{replica, state}], done}.",
     "Exit codes: 0 if the cluster is partitioned; 1 if a link could not be cut because a replica was down, paused or busy.",
   ],
@@ -19,8 +20,8 @@ export default anyClusterCommand({
   flags: { "one-way": switchFlag("drop only messages from the first group to the second") },
   async run({ args, flags, cluster, output }) {
     const plan = planPartition([args.group].flat(), flags["one-way"], cluster.config);
-    const result = await partition(cluster, plan);
     const { groups, notNamed, oneWay } = plan;
+    const result = await cluster.cause({ kind: "partition", groups, oneWay });
     output.object({ groups, notNamed, oneWay, ...result });
     if (result.told.length > 0) output.lines(partitionLines(plan, dirFlag(cluster.dir)));
     return concluded(output, result, cluster, false);

@@ -1,14 +1,19 @@
-import { anyClusterCommand } from "../command-line/command.js";
 import { replicasArg } from "../command-line/flags.js";
-import { actingOn, pause } from "../faults/faults.js";
+import { actingOn } from "../faults/acting-on.js";
+import { anyClusterCommand } from "../running/command.js";
 
 export default anyClusterCommand({
   summary: "freeze a replica without killing it (SIGSTOP)",
   description: [
-    "To the other replicas, a paused replica looks extremely slow. To let it continue, use bft resume.",
+    "To the other replicas, a paused replica looks extremely slow. To let it continue, use bft resume. A restart ends the pause too.",
     'With --json: {replica, did: "paused"}.',
   ],
   examples: ["bft pause 2"],
   args: { replica: replicasArg },
-  run: actingOn(pause, "paused", "resume", ({ process }) => process === "running"),
+  run: actingOn(
+    (replicas) => ({ kind: "pause", replicas }),
+    "paused",
+    "resume",
+    ({ process }) => process === "running",
+  ),
 });
