@@ -1,4 +1,4 @@
-import { ascending, fittingIn, type QuorumSystem, range, sum, without } from "@bft/core";
+import { ascending, fittingIn, groupBy, type QuorumSystem, range, sum, without } from "@bft/core";
 import { Random } from "@bft/lies";
 import type { Turn } from "@bft/nodes";
 import { type Fault, SOUND } from "@bft/sim/faults";
@@ -69,6 +69,14 @@ function drawValue(random: Random, seed: number): string {
   return random.chance(RATES.longValue) ? `${seed}`.padEnd(between(random, RATES.longValueLength), "x") : `${seed}`;
 }
 
+/** Picks a folder first, so that an application with one file is hit as often as a node with many. */
+export function pickPoint<Point extends { text: string }>(points: readonly Point[], choice: number): Point | undefined {
+  const folders = [...groupBy(points, ({ text }) => /^[^/]*\//.exec(text)?.[0]).values()];
+  const position = choice * folders.length;
+  const inFolder = folders[Math.floor(position)] ?? [];
+  return inFolder[Math.floor((position % 1) * inFolder.length)];
+}
+
 /** A move with this fault, by which a cluster can tell whether it can have it. */
 export function exampleOf(name: FaultName, choices: Choices): Move {
   return MOVES[name]({ ...choices, faults: [], random: new Random(0), victims: [0], replica: 0 });
@@ -88,7 +96,10 @@ const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
     return [{ ...kill(draw), at, withinMs: RATES.momentMs, anyway: true }, ...start(draw)];
   },
   "kill-at-log": (draw) => [aim(draw, "log"), ...start(draw)],
-  "kill-at-write": (draw) => [...slowDisk(draw), aim(draw, "write"), ...start(draw)],
+  "kill-at-write"(draw) {
+    const kills = range(between(draw.random, RATES.killsAtWrites)).flatMap(() => [slowDisk(draw), aim(draw, "write")]);
+    return [...kills, ...start(draw)];
+  },
   restart: (draw) => start(draw),
   pause(draw) {
     const replicas = [draw.replica];
@@ -105,7 +116,7 @@ const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
     return link(draw, { ...SOUND, delayMs, jitterMs });
   },
   "lossy-link": (draw) => link(draw, { ...SOUND, drop: RATES.loss, duplicate: RATES.loss, reorder: RATES.loss }),
-  "slow-disk": slowDisk,
+  "slow-disk": (draw) => [slowDisk(draw), wait(draw.random, RATES.holdMs)],
   wipe: (draw) => start(draw, { wipe: true }),
   "state-sync": (draw) => start(draw, { wipe: true, stateSync: true }),
   upgrade: (draw) => start(draw, draw.upgrade),
@@ -126,12 +137,14 @@ function start(draw: Draw, options: Start = {}): Move {
   const isInterrupted = draw.random.chance(options.wipe ? RATES.killInJoin : RATES.killInRecovery);
   if (!isInterrupted || !draw.faults.includes("kill-at-log")) return [{ ...plain, ...options }];
   const withinMs = options.wipe ? RATES.momentInJoinMs : RATES.momentMs;
-  return [{ ...plain, ...options }, { ...aim(draw, "log"), skip: 0, withinMs }, plain];
+  // The lines of a join are known only after a whole one.
+  const whole = options.wipe ? [{ ...plain, ...options, noWait: false }] : [];
+  return [...whole, { ...plain, ...options }, { ...aim(draw, "log"), skip: 0, withinMs }, plain];
 }
 
 /** Waits for the replica, so that it serves requests from that disk. */
-function slowDisk({ random, replica }: Draw): Move {
-  return [{ kind: "restart", replicas: [replica], slowDiskMs: between(random, RATES.diskDelayMs) }, wait(random, RATES.holdMs)];
+function slowDisk({ random, replica }: Draw): Step {
+  return { kind: "restart", replicas: [replica], slowDiskMs: between(random, RATES.diskDelayMs) };
 }
 
 function link(draw: Draw, impairment: typeof SOUND): Move {

@@ -10,6 +10,8 @@ export interface Look {
   readonly replicas: readonly Readonly<{ id: number; height: number | null; isDown: boolean }>[];
   /** Whether a request of the load has got through since the repair. True if there is no load. */
   readonly isServed: boolean;
+  /** A fork that too many faults excuse also excuses the stall that follows. */
+  readonly hasFork?: boolean;
   readonly tookMs: number;
 }
 
@@ -65,7 +67,7 @@ export function rulingOn(looks: readonly Look[], patienceMs: number): Ruling | n
   if (stalled.length > 1 && timeOf(stalled) >= patienceMs) return stallOf(last, timeOf(stalled));
   const isEnough = isLate(last)
     ? timeOf(looks) >= PATIENCE.whileMoving * patienceMs
-    : last.isServed || timeOf(looks) >= patienceMs;
+    : last.isServed || last.hasFork || timeOf(looks) >= patienceMs;
   const alike = looks.filter((look) => isLate(look) === isLate(last));
   return isEnough && alike.length >= UNKNOWN_LOOKS ? { kind: "unknown", why: doubt } : null;
 }
@@ -100,6 +102,7 @@ function doubtIn({ checks, replicas, isServed }: Look): string | null {
 
 /** Whether the cluster is behind, and no fault explains it. */
 function isLate(look: Look): boolean {
+  if (look.hasFork) return false;
   // Something else might have killed that replica, or taken its port.
   if (look.replicas.some(({ isDown }) => isDown)) return false;
   const liveness = lineOf(look, "liveness");

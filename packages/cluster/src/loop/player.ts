@@ -3,6 +3,7 @@ import { ClusterError } from "@bft/modules";
 import type { Fault } from "@bft/sim/faults";
 import { CliError } from "../base/errors.js";
 import type { RunningCluster } from "../running/interface.js";
+import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";
 import type { Load } from "./load.js";
 import type { FaultName } from "./rates.js";
@@ -90,10 +91,10 @@ export class Player {
     return this.steps.slice(first);
   }
 
-  /** If no moment is known yet, the replica gets the time in which it can show some. */
+  /** If no such moment is known, the kill comes after a random time. */
   async #aimed({ replica, at, choice, skip, withinMs }: AimedKill): Promise<Step> {
     const points = (await this.#cluster.killPoints(replica)).flatMap((point) => (point.kind === at ? [{ ...point, skip }] : []));
-    const point = points[Math.floor(choice * points.length)];
+    const point = pickPoint(points, choice);
     if (point !== undefined) return { kind: "kill", replicas: [replica], at: point, withinMs, anyway: true };
     await this.play([{ kind: "wait", ms: Math.ceil(choice * withinMs) }]);
     return { kind: "kill", replicas: [replica] };

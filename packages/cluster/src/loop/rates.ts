@@ -55,8 +55,10 @@ export const RATES = {
   /** The share of messages that a lossy link drops, duplicates and reorders. */
   loss: 0.1,
   diskDelayMs: [10, 80],
+  /** A slow disk needs a start. So the start after a kill at a write prepares the next such kill. */
+  killsAtWrites: [2, 4],
   /** How many matching lines or writes pass before a kill. */
-  skips: [0, 3],
+  skips: [0, 4],
   /** If its moment has not come by then, a kill happens anyway. */
   momentMs: 4_000,
   momentInJoinMs: 20_000,

@@ -33,7 +33,8 @@ export async function watch(cluster: RunningCluster, load: Load, run: Circumstan
     const [model, heights] = await Promise.all([cluster.look(), cluster.heights()]);
     const due = model.replicas.filter(({ id }) => !run.absent.includes(id) && !liars.includes(id));
     const replicas = due.map(({ id, process }) => ({ id, height: heights[id] ?? null, isDown: process === "down" }));
-    looks.push({ checks, replicas, isServed: isServed(), tookMs: Math.min(performance.now() - beganMs, COUNTED_MS_MAX) });
+    const tookMs = Math.min(performance.now() - beganMs, COUNTED_MS_MAX);
+    looks.push({ checks, replicas, isServed: isServed(), hasFork: Boolean(model.nodes?.fork), tookMs });
     loadPerCore = Math.max(loadPerCore, (loadavg()[0] ?? 0) / Math.max(1, cpus().length));
     const ruling = rulingOn(looks, run.withinMs ?? patienceOf({ ...run, loadPerCore }));
     if (ruling !== null) return ruling;
