@@ -70,6 +70,30 @@ describe("the published CometBFT @long", function () {
       .and.match(/^durability +holds +1 acknowledged request/m);
   });
 
+  it("lets wiped validators join by state sync and by block sync", async () => {
+    const app = `"${process.execPath}" "${inProject("docs", "examples", "nodes", "snapshot-app.mjs")}"`;
+    const logOf = (id: number) => readFileSync(join(lab.cluster, `replica-${id}`, "node.log"), "utf8");
+    await lab.ok("up", "--detach", "--node", "cometbft", "--app", app);
+    await submit("x=kept");
+    await lab.ok("kill", "0", "--at-height", "+6", "--within", "5m");
+    expect(await lab.ok("restart", "0", "--wipe", "--state-sync")).to.contain("it has caught up");
+    expect(logOf(0)).to.contain("Snapshot restored");
+    expect(await rpc("abci_query", { data: Buffer.from("x").toString("hex") })).to.contain(btoa("kept"));
+    expect(await lab.ok("restart", "1", "--wipe", "--forget-votes")).to.contain("it has caught up");
+    expect(logOf(1)).not.to.contain("Snapshot restored");
+    await lab.ok("kill", "2");
+    const { flaws, text } = await checkOf(lab);
+    expect(flaws, text).to.equal("");
+  });
+
+  it("wipes no validator that could never get its data back", async () => {
+    await lab.ok("up", "--detach", ...cometWith(lab, "keeps three blocks"));
+    await lab.ok("kill", "3", "--at-height", "12", "--within", "5m");
+    expect((await lab.run("restart", "3", "--wipe")).stderr).to.contain("no other running replica has block 1");
+    expect((await lab.run("restart", "3", "--wipe", "--state-sync")).stderr).to.contain("no other replica has a snapshot");
+    expect(existsSync(join(lab.cluster, "replica-3", "node", "data", "blockstore.db"))).to.equal(true);
+  });
+
   it("continues a cluster of release 0.7.0, with its acknowledged request", async () => {
     unpack(lab.dir, "3/f8cd-cometbft");
     await nodesOnFreePorts(join(lab.cluster, "cluster.json"));

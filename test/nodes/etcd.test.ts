@@ -45,6 +45,16 @@ describe("the published etcd @long", function () {
     await lab.close();
   });
 
+  it("gives a wiped member its data back, and its vote", async () => {
+    await up();
+    await submit("x=1");
+    expect(await lab.ok("restart", "1", "--wipe")).to.contain("it has caught up");
+    expect(readFileSync(join(lab.cluster, "replica-0", "node.log"), "utf8")).to.contain("removed member");
+    await lab.ok("kill", "0");
+    await expectToHold("1 acknowledged request");
+    expect((await lab.run("restart", "1", "--program", process.execPath)).stderr).to.contain("has the wrong version");
+  });
+
   it("passes the first example of docs/scenarios.md", async () => {
     const example = /```yaml\n(.*?)```/s.exec(readFileSync(inProject("docs", "scenarios.md"), "utf8"))?.[1] ?? "";
     const { code, stdout, stderr } = await play(example.replace(/- submit: .*/g, "$&\n    within: 45s"));

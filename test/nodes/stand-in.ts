@@ -10,6 +10,7 @@ export default {
   wiring: process.env["TOY_WIRING"] === "shared" ? "shared" : "per-peer",
   defaultApp: "missing.js",
   failure: /PANIC/,
+  wipe: { keeps: ["keys"] },
   setUpTwin() {},
   commands(node, { app, replicas, twins, portTo }) {
     const peers = [...replicas, ...twins].filter(({ replica }) => replica !== node.replica).map((peer) => portTo(node, peer));

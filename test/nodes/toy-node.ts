@@ -29,6 +29,7 @@ const lacking = <T>(known: T[], items: T[]) => items.filter((item) => !JSON.stri
 function decide(block: Block): void {
   if (block.operations.includes(`panic ${replica}`)) console.log("PANIC: \u001b[31mas ordered");
   Object.assign(state, { chain: [...state.chain, block], vote: null, signed: null });
+  console.log(`has decided block ${state.chain.length}`);
   voters.clear();
   ticks = 0;
 }

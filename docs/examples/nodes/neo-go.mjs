@@ -84,7 +84,8 @@ export default {
   wiring: "joined",
   program: { version: ["neo-go", "--version"], accepts: /NeoGo/, advice: "put neo-go into the PATH; 0.122.0 is tested" },
   failure: /^panic: |^fatal error: /,
-  // A validator keeps no record of what it has signed.
+  // A validator keeps no record of what it has signed, and saves its blocks only once a second.
+  votesInMemory: true,
   wipe: { keeps: ["secret", "wallet.json"], needsOldBlocks: true },
 
   setUp({ replicas }) {

@@ -3,7 +3,7 @@ import { natural } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import type { Answers } from "./answers.js";
-import { Wipes, wipeSchema } from "./wipes.js";
+import { amnesiaSchema, Wipes, wipeSchema } from "./wipes.js";
 
 /** Hashes are compared for this many of each replica's latest heights. */
 export const HEIGHTS_MAX = 10_000;
@@ -18,6 +18,7 @@ const side = v.object({ replica: natural, hash: v.string() });
 export const factSchema = v.variant("kind", [
   v.object({ kind: v.literal("twin"), replica: natural }),
   wipeSchema,
+  amnesiaSchema,
   /** A wiped replica has passed the height of its wipe. */
   v.object({ kind: v.literal("rejoined"), replica: natural }),
   /** What a replica runs from now on. Null stands for what the cluster began with. */
@@ -40,7 +41,7 @@ export const factSchema = v.variant("kind", [
     height: natural,
     block: natural,
     hadNoTwin: v.optional(v.literal(true)),
-    wasWiped: v.optional(v.literal(true)),
+    hadForgotten: v.optional(v.literal(true)),
   }),
   /** If both sides are the same replica, it has changed its own block. */
   v.object({ kind: v.literal("conflict"), height: natural, sides: v.tuple([side, side]) }),
@@ -149,9 +150,9 @@ export class History {
   }
 
   /** A twin or a wipe that comes later must not excuse the accused replica. */
-  #standingOf({ replica, height }: Answers["blockAt"]["evidence"][number]): Pick<Fact<"evidence">, "hadNoTwin" | "wasWiped"> {
+  #standingOf({ replica, height }: Answers["blockAt"]["evidence"][number]): Pick<Fact<"evidence">, "hadNoTwin" | "hadForgotten"> {
     if (this.#liars.has(replica)) return {};
-    return this.wipes.excuses(replica, height) ? { wasWiped: true } : { hadNoTwin: true };
+    return this.wipes.excuses(replica, height) ? { hadForgotten: true } : { hadNoTwin: true };
   }
 
   #readOperations(replica: number, height: number, operations: readonly string[]): readonly Fact[] {
@@ -185,7 +186,8 @@ export class History {
         this.#liars.add(fact.replica);
         return true;
       case "wiped":
-        // A wipe explains no fork that came before it.
+      case "amnesia":
+        // A loss explains no fork that came before it.
         this.wipes.add({ ...fact, isTooMuch: fact.isTooMuch && this.fork === null });
         return true;
       case "rejoined":
@@ -229,8 +231,8 @@ export class History {
   }
 }
 
-export function evidenceText({ replica, height, block, wasWiped }: Fact<"evidence">): string {
-  const cause = wasWiped ? ", after it had lost what it signed" : "";
+export function evidenceText({ replica, height, block, hadForgotten }: Fact<"evidence">): string {
+  const cause = hadForgotten ? ", after it had lost what it signed" : "";
   return `replica ${replica} signed twice at height ${height}${cause}; the evidence is in block ${block}`;
 }
 

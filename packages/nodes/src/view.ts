@@ -80,8 +80,8 @@ export interface NodesReading {
   readonly failures: readonly Fact<"failure">[];
   readonly ends?: readonly Fact<"ended">[];
   readonly overdue?: Fact<"overdue"> | null;
-  /** The latest wipe that has made more faults than the protocol is safe with. */
-  readonly excess?: Fact<"wiped"> | null;
+  /** The latest loss of data or votes that has made more faults than the protocol is safe with. */
+  readonly excess?: Fact<"wiped" | "amnesia"> | null;
   /** The replicas that need a block which all others have pruned. */
   readonly stranded?: readonly number[];
   /** Null if the node's file has no sample. */

@@ -1,5 +1,7 @@
+import { byzantineQuorums, majorityQuorums } from "@bft/core";
 import { expect } from "chai";
 import { digestOf, forkText, HEIGHTS_MAX, History } from "../src/history.js";
+import type { Moment } from "../src/wipes.js";
 
 function read(history: History, replica: number, height: number, hash: string, accused: readonly number[] = []): void {
   const evidence = accused.map((id) => ({ replica: id, height: height - 1 }));
@@ -71,5 +73,61 @@ describe("the history of a cluster of nodes", () => {
   it("keeps a bounded number of hashes", () => {
     for (let height = 1; height <= HEIGHTS_MAX + 1; height++) read(history, 0, height, "a");
     expect([history.hashesAt(1)[0], history.hashesAt(2)[0]]).to.deep.equal([null, "a"]);
+  });
+});
+
+describe("replicas that have lost their data or their votes", () => {
+  const system = { tolerates: "lies", wipe: { keeps: [], votes: ["vote"] } } as const;
+  const moment: Moment = { system, quorums: byzantineQuorums(4, 1), liars: [], peak: 10 };
+  let history: History;
+  const wipe = (replica: number, forgetsVotes = false, changes: Partial<Moment> = {}) =>
+    history.add(history.wipes.wipeOf(replica, { forgetsVotes }, { ...moment, ...changes }));
+  beforeEach(() => {
+    history = new History(4);
+  });
+
+  it("may sign twice only at the heights that they have forgotten", () => {
+    wipe(1, true);
+    wipe(2);
+    read(history, 0, 13, "a", [1, 2]);
+    read(history, 0, 14, "b", [1]);
+    expect(history.evidence.map(({ hadForgotten }) => hadForgotten === true)).to.eql([true, false, false]);
+  });
+
+  it("are too many only if more than f have yet to recover", () => {
+    wipe(1);
+    history.add({ kind: "rejoined", replica: 1 });
+    wipe(2);
+    expect(history.wipes.excess).to.equal(null);
+    wipe(3);
+    expect(history.wipes.faulty).to.eql([2, 3]);
+    expect(history.wipes.excess).to.include({ replica: 3, upTo: 12 });
+  });
+
+  it("count together with liars", () => {
+    wipe(1, false, { liars: [0] });
+    expect(history.wipes.excess?.replica).to.equal(1);
+  });
+
+  it("are always too many for a system that tolerates only crashes, if they keep their identity", () => {
+    wipe(1, true, { system: { tolerates: "crashes" }, quorums: majorityQuorums(3, 1) });
+    expect(history.wipes.excess?.replica).to.equal(1);
+  });
+
+  it("count together after kills only if those were at about the same height", () => {
+    const kill = (replica: number, peak: number) => history.add(history.wipes.amnesiaOf(replica, { ...moment, peak }));
+    kill(0, 10);
+    kill(1, 20);
+    expect(history.wipes.excess).to.equal(null);
+    kill(2, 21);
+    expect(history.wipes.excess?.upTo).to.equal(23);
+    expect(history.wipes.faulty).to.eql([]);
+  });
+
+  it("explain no fork that came before", () => {
+    read(history, 0, 1, "a");
+    read(history, 3, 1, "b");
+    wipe(1, true, { liars: [2] });
+    expect(history.wipes.excess).to.equal(null);
   });
 });

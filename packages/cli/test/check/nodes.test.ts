@@ -37,6 +37,9 @@ const staked = (stakes: number[], faults: number, quorum: number) => ({
   quorums: { replicas: 4, stakes, faults, quorum, weakQuorum: faults + 1 },
 });
 
+const lostUpTo = (upTo: number) => ({ excess: { kind: "amnesia", replica: 1, upTo, isTooMuch: true } as const });
+const LOST = request("absent", "absent", "absent", "absent");
+
 /** A history, and the checks that must not hold for it. */
 const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a healthy cluster", request("present", "present", "behind", "present"), ""],
@@ -92,6 +95,18 @@ const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a halt with one down and one removed", seen([DOWN, STUCK, STUCK, STUCK], staked([1, 1, 1, 0], 0, 3)), "liveness unknown"],
   ["a halt with only a removed one down", seen([STUCK, STUCK, STUCK, DOWN], staked([1, 1, 1, 0], 0, 3)), "liveness violated"],
   ["a halt after adding a validator that has no node", seen(ALL_STUCK, staked([1, 1, 1, 1, 2], 1, 5)), "liveness unknown"],
+  ["evidence against a replica that has lost its votes", seen([], { evidence: [{ ...EVIDENCE, hadForgotten: true }] }), ""],
+  ["a halt with one wiped replica", seen(ALL_STUCK, { wiped: [1] }), "liveness violated"],
+  ["a halt with one wiped replica, and one down", seen([DOWN, STUCK, STUCK, STUCK], { wiped: [1] }), "liveness unknown"],
+  ["a wiped replica that stays behind", seen([STUCK], { wiped: [0] }), "liveness violated"],
+  ["a replica whose next block is pruned", { ...seen([STUCK]), stranded: [0] }, "liveness unknown"],
+  ["a halt beside a replica whose next block is pruned", { ...seen(ALL_STUCK), stranded: [0] }, "liveness violated"],
+  ["a replica that stays behind with a slow disk", seen([{ ...STUCK, slowDiskMs: 900 }]), "liveness unknown"],
+  ["a fork with one wiped replica", seen([], { fork: FORK, wiped: [2] }), "agreement violated"],
+  ["a fork at a height that too many have forgotten", { ...seen([], { fork: FORK }), ...lostUpTo(9) }, "agreement unknown"],
+  ["a fork above all that was forgotten", { ...seen([], { fork: FORK }), ...lostUpTo(8) }, "agreement violated"],
+  ["a request that too many have forgotten", { ...LOST, ...lostUpTo(5) }, "durability unknown"],
+  ["a lost request above all that was forgotten", { ...LOST, ...lostUpTo(4) }, "durability violated"],
   ["evidence against a liar", seen([], { evidence: [EVIDENCE], liars: [1] }), ""],
   ["evidence against an honest replica", seen([], { evidence: [EVIDENCE] }), "evidence violated"],
 ];

@@ -11,6 +11,7 @@ import { layoutOf } from "../layout.js";
 import { Phrases } from "../phrases.js";
 import { mainGroup, type NodeEvent, type NodesView } from "../view.js";
 import { quorumsOfVoters } from "../voters.js";
+import type { Moment } from "../wipes.js";
 import { NodeProcess, type Owner } from "./node-process.js";
 import { Relays } from "./relays.js";
 import { until } from "./until.js";
@@ -128,6 +129,11 @@ export class Supervisor implements Owner {
     return Math.max(0, ...this.replicas.filter(this.isHonest).map(({ height }) => height ?? 0));
   }
 
+  get moment(): Moment {
+    const { system, quorums, history, replicas } = this;
+    return { system, quorums, liars: history.liars, peak: Math.max(...replicas.map(({ reader }) => reader.peak.height)) };
+  }
+
   async read(withPositions = false): Promise<void> {
     const reads = this.nodes.map(async (each) => {
       if (!each.isUp) return;
@@ -229,6 +235,8 @@ export class Supervisor implements Owner {
 
   onEnd(node: NodeProcess): void {
     this.relays.disconnect(node);
+    if (this.system.votesInMemory && this.#phase !== "starting")
+      this.record(this.history.wipes.amnesiaOf(node.node.replica, this.moment));
     if (this.#phase === "running") this.tell(`${node.name} is down`, "warn");
   }
 }

@@ -46,11 +46,10 @@ export async function requireSource(cluster: Supervisor, node: NodeProcess, { st
 
 /** The node must be down. */
 export function wipe(cluster: Supervisor, { node }: NodeProcess, options: RestartOptions): void {
-  const { system, quorums, history, replicas } = cluster;
+  const { system, history, moment } = cluster;
   if (system.wipe === undefined) return;
   const { keeps, votes = [] } = system.wipe;
-  const peak = Math.max(...replicas.map(({ reader }) => reader.peak.height));
-  cluster.record(history.wipes.next(node.replica, options, history.liars, { system, quorums, peak }));
+  cluster.record(history.wipes.wipeOf(node.replica, options, moment));
   wipeFolder(node.dir, options.forgetsVotes ? keeps : [...keeps, ...votes]);
   cluster.tell(`replica ${node.replica} has lost its data`, "warn");
 }

@@ -45,7 +45,8 @@ function unlessWipesExplain({ excess, view }: NodesReading, checks: readonly Che
   const isCovered = (height: number | null) => height !== null && height <= excess.upTo;
   const isExplained = ({ name, seq }: CheckLine) =>
     isCovered(view.fork?.height ?? null) || (name === "durability" && isCovered(seq));
-  const but = `the wipe of replica ${excess.replica} made more faults than the protocol tolerates`;
+  const lost = excess.kind === "wiped" ? "its data" : "what it signed";
+  const but = `replica ${excess.replica} has lost ${lost}, which made more faults than the protocol tolerates`;
   return checks.map((check) => (isExplained(check) ? doubted(check, but) : check));
 }
 
@@ -136,7 +137,7 @@ function accusations({ view: { evidence, liars } }: NodesReading): CheckLine {
     ? `against ${replicasNamed(distinct(idsOf(evidence)))}, first in block ${first.block}`
     : "no evidence was read";
   const checked = unlessEmpty(line("evidence", looked), evidence.length);
-  const wrong = evidence.find(({ replica, hadNoTwin, wasWiped }) => hadNoTwin || !(wasWiped || liars.includes(replica)));
+  const wrong = evidence.find(({ replica, hadNoTwin, hadForgotten }) => hadNoTwin || !(hadForgotten || liars.includes(replica)));
   if (wrong === undefined) return checked;
   return violated(checked, `${evidenceText(wrong)}, but it had no twin`, { replicas: [wrong.replica], seq: wrong.block });
 }

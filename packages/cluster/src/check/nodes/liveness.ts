@@ -60,7 +60,7 @@ function excuseIn({ view, haveFaultsChanged, stranded = [] }: NodesReading, syst
   const areTooMany = (ids: Iterable<number>) => missingStake(system, system.replicas, ids) > system.faults;
   const bound = system.stakes ? ` (the stakes are ${system.stakes}, so f = ${system.faults})` : "";
   if (areTooMany(faults.keys())) return `there are more than f faults: ${missingText(view, system, faults)}${bound}`;
-  const accused = distinct([...view.liars, ...idsOf(view.evidence.filter(({ wasWiped }) => wasWiped))]);
+  const accused = distinct([...view.liars, ...idsOf(view.evidence.filter(({ hadForgotten }) => hadForgotten))]);
   if (areTooMany([...faults.keys(), ...accused]))
     return `${replicasNamed(accused)} might have lost the right to vote, which makes more than f faults`;
   if (areTooMany([...faults.keys(), ...stranded]))

@@ -32,7 +32,7 @@ export async function refuseRiskyWipe(cluster: Cluster, ids: readonly number[]):
   const lacking = idsOf(replicas.filter(({ id, status }) => ids.includes(id) || status?.machine.abstaining !== null));
   if (stakeOf(facts, lacking) <= facts.faults) return;
   const why = `${replicasNamed(lacking)} would be silent or without data, but f = ${facts.faults}`;
-  throw new ClusterError("not-now", `nothing was wiped, because ${why}`);
+  throw new ClusterError("not-now", `${replicasNamed(ids)} cannot be wiped now, because ${why}`);
 }
 
 /** The replica must be down. What it has recorded for people and checkers stays. */
