@@ -3,8 +3,10 @@ import { truthy } from "@bft/core";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/modules";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
 import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import type { Turn } from "../interface.js";
 import { killAt } from "../kill-at.js";
 import { examine } from "./examine.js";
+import { operationFor, query } from "./load.js";
 import { restart } from "./restart.js";
 import { filesOf, tcpSockets } from "./sockets.js";
 import { type SubmitRequest, submit } from "./submit.js";
@@ -22,6 +24,8 @@ function questionsTo(cluster: Supervisor, signal: AbortSignal) {
     },
     warnings: (_: null) => warningsAbout(cluster),
     sample: (_: null) => cluster.sample(),
+    operation: ({ replica, turn }: { replica: number; turn: Turn }) => operationFor(cluster, replica, turn),
+    query: ({ replica, operation }: { replica: number; operation: string }) => query(cluster, replica, operation),
     submit: (request: SubmitRequest) => submit(cluster, request, signal),
     examine: (withinMs: number) => examine(cluster, withinMs, signal),
     killPoints: (replica: number) => cluster.replica(replica).killPoints,
