@@ -28,7 +28,7 @@ describe("reading a hostile node", () => {
     const server = createServer(answer).listen(0, "127.0.0.1");
     await once(server, "listening");
     const node = { clientPort: (server.address() as AddressInfo).port } as Node;
-    const reader = new NodeReader(node, system, { replicas: [node] } as Partial<Cluster> as Cluster);
+    const reader = new NodeReader(node, system, () => ({ replicas: [node] }) as Partial<Cluster> as Cluster);
     const said = await reader.call(name, [], withinMs).catch((error: Error) => error.message);
     server.close().closeAllConnections();
     return said;
@@ -37,7 +37,7 @@ describe("reading a hostile node", () => {
   async function readerOf(fields: Partial<NodeSystem>): Promise<NodeReader> {
     const node = {} as Node;
     const cluster = { replicas: [node] } as Partial<Cluster> as Cluster;
-    const reader = new NodeReader(node, { ...system, height: async () => 40, ...fields }, cluster);
+    const reader = new NodeReader(node, { ...system, height: async () => 40, ...fields }, () => cluster);
     await reader.readHeight();
     return reader;
   }
