@@ -1,9 +1,8 @@
-// npm run nodes -- <evidence|fork|apps|faults> [runs, or minutes of faults] [node]
+// npm run nodes -- <evidence|fork|apps> [runs] [node]
 // Measures the figures in docs/nodes.md, with the programs from the PATH.
-import { randomInt } from "node:crypto";
 import { median } from "@bft/core";
 import { Lab } from "../support/lab.js";
-import { doubleSignWith, statusOf } from "./support.js";
+import { doubleSignWith } from "./support.js";
 
 const [proof = "", amount, node = "cometbft"] = process.argv.slice(2);
 const LIMIT_SECONDS = 30;
@@ -47,41 +46,12 @@ async function apps(runs: number): Promise<boolean> {
   return wrong === 0;
 }
 
-/** One fault at a time, with a request and a check during it and after it. Each check must hold. */
-async function faults(lab: Lab, minutes: number): Promise<boolean> {
-  await lab.ok("up", "--detach", "--node", node);
-  const { length } = (await statusOf(lab)).replicas;
-  const counts = { faults: 0, checks: 0, wrong: 0 };
-  for (const endMs = performance.now() + minutes * 60_000; performance.now() < endMs; counts.faults++) {
-    const id = randomInt(length);
-    const pairs = [
-      [`kill ${id}`, `restart ${id}`],
-      [`pause ${id}`, `resume ${id}`],
-      [`partition ${id}`, "heal"],
-      [`partition ${id} --one-way`, "heal"],
-      [`link ${id} ${(id + 1) % length} --delay 200ms --jitter 100ms`, "heal"],
-      ...(length > 3 ? [["byzantine 1", "byzantine 1 --off"]] : []),
-    ];
-    for (const command of pairs[counts.faults % pairs.length] ?? []) {
-      await lab.ok(...command.split(" "));
-      // A system can lose a request that it has not acknowledged.
-      const { stderr } = await lab.run("submit", `key=${counts.checks++}`);
-      const { code, stdout } = await lab.run("check");
-      console.log(`${command}: ${code === 0 ? "holds" : stdout} ${stderr}`.trim());
-      if (code !== 0) counts.wrong++;
-    }
-  }
-  console.log(`${counts.faults} faults, ${counts.checks} checks, of which ${counts.wrong} did not hold`);
-  return counts.wrong === 0;
-}
-
 const PROOFS: Readonly<Record<string, (amount?: number) => Promise<boolean>>> = {
   evidence: (runs = 20) => lies(runs, (run) => [`${run % 4}`], /.*the evidence is in block.*/),
   fork: (runs = 20) => lies(runs, (run) => [`${run % 4},${(run + 1) % 4}`, "collude"], /^fork: .*/m),
   apps: (runs = 3) => apps(runs),
-  faults: (minutes = 10) => inLab((lab) => faults(lab, minutes)),
 };
 
 const chosen = amount === undefined || Number(amount) > 0 ? PROOFS[proof] : undefined;
-if (chosen === undefined) console.error(`usage: npm run nodes -- <${Object.keys(PROOFS).join("|")}> [runs or minutes] [node]`);
+if (chosen === undefined) console.error(`usage: npm run nodes -- <${Object.keys(PROOFS).join("|")}> [runs] [node]`);
 process.exit((await chosen?.(amount === undefined ? undefined : Number(amount))) ? 0 : 1);

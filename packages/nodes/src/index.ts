@@ -10,7 +10,7 @@ export { whyNoRestart, whyNoTwins } from "./limits.js";
 export { GUARDED } from "./process-groups.js";
 export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";
 export type { TwinsOutcome } from "./supervisor/twins.js";
-export { loadSystem, NODE_NAMES, requireProgram } from "./system.js";
+export { loadSystem, NODE_NAMES, requireOtherProgram, requireProgram } from "./system.js";
 export { mainGroup, type NodesReading, type NodesView, type NodeView } from "./view.js";
 export { missingStake } from "./voters.js";
 export { wipeFolder } from "./wipe-folder.js";

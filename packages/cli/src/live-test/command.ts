@@ -1,7 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { faultyStake, readStakes, without } from "@bft/core";
-import { loadSystem, requireProgram } from "@bft/nodes";
+import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
 import { didYouMean } from "../command-line/other-words.js";
@@ -55,6 +55,7 @@ async function liveOrderOf(system: System, flags: Flags): Promise<Pick<LiveOrder
   if ("node" in system) await requireUsable(system.node, flags.load !== undefined);
   else checkedProtocol(system.protocol);
   const { "next-app": app, "next-program": program, within = null } = flags;
+  if ("node" in system && program) await requireOtherProgram(loadSystem(system.node), program);
   const upgrade = { ...(app && { app }), ...(program && { program }) };
   return { subject: { system, size, load: loadOptionsIn(flags), upgrade, withinMs: within }, faults };
 }

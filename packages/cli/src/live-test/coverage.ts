@@ -37,3 +37,10 @@ function coveredBy({ player, load }: Rig): Covered {
   const faults = objectOf(FAULT_NAMES, (name) => player.caused.filter((each) => each === name).length);
   return { ...player.judged, requests: load.served, failedRequests: load.failed, queries: load.queries, faults };
 }
+
+/** Why a search that has ended in order still cannot pass, or null. */
+export function whyNoTest({ episodes, faults }: Covered, unjudged: number): string | null {
+  if (episodes === 0) return "no episode of faults has got a verdict";
+  if (unjudged > episodes) return "most episodes have got no verdict";
+  return Object.values(faults).some((count) => count > 0) ? null : "no fault could be caused";
+}

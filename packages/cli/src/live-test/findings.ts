@@ -120,10 +120,10 @@ export class LiveFindings {
 
 function entryOf(finding: Finding): Entry {
   const { run, file, text, isKept, runs, repeated, shownAgain } = finding;
-  const { id, checker, symptom, what, parting } = run;
+  const { id, checker, symptom, title, what, parting } = run;
   const texts = isKept ? { transcript: null, keptText: text } : { transcript: text };
   const live = { height: parting?.height ?? null, repeated, shownAgain };
-  const identity = { id, checker, harm: harmOf(checker), symptom, title: symptom, needs: [], leads: [] };
+  const identity = { id, checker, harm: harmOf(checker), symptom, title, needs: [], leads: [] };
   return { ...identity, what, runs, file, ...texts, live, story: storyOf(finding) };
 }
 

@@ -2,7 +2,7 @@ import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { Load } from "@bft/cluster/loop/load";
 import { Player } from "@bft/cluster/loop/player";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
-import { partingOf, symptomOf } from "@bft/cluster/loop/symptom";
+import { headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/symptom";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { killAll } from "@bft/cluster/running/stop";
 import { range } from "@bft/core";
@@ -28,6 +28,7 @@ export interface FailedRun extends Traces {
   readonly id: string;
   readonly checker: string;
   readonly symptom: string;
+  readonly title: string;
   readonly plan: Plan;
   readonly parting: ReturnType<typeof partingOf>;
 }
@@ -99,5 +100,6 @@ async function outcomeOf({ cluster, load, player }: Rig): Promise<Run> {
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
   const id = idOf({ checker, symptom, needs: [] });
   const parting = partingOf(violation, lastSeen);
-  return { kind: "violated", id, checker, symptom, what: portable(violation.what), parting, plan, steps, logs };
+  const title = portable(headlineOf(violation));
+  return { kind: "violated", id, checker, symptom, title, what: portable(violation.what), parting, plan, steps, logs };
 }

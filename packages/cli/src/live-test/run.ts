@@ -19,7 +19,7 @@ import { keptFilesIn, readKept } from "../test/kept.js";
 import { whyKnown } from "../test/known.js";
 import type { Replay, Report } from "../test/report.js";
 import { SEED_MAX, type TestOrder } from "../test/run.js";
-import { Coverage } from "./coverage.js";
+import { Coverage, whyNoTest } from "./coverage.js";
 import { LiveFindings } from "./findings.js";
 import { saveLogs } from "./logs.js";
 import { runOnce, type UnjudgedRun } from "./one-run.js";
@@ -148,8 +148,8 @@ export class LiveTest {
         await this.#searchOnce(seedFor(this.#seed, `${shard?.index ?? 1} ${job} ${count}`), isOver);
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(() => work(job))));
-    const isEmpty = this.#coverage.covered.episodes === 0 && this.#obstacles.length === 0 && !this.#stopping.signal.aborted;
-    if (isEmpty) this.#obstacles.push("no episode of faults has got a verdict");
+    if (this.#obstacles.length > 0 || this.#stopping.signal.aborted) return;
+    this.#obstacles.push(...truthy([whyNoTest(this.#coverage.covered, this.#unjudged.length)]));
   }
 
   async #searchOnce(seed: number, isOver: () => boolean): Promise<void> {

@@ -28,6 +28,9 @@ interface Draw extends Choices {
 
 /** A replica that has lied, or lost its data, can be faulty for the rest of the run. */
 export const LASTING: readonly FaultName[] = ["wipe", "state-sync", "lie"];
+/** These need a cluster that works. The higher its rank, the earlier a fault comes in a sorted episode. */
+const NEED_BLOCKS: readonly FaultName[] = ["wipe", "state-sync", "slow-disk", "kill-at-log", "kill-at-height", "kill-at-write"];
+const rankOf = (name: FaultName) => NEED_BLOCKS.indexOf(name);
 const TURN_SEEDS = 2 ** 31;
 const LOAD_SEEDS = 1_000_000;
 
@@ -42,6 +45,7 @@ export function drawPlan(seed: number, choices: Choices): Plan {
 
   function drawEpisode(): Episode {
     const drawn = range(between(random, RATES.movesPerEpisode)).map(() => weighted(random, faults));
+    if (random.chance(RATES.sorted)) drawn.sort((a, b) => rankOf(b) - rankOf(a));
     // A lie comes first, because a twin needs a cluster that works.
     const names = drawn.includes("lie") ? ["lie" as const, ...without(drawn, "lie")] : drawn;
     hasLasting ||= names.some((name) => LASTING.includes(name));

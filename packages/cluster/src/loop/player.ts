@@ -23,7 +23,7 @@ import { type Circumstances, watch } from "./watch.js";
 
 export const WARM_UP_MS = 20_000;
 /** No episode begins after so many steps, so that the run fits into a scenario. */
-const STEPS_MAX = 400;
+const STEPS_MAX = 350;
 
 /** Carries out steps on one cluster, and writes down what has really happened. */
 export class Player {
@@ -52,7 +52,7 @@ export class Player {
     this.#signal = signal;
   }
 
-  /** Once `isOver`, it causes no further fault, but still repairs and checks. The first move is always made. */
+  /** Once `isOver`, it causes no further fault, but still repairs and checks. It tries to cause at least one. */
   async playPlan({ loadSeed, episodes }: Plan, isOver = () => false): Promise<void> {
     this.plan.loadSeed = loadSeed;
     await this.play([{ kind: "load", seed: loadSeed }]);
@@ -68,8 +68,9 @@ export class Player {
   async #playEpisode({ moves, stayDown }: Episode, loadSeed: number, isOver: () => boolean): Promise<void> {
     const played: Move[] = [];
     for (const move of moves) {
-      played.push(await this.play(move));
-      if (isOver()) break;
+      const steps = await this.#playMove(move);
+      if (steps.length > 0) played.push(steps);
+      if (isOver() && this.caused.length > 0) break;
     }
     this.plan.episodes.push({ moves: played, stayDown });
     await this.play(repairsOf(this.inEffect, stayDown, loadSeed));
@@ -78,9 +79,18 @@ export class Player {
     if (stayDown.length > 0) this.judged.withDown += 1;
   }
 
-  /** Returns the steps that it has carried out. */
-  async play(wanted: Move): Promise<readonly Step[]> {
+  /** The rest of a move makes no sense if the cluster refuses a restart, such as a wipe before the first snapshot. */
+  async #playMove(move: Move): Promise<readonly Step[]> {
     const first = this.steps.length;
+    for (const step of move) {
+      const before = this.steps.length;
+      await this.play([step]);
+      if (step.kind === "restart" && this.steps.length === before) break;
+    }
+    return this.steps.slice(first);
+  }
+
+  async play(wanted: Move): Promise<void> {
     for (const each of wanted)
       for (const step of fitted(each.kind === "aim" ? await this.#aimed(each) : each, this.inEffect)) {
         this.#signal.throwIfAborted();
@@ -88,7 +98,6 @@ export class Player {
         this.steps.push(step);
         this.inEffect = after(this.inEffect, step);
       }
-    return this.steps.slice(first);
   }
 
   /** If no such moment is known, the kill comes after a random time. */

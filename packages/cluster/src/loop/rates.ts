@@ -36,6 +36,8 @@ export const RATES = {
   movesPerEpisode: [2, 7],
   /** The share of episodes whose faults can hit any number of replicas. */
   beyondF: 0.7,
+  /** The share of episodes that begin with the faults that need new blocks. After others, they often wait in vain. */
+  sorted: 0.85,
   /** While f replicas stay down, the vote of each other one is needed. */
   stayDown: 0.5,
   /** Episodes without load have empty blocks. */

@@ -15,11 +15,14 @@ const SYMPTOMS: Readonly<Record<string, string>> = {
 export type Heights = readonly (number | null)[];
 
 /** What stays the same when a finding shows again, with other replicas, heights and hashes. */
-export function symptomOf({ checker, what, isPartial }: Violation): string {
+export function symptomOf(violation: Violation): string {
+  return withoutDetails(headlineOf(violation)).slice(0, SYMPTOM_MAX);
+}
+
+export function headlineOf({ checker, what, isPartial }: Violation): string {
   if (checker === "liveness") return isPartial ? "a replica stays behind the others" : "the cluster serves no requests";
   if (checker !== "broke") return SYMPTOMS[checker] ?? `${titleOf(checker)} is violated`;
-  const failure = what.replace(/^replica \d+ has failed: |; see .*/gs, "").replace(/^".*" (?=has ended)/, "the application ");
-  return withoutDetails(failure).slice(0, SYMPTOM_MAX);
+  return what.replace(/^replica \d+ has failed: |; see .*/gs, "").replace(/^".*" (?=has ended)/, "the application ");
 }
 
 /** The first height at which the replicas differ, or which those that have failed don't reach. */

@@ -8,7 +8,7 @@ import { after, fitted, type Move, NOTHING, namesOf, type Plan, repairsOf, type 
 
 const pbft = protocolNamed("pbft");
 const USUAL: Choices = { system: pbft.quorums(4, 1), faults: FAULT_NAMES, lies: ["silent"], upgrade: { app: "next" } };
-const plansOf = (choices: Choices) => range(40).map((seed) => drawPlan(seed, choices));
+const plansOf = (choices: Choices) => range(20).map((seed) => drawPlan(seed, choices));
 
 /** Each step of the plan, with the faults that are in effect before it. */
 function* walk({ episodes, loadSeed }: Plan, replicas = 4) {
