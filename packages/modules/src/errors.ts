@@ -27,6 +27,7 @@ export type ClusterErrorCode =
   | "bad-node"
   | "no-program"
   | "not-for-nodes"
+  | "no-log"
   | "not-now"
   | "no-moment"
   | "too-few-hosts"

@@ -1,14 +1,4 @@
-import {
-  clientPrincipal,
-  type Effect,
-  HAND_OVER_TIMER,
-  type Input,
-  type Machine,
-  type MessageBase,
-  type Principal,
-  type ReplicaId,
-  replicaPrincipal,
-} from "@bft/core";
+import { clientPrincipal, type Effect, HAND_OVER_TIMER, type Input, type Machine, type MessageBase, type Principal, type ReplicaId, replicaPrincipal, type SignedOf } from "@bft/core";
 import { type RunningTimer, timeOfDay } from "./clock.js";
 import { DEFAULT_LIMITS } from "./context.js";
 import { type Member, memberName } from "./crypto/keyring.js";
@@ -150,6 +140,11 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   /** Call this before a planned stop, so that a leader can let another replica take over. */
   handOver(): void {
     this.guarded(() => this.step({ kind: "timer-fired", timer: HAND_OVER_TIMER }));
+  }
+
+  /** Gives the machine a message of this replica itself, such as its input in a classic. */
+  tellItself(signed: SignedOf<M>): void {
+    this.guarded(() => this.step({ kind: "message", signed, via: this.#self }));
   }
 
   setBehaviour(behaviour: Behaviour<M> | null): void {

@@ -22,7 +22,10 @@ export {
   rulesForClients,
   VERSION_WITH_NODES,
   whyNotRead,
+  refuseWithoutLog,
+  ROUND_MS_MAX,
 } from "./cluster/config.js";
+export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export * from "./cluster/custom-module.js";
 export {
   type ClusterChanges,

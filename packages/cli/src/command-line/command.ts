@@ -4,7 +4,7 @@ import { followed } from "@bft/cluster/folder/followed-cluster";
 import { ClusterError, refusalOf } from "@bft/modules";
 import { KeyFileError } from "@bft/net";
 import { nodesIn } from "@bft/nodes";
-import { hasEnded, loadCluster } from "@bft/replica";
+import { hasEnded, loadCluster, refuseWithoutLog } from "@bft/replica";
 import { Command, Flags, type Interfaces } from "@oclif/core";
 import { Output } from "./output.js";
 import { catchSignals, type Signals } from "./signals.js";
@@ -43,6 +43,8 @@ export interface Definition<F extends FlagInput, A extends ArgInput, More> {
   readonly givesVerdict?: boolean;
   /** True if the command also works for a cluster that ended when the members changed. */
   readonly readsRecords?: boolean;
+  /** True if `open` also accepts the cluster of a classic, which has no log. `openAny` always does. */
+  readonly acceptsClassics?: boolean;
   /** Can return an exit code. */
   run(context: { flags: Interfaces.InferredFlags<F>; args: Interfaces.InferredArgs<A> } & Context & More): Promise<unknown>;
 }
@@ -103,12 +105,13 @@ type InFolder = {
 export function folderCommand<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, InFolder>) {
   function run(context: Context & InFolder) {
     const { dir } = context.flags;
-    async function open(): Promise<Cluster> {
+    async function open(acceptsClassics = definition.acceptsClassics): Promise<Cluster> {
       if (!definition.readsRecords) refuseIfEnded(dir);
       const config = await loadCluster(dir);
+      if (!acceptsClassics) refuseWithoutLog(config);
       return { dir, config: hasEnded(dir) ? config : await followed(dir, config) };
     }
-    return definition.run({ ...context, open, openAny: async () => nodesIn(dir) ?? open() } as never);
+    return definition.run({ ...context, open, openAny: async () => nodesIn(dir) ?? open(true) } as never);
   }
   return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });
 }

@@ -1,7 +1,7 @@
 import { statSync } from "node:fs";
 import { misuse } from "@bft/cluster/base/errors";
 import { isCustomModule, viewNamed } from "@bft/core";
-import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { orNull, shellWord } from "@bft/modules";
 import { NODE_NAMES } from "@bft/nodes";
 import { parseDuration } from "@bft/observe";
@@ -150,7 +150,8 @@ export function protocolFlag(summary: string) {
     summary,
     helpValue: "<name|./file.js>",
     parse: async (name) => {
-      if (ALL_PROTOCOL_NAMES.includes(name)) return name;
+      if (BUILT_IN_NAMES.includes(name)) return name;
+      if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: bft up --protocol oral-messages --replicas 3`);
       if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
       if (isExecutable(name)) {
         const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
@@ -161,7 +162,7 @@ export function protocolFlag(summary: string) {
       if (isCustomModule(name)) return name;
       if (/\s/.test(name))
         throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
-      throw misuse(`unknown protocol "${name}"; use ${ALL_PROTOCOL_NAMES.join(", ")} or the path of your own module`);
+      throw misuse(`unknown protocol "${name}"; use ${BUILT_IN_NAMES.join(", ")} or the path of your own module`);
     },
   });
 }

@@ -5,7 +5,7 @@ import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
 import { currentPrimary, isLying } from "@bft/cluster/model/model";
 import { liarsTurns } from "@bft/cluster/model/turns";
 import { truthy, without } from "@bft/core";
-import { DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
+import { DEFAULT_PROTOCOL, trustsLeader, classicNamed } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { dirFlag, shellWord } from "@bft/modules";
 import { clusterExists } from "@bft/replica";
@@ -76,8 +76,8 @@ export default folderCommand({
       allowCustomModules();
       const program = allowProgram(protocol);
       const lies = explaining("--protocol", () => behavioursOf(protocol)).filter(({ group }) => group !== UNFIT);
-      // Programs run only in the simulator, where all their clients are honest.
-      const behaviours = grouped([...lies, ...(program === null ? CLIENT_BEHAVIOURS : [])]);
+      // Programs run only in the simulator, where all their clients are honest. Classics have no clients.
+      const behaviours = grouped([...lies, ...(program === null && classicNamed(protocol) === null ? CLIENT_BEHAVIOURS : [])]);
       const columns = outputWidth(80);
       const which = flags.protocol === undefined ? dirFlag(flags.dir) : ` --protocol ${shellWord(flags.protocol)}`;
       const lines = flags.all

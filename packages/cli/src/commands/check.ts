@@ -1,7 +1,8 @@
+import { isOfClassic } from "@bft/cluster/model/classic";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
 import { dirFlag } from "@bft/modules";
-import { checkExitCode, historyLines, nodesCheckLines } from "../check/lines.js";
+import { checkExitCode, historyLines, nodesCheckLines, checkLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, switchFlag, textFlag } from "../command-line/flags.js";
@@ -14,6 +15,7 @@ export default folderCommand({
   description: [
     "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It changes nothing, and does not judge replicas that have lied.",
     "With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. To test progress, it submits a few requests (docs/nodes.md).",
+    'With a classic, such as phase-king, it judges each instance. If one has broken an assumption, the verdict is at best "unknown" (docs/classic-clusters.md).',
     'If the oldest records have been deleted to save space, the verdict is "unknown".',
     'A search, such as the one for a valid order of the requests, gets the processor time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (docs/checkers.md).',
     "It judges the time since the last change of the members. For the time before, use --dir .bft/earlier/1 (docs/members.md).",
@@ -47,6 +49,13 @@ export default folderCommand({
     }
     const cluster = running(await openAny());
     const report = await cluster.check(flags.within, { onStep: output.progress, searchMs: flags.budget });
+    if (isOfClassic(cluster)) {
+      // A liar of one instance is judged in the others.
+      output.answer(report, checkLines({ ...report, liars: [] }, width));
+      const shown = report.checks.find(({ seq }) => seq !== null);
+      if (shown !== undefined && !output.json) output.hint(`to see that instance: bft trace --seq ${shown.seq}${dirFlag(flags.dir)}`);
+      return checkExitCode(report);
+    }
     const { auth, unseen } = report;
     const more = flags.all ? null : `bft check --all${dirFlag(flags.dir)}`;
     const lines = unseen === undefined ? verdictLines(report, width, more) : nodesCheckLines({ ...report, unseen }, width);

@@ -1,3 +1,5 @@
+import { submitToTry } from "@bft/cluster/folder/examples";
+import { classicNamed } from "@bft/core/protocols";
 import { misuse } from "@bft/cluster/base/errors";
 import { explainUnanswered } from "@bft/cluster/explain/explain";
 import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
@@ -33,12 +35,14 @@ export default folderCommand({
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
     "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, explanation}}, where explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
+    "For a classic, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a promise is broken, and 2 without a verdict. docs/classic-clusters.md describes the JSON.",
   ],
   examples: [
     'bft submit "set x 1"',
     'bft submit "get x" --quiet',
     'bft submit "set x 1" "set y 2"',
     "bft submit - < operations.txt",
+    'bft submit "1 0 1 0" # for a classic: the input of each replica',
   ],
   args: { operation: listArg('an operation, such as "set x 1"') },
   flags: {
@@ -52,8 +56,11 @@ export default folderCommand({
   async run({ args, flags, openAny, output }) {
     const operations = [args.operation].flat();
     const fromInput = operations.length === 1 && operations[0] === "-";
-    if (!fromInput && operations.some((operation) => operation.trim() === ""))
-      throw misuse('an operation must not be empty; try: bft submit "set x 1"');
+    if (!fromInput && operations.some((operation) => operation.trim() === "")) {
+      const known = await openAny().catch(() => null);
+      const isClassic = known !== null && !isNodes(known) && classicNamed(known.config.protocol) !== null;
+      throw misuse(`an operation must not be empty; try: ${isClassic ? submitToTry(known) : 'bft submit "set x 1"'}`);
+    }
     // Node.js replaces bytes that are not UTF-8 by this character.
     if (operations.some((operation) => operation.includes("\ufffd")))
       throw misuse("the operation contains \ufffd, so a part of it was not UTF-8; to submit it as it is, use: bft submit -");
@@ -62,6 +69,11 @@ export default folderCommand({
     if (isNodes(cluster)) {
       const options = { ...flags, timeoutMs: flags.timeout ?? TIMEOUT_MS };
       return submitToNodes(cluster, requestsUntil(new AbortController().signal), options, output);
+    }
+    const classic = classicNamed(cluster.config.protocol);
+    if (classic !== null) {
+      const { submitToClassic } = await import("../submit/classic.js");
+      return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
     }
     if (!fromInput) refuseSlips(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);

@@ -1,7 +1,9 @@
+import { asMisuse } from "@bft/cluster/base/errors";
+import { traceInstances } from "../trace/classic.js";
 import { beforeOf, beforeText, clusterAt } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { isCustomModule } from "@bft/core";
-import { isProtocol } from "@bft/core/protocols";
+import { isProtocol, classicNamed, requireLog } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
@@ -39,7 +41,7 @@ export default folderCommand({
     "bft trace --file run.jsonl --seq 3 # draw from a saved trace, even on another machine",
   ],
   flags: {
-    seq: numberFlag("draw this sequence number", 1, NUMBER_MAX),
+    seq: numberFlag("draw this sequence number, or this instance of a classic", 1, NUMBER_MAX),
     view: viewFlag("draw the view change that begins this view", { exclusive: ["seq"] }),
     last: numberFlag("how many of the latest sequence numbers to draw", 1, SLOTS_MAX, { exclusive: ["seq", "view"] }),
     format: choiceFlag(CHART_FORMATS, "format of the chart", {
@@ -56,9 +58,12 @@ export default folderCommand({
     ),
   },
   readsRecords: true,
+  acceptsClassics: true,
   async run({ flags, open, output }) {
     const file = flags.output === undefined || flags.output === "-" ? null : flags.output;
     const opened = flags.file === undefined ? await open() : null;
+    const classic = opened && classicNamed(opened.config.protocol);
+    if (opened !== null && classic !== null && !flags.events) return traceInstances(opened, classic, flags, output);
     const cluster = opened === null || flags.seq === undefined ? opened : await clusterAt(opened, flags.seq);
     const missing = cluster === null ? [] : await collectFiles(cluster, { wanted: ["events"], onStep: output.progress });
     if (flags.protocol !== undefined) loadOwnProtocol(flags.protocol);
@@ -67,6 +72,7 @@ export default folderCommand({
       const bytes = writeEvents(source, file);
       if (file !== null) reportWritten(output, file, "events", bytes);
     } else {
+      if (isProtocol(source.header.protocol)) asMisuse(() => requireLog(source.header.protocol));
       const format = formatOf(flags.format ?? null, file);
       if (format === null)
         throw unknownExtension("--output", file ?? "", ".txt, .svg, .png, .html, .mmd or .json, or add --format");

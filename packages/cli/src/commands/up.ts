@@ -1,15 +1,9 @@
+import { misuse } from "@bft/cluster/base/errors";
+import { ROUND_MS_MAX } from "@bft/replica";
+import { CLASSIC_REPLICAS_MAX } from "@bft/core/classics";
 import { stakesFrom } from "@bft/cluster/folder/stakes";
 import { folderCommand } from "../command-line/command.js";
-import {
-  authFlag,
-  faultsFlag,
-  nodeFlags,
-  portsFlag,
-  serviceFlag,
-  settingFlags,
-  switchFlag,
-  textFlag,
-} from "../command-line/flags.js";
+import { authFlag, faultsFlag, nodeFlags, portsFlag, serviceFlag, settingFlags, switchFlag, textFlag, durationFlag, numberFlag } from "../command-line/flags.js";
 import { refuseIdleCrypto } from "../status/unauthenticated.js";
 import { regionsOf, runCluster, startFlags } from "../up/up.js";
 
@@ -19,6 +13,7 @@ export default folderCommand({
   summary: "start a cluster of replicas and watch it",
   description: [
     "It resumes the cluster in the folder, or creates a new one. PBFT, the default protocol, runs 3f+1 replicas, of which f can crash or lie. Multi-Paxos and Raft run 2f+1 replicas, of which f can crash. An existing cluster keeps settings that you omit.",
+    "The classics keep no log, and decide one value for each bft submit: oral-messages, phase-king, dolev-strong, bracha and ben-or (docs/classic-clusters.md).",
     "In a terminal, you see the dashboard. Ctrl-C or q stops all replicas, and the next bft up continues with their data. If some replicas cannot start, the others run without them.",
     'With --json, the command prints one object per line. The first is {event: "up", ..., replicas: [{id, pid, address, metrics, recovers}], failed: [{id, why}]}. With --detach, it is the only one.',
     "Exit codes: 0 after an orderly stop; 1 if no replica could start or, with --detach, if too few are running to answer requests.",
@@ -28,6 +23,7 @@ export default folderCommand({
     "bft up --f 2 --detach # seven replicas in the background",
     "bft up --protocol raft # three replicas that trust their leader",
     "bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (docs/stakes.md)",
+    "bft up --protocol oral-messages --replicas 3 # three generals, of whom one can be a traitor",
     "bft up --node cometbft # four unchanged validators, with the program from the PATH (docs/nodes.md)",
     "bft up --service bank # replicate bank accounts instead of a key-value store",
     "bft up --service ./votes.js # replicate your own service (docs/services.md)",
@@ -40,6 +36,8 @@ export default folderCommand({
     protocol,
     stakes: textFlag("stake of each replica; less than a third of the total can be faulty", "<a,b,…>", { exclusive: ["f"] }),
     service: serviceFlag("kv"),
+    replicas: numberFlag("for a classic: the number of replicas, even if it needs more", 2, CLASSIC_REPLICAS_MAX),
+    round: durationFlag("for a classic: the time that each round can take (default: 500ms)"),
     ...nodeFlags,
     fresh: switchFlag("delete the existing cluster and its data, and create a new one"),
     ...startFlags,
@@ -51,6 +49,8 @@ export default folderCommand({
   async run({ flags, ...context }) {
     refuseIdleCrypto(flags.auth, flags.crypto);
     const stakes = flags.stakes === undefined ? undefined : stakesFrom(flags.stakes);
-    return runCluster({ ...flags, stakes, faults: flags.f, basePort: flags.port, ...regionsOf(flags.regions) }, context);
+    const roundMs = flags.round === undefined ? undefined : Math.ceil(flags.round);
+    if (roundMs !== undefined && (roundMs < 1 || roundMs > ROUND_MS_MAX)) throw misuse("--round must be from 1ms to 1h");
+    return runCluster({ ...flags, roundMs, stakes, faults: flags.f, basePort: flags.port, ...regionsOf(flags.regions) }, context);
   },
 });

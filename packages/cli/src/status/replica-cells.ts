@@ -1,3 +1,4 @@
+import { isOfClassic } from "@bft/cluster/model/classic";
 import { compact, glyphs } from "@bft/cluster/base/text";
 import {
   type ClusterModel,
@@ -35,8 +36,9 @@ export function stateSpan(replica: Observation): Span {
     if (state === "backup") return span(`${glyphs.busy} in ${words.viewChange}`, "warn");
   }
   if (replay !== null) return span(`${sign} replays ${Math.floor((100 * replay.replayed) / replay.records)}%`, tone);
-  if (status?.machine.dag && isRole) return span(`${glyphs.backup} up`, looks.backup?.[1]);
-  if (status?.machine.dag && state === "lying") return span(`${sign} lying`, tone);
+  const hasNoRoles = status?.machine.dag !== undefined || status?.machine.instance !== undefined;
+  if (hasNoRoles && isRole) return span(`${glyphs.backup} up`, looks.backup?.[1]);
+  if (hasNoRoles && state === "lying") return span(`${sign} lying`, tone);
   const role = status?.machine.isPrimary ? words.primary : words.backup;
   if (state === "lying") return span(`${sign} lying ${role}`, tone);
   return span(`${sign} ${(isRole ? role : state).replace("-", " ")}`, tone);
@@ -58,6 +60,14 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
   const stateWidth = `${glyphs.lying} lying `.length + Math.max(words.primary.length, words.backup.length);
   // Leave room for the mark of a proven liar.
   const gap = convictions.size === 0 ? "" : " ";
+  const isClassic = isOfClassic({ facts });
+  const ofLog = [
+    reported(words.view, trusting ? 6 : 5, 98, viewText),
+    reported("executed", 8, 97, ({ machine }) => machine.lastExecuted),
+    reported(trusting ? words.checkpoint : "stable h", 8, 90, ({ machine }) => machine.lowWaterMark),
+    reported("high H", 7, 80, ({ machine }) => machine.highWaterMark, "dim"),
+    reported("queue", 5, 95, ({ machine }) => machine.queued),
+  ];
   const all = truthy<ReplicaColumn>([
     column(`id${gap}`, 2, 100, ({ id }) =>
       convictions.has(id) ? span(id + glyphs.convicted, "lying") : span(id + gap, "strong"),
@@ -65,23 +75,29 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
     column("state", stateWidth, 99, stateSpan, "left"),
     facts.stakes &&
       column("stake", Math.max(5, `${Math.max(...facts.stakes)}`.length), 98, ({ id }) => span(`${stakeOfOne(facts, id)}`)),
-    reported(words.view, trusting ? 6 : 5, 98, viewText),
-    reported("executed", 8, 97, ({ machine }) => machine.lastExecuted),
-    reported(trusting ? words.checkpoint : "stable h", 8, 90, ({ machine }) => machine.lowWaterMark),
-    reported("high H", 7, 80, ({ machine }) => machine.highWaterMark, "dim"),
-    reported("queue", 5, 95, ({ machine }) => machine.queued),
+    ...(isClassic ? instanceColumns() : ofLog),
     live
       ? column("msg/s", 6, 94, (replica) => rateCell(replica, "messages"))
       : reported("msgs", 6, 94, ({ messagesIn, messagesOut }) => compact(messagesIn + messagesOut)),
     column("links", areFaulty ? 10 : 5, 85, linksCell),
-    live && column("op/s", 6, 60, (replica) => rateCell(replica, "operations")),
+    live && !isClassic && column("op/s", 6, 60, (replica) => rateCell(replica, "operations")),
     column("refused", 7, 65, refusedCell),
-    live && reported("clients", 7, 40, ({ clientsConnected }) => clientsConnected),
+    live && !isClassic && reported("clients", 7, 40, ({ clientsConnected }) => clientsConnected),
     column("behaviour", 24, 50, behaviourCell, "left"),
     reported("memory", 6, 35, ({ memory }) => compact(memory.residentBytes), "dim"),
     column("pid", 7, 30, ({ pid }) => (pid === null ? none : span(`${pid}`, "dim"))),
   ]);
   return columnsThatFit(all, room);
+}
+
+/** About each replica's latest instance of a classic. */
+function instanceColumns(): readonly ReplicaColumn[] {
+  return [
+    reported("instance", 8, 98, ({ machine }) => machine.instance?.number || "–"),
+    reported("round", 5, 95, ({ machine }) => machine.instance?.round || "–"),
+    reported("input", 7, 96, ({ machine }) => machine.instance?.input ?? "–"),
+    reported("output", 7, 97, ({ machine, behaviour }) => (behaviour === null && machine.instance?.outputs.map(String).join()) || "–"),
+  ];
 }
 
 function reported(title: string, width: number, priority: number, show: (status: ReplicaStatus) => string | number, tone?: Tone) {

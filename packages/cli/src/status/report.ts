@@ -1,3 +1,4 @@
+import { isOfClassic } from "@bft/cluster/model/classic";
 import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/cluster/base/text";
 import { heldBy, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
 import { absenceDetail } from "@bft/cluster/model/absence";
@@ -20,6 +21,15 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
   const verdict = verdictOf(model);
   const view = currentView(replicas);
   const leader = isDag(facts.protocol) ? "" : `, ${words.primary} ${currentPrimary(replicas)?.id ?? "–"}`;
+  const table = [
+    ...tableLines(replicaColumns(model, width, false), replicas),
+    ...replicas.flatMap(faultyLinkLines),
+    ...replicas.flatMap((replica) => notesAbout(replica, model)),
+  ];
+  if (isOfClassic(model)) {
+    const title = [span(facts.protocol, "strong"), span(`  ${sizeText(facts, replicas.length)}`)];
+    return [title, ...table, [span(`${verdict.headline}${prefixed(": ", verdict.why)}`, toneOf(verdict))]];
+  }
   const answering = replicas.filter(({ answers }) => answers);
   return [
     ...authWarning(facts, width),
@@ -30,9 +40,7 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
       span(facts.auth === "macs" ? ", with MACs" : ""),
       span(facts.crypto === "noble" ? ", crypto noble" : "", "dim"),
     ],
-    ...tableLines(replicaColumns(model, width, false), replicas),
-    ...replicas.flatMap(faultyLinkLines),
-    ...replicas.flatMap((replica) => notesAbout(replica, model)),
+    ...table,
     ...upgradeLines(model, verdict),
     ...strandedLines(model),
     [span(servesText(verdict, stakeNote(facts, heldBy(facts, answering))), toneOf(verdict))],

@@ -1,3 +1,6 @@
+import { nodesIn } from "@bft/nodes";
+import { tooFewText } from "@bft/cluster/model/classic";
+import { refuseFlagsOfClassics, refuseUnfitFlags } from "./classic.js";
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -19,7 +22,7 @@ import {
   warningAbout,
   whyNoStakes,
 } from "@bft/core";
-import { type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
+import { type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, titleOf, classicNamed } from "@bft/core/protocols";
 import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
 import {
   type Backup,
@@ -97,6 +100,7 @@ async function prepare(request: RunRequest, output: Output): Promise<Pick<Start,
     refuseIfSpread(dir, await loadCluster(dir).catch(() => null));
     refuseIfRunning(request);
   };
+  if (request.node !== undefined || (!request.fresh && nodesIn(dir) !== null)) refuseFlagsOfClassics(request);
   const nodes = backup === undefined ? await prepareNodes(request, refuseIfInUse) : null;
   if (nodes !== null) return nodes;
   const { config, created } = await prepareCluster(request, output);
@@ -114,7 +118,11 @@ function announce({ cluster, created, output }: Start): void {
     output.note(
       `in a DAG, ${MANY_LIARS} or more liars that flood it with rival blocks can delay requests for minutes, even within f`,
     );
-  say(titleOf(config.protocol), `, service ${config.service}${config.auth === "macs" ? ", with MACs" : ""}`);
+  const classic = classicNamed(config.protocol);
+  const service = `service ${config.service}${config.auth === "macs" ? ", with MACs" : ""}`;
+  say(titleOf(config.protocol), `, ${classic?.problem ?? service}`);
+  const tooFew = classic && tooFewText(config.protocol, config.replicas.length, config.faults);
+  output.warn(tooFew && `${tooFew}, so its promises can break`);
   noteUnauthenticated(output, config);
   // A new cluster has just copied its protocol, so skip the slow comparison.
   output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));
@@ -214,6 +222,8 @@ function upJson({ cluster, created }: Start, { started, failed }: StartOutcome) 
 export interface UpRequest extends ClusterChanges, Pick<CreateClusterOptions, "protocol" | "stakes" | "auth" | "crypto"> {
   readonly dir: string;
   readonly faults?: number | undefined;
+  /** Only for a classic. */
+  readonly replicas?: number | undefined;
   readonly service?: string | undefined;
   readonly fresh: boolean;
   readonly backup?: Backup;
@@ -249,7 +259,9 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
   if (!fresh) refuseIfNameless(dir);
   refuseReads(protocol, request.reads);
   const service = await serviceToReplicate(request.service ?? "kv");
-  const config = await createCluster({ ...request, faults, protocol, service, basePort });
+  const classic = { replicas: request.replicas, roundMs: request.roundMs };
+  const check = () => refuseUnfitFlags(protocol, request);
+  const config = await createCluster({ ...request, faults, protocol, service, basePort, classic, check });
   const own = isCustomModule(protocol) ? (defaultExportOf(builtModule(protocol), protocol) as CustomProtocol) : null;
   for (const note of own === null ? [] : truthy([warningAbout(protocol, own), adviceAbout(protocol, own)])) output?.note(note);
   if (own !== null) warnOfDifferences(protocol);
@@ -279,7 +291,7 @@ function refuseIfNameless(dir: string): void {
 }
 
 /** Finds the replicas by their folders, because cluster.json can be damaged. */
-function refuseIfRunning({ dir, fresh, reads, durability, trace, regions, clients, basePort, metrics }: UpRequest): void {
+function refuseIfRunning({ dir, fresh, reads, durability, trace, regions, clients, basePort, metrics, roundMs }: UpRequest): void {
   const at = dirFlag(dir);
   const all = replicasIn(dir);
   const running = all.filter((id) => replicaProcess(dir, id) !== null);
@@ -288,7 +300,7 @@ function refuseIfRunning({ dir, fresh, reads, durability, trace, regions, client
   const refuse = (how: string, next: string) =>
     new CliError("already-running", `the cluster in ${dir} is already running${how}; ${next}`);
   if (fresh) throw refuse("", `stop it first with: bft down${at}`);
-  if ([reads, durability, trace, regions, clients, basePort, metrics].some((setting) => setting !== undefined))
+  if ([reads, durability, trace, regions, clients, basePort, metrics, roundMs].some((setting) => setting !== undefined))
     throw refuse("", `to change its settings, stop it first with: bft down${at}`);
   if (down.length === 0) throw refuse("", `watch it with: bft dashboard${at}`);
   const them = down.length === 1 ? "it" : "them";
@@ -311,6 +323,13 @@ function refuseIfOther(request: UpRequest, there: ClusterConfig): void {
   };
   if (protocol !== undefined && protocol !== there.protocol)
     throw refuse("protocol", protocol, `uses ${there.protocol}, not ${protocol}`);
+  refuseUnfitFlags(there.protocol, request);
+  const { length } = there.replicas;
+  const isResized = (faults ?? there.faults) !== there.faults || (request.replicas ?? length) !== length;
+  if (isResized && classicNamed(there.protocol) !== null) {
+    const next = `to replace it and delete its data, add: --fresh${protocol === undefined ? ` --protocol ${shellWord(there.protocol)}` : ""}`;
+    throw new CliError("other-faults", `the cluster in ${dir} has ${length} replicas and f = ${there.faults}; ${next}`);
+  }
   const held = there.stakes ? `has the stakes ${there.stakes}` : "has no stakes";
   if (request.stakes && String(request.stakes) !== String(there.stakes)) {
     const next = `bft up --protocol ${shellWord(there.protocol)} --stakes ${request.stakes} --fresh${dirFlag(dir)}`;

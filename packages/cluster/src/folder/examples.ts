@@ -1,3 +1,5 @@
+import { hasInput } from "@bft/core/classics";
+import { classicNamed } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
 import { serviceInUse } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
@@ -10,6 +12,11 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function exampleOperations({ dir, config }: Cluster): readonly string[] {
+  const classic = classicNamed(config.protocol);
+  if (classic !== null) {
+    const withInput = config.replicas.filter(({ id }) => hasInput(classic.problem, id));
+    return [withInput.map(({ id }) => classic.values[(id + 1) % 2]).join(" ")];
+  }
   return serviceInUse(dir, config).examples ?? EXAMPLES[config.service] ?? [];
 }
 
@@ -23,7 +30,7 @@ export function quoted(operation: string): string {
 }
 
 export function trafficOperation({ dir, config }: Cluster, count: number): string {
-  if (config.service === "kv") return `set traffic ${count}`;
+  if (config.service === "kv" && classicNamed(config.protocol) === null) return `set traffic ${count}`;
   const examples = exampleOperations({ dir, config });
   return examples[(count - 1) % examples.length] ?? "hello";
 }

@@ -1,3 +1,4 @@
+import { isOfClassic } from "./classic.js";
 import { listed, type Said, truthy } from "@bft/core";
 import { titleOf, trustsLeader } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
@@ -73,12 +74,15 @@ export function excessOf(model: ClusterModel): Excess | null {
   return {
     count: isUnprotected ? `${titleOf(protocol)} tolerates no lies` : `${count}, but f = ${f}`,
     faults: listed(absences(model.replicas, saidOf)),
-    lost:
-      isUnprotected || liars > f
-        ? "safety can break: correct replicas might disagree, and answers might be wrong"
-        : "requests might get no answer; correct replicas still never disagree",
+    lost: lostText(model, isUnprotected || liars > f),
     remedies: remediesFor(model, faults),
   };
+}
+
+function lostText(model: ClusterModel, hasTooManyLiars: boolean): string {
+  if (isOfClassic(model)) return "that breaks an assumption, so the protocol promises nothing";
+  if (hasTooManyLiars) return "safety can break: correct replicas might disagree, and answers might be wrong";
+  return "requests might get no answer; correct replicas still never disagree";
 }
 
 function remediesFor({ facts }: ClusterModel, faults: ReadonlyMap<Observation, Fault>): readonly string[] {

@@ -85,6 +85,8 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
   const entry = (tone: Tone, text: string, key = text) => ({ tone, text, key });
   const own = (tone: Tone, text: string, key = text) => entry(tone, text, `${replica} ${key}`);
   switch (event.kind) {
+    case "output":
+      return entry("plain", `output ${event.value} in instance ${event.instance}`);
     case "checkpoint-stable":
       return entry("dim", `${words.checkpoint} ${event.seq} ${words.checkpointDone}`);
     case "view-change-started":

@@ -1,3 +1,4 @@
+import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { listed, shareText, viewName, without } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
@@ -64,7 +65,26 @@ export function verdictOf(model: ClusterModel): Verdict {
 function judgementOf(model: ClusterModel, up: number): Judgement {
   const { nodes, facts } = model;
   if (nodes !== undefined) return nodesJudgement(nodes, facts);
+  if (isOfClassic(model)) return readiness(model, up);
   return facts.hasNodes ? unknown("READING the nodes", null) : (distrust(model) ?? judged(model, up));
+}
+
+/** For a classic: whether the next instance would meet its assumptions. Each instance has a verdict of its own. */
+function readiness(model: ClusterModel, up: number): Judgement {
+  const { replicas } = model;
+  const { protocol, faults, dir } = model.facts;
+  const of = `of ${replicas.length}`;
+  const correct = replicas.filter(votes);
+  const faulty = replicas.length - correct.length;
+  const why = faulty === 0 ? null : missing(replicas, correct);
+  const isComing = replicas.some((replica) => absenceOf(replica) === "starting");
+  if (faulty > faults && isComing) return starting(`STARTING: ${up} ${of} up`, null);
+  if (up === 0) return stalled(`STALLED: 0 ${of} up`, why);
+  if (faulty > faults) return beyond(`BEYOND f: ${faulty} ${of} are faulty`, why);
+  if (hasFaultyLinks(model)) return unknown("LINKS are cut or slow", `repair them with: bft heal${dirFlag(dir)}`);
+  const tooFew = tooFewText(protocol, replicas.length, faults);
+  if (tooFew !== null) return unknown(`TOO FEW · ${up}/${replicas.length} up`, tooFew);
+  return serves(faulty === 0 ? `READY · ${up}/${replicas.length} up` : `READY with ${correct.length} ${of}`, why);
 }
 
 export function toneOf({ serves }: Pick<Verdict, "serves">): "good" | "warn" | "bad" {

@@ -23,6 +23,7 @@ export class Instances {
   readonly #records = new Map<number, InstanceRecord>();
   /** When each replica was last down. Infinity if it still is. */
   readonly #downUntil = new Map<number, number>();
+  #since = Number.NEGATIVE_INFINITY;
 
   /** @param overdueMs if nothing happens in an instance for longer, what it waits for counts as lost */
   constructor(classic: Classic, size: ClassicSize, overdueMs: number) {
@@ -46,17 +47,22 @@ export class Instances {
   }
 
   numbers(): readonly number[] {
-    return ascending(this.#records.keys());
+    return ascending([...this.#records.values()].flatMap(({ number, beganAt }) => (beganAt >= this.#since ? number : [])));
+  }
+
+  /** Leaves out the instances that began before this time, because a trace might lack a part of them. */
+  omitBefore(at: number): void {
+    this.#since = Math.max(this.#since, at);
   }
 
   /** Forgets all but the latest `count` instances. */
   keepLatest(count: number): void {
-    for (const number of this.numbers().slice(0, -count)) this.#records.delete(number);
+    for (const number of ascending(this.#records.keys()).slice(0, -count)) this.#records.delete(number);
   }
 
   run(instance: number): InstanceRun | null {
     const record = this.#records.get(instance);
-    if (record === undefined) return null;
+    if (record === undefined || record.beganAt < this.#since) return null;
     const { beganAt, lastAt } = record;
     const crashed = range(this.#size.replicas).filter((id) => (this.#downUntil.get(id) ?? beganAt) > beganAt);
     const run = runOf(this.#classic, this.#size, record, crashed);

@@ -3,7 +3,7 @@ import { jsonIn } from "@bft/core";
 import { readAs, reasonOf } from "@bft/modules";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
-import { type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
+import { type ExecutedBatch, impairmentSchema, listOf, reportSchema, classicValueSchema } from "./status.js";
 
 const LINE_BYTES_MAX = 16 << 20;
 
@@ -44,6 +44,8 @@ export const REQUESTS = {
    * A null `behaviour` makes the replica honest again. `code` is the user's own lie, for a replica on another host.
    */
   behave: request({ behaviour: text, accomplices: replicas, code: v.optional(text, null) }, {}),
+  /** Begins an instance of a classic. `absent` are the replicas that take no part. */
+  begin: request({ instance: integer, input: classicValueSchema, absent: replicas }, {}),
   link: request({ change: linkChangeSchema }, {}),
   /** The digest of the state after `seq` (held-state.ts). `save` also writes the state to a file. */
   state: request({ seq: integer, save: v.boolean() }, { digest: text }),

@@ -9,6 +9,8 @@ import * as v from "valibot";
 const number = v.pipe(v.number(), v.finite());
 /** Control characters could change what a terminal shows. */
 const word = v.pipe(v.string(), v.maxLength(1_000), v.regex(/^\P{Cc}*$/u, "expected no control characters"));
+/** An input or output of a classic. */
+export const classicValueSchema = v.nullable(v.union([number, word]));
 const counts = v.record(word, number);
 const ids = listOf(number);
 
@@ -72,6 +74,7 @@ const machine = v.object({
   transfer: v.nullable(v.object({ ...numbers("seq", "fetched"), missing: v.nullable(number) })),
   slots: listOf(slot),
   dag: v.exactOptional(dag),
+  instance: v.exactOptional(v.object({ ...numbers("number", "round"), input: classicValueSchema, outputs: listOf(classicValueSchema) })),
   turn: v.optional(v.object({ unit: v.picklist(["seq", "view"]), at: number })),
   retained: v.object(numbers("slots", "votes", "requests", "batches", "viewChanges", "checkpointVotes", "snapshots")),
 });
@@ -128,6 +131,7 @@ const event = v.object({
   atMs: number,
   event: v.variant("kind", [
     kind("executed", { ...numbers("seq", "view", "operations"), first: v.string() }),
+    kind("output", { instance: number, value: classicValueSchema }),
     kind("checkpoint-stable", { seq: number }),
     kind("abstaining", { until: v.nullable(number) }),
     kind("votes-again", { seq: number }),

@@ -19,7 +19,7 @@ import {
 } from "@bft/modules";
 import { type Keyring, parseKeyFile } from "@bft/net";
 import * as v from "valibot";
-import { CLIENTS_MAX, type ClusterConfig, isSpread, keyringOf, openKeyring, parseClusterConfig } from "../cluster/config.js";
+import { CLIENTS_MAX, type ClusterConfig, isSpread, keyringOf, openKeyring, parseClusterConfig, refuseWithoutLog } from "../cluster/config.js";
 import { readCode } from "../cluster/custom-module.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
@@ -41,6 +41,7 @@ export interface ClientHome {
 /** `except` has the identities that programs on other hosts use. */
 export async function homeInFolder(dir: string, lies: boolean, except: ReadonlySet<number>): Promise<ClientHome> {
   const config = await loadCluster(dir);
+  refuseWithoutLog(config);
   const paths = new ClusterPaths(dir);
   if (isSpread(config) && !existsSync(paths.operatorKey))
     throw new ClusterError(
@@ -121,6 +122,7 @@ export function programsElsewhere(dir: string): ReadonlyMap<string, number> {
 /** A name always gets the same identity, so that a lost file can be replaced. */
 export async function clientFile(dir: string, name: string): Promise<{ readonly id: number; readonly text: string }> {
   const config = await loadCluster(dir);
+  refuseWithoutLog(config);
   const paths = new ClusterPaths(dir);
   if (isSpread(config) && !existsSync(paths.operatorKey))
     throw new ClusterError("refused", `${dir} has no client's key; use this command in the operator's folder`);

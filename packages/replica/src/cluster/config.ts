@@ -1,3 +1,4 @@
+import { noLogText } from "@bft/core/classics";
 import {
   areUneven,
   type ClientRules,
@@ -19,7 +20,7 @@ import {
   stakesField,
   toHex,
 } from "@bft/core";
-import { ALL_PROTOCOL_NAMES, isProtocol, protocolNamed } from "@bft/core/protocols";
+import { BUILT_IN_NAMES, isProtocol, protocolNamed, classicNamed } from "@bft/core/protocols";
 import { ClusterError, dirFlag, natural, reasonOf } from "@bft/modules";
 import {
   KeyFileError,
@@ -37,6 +38,7 @@ import { isLoopback, LOOPBACK } from "../ports.js";
 import type { ClusterPaths } from "./paths.js";
 
 export const CLIENTS_MAX = 1000;
+export const ROUND_MS_MAX = 3_600_000;
 
 const positive = v.pipe(v.number(), v.safeInteger(), v.minValue(1));
 const port = v.pipe(positive, v.maxValue(65_535));
@@ -51,7 +53,9 @@ export const VERSION_WITH_INITIAL_STATE = 4;
 export const VERSION_WITH_START = 5;
 /** A cluster of nodes has other settings (nodes/config.ts). */
 export const VERSION_WITH_NODES = 6;
-export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START];
+/** Earlier releases would run the module of a classic as a protocol with a log. */
+export const VERSION_WITH_CLASSIC = 7;
+export const VERSIONS = [CLUSTER_VERSION, VERSION_WITH_INITIAL_STATE, VERSION_WITH_START, VERSION_WITH_CLASSIC];
 
 /** The rules of execution with which a new cluster begins. */
 export const RULES = 2;
@@ -91,7 +95,7 @@ const clusterConfigSchema = settings({
   /** A name, or the path of the user's own protocol. The cluster runs a copy of that file, `protocol.js`. */
   protocol: v.pipe(
     v.string(),
-    v.check((name) => isProtocol(name), `expected a protocol: ${ALL_PROTOCOL_NAMES.join(", ")}`),
+    v.check((name) => isProtocol(name), `expected a protocol: ${BUILT_IN_NAMES.join(", ")}`),
   ),
   service: v.pipe(v.string(), v.nonEmpty()),
   /**
@@ -146,6 +150,8 @@ const clusterConfigSchema = settings({
   regions: v.nullish(regionsSchema, null),
   /** Replica i serves metrics on the loopback port basePort + i. */
   metrics: v.nullish(settings({ basePort: port }), null),
+  /** Only for a classic: the length of a synchronous round. */
+  roundMs: v.optional(v.pipe(positive, v.maxValue(ROUND_MS_MAX))),
   timeouts: settings({
     /**
      * If a request takes longer, a backup asks for a new view (§4.4).
@@ -233,6 +239,10 @@ export function parseClusterConfig(json: unknown): ClusterConfig | { readonly pr
   const protocol = protocolNamed(config.protocol);
   const noStakes = whyStakesDontFit(config, replicas.length, faults, isSpread(config));
   if (noStakes !== null) return { problem: `stakes: ${noStakes}` };
+  if (protocol.classic !== undefined) {
+    const problem = whyClassicCannotRun(config, replicas.length, faults);
+    return problem === null ? config : { problem };
+  }
   const needed = protocol.replicasFor(faults);
   if (config.stakes === undefined && replicas.length < needed)
     return { problem: `${replicas.length} replicas are too few for f = ${faults}: ${protocol.title} needs ${needed}` };
@@ -243,6 +253,21 @@ export function parseClusterConfig(json: unknown): ClusterConfig | { readonly pr
 }
 
 type Sized = Pick<ClusterConfig, "protocol" | "limits" | "stakes">;
+
+/** A classic can run with fewer replicas than it needs, to show what then breaks. */
+function whyClassicCannotRun({ protocol, trace }: ClusterConfig, replicas: number, faults: number): string | null {
+  try {
+    protocolNamed(protocol).quorums(replicas, faults);
+    return trace === "full" ? null : `trace: the outputs and verdicts of ${protocol} come from its traces`;
+  } catch (error) {
+    return reasonOf(error);
+  }
+}
+
+/** Call this before anything that needs requests, a service or a state. */
+export function refuseWithoutLog({ protocol }: Pick<ClusterConfig, "protocol">): void {
+  if (classicNamed(protocol) !== null) throw new ClusterError("no-log", `${noLogText(protocol)}; docs/classic-clusters.md lists what works with it`);
+}
 
 /** On several hosts, a replica with much stake and a lost disk could take itself for new (docs/adr/0113). */
 export function whyStakesDontFit(
@@ -364,6 +389,7 @@ export function replicaConfigOf(cluster: ClusterConfig, self: number): ReplicaCo
     viewChangeTimeoutMs: timeouts.viewChangeMs,
     statusIntervalMs: timeouts.statusMs,
     rests: true,
+    ...(cluster.roundMs !== undefined && { roundMs: cluster.roundMs }),
     ...(replicas.length >= MANY_REPLICAS && { wholeNewViewBytes: 0 }),
     ...limits,
     ...(auth === "macs" && { macs: true }),

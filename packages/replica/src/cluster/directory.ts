@@ -147,7 +147,7 @@ export function given<Name extends keyof ClusterConfig>(settings: Settings<Name>
   return objectOf(present, (name) => settings[name as Name]) as Partial<Pick<ClusterConfig, Name>>;
 }
 
-const CHANGEABLE = ["reads", "durability", "trace", "regions", "timeouts"] as const;
+const CHANGEABLE = ["reads", "durability", "trace", "regions", "timeouts", "roundMs"] as const;
 
 /** What can change while all replicas are down. Undefined keeps the current value. */
 export interface ClusterChanges extends Settings<(typeof CHANGEABLE)[number]> {
@@ -208,7 +208,7 @@ export async function removeCluster(dir: string): Promise<void> {
   // Delete `copies` before `cluster.json`, and `cluster.json` before the data, or the rest would look like a damaged
   // cluster. The keys stay longer, because they tell `createCluster` to finish the deletion.
   const folders = [paths.copies, paths.lies, paths.clients];
-  const records = [paths.allEarlier, paths.history, paths.evidence];
+  const records = [paths.allEarlier, paths.history, paths.instances, paths.evidence];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];
   const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
   for (const path of [...files, ...sockets, ...replicas.map(paths.collecting), ...replicas.map(paths.replica)])

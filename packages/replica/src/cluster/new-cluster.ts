@@ -1,3 +1,4 @@
+import { DEFAULT_ROUND_MS } from "@bft/core/classics";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -15,37 +16,13 @@ import {
   unknownFields,
   windowOf,
 } from "@bft/core";
-import { addProtocol, type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import {
-  type BuiltService,
-  builtModule,
-  ClusterError,
-  defaultExportOf,
-  dirFlag,
-  makeFolder,
-  reasonOf,
-  syncFolder,
-  unfinishedFor,
-} from "@bft/modules";
+import { addProtocol, type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, classicNamed } from "@bft/core/protocols";
+import { type BuiltService, builtModule, ClusterError, defaultExportOf, dirFlag, makeFolder, reasonOf, syncFolder, unfinishedFor, shellWord } from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";
 import { freePorts, givenPorts, LOOPBACK } from "../ports.js";
-import {
-  CLUSTER_VERSION,
-  type ClusterConfig,
-  DEFAULT_LIMITS,
-  DEFAULT_TIMEOUTS,
-  isSpread,
-  noService,
-  RULES,
-  RULES_WITH_STAKES,
-  type ServiceModule,
-  VERSION_WITH_INITIAL_STATE,
-  whyMessagesDontFit,
-  whyNotRead,
-  whyStakesDontFit,
-} from "./config.js";
+import { CLUSTER_VERSION, type ClusterConfig, DEFAULT_LIMITS, DEFAULT_TIMEOUTS, isSpread, noService, RULES, RULES_WITH_STAKES, type ServiceModule, VERSION_WITH_INITIAL_STATE, whyMessagesDontFit, whyNotRead, whyStakesDontFit, refuseWithoutLog, VERSION_WITH_CLASSIC } from "./config.js";
 import {
   type ClusterChanges,
   chooseMetrics,
@@ -60,7 +37,7 @@ import {
 import { newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
-import { fittedTimeouts } from "./timeouts.js";
+import { fittedTimeouts, crowdingOf } from "./timeouts.js";
 
 const CLIENTS = 32;
 
@@ -98,6 +75,10 @@ export interface CreateClusterOptions extends NewClusterOptions {
    * Replaces an existing cluster, whose replicas must be down. If an option is invalid, the existing cluster is kept.
    */
   readonly fresh?: boolean;
+  /** Without this, a classic is refused. Other protocols ignore it. */
+  readonly classic?: Readonly<Record<"replicas" | "roundMs", number | undefined>>;
+  /** Called once the protocol is loaded, and before any file changes. It can throw. */
+  readonly check?: () => void;
 }
 
 export async function createCluster(options: CreateClusterOptions): Promise<ClusterConfig> {
@@ -109,7 +90,10 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
       `${dir} already contains a cluster; to delete it and its data: bft up --fresh${dirFlag(dir)}`,
     );
   const plan = planOf(options);
-  const count = options.stakes?.length ?? protocolNamed(plan.settings.protocol).replicasFor(faults);
+  options.check?.();
+  if (options.classic === undefined) refuseWithoutLog(plan.settings);
+  const isClassic = classicNamed(plan.settings.protocol) !== null;
+  const count = isClassic ? sizeOfClassic(plan, options) : (options.stakes?.length ?? protocolNamed(plan.settings.protocol).replicasFor(faults));
   refuseStakes(plan, faults, count, false);
   refuseUnusable(plan, faults, count);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
@@ -119,8 +103,19 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   // An interrupted deletion or creation of a cluster leaves keys without a configuration.
   if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
   const timeouts = options.timeouts ?? fittedTimeouts(count, options.leastTimeouts);
-  await writeFolder(dir, { ...config, metrics, timeouts }, keys, plan);
+  const roundMs = options.classic?.roundMs ?? crowdingOf(count) * DEFAULT_ROUND_MS;
+  await writeFolder(dir, { ...config, metrics, timeouts, ...(isClassic && { version: VERSION_WITH_CLASSIC, roundMs }) }, keys, plan);
   return loadCluster(dir);
+}
+
+function sizeOfClassic({ settings }: Plan, { faults, classic }: CreateClusterOptions): number {
+  const { quorums, replicasFor } = protocolNamed(settings.protocol);
+  try {
+    const needed = replicasFor(faults);
+    return quorums(classic?.replicas ?? needed, faults).replicas;
+  } catch (error) {
+    throw error instanceof RangeError ? new ClusterError("refused", error.message) : error;
+  }
 }
 
 export interface CreateHostFoldersOptions extends Omit<NewClusterOptions, "faults"> {
@@ -149,6 +144,8 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
   // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for all.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
+  if (classicNamed(plan.settings.protocol) !== null)
+    throw new ClusterError("no-log", `a classic runs only on one machine; try: bft up --protocol ${shellWord(plan.settings.protocol)}`);
   refuseStakes(plan, options.faults ?? 0, hosts.length, true);
   const faults = faultsFor(plan, hosts.length, options.faults);
   refuseUnusable(plan, faults, hosts.length);

@@ -28,6 +28,8 @@ export class ClusterPaths extends Folder {
   readonly converted = join(this.dir, "converted");
   readonly evidence = join(this.dir, "evidence");
   readonly history = join(this.dir, "history");
+  /** Only for a classic: an empty file for each of the latest instances. */
+  readonly instances = join(this.dir, "instances");
   readonly clients = join(this.dir, "clients");
   readonly copies = join(this.dir, "copies");
   readonly lies = join(this.dir, "lies");

@@ -32,6 +32,8 @@ export function eventOfEffect(effect: Effect): ReplicaEvent["event"] | null {
       const operations = sum(requests, (request) => request.operations.length);
       return { kind, seq, view, operations, first: first.slice(0, OPERATION_LENGTH_MAX) };
     }
+    case "output":
+      return { kind: "output", instance: effect.instance, value: effect.value };
     case "checkpoint-stable":
       return { kind: "checkpoint-stable", seq: effect.seq };
     case "view-change-started":

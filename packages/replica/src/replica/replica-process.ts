@@ -1,21 +1,8 @@
+import { classicCodec } from "@bft/core/classics";
+import { randomUUID } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
-import {
-  ascending,
-  type Effect,
-  type InheritedState,
-  inheritedStateOf,
-  type Machine,
-  type MessageBase,
-  type NamedLog,
-  NOTHING_SAVED,
-  type ReplicaId,
-  replicaId,
-  type SavedState,
-  stakeOf,
-  trieGet,
-  withLossInLog,
-} from "@bft/core";
+import { ascending, type Effect, type InheritedState, inheritedStateOf, type Machine, type MessageBase, type NamedLog, NOTHING_SAVED, type ReplicaId, replicaId, type SavedState, stakeOf, trieGet, withLossInLog, replicaPrincipal } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { isDiskFull, reasonOf, systemCode } from "@bft/modules";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
@@ -187,6 +174,7 @@ export class ReplicaProcess {
       },
       values: ({ keys }) => ({ values: keys.map((key) => trieGet(machine.state(), `s/${key}`)?.slice(0, VALUE_SHOWN) ?? null) }),
       behave: this.#behave,
+      begin: (asked) => this.#beginInstance(asked),
       link: ({ change }) => this.#linkControl.apply(change),
       ...this.#held.handlers,
       ...offering(paths, id),
@@ -197,6 +185,17 @@ export class ReplicaProcess {
         this.succeeded.resolve({ beginning, proof });
       },
     };
+  }
+
+  #beginInstance(asked: Asked<"begin">): void {
+    const { id, cluster, keyring } = this.#parts;
+    if (protocolNamed(cluster.protocol).classic === undefined || !this.#hasStarted) throw new Error(`replica ${id} runs no classic`);
+    const signer = replicaPrincipal(replicaId(id));
+    const message = { kind: "begin", ...asked, isLying: this.#lie !== null, seed: randomUUID(), tosses: [] } as const;
+    const payload = classicCodec.encode(message);
+    const reason = classicCodec.decode(payload).ok ? this.#machine.reasonToDrop(signer, message) : "malformed";
+    if (reason !== null) throw new Error(`replica ${id} cannot begin instance ${asked.instance}: ${reason}`);
+    this.#driver.tellItself({ kind: "begin", signer, message, payload, signature: portsOf(keyring).sign(payload), attachment: null });
   }
 
   #storageOptions(log: NamedLog): StorageOptions {
@@ -301,7 +300,7 @@ export class ReplicaProcess {
 
   /** Resolves once another replica leads, so that a planned stop causes no timeout. */
   async handOver(): Promise<void> {
-    if (!this.#hasStarted) return;
+    if (!this.#hasStarted || protocolNamed(this.cluster.protocol).classic !== undefined) return;
     this.#driver.handOver();
     for (let waitedMs = HAND_OVER_POLL_MS; waitedMs <= TAKE_OVER_MS_MAX; waitedMs += HAND_OVER_POLL_MS) {
       // Wait even if this replica doesn't lead, so that its `leaving` message can go out.
@@ -392,7 +391,9 @@ export class ReplicaProcess {
   }
 }
 
-function whyLost({ log, identity, disk }: ReplicaParts): string | null {
+function whyLost({ cluster, log, identity, disk }: ReplicaParts): string | null {
+  // A classic has no state to fetch, and takes part in the next instance at once.
+  if (protocolNamed(cluster.protocol).classic !== undefined) return null;
   const why = log?.lost ? identity.whyLost : null;
   return why === null ? null : `${why}${disk.aside}; the replica fetches its state from the others`;
 }

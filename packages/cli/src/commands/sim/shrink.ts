@@ -1,4 +1,4 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { shellWord } from "@bft/modules";
 import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
@@ -41,6 +41,7 @@ export default command({
   },
   async run({ args, flags, output, signals }) {
     const { name, plan: whole } = await subjectOf(args.transcript, flags);
+    if (whole.inputs !== undefined) throw misuse(`${name} is an attack on a classic, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`);
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);

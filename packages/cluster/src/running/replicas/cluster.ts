@@ -1,5 +1,6 @@
+import { misuse } from "../../base/errors.js";
 import { getOrCreate } from "@bft/core";
-import { wordsOf } from "@bft/core/protocols";
+import { wordsOf, classicNamed } from "@bft/core/protocols";
 import { writePoints } from "@bft/nodes";
 import { ClusterPaths, quorumsOf } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
@@ -54,9 +55,11 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
     lookUntilSure: () => lookUntilSure(cluster),
     watch: (report) => watchReplicas(cluster, report),
     async leader() {
+      const { protocol } = cluster.config;
+      if (classicNamed(protocol) !== null) throw misuse(`${protocol} has no leader; name a replica by its id`);
       refuseIfStopped(cluster);
       const leader = currentPrimary((await lookAt(cluster)).replicas)?.id;
-      if (leader === undefined) throw noLeaderError(dir, wordsOf(cluster.config.protocol).primary);
+      if (leader === undefined) throw noLeaderError(dir, wordsOf(protocol).primary);
       return leader;
     },
     heights: async () => (await lookAt(cluster)).replicas.map(({ status }) => status?.machine.lastExecuted ?? null),
@@ -67,7 +70,9 @@ export function runningOwnReplicas(cluster: Cluster, command: readonly string[])
     sample: async (count) => trafficOperation(cluster, count),
 
     async check(withinMs, { searchMs, onStep = () => {} } = {}) {
+      const classic = classicNamed(cluster.config.protocol);
       // Most commands never need the checkers.
+      if (classic !== null) return (await import("../../check/classic.js")).checkInstances(cluster, classic, withinMs);
       const { checkCluster } = await import("../../check/check.js");
       return checkCluster(cluster, withinMs, onStep, searchMs);
     },

@@ -1,3 +1,5 @@
+import { noLogText } from "@bft/core/classics";
+import { classicNamed } from "@bft/core/protocols";
 import { whyNoSlowDisk } from "@bft/nodes";
 import { isSpread } from "@bft/replica";
 import { type Fault, firstRefusal, type RestartOptions } from "@bft/sim/faults";
@@ -13,6 +15,8 @@ export function refusalOfReplicas(cluster: Cluster, fault: Fault): CliError | nu
     case "resume":
       return elsewhere(cluster, fault.replicas, fault.kind);
     case "kill":
+      if (fault.at?.kind === "height" && classicNamed(cluster.config.protocol) !== null)
+        return new CliError("no-log", `--at-height: ${noLogText(cluster.config.protocol)}; omit --at-height`);
       return fault.at === undefined ? null : elsewhere(cluster, fault.replicas, `kill --at-${fault.at.kind}`);
     case "byzantine":
     case "partition":

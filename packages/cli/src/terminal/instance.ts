@@ -1,0 +1,50 @@
+import { verdictText } from "@bft/cluster/classic/words";
+import { tooFewText } from "@bft/cluster/model/classic";
+import { range } from "@bft/core";
+import type { Classic, Value } from "@bft/core/classics";
+import { titleOf } from "@bft/core/protocols";
+import type { InstanceRun } from "@bft/observe";
+import { type Line, paragraph, span } from "./line.js";
+import { runLines } from "./rounds.js";
+
+const TONES = { holds: "good", violated: "bad", "assumption-broken": "warn", open: "warn" } as const;
+
+/** One instance of a classic: its title, its picture in at most `rows` rows, and its verdict. */
+export function instanceLines(protocol: string, classic: Classic, run: InstanceRun, columns: number, rows = Number.POSITIVE_INFINITY): readonly Line[] {
+  const { instance, replicas, faults, verdict } = run;
+  const tooFew = verdict.kind === "violated" ? tooFewText(protocol, replicas, faults) : null;
+  const remark = verdict.kind === "assumption-broken" ? "that is no bug of the protocol, and no pass" : tooFew;
+  return [
+    [span(`${titleOf(protocol)}, instance ${instance}`, "strong"), span(`  ${replicas} replicas, f = ${faults}`, "dim")],
+    ...runLines(classic, run, columns, { rows }),
+    ...paragraph(verdictText(run), columns, TONES[verdict.kind]),
+    ...(remark === null ? [] : paragraph(remark, columns, "dim")),
+  ];
+}
+
+/** By replica. Undefined for a liar, and for a replica without an output. */
+export function outputsOf({ replicas, outputs }: InstanceRun): readonly (Value | null | undefined)[] {
+  return range(replicas).map((id) => outputs.find(({ replica }) => replica === id)?.value);
+}
+
+/** This format is stable: fields can be added, but existing ones never change. */
+export function instanceJson(run: InstanceRun) {
+  const { instance, problem, inputs, liars, down, round, verdict, told, missed, coins } = run;
+  const outputs = outputsOf(run);
+  return {
+    instance,
+    problem,
+    inputs,
+    outputs: outputs.map((value) => value ?? null),
+    withoutOutput: outputs.flatMap((value, id) => (value === undefined ? id : [])),
+    liars,
+    down,
+    rounds: round,
+    verdict: verdict.kind,
+    summary: verdictText(run),
+    breaches: verdict.breaches,
+    told,
+    missed,
+    coins,
+  };
+}

@@ -1,0 +1,31 @@
+import { rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { makeFolder, namesIn, numbersIn, syncFolder, systemCode } from "@bft/modules";
+import { ClusterPaths } from "./paths.js";
+
+/** Far more than the commands that can run at once. */
+const FILES_KEPT = 1_000;
+
+/**
+ * Returns a number above `known` that no instance of this cluster has had. Whoever creates a number's file owns it.
+ * Asking the replicas is not enough: those that know the latest number might be down.
+ */
+export function newInstanceNumber(dir: string, known: number): number {
+  const folder = new ClusterPaths(dir).instances;
+  makeFolder(folder);
+  let number = Math.max(known, ...numbersIn(namesIn(folder), /^(\d{1,15})$/)) + 1;
+  while (!creates(join(folder, String(number)))) number += 1;
+  syncFolder(folder);
+  rmSync(join(folder, String(number - FILES_KEPT)), { force: true });
+  return number;
+}
+
+function creates(file: string): boolean {
+  try {
+    writeFileSync(file, "", { flag: "wx" });
+    return true;
+  } catch (error) {
+    if (systemCode(error) === "EEXIST") return false;
+    throw error;
+  }
+}
