@@ -1,4 +1,15 @@
-import { clientPrincipal, type Effect, HAND_OVER_TIMER, type Input, type Machine, type MessageBase, type Principal, type ReplicaId, replicaPrincipal, type SignedOf } from "@bft/core";
+import {
+  clientPrincipal,
+  type Effect,
+  HAND_OVER_TIMER,
+  type Input,
+  type Machine,
+  type MessageBase,
+  type Principal,
+  type ReplicaId,
+  replicaPrincipal,
+  type SignedOf,
+} from "@bft/core";
 import { type RunningTimer, timeOfDay } from "./clock.js";
 import { DEFAULT_LIMITS } from "./context.js";
 import { type Member, memberName } from "./crypto/keyring.js";

@@ -19,6 +19,7 @@ export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.js";
 export { type VoteStatement, votesIn } from "./checkers/votes.js";
 export { type InstanceRun, Instances } from "./instances/instances.js";
 export { correctIn } from "./instances/run.js";
+export type { InstanceBreach } from "./instances/verdict.js";
 export type { Watch } from "./linearizability/budget.js";
 export { checkHistory, type LinearizabilityVerdict, STEPS_MAX } from "./linearizability/check.js";
 export { type HistoryFile, parseHistory } from "./linearizability/file.js";

@@ -19,13 +19,12 @@ export {
   publicKeysOf,
   quorumOf,
   quorumsOf,
+  ROUND_MS_MAX,
+  refuseWithoutLog,
   rulesForClients,
   VERSION_WITH_NODES,
   whyNotRead,
-  refuseWithoutLog,
-  ROUND_MS_MAX,
 } from "./cluster/config.js";
-export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export * from "./cluster/custom-module.js";
 export {
   type ClusterChanges,
@@ -38,6 +37,7 @@ export {
   replicasIn,
   writeWithCopy,
 } from "./cluster/directory.js";
+export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export { keysIn } from "./cluster/keys.js";
 export * from "./cluster/new-cluster.js";
 export * from "./cluster/paths.js";

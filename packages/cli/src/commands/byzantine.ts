@@ -5,7 +5,7 @@ import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
 import { currentPrimary, isLying } from "@bft/cluster/model/model";
 import { liarsTurns } from "@bft/cluster/model/turns";
 import { truthy, without } from "@bft/core";
-import { DEFAULT_PROTOCOL, trustsLeader, classicNamed } from "@bft/core/protocols";
+import { classicNamed, DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { dirFlag, shellWord } from "@bft/modules";
 import { clusterExists } from "@bft/replica";

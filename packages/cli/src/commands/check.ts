@@ -1,8 +1,8 @@
-import { isOfClassic } from "@bft/cluster/model/classic";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
+import { isOfClassic } from "@bft/cluster/model/classic";
 import { dirFlag } from "@bft/modules";
-import { checkExitCode, historyLines, nodesCheckLines, checkLines } from "../check/lines.js";
+import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, fileFlag, switchFlag, textFlag } from "../command-line/flags.js";
@@ -53,7 +53,8 @@ export default folderCommand({
       // A liar of one instance is judged in the others.
       output.answer(report, checkLines({ ...report, liars: [] }, width));
       const shown = report.checks.find(({ seq }) => seq !== null);
-      if (shown !== undefined && !output.json) output.hint(`to see that instance: bft trace --seq ${shown.seq}${dirFlag(flags.dir)}`);
+      if (shown !== undefined && !output.json)
+        output.hint(`to see that instance: bft trace --seq ${shown.seq}${dirFlag(flags.dir)}`);
       return checkExitCode(report);
     }
     const { auth, unseen } = report;

@@ -1,8 +1,8 @@
-import { submitToTry } from "@bft/cluster/folder/examples";
-import { classicNamed } from "@bft/core/protocols";
 import { misuse } from "@bft/cluster/base/errors";
 import { explainUnanswered } from "@bft/cluster/explain/explain";
 import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
+import { submitToTry } from "@bft/cluster/folder/examples";
+import { classicNamed } from "@bft/core/protocols";
 import { crowdingOf, isSpread, NoQuorumError, type SubmitOutcome } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";

@@ -1,9 +1,8 @@
 import { asMisuse } from "@bft/cluster/base/errors";
-import { traceInstances } from "../trace/classic.js";
 import { beforeOf, beforeText, clusterAt } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { isCustomModule } from "@bft/core";
-import { isProtocol, classicNamed, requireLog } from "@bft/core/protocols";
+import { classicNamed, isProtocol, requireLog } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
@@ -20,6 +19,7 @@ import {
 } from "../command-line/flags.js";
 import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
+import { traceInstances } from "../trace/classic.js";
 import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../trace/trace-output.js";
 import { loadOwnProtocol } from "../user-code/custom-code.js";
 
@@ -63,7 +63,7 @@ export default folderCommand({
     const file = flags.output === undefined || flags.output === "-" ? null : flags.output;
     const opened = flags.file === undefined ? await open() : null;
     const classic = opened && classicNamed(opened.config.protocol);
-    if (opened !== null && classic !== null && !flags.events) return traceInstances(opened, classic, flags, output);
+    if (opened !== null && classic !== null && !flags.events) return traceInstances(opened, classic, flags, file, output);
     const cluster = opened === null || flags.seq === undefined ? opened : await clusterAt(opened, flags.seq);
     const missing = cluster === null ? [] : await collectFiles(cluster, { wanted: ["events"], onStep: output.progress });
     if (flags.protocol !== undefined) loadOwnProtocol(flags.protocol);

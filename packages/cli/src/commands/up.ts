@@ -1,9 +1,20 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { ROUND_MS_MAX } from "@bft/replica";
-import { CLASSIC_REPLICAS_MAX } from "@bft/core/classics";
 import { stakesFrom } from "@bft/cluster/folder/stakes";
+import { CLASSIC_REPLICAS_MAX } from "@bft/core/classics";
+import { ROUND_MS_MAX } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
-import { authFlag, faultsFlag, nodeFlags, portsFlag, serviceFlag, settingFlags, switchFlag, textFlag, durationFlag, numberFlag } from "../command-line/flags.js";
+import {
+  authFlag,
+  durationFlag,
+  faultsFlag,
+  nodeFlags,
+  numberFlag,
+  portsFlag,
+  serviceFlag,
+  settingFlags,
+  switchFlag,
+  textFlag,
+} from "../command-line/flags.js";
 import { refuseIdleCrypto } from "../status/unauthenticated.js";
 import { regionsOf, runCluster, startFlags } from "../up/up.js";
 

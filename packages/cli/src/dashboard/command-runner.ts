@@ -1,7 +1,11 @@
+import { INSTANCE_TONES } from "../terminal/instance.js";
+import { classicNamed } from "@bft/core/protocols";
+import { verdictText } from "@bft/cluster/classic/words";
+import { submitInstance } from "@bft/cluster/classic/submit";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/cluster/base/errors";
-import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import type { Tone } from "@bft/cluster/model/tone";
@@ -31,7 +35,7 @@ const DOING: Readonly<Record<Fault["kind"], string>> = {
 
 export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardAction) => void) {
   const client = running(cluster);
-  const send = (operation: string) => client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+  const closing = new AbortController();
   const note = (text: string, tone: Tone) => onAction({ kind: "note", atMs: Date.now(), text, tone });
 
   async function cause(replica: number, fault: Fault): Promise<void> {
@@ -48,9 +52,18 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     }
   }
 
+  async function send(operation: string) {
+    if (!isNodes(cluster)) {
+      const classic = classicNamed(cluster.config.protocol);
+      if (classic !== null) return submitInstance(cluster, classic, operation, closing.signal);
+    }
+    return client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+  }
+
   async function submit(operation: string): Promise<void> {
     const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
     const outcome = await send(operation).finally(() => clearTimeout(late));
+    if ("verdict" in outcome) return note(`instance ${outcome.instance}: ${verdictText(outcome)}`, INSTANCE_TONES[outcome.verdict.kind]);
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
     note("agreed" in outcome ? outcomeSentence(outcome, client.facts.protocol) : receiptText(outcome), tone);
   }
@@ -79,6 +92,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     },
     close(): Promise<void> {
       traffic.abort();
+      closing.abort();
       return client.close();
     },
   };

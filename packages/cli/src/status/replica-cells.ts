@@ -1,5 +1,5 @@
-import { isOfClassic } from "@bft/cluster/model/classic";
 import { compact, glyphs } from "@bft/cluster/base/text";
+import { isOfClassic } from "@bft/cluster/model/classic";
 import {
   type ClusterModel,
   type Convictions,
@@ -96,7 +96,12 @@ function instanceColumns(): readonly ReplicaColumn[] {
     reported("instance", 8, 98, ({ machine }) => machine.instance?.number || "–"),
     reported("round", 5, 95, ({ machine }) => machine.instance?.round || "–"),
     reported("input", 7, 96, ({ machine }) => machine.instance?.input ?? "–"),
-    reported("output", 7, 97, ({ machine, behaviour }) => (behaviour === null && machine.instance?.outputs.map(String).join()) || "–"),
+    reported(
+      "output",
+      7,
+      97,
+      ({ machine, behaviour }) => (behaviour === null && machine.instance?.outputs.map(String).join()) || "–",
+    ),
   ];
 }
 

@@ -1,7 +1,7 @@
-import { isOfClassic } from "@bft/cluster/model/classic";
 import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/cluster/base/text";
 import { heldBy, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
 import { absenceDetail } from "@bft/cluster/model/absence";
+import { isOfClassic } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
 import { linksByFault, ONLY_OPERATOR } from "@bft/cluster/model/links";
 import { type ClusterModel, currentPrimary, currentView, LOST_DISK, type Observation, stateOf } from "@bft/cluster/model/model";

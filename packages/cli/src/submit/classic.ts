@@ -1,8 +1,8 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { submitInstance } from "@bft/cluster/classic/submit";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { hasFaultyLinks } from "@bft/cluster/model/classic";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
+import { hasFaultyLinks } from "@bft/cluster/model/classic";
 import { type Classic, DEFAULT_ROUND_MS, noLogText } from "@bft/core/classics";
 import { dirFlag } from "@bft/modules";
 import type { InstanceRun } from "@bft/observe";
@@ -16,14 +16,26 @@ type Requests = Iterable<readonly string[]> | AsyncIterable<readonly string[]>;
 type Flags = Readonly<{ timeout: number | undefined; quiet: boolean; read: boolean }>;
 
 /** Runs one instance for each request. Returns the exit code. */
-export async function submitToClassic(cluster: Cluster, classic: Classic, requests: Requests, flags: Flags, output: Output): Promise<number> {
+export async function submitToClassic(
+  cluster: Cluster,
+  classic: Classic,
+  requests: Requests,
+  flags: Flags,
+  output: Output,
+): Promise<number> {
   const { protocol } = cluster.config;
   if (flags.read) throw misuse(`--read: ${noLogText(protocol)}; omit --read`);
   const verdicts: InstanceRun["verdict"]["kind"][] = [];
   for await (const words of requests) {
-    const run = await submitInstance(cluster, classic, words.join(" "), flags.timeout);
+    const stop = flags.timeout === undefined ? null : AbortSignal.timeout(Math.ceil(flags.timeout));
+    const run = await submitInstance(cluster, classic, words.join(" "), stop);
     output.object(instanceJson(run));
-    if (flags.quiet) output.values([outputsOf(run).map((value) => (value === undefined ? "-" : String(value))).join(" ")]);
+    if (flags.quiet)
+      output.values([
+        outputsOf(run)
+          .map((value) => (value === undefined ? "-" : String(value)))
+          .join(" "),
+      ]);
     else if (!output.json) {
       output.lines([...(verdicts.length > 0 ? [[]] : []), ...instanceLines(protocol, classic, run, outputWidth(100), ROWS_MAX)]);
       if (wasTooSlow(run)) output.hint(await remedyFor(cluster));

@@ -3,21 +3,27 @@ import { tooFewText } from "@bft/cluster/model/classic";
 import { range } from "@bft/core";
 import type { Classic, Value } from "@bft/core/classics";
 import { titleOf } from "@bft/core/protocols";
-import type { InstanceRun } from "@bft/observe";
+import { type InstanceBreach, type InstanceRun } from "@bft/observe";
 import { type Line, paragraph, span } from "./line.js";
 import { runLines } from "./rounds.js";
 
-const TONES = { holds: "good", violated: "bad", "assumption-broken": "warn", open: "warn" } as const;
+export const INSTANCE_TONES = { holds: "good", violated: "bad", "assumption-broken": "warn", open: "warn" } as const;
 
 /** One instance of a classic: its title, its picture in at most `rows` rows, and its verdict. */
-export function instanceLines(protocol: string, classic: Classic, run: InstanceRun, columns: number, rows = Number.POSITIVE_INFINITY): readonly Line[] {
+export function instanceLines(
+  protocol: string,
+  classic: Classic,
+  run: InstanceRun,
+  columns: number,
+  rows = Number.POSITIVE_INFINITY,
+): readonly Line[] {
   const { instance, replicas, faults, verdict } = run;
   const tooFew = verdict.kind === "violated" ? tooFewText(protocol, replicas, faults) : null;
   const remark = verdict.kind === "assumption-broken" ? "that is no bug of the protocol, and no pass" : tooFew;
   return [
     [span(`${titleOf(protocol)}, instance ${instance}`, "strong"), span(`  ${replicas} replicas, f = ${faults}`, "dim")],
     ...runLines(classic, run, columns, { rows }),
-    ...paragraph(verdictText(run), columns, TONES[verdict.kind]),
+    ...paragraph(verdictText(run), columns, INSTANCE_TONES[verdict.kind]),
     ...(remark === null ? [] : paragraph(remark, columns, "dim")),
   ];
 }
@@ -31,6 +37,7 @@ export function outputsOf({ replicas, outputs }: InstanceRun): readonly (Value |
 export function instanceJson(run: InstanceRun) {
   const { instance, problem, inputs, liars, down, round, verdict, told, missed, coins } = run;
   const outputs = outputsOf(run);
+  const breaches: readonly InstanceBreach[] = verdict.breaches;
   return {
     instance,
     problem,
@@ -42,7 +49,7 @@ export function instanceJson(run: InstanceRun) {
     rounds: round,
     verdict: verdict.kind,
     summary: verdictText(run),
-    breaches: verdict.breaches,
+    breaches,
     told,
     missed,
     coins,

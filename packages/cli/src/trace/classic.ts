@@ -1,25 +1,39 @@
 import { CliError, misuse } from "@bft/cluster/base/errors";
+import { prefixed } from "@bft/cluster/base/text";
 import { readInstances } from "@bft/cluster/classic/follow";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import type { Classic } from "@bft/core/classics";
-import { type Output, outputWidth } from "../command-line/output.js";
+import { dirFlag } from "@bft/modules";
+import { type InstanceRun } from "@bft/observe";
+import { type Output, outputWidth, saveFile } from "../command-line/output.js";
+import { roundsPage } from "../play/page.js";
 import { instanceJson, instanceLines } from "../terminal/instance.js";
+import { type ChartFormat, formatOf, reportWritten } from "./trace-output.js";
 
-type Flags = Readonly<Record<"seq" | "last" | "view", number | undefined> & Record<"format" | "output", string | undefined>>;
+type Flags = Readonly<Record<"seq" | "last" | "view", number | undefined> & { format: ChartFormat | undefined }>;
 
-/** Draws the instance `--seq`, or the `--last` ones. */
-export function traceInstances(cluster: Cluster, classic: Classic, flags: Flags, output: Output): void {
+/** Draws the instance `--seq`, or the `--last` ones. A `file` of null is the terminal. */
+export function traceInstances(cluster: Cluster, classic: Classic, flags: Flags, file: string | null, output: Output): void {
   const { protocol } = cluster.config;
-  const unfit = (["view", "format", "output"] as const).find((name) => flags[name] !== undefined);
-  if (unfit !== undefined) throw misuse(`--${unfit} is for charts of a log, but ${protocol} keeps none; omit it`);
+  if (flags.view !== undefined) throw misuse(`${protocol} has no views; choose an instance with --seq`);
+  if (formatOf(flags.format ?? null, file) !== (file === null ? "text" : "html"))
+    throw misuse(`${protocol} is drawn in the terminal or as a page; try: bft trace --output rounds.html${dirFlag(cluster.dir)}`);
+  const runs = chosenRuns(cluster, classic, flags);
+  if (file !== null) {
+    const page = roundsPage(classic, runs);
+    saveFile(file, "--output", page);
+    return reportWritten(output, file, "html", Buffer.byteLength(page));
+  }
+  for (const [index, run] of runs.entries())
+    output.answer(instanceJson(run), [...(index > 0 ? [[]] : []), ...instanceLines(protocol, classic, run, outputWidth(100))]);
+}
+
+function chosenRuns(cluster: Cluster, classic: Classic, { seq, last = 1 }: Flags): readonly InstanceRun[] {
   const { instances } = readInstances(cluster, classic);
   const known = instances.numbers();
-  if (known.length === 0) throw new CliError("not-in-trace", `the traces have no instance; begin one with: ${submitToTry(cluster)}`);
-  const numbers = flags.seq === undefined ? known.slice(-(flags.last ?? 1)) : [flags.seq];
-  for (const [index, number] of numbers.entries()) {
-    const run = instances.run(number);
-    if (run === null) throw new CliError("not-in-trace", `the traces have no instance ${number}; they reach from ${known[0]} to ${known.at(-1)}`);
-    output.answer(instanceJson(run), [...(index > 0 ? [[]] : []), ...instanceLines(protocol, classic, run, outputWidth(100))]);
-  }
+  const runs = (seq === undefined ? known.slice(-last) : [seq]).flatMap((number) => instances.run(number) ?? []);
+  if (runs.length > 0) return runs;
+  const next = known.length === 0 ? `begin one with: ${submitToTry(cluster)}` : `they reach from ${known[0]} to ${known.at(-1)}`;
+  throw new CliError("not-in-trace", `the traces have no instance${prefixed(" ", seq ?? null)}; ${next}`);
 }

@@ -24,7 +24,8 @@ export const RENDERERS = {
   mermaid: chartMermaid,
   json: (chart: Chart) => `${JSON.stringify(chart)}\n`,
 };
-type ChartFormat = keyof typeof RENDERERS;
+/** A value of `--format`. */
+export type ChartFormat = keyof typeof RENDERERS;
 export const CHART_FORMATS = Object.keys(RENDERERS) as readonly ChartFormat[];
 
 /** Lists only the extensions that differ from their format's name. */

@@ -1,6 +1,6 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { classicNamed } from "@bft/core/protocols";
 import { noLogText } from "@bft/core/classics";
+import { classicNamed } from "@bft/core/protocols";
 
 type Flags = { readonly [Name in "service" | "reads" | "clients" | "trace" | "auth" | "replicas" | "roundMs"]?: unknown };
 

@@ -1,6 +1,3 @@
-import { nodesIn } from "@bft/nodes";
-import { tooFewText } from "@bft/cluster/model/classic";
-import { refuseFlagsOfClassics, refuseUnfitFlags } from "./classic.js";
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -9,6 +6,7 @@ import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/
 import { type AnyCluster, isNodes, refuseIfEnded } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
+import { tooFewText } from "@bft/cluster/model/classic";
 import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
 import { killAll, stopAll } from "@bft/cluster/running/stop";
 import {
@@ -22,8 +20,9 @@ import {
   warningAbout,
   whyNoStakes,
 } from "@bft/core";
-import { type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, titleOf, classicNamed } from "@bft/core/protocols";
+import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
 import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
+import { nodesIn } from "@bft/nodes";
 import {
   type Backup,
   type ClusterChanges,
@@ -57,6 +56,7 @@ import { startReport } from "../running/start-report.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { span } from "../terminal/line.js";
 import { warnOfDifferences } from "../user-code/differences.js";
+import { refuseFlagsOfClassics, refuseUnfitFlags } from "./classic.js";
 import { protocolChanged, serviceToReplicate, sourceChanged } from "./custom-service.js";
 import { lockCluster, watchDown } from "./lock.js";
 import { type NodesRequest, prepareNodes } from "./nodes.js";
@@ -291,7 +291,18 @@ function refuseIfNameless(dir: string): void {
 }
 
 /** Finds the replicas by their folders, because cluster.json can be damaged. */
-function refuseIfRunning({ dir, fresh, reads, durability, trace, regions, clients, basePort, metrics, roundMs }: UpRequest): void {
+function refuseIfRunning({
+  dir,
+  fresh,
+  reads,
+  durability,
+  trace,
+  regions,
+  clients,
+  basePort,
+  metrics,
+  roundMs,
+}: UpRequest): void {
   const at = dirFlag(dir);
   const all = replicasIn(dir);
   const running = all.filter((id) => replicaProcess(dir, id) !== null);

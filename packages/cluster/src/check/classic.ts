@@ -35,14 +35,16 @@ function reportOn({ problem }: Classic, runs: readonly InstanceRun[], trace: Che
     trace,
   ];
   const report = reportOf(checks, ascending(distinct(runs.flatMap(({ liars }) => liars))));
-  if (report.verdict === "unknown") return { ...report, summary: `unknown: nothing is violated in the ${counted(judged.length, "instance")} that can be judged` };
+  if (report.verdict === "unknown")
+    return { ...report, summary: `unknown: nothing is violated in the ${counted(judged.length, "instance")} that can be judged` };
   return runs.length > 0 ? report : { ...report, summary: `${report.summary}, but there has been no instance yet` };
 }
 
 function promiseLine(checked: CheckLine, judged: readonly InstanceRun[]): CheckLine {
   for (const { instance, verdict } of judged) {
     const breach = verdict.breaches.find(({ promise }) => promise === checked.name);
-    if (breach !== undefined) return violated(checked, `instance ${instance}: ${breach.sentence}`, { replicas: breach.replicas, seq: instance });
+    if (breach !== undefined)
+      return violated(checked, `instance ${instance}: ${breach.sentence}`, { replicas: breach.replicas, seq: instance });
   }
   return unlessEmpty(checked, judged.length);
 }
@@ -62,5 +64,8 @@ function traceLine(trace: ClusterTrace): CheckLine {
   const damaged = summaries.find(({ damage }) => damage !== null);
   if (damaged !== undefined) return orUnknown(checked, `the trace of replica ${damaged.replica} is damaged: ${damaged.damage}`);
   const cut = summaries.flatMap(({ replica, fromTheBeginning }) => (fromTheBeginning ? [] : replica));
-  return orUnknown(checked, cut.length === 0 ? null : `${replicasDo(cut, "lack")} the oldest records, so instances might be missing`);
+  return orUnknown(
+    checked,
+    cut.length === 0 ? null : `${replicasDo(cut, "lack")} the oldest records, so instances might be missing`,
+  );
 }

@@ -40,7 +40,10 @@ export function followInstances({ dir, config }: Cluster, classic: Classic): () 
 }
 
 /** All instances in a cluster's traces. `trace` has been read to its end. */
-export function readInstances({ dir, config }: Cluster, classic: Classic): Readonly<{ instances: Instances; trace: ClusterTrace }> {
+export function readInstances(
+  { dir, config }: Cluster,
+  classic: Classic,
+): Readonly<{ instances: Instances; trace: ClusterTrace }> {
   const instances = noInstances(config, classic);
   const down = config.replicas.filter(({ id }) => replicaProcess(dir, id) === null);
   const at = traceNow();

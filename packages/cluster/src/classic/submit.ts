@@ -18,10 +18,15 @@ const CONNECTING_MS = 5_000;
 const LIARS_MS_MAX = 2_000;
 
 /**
- * Runs a new instance with inputs such as `1 0 1 0`. Returns it once it is settled, or as it is after `timeoutMs`.
+ * Runs a new instance with inputs such as `1 0 1 0`. Returns it once it is settled, or as it is at the `stop`.
  * @throws CliError
  */
-export async function submitInstance(cluster: Cluster, classic: Classic, text: string, timeoutMs = Number.POSITIVE_INFINITY): Promise<InstanceRun> {
+export async function submitInstance(
+  cluster: Cluster,
+  classic: Classic,
+  text: string,
+  stop: AbortSignal | null,
+): Promise<InstanceRun> {
   const { dir, config } = cluster;
   const inputs = inputsIn(text, cluster, classic);
   refuseIfStopped(cluster);
@@ -39,7 +44,7 @@ export async function submitInstance(cluster: Cluster, classic: Classic, text: s
       throw new CliError("no-answer", `no replica has recorded instance ${instance}; see: bft status${dirFlag(dir)}`, 2);
     if (run === null) continue;
     const isDone = run.isSettled && (!awaitsLiars(run) || instances.now - run.lastAt > liarsMs);
-    if (isDone || waitedMs > timeoutMs) return run;
+    if (isDone || stop?.aborted) return run;
   }
 }
 
@@ -79,7 +84,10 @@ async function statusesOnceLinked(connections: readonly Connection[]): Promise<r
 }
 
 /** Leaves out the replicas that don't answer, because any of them can crash at any moment. */
-async function fromEach<Replica, Answer>(replicas: readonly Replica[], ask: (replica: Replica) => Promise<Answer>): Promise<readonly Answer[]> {
+async function fromEach<Replica, Answer>(
+  replicas: readonly Replica[],
+  ask: (replica: Replica) => Promise<Answer>,
+): Promise<readonly Answer[]> {
   const unlessSilent = (error: unknown) => {
     if (error instanceof ClusterError && error.code !== "refused") return null;
     throw error;

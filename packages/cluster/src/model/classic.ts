@@ -1,4 +1,4 @@
-import { protocolNamed, classicNamed } from "@bft/core/protocols";
+import { classicNamed, protocolNamed } from "@bft/core/protocols";
 import type { ClusterModel } from "./model.js";
 
 /** Null if the cluster has as many replicas as its classic says that it needs. */

@@ -1,10 +1,10 @@
-import { isOfClassic } from "./classic.js";
 import { listed, type Said, truthy } from "@bft/core";
 import { titleOf, trustsLeader } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
 import { counted, idsOf, replicasNamed } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { absences, being } from "./absence.js";
+import { isOfClassic } from "./classic.js";
 import { isUnreached } from "./links.js";
 import { absenceOf, type ClusterModel, isHonest, type Observation, votes } from "./model.js";
 import { nodeWarnings } from "./nodes.js";

@@ -1,10 +1,10 @@
-import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { listed, shareText, viewName, without } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
 import { counted, replicasNamed, timeSpan } from "../base/text.js";
 import { heldBy, stakeNote } from "../folder/stakes.js";
 import { absences, both, remedyFor, replayText } from "./absence.js";
+import { hasFaultyLinks, isOfClassic, tooFewText } from "./classic.js";
 import { isDag } from "./dag.js";
 import { isUnreached, ONLY_OPERATOR } from "./links.js";
 import {

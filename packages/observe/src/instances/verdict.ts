@@ -23,7 +23,9 @@ export function verdictOn(run: ObservedRun, record: InstanceRecord, isOverdue: b
   if (run.replicas - correct.length > run.faults) return assumptionBroken(excessText(run));
   // An unknown input could refute a verdict. So could a slow replica that has yet to speak in a round that is over.
   if (correct.some((id) => !record.participants.has(id)) || (isSynchronous && !run.isOver)) return unfinished();
-  const [late, ...more] = isSynchronous ? run.missed.filter(({ from }) => correct.includes(from)) : [];
+  const [late, ...more] = isSynchronous
+    ? run.missed.filter(({ from, to }) => correct.includes(from) && correct.includes(to))
+    : [];
   if (late !== undefined) return assumptionBroken(`${messageText(late)} missed round ${late.round}${likewise(more)}`);
   const breaches = breachesIn(run, record);
   const [first] = breaches;

@@ -3,7 +3,7 @@ import { jsonIn } from "@bft/core";
 import { readAs, reasonOf } from "@bft/modules";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
-import { type ExecutedBatch, impairmentSchema, listOf, reportSchema, classicValueSchema } from "./status.js";
+import { classicValueSchema, type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";
 
 const LINE_BYTES_MAX = 16 << 20;
 

@@ -74,7 +74,9 @@ const machine = v.object({
   transfer: v.nullable(v.object({ ...numbers("seq", "fetched"), missing: v.nullable(number) })),
   slots: listOf(slot),
   dag: v.exactOptional(dag),
-  instance: v.exactOptional(v.object({ ...numbers("number", "round"), input: classicValueSchema, outputs: listOf(classicValueSchema) })),
+  instance: v.exactOptional(
+    v.object({ ...numbers("number", "round"), input: classicValueSchema, outputs: listOf(classicValueSchema) }),
+  ),
   turn: v.optional(v.object({ unit: v.picklist(["seq", "view"]), at: number })),
   retained: v.object(numbers("slots", "votes", "requests", "batches", "viewChanges", "checkpointVotes", "snapshots")),
 });

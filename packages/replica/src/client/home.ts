@@ -19,7 +19,15 @@ import {
 } from "@bft/modules";
 import { type Keyring, parseKeyFile } from "@bft/net";
 import * as v from "valibot";
-import { CLIENTS_MAX, type ClusterConfig, isSpread, keyringOf, openKeyring, parseClusterConfig, refuseWithoutLog } from "../cluster/config.js";
+import {
+  CLIENTS_MAX,
+  type ClusterConfig,
+  isSpread,
+  keyringOf,
+  openKeyring,
+  parseClusterConfig,
+  refuseWithoutLog,
+} from "../cluster/config.js";
 import { readCode } from "../cluster/custom-module.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";

@@ -1,4 +1,3 @@
-import { noLogText } from "@bft/core/classics";
 import {
   areUneven,
   type ClientRules,
@@ -20,7 +19,8 @@ import {
   stakesField,
   toHex,
 } from "@bft/core";
-import { BUILT_IN_NAMES, isProtocol, protocolNamed, classicNamed } from "@bft/core/protocols";
+import { noLogText } from "@bft/core/classics";
+import { BUILT_IN_NAMES, classicNamed, isProtocol, protocolNamed } from "@bft/core/protocols";
 import { ClusterError, dirFlag, natural, reasonOf } from "@bft/modules";
 import {
   KeyFileError,
@@ -266,7 +266,8 @@ function whyClassicCannotRun({ protocol, trace }: ClusterConfig, replicas: numbe
 
 /** Call this before anything that needs requests, a service or a state. */
 export function refuseWithoutLog({ protocol }: Pick<ClusterConfig, "protocol">): void {
-  if (classicNamed(protocol) !== null) throw new ClusterError("no-log", `${noLogText(protocol)}; docs/classic-clusters.md lists what works with it`);
+  if (classicNamed(protocol) !== null)
+    throw new ClusterError("no-log", `${noLogText(protocol)}; docs/classic-clusters.md lists what works with it`);
 }
 
 /** On several hosts, a replica with much stake and a lost disk could take itself for new (docs/adr/0113). */

@@ -1,4 +1,3 @@
-import { DEFAULT_ROUND_MS } from "@bft/core/classics";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
@@ -16,13 +15,41 @@ import {
   unknownFields,
   windowOf,
 } from "@bft/core";
-import { addProtocol, type CustomProtocol, DEFAULT_PROTOCOL, protocolNamed, classicNamed } from "@bft/core/protocols";
-import { type BuiltService, builtModule, ClusterError, defaultExportOf, dirFlag, makeFolder, reasonOf, syncFolder, unfinishedFor, shellWord } from "@bft/modules";
+import { DEFAULT_ROUND_MS } from "@bft/core/classics";
+import { addProtocol, type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import {
+  type BuiltService,
+  builtModule,
+  ClusterError,
+  defaultExportOf,
+  dirFlag,
+  makeFolder,
+  reasonOf,
+  shellWord,
+  syncFolder,
+  unfinishedFor,
+} from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";
 import { freePorts, givenPorts, LOOPBACK } from "../ports.js";
-import { CLUSTER_VERSION, type ClusterConfig, DEFAULT_LIMITS, DEFAULT_TIMEOUTS, isSpread, noService, RULES, RULES_WITH_STAKES, type ServiceModule, VERSION_WITH_INITIAL_STATE, whyMessagesDontFit, whyNotRead, whyStakesDontFit, refuseWithoutLog, VERSION_WITH_CLASSIC } from "./config.js";
+import {
+  CLUSTER_VERSION,
+  type ClusterConfig,
+  DEFAULT_LIMITS,
+  DEFAULT_TIMEOUTS,
+  isSpread,
+  noService,
+  RULES,
+  RULES_WITH_STAKES,
+  refuseWithoutLog,
+  type ServiceModule,
+  VERSION_WITH_CLASSIC,
+  VERSION_WITH_INITIAL_STATE,
+  whyMessagesDontFit,
+  whyNotRead,
+  whyStakesDontFit,
+} from "./config.js";
 import {
   type ClusterChanges,
   chooseMetrics,
@@ -37,7 +64,7 @@ import {
 import { newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
 import { ClusterPaths } from "./paths.js";
 import { codeDigest, relativeTo } from "./service.js";
-import { fittedTimeouts, crowdingOf } from "./timeouts.js";
+import { crowdingOf, fittedTimeouts } from "./timeouts.js";
 
 const CLIENTS = 32;
 
@@ -93,7 +120,9 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   options.check?.();
   if (options.classic === undefined) refuseWithoutLog(plan.settings);
   const isClassic = classicNamed(plan.settings.protocol) !== null;
-  const count = isClassic ? sizeOfClassic(plan, options) : (options.stakes?.length ?? protocolNamed(plan.settings.protocol).replicasFor(faults));
+  const count = isClassic
+    ? sizeOfClassic(plan, options)
+    : (options.stakes?.length ?? protocolNamed(plan.settings.protocol).replicasFor(faults));
   refuseStakes(plan, faults, count, false);
   refuseUnusable(plan, faults, count);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
@@ -104,7 +133,12 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
   const timeouts = options.timeouts ?? fittedTimeouts(count, options.leastTimeouts);
   const roundMs = options.classic?.roundMs ?? crowdingOf(count) * DEFAULT_ROUND_MS;
-  await writeFolder(dir, { ...config, metrics, timeouts, ...(isClassic && { version: VERSION_WITH_CLASSIC, roundMs }) }, keys, plan);
+  await writeFolder(
+    dir,
+    { ...config, metrics, timeouts, ...(isClassic && { version: VERSION_WITH_CLASSIC, roundMs }) },
+    keys,
+    plan,
+  );
   return loadCluster(dir);
 }
 
@@ -145,7 +179,10 @@ export async function createHostFolders(options: CreateHostFoldersOptions): Prom
   // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for all.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
   if (classicNamed(plan.settings.protocol) !== null)
-    throw new ClusterError("no-log", `a classic runs only on one machine; try: bft up --protocol ${shellWord(plan.settings.protocol)}`);
+    throw new ClusterError(
+      "no-log",
+      `a classic runs only on one machine; try: bft up --protocol ${shellWord(plan.settings.protocol)}`,
+    );
   refuseStakes(plan, options.faults ?? 0, hosts.length, true);
   const faults = faultsFor(plan, hosts.length, options.faults);
   refuseUnusable(plan, faults, hosts.length);

@@ -1,8 +1,24 @@
-import { classicCodec } from "@bft/core/classics";
 import { randomUUID } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
-import { ascending, type Effect, type InheritedState, inheritedStateOf, type Machine, type MessageBase, type NamedLog, NOTHING_SAVED, type ReplicaId, replicaId, type SavedState, stakeOf, trieGet, withLossInLog, replicaPrincipal } from "@bft/core";
+import {
+  ascending,
+  type Effect,
+  type InheritedState,
+  inheritedStateOf,
+  type Machine,
+  type MessageBase,
+  type NamedLog,
+  NOTHING_SAVED,
+  type ReplicaId,
+  replicaId,
+  replicaPrincipal,
+  type SavedState,
+  stakeOf,
+  trieGet,
+  withLossInLog,
+} from "@bft/core";
+import { classicCodec } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
 import { isDiskFull, reasonOf, systemCode } from "@bft/modules";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
@@ -189,13 +205,21 @@ export class ReplicaProcess {
 
   #beginInstance(asked: Asked<"begin">): void {
     const { id, cluster, keyring } = this.#parts;
-    if (protocolNamed(cluster.protocol).classic === undefined || !this.#hasStarted) throw new Error(`replica ${id} runs no classic`);
+    if (protocolNamed(cluster.protocol).classic === undefined || !this.#hasStarted)
+      throw new Error(`replica ${id} runs no classic`);
     const signer = replicaPrincipal(replicaId(id));
     const message = { kind: "begin", ...asked, isLying: this.#lie !== null, seed: randomUUID(), tosses: [] } as const;
     const payload = classicCodec.encode(message);
     const reason = classicCodec.decode(payload).ok ? this.#machine.reasonToDrop(signer, message) : "malformed";
     if (reason !== null) throw new Error(`replica ${id} cannot begin instance ${asked.instance}: ${reason}`);
-    this.#driver.tellItself({ kind: "begin", signer, message, payload, signature: portsOf(keyring).sign(payload), attachment: null });
+    this.#driver.tellItself({
+      kind: "begin",
+      signer,
+      message,
+      payload,
+      signature: portsOf(keyring).sign(payload),
+      attachment: null,
+    });
   }
 
   #storageOptions(log: NamedLog): StorageOptions {

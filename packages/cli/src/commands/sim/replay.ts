@@ -1,6 +1,6 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
-import { tellsViews } from "@bft/core/protocols";
+import { classicNamed, tellsViews } from "@bft/core/protocols";
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, Recording, simulate, storyFrom, tracedRun, whyDifferent } from "@bft/sim";
@@ -8,8 +8,9 @@ import { command } from "../../command-line/command.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
 import { LineWriter, saveFile } from "../../command-line/output.js";
 import { programRunPage } from "../../grade/chart.js";
-import { writeRunPage, writeStoryPage } from "../../play/page.js";
+import { roundsPage, writeRunPage, writeStoryPage } from "../../play/page.js";
 import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
+import { reportInstance } from "../../sim/instance.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
 import { outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
 import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
@@ -26,7 +27,7 @@ export default command({
     "A transcript has one of three outcomes: it fails, because there is a violation; it passes, because its attack was delivered and did no harm; or it is stale, because its script no longer applies from some line on. A repair can make a transcript stale, but so can a change that leaves the bug in.",
     "If you name a folder, each transcript in it (*.txt) is a test. The command then prints only the verdicts, and counts the outcomes.",
     'With --json, the command prints one event per line, and {kind: "verdict", violated, violation, undecided, missing, different, stats, story} at the end. For a transcript, the verdict also has outcome ("failed", "passed" or "stale"), stale ({line, reason} or null) and adapted. For a program, it has notTested. The last verdict of a folder has counts: {passed, failed, stale}.',
-    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, or if a lie or a crash that you asked for never happened.",
+    "Exit codes: 0 if there was no violation; 1 if there was one, or with --strict if a transcript no longer applies; 2 for a usage error, if the run of a classic breaks an assumption, or if a lie or a crash that you asked for never happened.",
   ],
   examples: [
     "bft sim replay --seed 7",
@@ -72,12 +73,16 @@ export default command({
     const report = run.report.violation === null && first !== null ? first.report : run.report;
     const { violation, undecided, stats } = report;
     const stale = violation === null ? (first?.stale ?? null) : null;
+    const classic = classicNamed(plan.protocol);
+    const { instance } = report;
     if (page !== undefined) {
-      if (story !== null) writeStoryPage(page, story);
+      if (classic && instance) saveFile(page, "--page", roundsPage(classic, [instance]));
+      else if (story !== null) writeStoryPage(page, story);
       else if (isProgram(plan.protocol)) saveFile(page, "--page", programRunPage(plan, null));
       else writeRunPage(page, plan, null, (observe) => void simulate(plan, observe));
       output.hint(`written to ${page}; open it in a browser`);
     }
+    if (classic && instance && first) return reportInstance(classic, instance, { ...first, report, stale }, flags.strict, output);
     const program = programNamed(plan.protocol);
     const missing = violation === null ? neverHappened(pins, stats) : null;
     const judged = {
@@ -137,8 +142,12 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
   );
   listenToPrograms(null);
   events?.flush();
-  const { violation } = run.report;
+  const { violation, instance } = run.report;
   // This compares with the latest run, so it must come before the runs of the story.
   const different = whyDifferent(plan);
-  return { run, different, story: violation && storyFrom(plan, recording, violation, tracerFor(plan.protocol)) };
+  return {
+    run,
+    different,
+    story: violation && !instance ? storyFrom(plan, recording, violation, tracerFor(plan.protocol)) : null,
+  };
 }

@@ -41,7 +41,10 @@ export default command({
   },
   async run({ args, flags, output, signals }) {
     const { name, plan: whole } = await subjectOf(args.transcript, flags);
-    if (whole.inputs !== undefined) throw misuse(`${name} is an attack on a classic, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`);
+    if (whole.inputs !== undefined)
+      throw misuse(
+        `${name} is an attack on a classic, which the search shrinks itself; try: bft test ${shellWord(whole.protocol)}`,
+      );
     const { violation } = explaining(name, () => simulate(whole));
     if (violation === null)
       throw new CliError("no-violation", `${name} has no violation, so there is nothing to shrink; find one with: bft sim run`);

@@ -1,0 +1,27 @@
+import { truthy } from "@bft/core";
+import type { Classic } from "@bft/core/classics";
+import type { InstanceRun } from "@bft/observe";
+import { type Output, outputWidth } from "../command-line/output.js";
+import { instanceJson, instanceLines } from "../terminal/instance.js";
+import { span } from "../terminal/line.js";
+import { outcomeFields, type Replayed, STALE_HINT, staleLine } from "./outcome.js";
+
+/** Shows the replay of a classic's transcript. Returns the exit code. */
+export function reportInstance(classic: Classic, run: InstanceRun, replay: Replayed, isStrict: boolean, output: Output): number {
+  const { plan, violation, undecided, stats } = replay.report;
+  const isUnjudged = run.verdict.kind === "assumption-broken";
+  const stale = isUnjudged ? null : replay.stale;
+  const judged = { violated: violation?.checker ?? null, violation, undecided, missing: null, ...outcomeFields(replay) };
+  output.object({ kind: "verdict", ...judged, stats, story: null, instance: instanceJson(run) });
+  output.lines(
+    truthy([
+      ...instanceLines(plan.protocol, classic, run, outputWidth(100)),
+      violation !== null && run.verdict.kind !== "violated" && [span(violation.what, "bad")],
+      plan.without && [span(`ignored: ${plan.without.join(", ")}`, "warn")],
+      stale && [span("the script "), ...staleLine(stale)],
+    ]),
+  );
+  if (stale !== null) output.hint(STALE_HINT);
+  if (violation !== null || (isStrict && stale !== null)) return 1;
+  return isUnjudged ? 2 : 0;
+}
