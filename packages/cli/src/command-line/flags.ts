@@ -149,22 +149,25 @@ export function protocolFlag(summary: string) {
   return Flags.string({
     summary,
     helpValue: "<name|./file.js>",
-    parse: async (name) => {
-      if (BUILT_IN_NAMES.includes(name)) return name;
-      if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: bft up --protocol oral-messages --replicas 3`);
-      if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
-      if (isExecutable(name)) {
-        const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
-        throw misuse(
-          `${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft sim run --protocol ${shellWord(name)}`,
-        );
-      }
-      if (isCustomModule(name)) return name;
-      if (/\s/.test(name))
-        throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
-      throw misuse(`unknown protocol "${name}"; use ${BUILT_IN_NAMES.join(", ")} or the path of your own module`);
-    },
+    parse: async (name) => checkedProtocol(name),
   });
+}
+
+/** @throws CliError unless real replicas can run it */
+export function checkedProtocol(name: string): string {
+  if (BUILT_IN_NAMES.includes(name)) return name;
+  if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: bft up --protocol oral-messages --replicas 3`);
+  if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
+  if (isExecutable(name)) {
+    const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
+    throw misuse(
+      `${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft sim run --protocol ${shellWord(name)}`,
+    );
+  }
+  if (isCustomModule(name)) return name;
+  if (/\s/.test(name))
+    throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
+  throw misuse(`unknown protocol "${name}"; use ${BUILT_IN_NAMES.join(", ")} or the path of your own module`);
 }
 
 export const nodeFlags = {

@@ -1,21 +1,21 @@
-import { INSTANCE_TONES } from "../terminal/instance.js";
-import { classicNamed } from "@bft/core/protocols";
-import { verdictText } from "@bft/cluster/classic/words";
-import { submitInstance } from "@bft/cluster/classic/submit";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/cluster/base/errors";
+import { submitInstance } from "@bft/cluster/classic/submit";
+import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import type { Tone } from "@bft/cluster/model/tone";
 import { makeFault } from "@bft/cluster/running/make-fault";
+import { classicNamed } from "@bft/core/protocols";
 import type { Fault } from "@bft/sim/faults";
 import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
 import { running } from "../running/running.js";
 import { receiptText } from "../submit/nodes.js";
 import { outcomeSentence } from "../submit/submit.js";
+import { INSTANCE_TONES } from "../terminal/instance.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;
@@ -63,7 +63,8 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
   async function submit(operation: string): Promise<void> {
     const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
     const outcome = await send(operation).finally(() => clearTimeout(late));
-    if ("verdict" in outcome) return note(`instance ${outcome.instance}: ${verdictText(outcome)}`, INSTANCE_TONES[outcome.verdict.kind]);
+    if ("verdict" in outcome)
+      return note(`instance ${outcome.instance}: ${verdictText(outcome)}`, INSTANCE_TONES[outcome.verdict.kind]);
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
     note("agreed" in outcome ? outcomeSentence(outcome, client.facts.protocol) : receiptText(outcome), tone);
   }

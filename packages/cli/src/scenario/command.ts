@@ -5,6 +5,7 @@ import { type Entry, type Outcome, runScenario, type Scenario, SimStage, type St
 import type { Context } from "../command-line/command.js";
 import { numberFlag, requiredArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
+import { running } from "../running/running.js";
 import { startTemporary, startTemporaryCluster } from "../running/temporary-cluster.js";
 import { SEED_MAX } from "../sim/flags.js";
 import { span } from "../terminal/line.js";
@@ -13,19 +14,21 @@ import { allowCustomModules, allowProgram, allowService } from "../user-code/cus
 import { loadScenario } from "./load.js";
 import { nodeStage, whyNotOnNodes } from "./node-stage.js";
 import { realStage } from "./real-stage.js";
+import { type LoadFlags, loadOptionsIn, underLoad } from "./under-load.js";
 
 const COLUMNS = 110;
 
 export const scenarioColumns = () => Math.min(outputWidth(COLUMNS), COLUMNS);
 
-type PlayFlags = Readonly<{
-  sim: boolean;
-  honest: boolean;
-  seed: number;
-  keep?: boolean;
-  node?: string | undefined;
-  app?: string | undefined;
-}>;
+type PlayFlags = LoadFlags &
+  Readonly<{
+    sim: boolean;
+    honest: boolean;
+    seed: number;
+    keep?: boolean;
+    node?: string | undefined;
+    app?: string | undefined;
+  }>;
 
 /** @param guest a protocol to run in addition to the scenario's own protocols */
 export async function requestFor(nameOrFile: string, flags: PlayFlags, { output, signals }: Context, guest?: string) {
@@ -43,7 +46,8 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
       const started = await startTemporary((dir) => createNodes(dir, { node, app, faults, stakes }), true);
       if (keep) output.hint(`the folder of this cluster will be kept: ${started.cluster.dir}`);
       output.warn(...(await askNodes(started.cluster.dir, "warnings", null)));
-      return nodeStage(started, { keep, isStore }, (text) => output.warn(text));
+      const stage = nodeStage(started, { keep, isStore }, (text) => output.warn(text));
+      return underLoad(stage, running(started.cluster), loadOptionsIn(flags));
     }
     if (sim) {
       await allowService(service);
@@ -53,7 +57,7 @@ export async function requestFor(nameOrFile: string, flags: PlayFlags, { output,
     const options = { protocol, faults, stakes, service: await serviceToReplicate(service), durability: "buffered" } as const;
     const own = await startTemporaryCluster(options);
     if (keep) output.hint(`the folder of this cluster will be kept: ${own.cluster.dir}`);
-    return realStage(own, keep);
+    return underLoad(realStage(own, keep), running(own.cluster), loadOptionsIn(flags));
   }
   return { scenario, stageFor, signals, withoutLies: honest, columns: scenarioColumns() };
 }
