@@ -1,17 +1,21 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/cluster/base/errors";
-import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { submitInstance } from "@bft/cluster/classic/submit";
+import { verdictText } from "@bft/cluster/classic/words";
+import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import type { Tone } from "@bft/cluster/model/tone";
 import { makeFault } from "@bft/cluster/running/make-fault";
+import { classicNamed } from "@bft/core/protocols";
 import type { Fault } from "@bft/sim/faults";
 import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
 import { running } from "../running/running.js";
 import { receiptText } from "../submit/nodes.js";
 import { outcomeSentence } from "../submit/submit.js";
+import { INSTANCE_TONES } from "../terminal/instance.js";
 import type { Command, DashboardAction, DrawnChart } from "./state.js";
 
 const SUBMIT_TIMEOUT_MS = 10_000;
@@ -31,7 +35,7 @@ const DOING: Readonly<Record<Fault["kind"], string>> = {
 
 export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardAction) => void) {
   const client = running(cluster);
-  const send = (operation: string) => client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+  const closing = new AbortController();
   const note = (text: string, tone: Tone) => onAction({ kind: "note", atMs: Date.now(), text, tone });
 
   async function cause(replica: number, fault: Fault): Promise<void> {
@@ -48,9 +52,19 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     }
   }
 
+  async function send(operation: string) {
+    if (!isNodes(cluster)) {
+      const classic = classicNamed(cluster.config.protocol);
+      if (classic !== null) return submitInstance(cluster, classic, operation, closing.signal);
+    }
+    return client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
+  }
+
   async function submit(operation: string): Promise<void> {
     const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
     const outcome = await send(operation).finally(() => clearTimeout(late));
+    if ("verdict" in outcome)
+      return note(`instance ${outcome.instance}: ${verdictText(outcome)}`, INSTANCE_TONES[outcome.verdict.kind]);
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
     note("agreed" in outcome ? outcomeSentence(outcome, client.facts.protocol) : receiptText(outcome), tone);
   }
@@ -79,6 +93,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     },
     close(): Promise<void> {
       traffic.abort();
+      closing.abort();
       return client.close();
     },
   };
