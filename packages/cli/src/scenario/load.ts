@@ -1,8 +1,9 @@
 import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { CliError, misuse, reasonOf, whyUnreadable } from "@bft/cluster/base/errors";
+import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/cluster/base/errors";
 import { counted, printable } from "@bft/cluster/base/text";
+import { requireLog } from "@bft/core/protocols";
 import { decodeText } from "@bft/modules";
 import { type Problem, parseScenario, type Scenario } from "@bft/sim/scenario";
 import { bundled } from "../command-line/bundled.js";
@@ -39,6 +40,7 @@ function fileOf(name: string, nodes: Nodes): string {
 }
 
 export async function loadScenario(nameOrFile: string, report?: Report, guest?: string, nodes?: Nodes): Promise<Scenario> {
+  if (guest !== undefined) asMisuse(() => requireLog(guest));
   const file = fileOf(nameOrFile, nodes);
   const bytes = await readFile(file).catch((error: Error) => {
     throw new CliError("no-scenario", `${file} cannot be read: ${whyUnreadable(error)}`, 2);

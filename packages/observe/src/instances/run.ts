@@ -54,7 +54,7 @@ export function runOf(
     round,
     inputs: range(replicas).map((id) => participants.get(id)?.input ?? null),
     told,
-    missed: passagesOf(told.filter((each) => record.isMissed(each))),
+    missed: passagesOf([...told.filter((each) => record.isMissed(each)), ...unheard.filter(({ to }) => down.includes(to))]),
     coins: coins.filter(({ replica }) => !liars.includes(replica)),
     outputs: outputs.filter(({ replica }) => !liars.includes(replica)),
     // Replicas that give up at the last round might have decided later.

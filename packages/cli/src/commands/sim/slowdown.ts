@@ -1,7 +1,7 @@
 import { asMisuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { truthy } from "@bft/core";
-import { DEFAULT_PROTOCOL, titleOf } from "@bft/core/protocols";
+import { DEFAULT_PROTOCOL, requireLog, titleOf } from "@bft/core/protocols";
 import { CLIENT_BEHAVIOURS } from "@bft/lies";
 import { shellWord } from "@bft/modules";
 import { usableCores } from "@bft/replica";
@@ -47,6 +47,7 @@ export default command({
     const { protocol = DEFAULT_PROTOCOL, f: faults = 1, behaviour, from, seeds, limit, jobs = usableCores() } = flags;
     const options = { protocol, faults, behaviour };
     allowCustomModules();
+    asMisuse(() => requireLog(protocol));
     const culprits = asMisuse(() => culpritsOf(options));
     if (behaviour !== undefined && !CLIENT_BEHAVIOURS.some(({ name }) => name === behaviour)) behaviourNamed(protocol, behaviour);
     asMisuse(() => attackOf(from, options));

@@ -1,11 +1,24 @@
 import { isCustomModule, isObject, SERVICES } from "@bft/core";
-import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { noLogText } from "@bft/core/classics";
+import { ALL_PROTOCOL_NAMES, classicNamed } from "@bft/core/protocols";
 import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
 import { expected, notOneOf, quoted } from "./mistakes.js";
 
-export const PROTOCOL = oneOf("a protocol", ALL_PROTOCOL_NAMES, isCustomModule);
+export const PROTOCOL = v.pipe(
+  reads((name) => (typeof name === "string" && isClassic(name) ? refuse(noLogText(name)) : accept(name))),
+  oneOf("a protocol", ALL_PROTOCOL_NAMES, isCustomModule),
+);
 export const SERVICE = v.optional(oneOf("a service", [...SERVICES.keys()], isCustomModule), "kv");
+
+/** A module that cannot be loaded is reported when it is about to run. */
+function isClassic(protocol: string): boolean {
+  try {
+    return classicNamed(protocol) !== null;
+  } catch {
+    return false;
+  }
+}
 
 export function reads<T>(parse: (value: unknown) => Parsed<T>): v.GenericSchema<unknown, T> {
   return v.pipe(
