@@ -1,21 +1,26 @@
 import { getOrCreate } from "@bft/core";
 import { type Attack, type Opening, seatsOf, signaturesOfLiars, type Told } from "@bft/core/classics";
 import { Vocabulary } from "./liar.js";
-import { type Bits, type Guise, Listener, type Prospect } from "./listener.js";
+import { type Bits, type Guise, Listener, type Prospect, type Stage } from "./listener.js";
 import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.js";
+
+/** All that correct replicas have told one replica, and the same with all that liars can tell it. */
+type Offer = Readonly<{ listener: Listener; due: Bits; available: Bits }>;
+
+/** What follows from the states of all replicas, whatever they have heard. */
+type Situation = Readonly<{ offers: readonly Offer[]; judged: Set<"open" | "over"> }>;
 
 /** One correct replica within a node. */
 interface Part extends Prospect {
-  readonly listener: Listener;
+  readonly offer: Offer;
   /** As it was when the node began. */
   readonly entry: Guise;
-  /** All that correct replicas have told it. */
-  readonly due: Bits;
 }
 
 /** The cluster after a replica has changed its state, and until the next one does. */
 interface Node {
   readonly parent: Node | null;
+  readonly situation: Situation;
   readonly parts: readonly Part[];
 }
 
@@ -26,7 +31,6 @@ interface Node {
 export class DeliverySearch {
   readonly #task: Task;
   readonly #listeners = new Map<string, Listener>();
-  readonly #vocabularies = new Map<string, Vocabulary>();
 
   constructor(task: Task) {
     this.#task = task;
@@ -38,50 +42,56 @@ export class DeliverySearch {
     const listeners = seatsOf(task.classic, opening).map((seat) =>
       getOrCreate(this.#listeners, `${seat.id} ${seat.input}`, () => new Listener(task, seat)),
     );
+    const situations = new Map<string, Situation>();
+    const nodes = new Map<string, Node>();
+
+    function* add(parent: Node | null, entries: readonly Guise[]): Work {
+      const stages = entries.map(({ stage }) => stage);
+      const situation = getOrCreate(situations, stages.map(({ key }) => key).join(), (): Situation => ({ offers: offersOf(task, opening, listeners, stages), judged: new Set() }));
+      const parts: Part[] = [];
+      for (const offer of situation.offers) {
+        const entry = entries[parts.length] as Guise;
+        const { quiet, changes } = entry.prospects.get(offer.available) ?? (yield* offer.listener.explore(entry, offer.available));
+        parts.push({ offer, entry, quiet, changes });
+      }
+      const key = parts.map(({ quiet }) => quiet.key).join();
+      if (!nodes.has(key)) nodes.set(key, { parent, situation, parts });
+      if (nodes.size > LIMITS.states) throw new TooLarge("the cluster has too many states");
+    }
+
     const firsts = listeners.map(({ first }) => first);
-    const nodes = new Map<string, Node>([["", { parent: null, parts: yield* this.#partsOf(opening, listeners, firsts) }]]);
+    yield* add(null, firsts);
     // The map grows during the loop.
     for (const node of nodes.values()) {
       task.counts.states += 1;
       const guises = node.parts.map(({ quiet }) => quiet);
       const stages = guises.map(({ stage }) => stage);
-      const isOver = node.parts.every((part) => finalInboxOf(part) !== undefined);
-      for (const harm of harmsOf(task, opening, stages, isOver)) task.suspect(harm, () => attackOf(opening, node));
+      const ending = node.parts.every((part) => finalInboxOf(part) !== undefined) ? "over" : "open";
+      const harms = node.situation.judged.has(ending) ? [] : harmsOf(task, opening, stages, ending === "over");
+      node.situation.judged.add(ending);
+      for (const harm of harms) task.suspect(harm, () => attackOf(opening, node));
       if (hasCrashed(stages)) continue;
       for (const [index, { changes }] of node.parts.entries()) {
-        for (const change of changes) {
-          const parts = yield* this.#partsOf(opening, listeners, guises.with(index, change));
-          getOrCreate(nodes, parts.map(({ quiet }) => quiet.key).join(), () => ({ parent: node, parts }));
-          if (nodes.size > LIMITS.states) throw new TooLarge("the cluster has too many states");
-          yield;
-        }
+        for (const change of changes) yield* add(node, guises.with(index, change));
       }
+      yield;
     }
-  }
-
-  *#partsOf({ replicas, liars }: Opening, listeners: readonly Listener[], entries: readonly Guise[]): Work<readonly Part[]> {
-    const { classic } = this.#task;
-    const told = entries.flatMap(({ stage }) => stage.told);
-    const signatures = signaturesOfLiars(classic, liars, told);
-    const vocabulary = getOrCreate(
-      this.#vocabularies,
-      JSON.stringify(signatures),
-      () => new Vocabulary(classic, replicas, signatures),
-    );
-    // A vocabulary that is cut has far more messages than `bitsOf` takes.
-    const lies = liars.flatMap((from) => vocabulary.all.map((message) => ({ from, message })));
-    const parts: Part[] = [];
-    for (const [index, listener] of listeners.entries()) {
-      const entry = entries[index] as Guise;
-      const due = listener.bitsOf(told.filter(({ to }) => to === entry.stage.seat.id));
-      parts.push({ listener, entry, due, ...(yield* listener.prospectOf(entry, due | listener.bitsOf(lies))) });
-    }
-    return parts;
   }
 }
 
+function offersOf({ classic }: Task, { replicas, liars }: Opening, listeners: readonly Listener[], stages: readonly Stage[]) {
+  const told = stages.flatMap((stage) => stage.told);
+  const vocabulary = new Vocabulary(classic, replicas, signaturesOfLiars(classic, liars, told));
+  // A vocabulary that is cut has far more messages than `bitsOf` takes.
+  const lies = liars.flatMap((from) => vocabulary.all.map((message) => ({ from, message })));
+  return listeners.map((listener, index): Offer => {
+    const due = listener.bitsOf(told.filter(({ to }) => to === stages[index]?.seat.id));
+    return { listener, due, available: due | listener.bitsOf(lies) };
+  });
+}
+
 /** An inbox with all messages of correct replicas, which has not changed the replica. */
-function finalInboxOf({ quiet, due }: Part): Bits | undefined {
+function finalInboxOf({ quiet, offer: { due } }: Part): Bits | undefined {
   return quiet.inboxes.find((inbox) => (inbox & due) === due);
 }
 
@@ -89,8 +99,8 @@ function finalInboxOf({ quiet, due }: Part): Bits | undefined {
 function attackOf(opening: Opening, last: Node): Attack {
   const inboxes = last.parts.map((part) => finalInboxOf(part) ?? (part.entry.inboxes[0] as Bits));
   const script: Told[] = [];
-  function undo(index: number, { listener, quiet }: Part): void {
-    const [told, before] = listener.latestOf(inboxes[index] as Bits, quiet);
+  function undo(index: number, { offer, quiet }: Part): void {
+    const [told, before] = offer.listener.latestOf(inboxes[index] as Bits, quiet);
     script.unshift(told);
     inboxes[index] = before;
   }

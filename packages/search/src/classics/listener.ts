@@ -7,7 +7,8 @@ import { firstTurn } from "./turn.js";
 export type Bits = number;
 
 /** A state of the replica. Equal states are the same object. */
-interface Stage extends Standing {
+export interface Stage extends Standing {
+  readonly key: number;
   readonly told: readonly Told[];
   /** What the rules make of this state, by all that the replica has heard. */
   readonly next: Map<Bits, Stage>;
@@ -58,10 +59,8 @@ export class Listener {
     return bits;
   }
 
-  /** Delivers the `available` messages in every order. @throws TooLarge */
-  *prospectOf({ stage, inboxes, prospects }: Guise, available: Bits): Work<Prospect> {
-    const known = prospects.get(available);
-    if (known !== undefined) return known;
+  /** Delivers the `available` messages in every order, and adds the result to the `prospects`. @throws TooLarge */
+  *explore({ stage, inboxes, prospects }: Guise, available: Bits): Work<Prospect> {
     const seen = new Set(inboxes);
     const quiet = [...inboxes];
     const changes = new Map<Stage, Bits[]>();
@@ -107,7 +106,7 @@ export class Listener {
     const told = state.told.map((each) => JSON.stringify(each)).sort();
     return getOrCreate(this.#stages, JSON.stringify({ ...state, told, error }), () => {
       this.#keep(STAGE_WEIGHT);
-      return { ...standing, told: newlyTold(seat, null, state), next: new Map(), guises: new Map() };
+      return { ...standing, key: this.#stages.size, told: newlyTold(seat, null, state), next: new Map(), guises: new Map() };
     });
   }
 

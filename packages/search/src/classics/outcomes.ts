@@ -23,7 +23,10 @@ export interface Local extends Standing {
   readonly mail: readonly Readonly<{ key: number; heard: readonly Heard[] }>[];
 }
 
-/** One turn for each state that a replica can be in after a round. The key identifies those states. */
+/**
+ * One turn for each state that a replica can be in after a round.
+ * The key identifies those states, and which of them need a coin.
+ */
 export type Options = Readonly<{ key: number; turns: readonly Turn<Local>[] }>;
 
 /** What the liars can say in a round. */
@@ -60,7 +63,7 @@ export class Outcomes {
   }
 
   atStart(seat: Seat): Work<Options> {
-    return this.#distinct([everyWay((choose) => firstTurn(seat, choose))]);
+    return this.#collect(everyWay((choose) => firstTurn(seat, choose)));
   }
 
   /** The options of each replica. @throws TooLarge */
@@ -79,35 +82,44 @@ export class Outcomes {
     return all;
   }
 
-  *#tryAll(local: Local, locals: readonly Local[], { vocabulary }: Means): Work<Options> {
-    const liars = this.#liars;
-    const truths = locals.flatMap(({ mail }) => mail[local.seat.id]?.heard ?? []);
-    const ways = audiblesOf(local, truths, liars).map((audible) =>
-      everyWay((choose) => {
-        const pick = <Lie>(open: readonly Lie[]) => [undefined, ...open][choose(open.length + 1)];
-        const turn = nextTurn(local, truths, audible, { liars, vocabulary, choose, pick });
-        if (vocabulary.isCut) throw new TooLarge("a liar has too many messages to choose from");
-        return turn;
-      }),
-    );
-    return yield* this.#distinct(ways);
+  *#tryAll(local: Local, locals: readonly Local[], means: Means): Work<Options> {
+    const mails = locals.map(({ seat, mail }) => ({ from: seat.id, ...mail[local.seat.id] }));
+    const truths = mails.flatMap(({ heard }) => heard ?? []);
+    const best = new Map<Local, Turn<Local>>();
+    for (const audible of audiblesOf(local, truths, this.#liars)) {
+      // Of a sender that the replica doesn't hear, it only matters whether it has spoken.
+      const heardKeys = mails.map(({ from, key, heard }) => (audible?.includes(from) ? key : heard?.length === 0));
+      const key = `${local.key} ${means.key} hears ${audible}: ${heardKeys}`;
+      const options = this.#options.get(key) ?? (yield* this.#collect(this.#everyTurn(local, truths, audible, means)));
+      this.#options.set(key, options);
+      for (const turn of options.turns) keepSimpler(best, turn);
+    }
+    return this.#optionsOf(best);
   }
 
-  *#distinct(ways: readonly Iterable<Turn | null>[]): Work<Options> {
+  #everyTurn(local: Local, truths: readonly Heard[], audible: readonly number[] | null, { vocabulary }: Means) {
+    return everyWay((choose) => {
+      const pick = <Lie>(open: readonly Lie[]) => [undefined, ...open][choose(open.length + 1)];
+      const turn = nextTurn(local, truths, audible, { liars: this.#liars, vocabulary, choose, pick });
+      if (vocabulary.isCut) throw new TooLarge("a liar has too many messages to choose from");
+      return turn;
+    });
+  }
+
+  *#collect(turns: Iterable<Turn | null>): Work<Options> {
     const best = new Map<Local, Turn<Local>>();
-    for (const turns of ways) {
-      for (const turn of turns) {
-        this.#task.counts.choices += 1;
-        yield;
-        if (turn === null) continue;
-        const after = this.#localOf(turn.after);
-        const rival = best.get(after);
-        if (rival === undefined) this.#keep(1);
-        if (rival === undefined || isSimpler(turn, rival)) best.set(after, { ...turn, after });
-      }
+    for (const turn of turns) {
+      this.#task.counts.choices += 1;
+      if (turn !== null) keepSimpler(best, { ...turn, after: this.#localOf(turn.after) });
+      yield;
     }
-    const keys = Array.from(best.keys(), ({ key }) => key).sort();
-    return { key: this.#keyOf(keys), turns: [...best.values()] };
+    return this.#optionsOf(best);
+  }
+
+  #optionsOf(best: ReadonlyMap<Local, Turn<Local>>): Options {
+    const turns = [...best.values()];
+    this.#keep(turns.length);
+    return { key: this.#keyOf(turns.map(({ after, coins }) => `${after.key} ${coins.length > 0}`).sort()), turns };
   }
 
   #localOf(standing: Standing): Local {
@@ -134,6 +146,8 @@ export class Outcomes {
 }
 
 /** Coins count first, because only a turn without one can repeat forever. */
-function isSimpler(a: Turn, b: Turn): boolean {
-  return (a.coins.length - b.coins.length || a.lies.length - b.lies.length) < 0;
+function keepSimpler(best: Map<Local, Turn<Local>>, turn: Turn<Local>): void {
+  const rival = best.get(turn.after);
+  const excess = rival && (turn.coins.length - rival.coins.length || turn.lies.length - rival.lies.length);
+  if (excess === undefined || excess < 0) best.set(turn.after, turn);
 }

@@ -1,3 +1,4 @@
+import { getOrCreate } from "@bft/core";
 import { type Opening, seatsOf } from "@bft/core/classics";
 import { product } from "./choices.js";
 import type { Local, Means, Options, Outcomes } from "./outcomes.js";
@@ -26,6 +27,7 @@ export class RoundSearch {
   readonly #outcomes: Outcomes;
   readonly #nodes = new Map<string, Node>();
   readonly #multiplied = new Set<string>();
+  readonly #successors = new Map<string, ReadonlySet<Node>>();
   readonly #judged = new Set<string>();
 
   constructor(task: Task, opening: Opening, outcomes: Outcomes) {
@@ -84,37 +86,41 @@ export class RoundSearch {
   /** Looks, depth first, for cycles of rounds without a coin, in which a replica has no output. */
   *#findLoops(): Work {
     const seen = new Set<Node>();
-    const stack: { node: Node; turns: Turns; untried: [Node, Turns][] }[] = [];
-    const enter = (node: Node, turns: Turns) => {
+    const stack: { node: Node; untried: Iterator<Node, undefined> }[] = [];
+    const enter = (node: Node) => {
       if (seen.has(node) || node.locals.every(({ state }) => state.outputs.length > 0)) return;
       seen.add(node);
-      const steps = this.#stepsWithoutCoin(node);
-      stack.push({ node, turns, untried: [...steps] });
-      const begin = stack.findLastIndex((frame) => steps.has(frame.node));
-      const first = stack[begin]?.node;
-      if (first !== undefined)
-        this.#judge(first, "loop", () => [...stack.slice(begin + 1).map((frame) => frame.turns), steps.get(first) ?? []]);
+      const successors = this.#successorsWithoutCoin(node);
+      stack.push({ node, untried: successors.values() });
+      const begin = stack.findLastIndex((frame) => successors.has(frame.node));
+      if (begin < 0) return;
+      const cycle = stack.slice(begin).map((frame) => frame.node);
+      const first = cycle[0] as Node;
+      this.#judge(first, "loop", () => cycle.map((each, index) => turnsBetween(each, cycle[index + 1] ?? first)));
     };
     for (const root of this.#nodes.values()) {
-      enter(root, []);
+      enter(root);
       for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
-        const step = top.untried.pop();
-        if (step !== undefined) enter(...step);
-        else yield void stack.pop();
+        const next = top.untried.next().value;
+        if (next === undefined) stack.pop();
+        else enter(next);
       }
+      yield;
     }
   }
 
   /** Asynchronous rounds have no signatures, so the means stay the same. */
-  #stepsWithoutCoin({ options, means }: Node): ReadonlyMap<Node, Turns> {
-    const steps = new Map<Node, Turns>();
-    if (options === null) return steps;
-    for (const turns of product(options.map((each) => each.turns.filter(({ coins }) => coins.length === 0)))) {
-      const next = this.#nodes.get(keyOf(turns, means));
-      if (next !== undefined) steps.set(next, turns);
-    }
-    return steps;
+  #successorsWithoutCoin({ options, means }: Node): ReadonlySet<Node> {
+    if (options === null) return new Set();
+    return getOrCreate(this.#successors, options.map(({ key }) => key).join(), () => {
+      const ways = product(options.map((each) => each.turns.filter(({ coins }) => coins.length === 0)));
+      return new Set(Array.from(ways, (turns) => this.#nodes.get(keyOf(turns, means)) as Node));
+    });
   }
+}
+
+function turnsBetween({ options }: Node, { locals }: Node): Turns {
+  return (options ?? []).flatMap(({ turns }) => turns.filter(({ after }) => locals.includes(after)));
 }
 
 function keyOf(turns: Turns, means: Means): string {

@@ -47,7 +47,8 @@ export const USUAL_PHASES = 3;
 const TRIALS = 16;
 /** The complete search has the first steps for itself. So in a small cluster, the findings don't depend on the seed. */
 const HEAD_START = 50_000;
-const STEPS_PER_SAMPLED_STEP = 16;
+/** Until then, samples get one step of 32. A complete search that needs more rarely ends, so they then get half. */
+const HOPEFUL_STEPS = 400_000;
 const ERRORS_MAX = 5;
 
 /** Tries every attack on a classic. As long as that has not finished, it also tries random attacks. */
@@ -105,7 +106,8 @@ export class ClassicSearch {
     const complete = this.#tryEverything();
     const samples = this.#sampleForever();
     for (let step = 0; ; step++) {
-      const isSampled = this.#obstacle !== null || (step > HEAD_START && step % STEPS_PER_SAMPLED_STEP === 0);
+      const period = step < HOPEFUL_STEPS ? 32 : 2;
+      const isSampled = this.#obstacle !== null || (step > HEAD_START && step % period === 0);
       const { done } = (isSampled ? samples : complete).next();
       while (this.#unshrunk.length > 0) yield* this.#unshrunk.pop() as Work;
       if (done === true && this.#obstacle === null) return;

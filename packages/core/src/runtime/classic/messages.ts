@@ -1,4 +1,4 @@
-import { distinct, isObject, range, without } from "../../base/collections.js";
+import { ascending, distinct, isObject, range, without } from "../../base/collections.js";
 import type { Classic, ClassicFields, Signature, Value } from "./interface.js";
 import { choicesFor, shown } from "./misuse.js";
 import type { ClassicMessage, FieldValue, Told } from "./run.js";
@@ -45,7 +45,7 @@ const TYPES: Readonly<Record<keyof ClassicFields, FieldType>> = {
       if (!Array.isArray(content)) return undefined;
       const signers = Array.from(content, (each) => (isObject(each) && each.value === value ? each.from : null));
       if (!signers.every((id) => isReplica(id, replicas))) return undefined;
-      return range(replicas).flatMap((from) => (signers.includes(from) ? { from, value: value as Value } : []));
+      return ascending(distinct(signers)).map((from) => ({ from, value: value as Value }));
     },
     expected: ({ value }) => `a list of signatures on its value, ${shown(value)}`,
     all: ({ value }, signatures) => subsets(distinctSignatures(signatures).filter((each) => each.value === value)),
@@ -115,7 +115,9 @@ export function matches(message: ClassicMessage, pattern: ClassicMessage): boole
 }
 
 export function signaturesIn(message: ClassicMessage): Signature[] {
-  return Object.values(message).flatMap((content) => (Array.isArray(content) && isObject(content[0]) ? content : []));
+  const signatures: Signature[] = [];
+  for (const content of Object.values(message)) if (Array.isArray(content) && isObject(content[0])) signatures.push(...content);
+  return signatures;
 }
 
 export function hasSignatures({ messages }: Classic): boolean {

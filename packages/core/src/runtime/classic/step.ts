@@ -155,9 +155,12 @@ export class Step {
     for (const { from, message } of this.#inbox(pattern)) offer(from, message);
     for (const own of this.#before.told) if (isFor(own, id) && matches(own.message, pattern)) offer(id, own.message);
     const heard = new Map<number, ClassicMessage>();
-    // The rules can change what they get.
-    firsts.forEach((message, from) => void heard.set(from, copyOf(message)));
-    if (hasSignatures(classic)) this.#signatures.push(...firsts.flatMap(signaturesIn));
+    const signs = hasSignatures(classic);
+    firsts.forEach((message, from) => {
+      // The rules can change what they get.
+      heard.set(from, copyOf(message));
+      if (signs) this.#signatures.push(...signaturesIn(message));
+    });
     return heard;
   }
 
