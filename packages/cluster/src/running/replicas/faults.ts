@@ -1,5 +1,6 @@
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
+import { killAt } from "@bft/nodes";
 import {
   AdminClient,
   ClusterPaths,
@@ -13,18 +14,23 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
-import { CliError } from "../../base/errors.js";
+import type { KillOptions, RestartOptions } from "@bft/sim/faults";
+import type { CliError } from "../../base/errors.js";
 import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.js";
-import type { CauseOptions, FaultHandlers, Restarted } from "../interface.js";
+import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interface.js";
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
+import { diskTraceOf, refuseRiskyWipe, slowedBy, wipe } from "./disk.js";
 import { ReplicaLinks } from "./links.js";
 
 /** @param command the arguments that make `node` run a replica */
 export function replicaFaults(cluster: Cluster, command: readonly string[]): FaultHandlers {
   const links = new ReplicaLinks(cluster);
   return {
-    kill: ({ replicas }) => Promise.all(replicas.map((id) => kill(cluster, id))),
-    restart: ({ replicas }, options) => Promise.all(replicas.map((id) => restart(cluster, id, links, command, options))),
+    kill: ({ replicas, ...options }) => Promise.all(replicas.map((id) => kill(cluster, id, options))),
+    async restart({ replicas, ...how }, options) {
+      if (how.wipe) await refuseRiskyWipe(cluster, replicas);
+      return Promise.all(replicas.map((id) => restart(cluster, id, links, command, { ...how, ...options })));
+    },
     pause: ({ replicas }) => Promise.all(replicas.map((id) => pause(cluster, id))),
     resume: ({ replicas }) => Promise.all(replicas.map((id) => resume(cluster, id, links))),
     byzantine: ({ replicas, behaviour }) => behave(cluster, replicas, behaviour).then(() => null),
@@ -34,7 +40,22 @@ export function replicaFaults(cluster: Cluster, command: readonly string[]): Fau
   };
 }
 
-async function kill(cluster: Cluster, id: number): Promise<void> {
+async function kill(cluster: Cluster, replica: number, options: KillOptions): Promise<Killed> {
+  if (options.at === undefined) return killAtOnce(cluster, replica).then(() => ({ replica, moment: null }));
+  const { dir } = cluster;
+  const heightAt = async (admin: AdminClient) => (await admin.status()).status.machine.lastExecuted;
+  const victim = {
+    replica,
+    log: new ClusterPaths(dir).textLog(replica),
+    diskTrace: diskTraceOf(cluster, replica),
+    height: () => AdminClient.use(dir, replica, heightAt).catch(() => null),
+    hasEnded: () => replicaProcess(dir, replica) === null,
+    kill: () => killReplica(dir, replica),
+  };
+  return { replica, moment: await killAt(victim, options) };
+}
+
+async function killAtOnce(cluster: Cluster, id: number): Promise<void> {
   if (!isHere(cluster, id)) return AdminClient.use(cluster.dir, id, (admin) => admin.kill());
   if (!(await killReplica(cluster.dir, id))) throw notRunning(cluster, id);
 }
@@ -44,13 +65,15 @@ async function restart(
   id: number,
   links: ReplicaLinks,
   command: readonly string[],
-  { onReplay }: CauseOptions,
+  { onReplay, slowDiskMs, wipe: isWiped }: CauseOptions & RestartOptions,
 ): Promise<Restarted> {
   const { dir, config } = cluster;
   if (runningReplicas(cluster).length === 0) await refuseIfRunningElsewhere(dir, config);
   refuseOtherResults(dir, id, config);
   const wasRunning = await stopReplica(dir, id);
-  const { pid, recovers } = await startReplica({ dir, id, command, onReplay: (progress) => onReplay?.(id, progress) });
+  if (isWiped) wipe(cluster, id);
+  const wrapper = slowDiskMs === undefined ? [] : slowedBy(cluster, id, slowDiskMs);
+  const { pid, recovers } = await startReplica({ dir, id, command, wrapper, onReplay: (progress) => onReplay?.(id, progress) });
   await links.afterStart(id);
   return { replica: id, pid, wasRunning, recovers };
 }
