@@ -1,5 +1,6 @@
 export { finished, type Pausable } from "./base/pausable.js";
 export { ask, at, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
+export { planOfAttack } from "./plan/classic.js";
 export { EVERY_TYPE } from "./plan/holds.js";
 export * from "./plan/option-list.js";
 export {
@@ -33,6 +34,7 @@ export {
   simulating,
   whyDifferent,
 } from "./run/simulate.js";
+export { simulateVariation } from "./run/variations.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
 export { PROBES, shrinkSteps } from "./shrink/shrink.js";
 export { type Attack, type AttackOptions, attackOf, type Culprit, culpritsOf } from "./slowdown/attack.js";

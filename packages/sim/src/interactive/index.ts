@@ -1,3 +1,4 @@
+export { finished } from "../base/pausable.js";
 export { quietPlan } from "../plan/plan.js";
 export { simulate } from "../run/simulate.js";
 export { tracedRun, writeTranscript } from "../transcript/transcript.js";
