@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { inRoot, root } from "./paths.mjs";
 
-/** `bft new protocol` copies the protocols of one file, and those of `bft flaws`. */
+/** `bft new protocol` copies the protocols of one file, the classics, and those of `bft flaws`. */
 const findSources = () =>
   new Map(
-    ["one-file", "flaws"].flatMap((folder) =>
+    ["one-file", "classics", "flaws"].flatMap((folder) =>
       readdirSync(inRoot("packages", "core", "src", "protocols", folder))
         .filter((file) => file.endsWith(".ts") && file !== "index.ts")
         .map((file) => [path.basename(file, ".ts"), `src/protocols/${folder}/${file}`]),
@@ -25,15 +25,18 @@ const EMPTY_LINE = "// (empty line)";
 export function protocolFiles() {
   const read = (/** @type {string} */ file) => readFileSync(inRoot("packages", "core", file), "utf8");
   const declared = read("dist/runtime/one-file/declared.d.ts").replace(/^.* from "\.\/interface\.js";\n/gm, "");
+  const classic = read("dist/runtime/classic/interface.d.ts");
   /** @type {Record<string, string>} */
-  const files = { "protocol.d.ts": read("dist/runtime/one-file/interface.d.ts").replace(/^export \{\};\n/m, "") + declared };
+  const files = {
+    "protocol.d.ts": read("dist/runtime/one-file/interface.d.ts").replace(/^export \{\};\n/m, "") + classic + declared,
+  };
   const folder = mkdtempSync(path.join(tmpdir(), "bft-protocols-"));
   const sources = findSources();
   const all = [...sources.keys()];
   try {
     for (const [name, file] of sources) {
       // The shipped protocols use only the public interface, so only their import path changes.
-      const source = read(file).replace("../../runtime/one-file/declared.js", "bft-cli/protocol");
+      const source = read(file).replace(/\.\.\/\.\.\/runtime\/[\w/-]+\.js/, "bft-cli/protocol");
       files[`protocols/${name}.ts`] = source;
       // The compiler would drop the first comment together with the import.
       const marked = source.replace(/^import type .*\n/m, "").replace(/^$/gm, EMPTY_LINE);
@@ -56,11 +59,12 @@ export function protocolFiles() {
  * @param {string} compiled
  */
 function withTypes(compiled) {
+  const type = /^ +problem: /m.test(compiled) ? "Classic<typeof messages>" : "Declared<typeof table>";
   return compiled
     .replaceAll(EMPTY_LINE, "")
     .replace(/^const (\w+) = (\{.*\}|\{\n[\s\S]*?^\});$/gm, "const $1 = /** @type {const} */ ($2);")
     .replace(/^export function protocol/m, '/** @returns {import("bft-cli/protocol").Declared<typeof table>} */\n$&')
-    .replace(/^export default \{/m, '/** @type {import("bft-cli/protocol").Declared<typeof table>} */\n$&');
+    .replace(/^export default \{/m, `/** @type {import("bft-cli/protocol").${type}} */\n$&`);
 }
 
 /**

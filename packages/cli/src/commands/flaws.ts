@@ -12,8 +12,10 @@ import { type SearchResult, searchProtocol } from "../explore/searching.js";
 import { FLAW_NAMES, FLAWS, type Flaw } from "../flaws/catalogue.js";
 import { lessonLines } from "../flaws/lesson.js";
 import { introductionLines, listLines, repairLines } from "../flaws/lines.js";
+import { type Shown, teachMistake } from "../flaws/mistake-lesson.js";
+import { MISTAKE_NAMES, MISTAKES, mistakeFields, mistakeNamed } from "../flaws/mistakes.js";
 import { keptRunOf, repairIn, sourceOf } from "../flaws/source.js";
-import { writeStoryPage } from "../play/page.js";
+import { writeRoundsPage, writeStoryPage } from "../play/page.js";
 import { outFlag } from "../sim/flags.js";
 import { ProgressLine } from "../sim/lines.js";
 import { ResultsFolder } from "../sim/results.js";
@@ -33,12 +35,14 @@ export default command({
     "Without a name, the command lists the protocols. With a name, it replays the smallest run that we have kept of that flaw, and shows it with the repair on one screen. A taller terminal shows more.",
     "With --search, --json, --budget, --repair-budget, --seed or --jobs, it runs the search of bft sim explore on that protocol, tells how the flaw does its harm, shows the lines that repair it, and searches the repaired protocol. Either way, it saves both protocols and the run. docs/flaws.md names the sources, and says where our versions differ.",
     "With --json: {flaws: [{name, protocol, year, harm, foundBy, foundIn, rules, about, repair, since}]}; or with a name: {flaw, published, repair: [[{number, text}]], repaired}. published and repaired are {file, violation, harm, lead, transcript, interrupted, elapsedMs, processorMs}; repaired is null if the first search has found nothing.",
+    "The list also has the usual mistakes in the classics of a course, such as three-generals. Their lessons show an attack round by round, and --search tries every attack on the repair. In JSON, the list has classics: [{name, protocol, title, breaks, about, repair}], and a lesson is {flaw, published, repaired}.",
     "Exit codes: 0 after a kept run, or if the search finds the flaw, and nothing in the repaired protocol; 1 if it finds a violation in the repaired one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the repair at all; 130 if you interrupted it.",
   ],
   examples: [
     "bft flaws # lists them",
     "bft flaws zyzzyva # shows the fork that stood for ten years",
     "bft flaws zyzzyva --search # lets the search find it",
+    "bft flaws three-generals # two runs that one general can't tell apart",
     "bft flaws fab --page fab.html # also writes a page that plays the story",
     "bft flaws ibft --repair-budget 5m # looks harder at the repair",
   ],
@@ -47,7 +51,7 @@ export default command({
     page: fileFlag("write a page that plays the story"),
     search: switchFlag("search for the flaw, instead of replaying the kept run"),
     budget: durationFlag("stop looking for the flaw after this time (default: 5m)"),
-    "repair-budget": durationFlag("search the repaired protocol for this long (default: 15s)"),
+    "repair-budget": durationFlag("search the repaired protocol for this long (default: 15s; for a classic, until all is tried)"),
     seed: numberFlag("seed of the search; another one can find another story (default: 1)", 1, 1_000_000),
     jobs: numberFlag("number of threads (default: one for each processor)", 1, 256),
     out: outFlag,
@@ -58,10 +62,17 @@ export default command({
     if (args.name === undefined) {
       if (flags.page !== undefined)
         throw misuse(`--page needs the name of a protocol, such as: bft flaws zyzzyva --page ${shellWord(flags.page)}`);
-      return output.answer({ flaws: FLAWS }, listLines(FLAWS, width));
+      return output.answer({ flaws: FLAWS, classics: MISTAKES.map(mistakeFields) }, listLines(FLAWS, width));
+    }
+    const isSearch = flags.search || output.json || SEARCH_FLAGS.some((name) => flags[name] !== undefined);
+    const mistake = mistakeNamed(args.name.toLowerCase());
+    if (mistake !== undefined) {
+      const { out, page, seed = 1, budget: budgetMs = BUDGET_MS } = flags;
+      const repairBudgetMs = isSearch ? (flags["repair-budget"] ?? BUDGET_MS) : null;
+      const order = { out, rows: rowsBeside(page), seed, budgetMs, repairBudgetMs, stopped: signals().stopped };
+      return teachMistake(mistake, { ...order, onShown: (shown) => writePage(page, shown, output) }, output);
     }
     const flaw = flawNamed(args.name);
-    const isSearch = flags.search || output.json || SEARCH_FLAGS.some((name) => flags[name] !== undefined);
     if (!isSearch) return showKeptRun(flaw, flags, output, width);
     const { seed = 1, jobs = usableCores() } = flags;
     const { stopped } = signals();
@@ -133,16 +144,27 @@ async function showKeptRun(flaw: Flaw, { out, page }: Files, output: Output, wid
   if (story === null) throw new CliError("bad-transcript", `the kept run shows no flaw; try: bft flaws ${name} --search`, 2);
   if (page !== undefined) writeStoryPage(page, story);
   const wrote = page === undefined ? [] : [`wrote ${page}; open it in a browser`];
-  // The shell's next prompt takes a row.
-  const rows = Math.max(ROWS.min, process.stdout.rows || ROWS.usual) - 1 - wrote.length;
   const lesson = { flaw, source, story, transcript: path.join(out, "latest", `${name}.txt`) };
-  output.lines([...lessonLines(lesson, width, rows), ...wrote]);
+  output.lines([...lessonLines(lesson, width, rowsBeside(page)), ...wrote]);
+}
+
+/** The shell's next prompt takes a row, and so does the news of a page. */
+function rowsBeside(page: string | undefined): number {
+  return Math.max(ROWS.min, process.stdout.rows || ROWS.usual) - (page === undefined ? 1 : 2);
+}
+
+function writePage(page: string | undefined, { classic, run, found, lookalike }: Shown, output: Output): void {
+  if (page === undefined) return;
+  writeRoundsPage(page, classic, run, `${found.violation.checker} is violated: ${found.violation.what}`, lookalike ?? undefined);
+  output.lines([`wrote ${page}; open it in a browser`]);
 }
 
 function flawNamed(name: string): Flaw {
   const flaw = FLAWS.find((each) => each.name === name.toLowerCase());
   if (flaw !== undefined) return flaw;
-  throw misuse(`there is no flaw "${name.slice(0, 40)}"${didYouMean(name, FLAW_NAMES)}; to list them: bft flaws`);
+  throw misuse(
+    `there is no flaw "${name.slice(0, 40)}"${didYouMean(name, [...FLAW_NAMES, ...MISTAKE_NAMES])}; to list them: bft flaws`,
+  );
 }
 
 function limitsOf({ only }: Flaw, protocol: string, isRepaired: boolean) {

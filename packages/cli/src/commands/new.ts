@@ -1,17 +1,18 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { distinct, listed } from "@bft/core";
+import { CLASSIC_NAMES } from "@bft/core/classics";
 import { packageTypeIn } from "@bft/modules";
 import { NODE_NAMES } from "@bft/nodes";
 import { Args } from "@oclif/core";
-import { bundled } from "../command-line/bundled.js";
 import { command } from "../command-line/command.js";
 import { choiceFlag, requiredArg } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
 import { FLAW_NAMES } from "../flaws/catalogue.js";
+import { MISTAKE_NAMES, templateOf } from "../flaws/mistakes.js";
 import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
 import { newNode } from "../new/node.js";
-import { type Kind, TEMPLATES } from "../new/templates.js";
+import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.js";
 import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
 import { span } from "../terminal/line.js";
 
@@ -29,6 +30,7 @@ export default command({
     "bft new protocol pbft --tolerates lies",
     "bft new protocol mine --like hotstuff # copies a built-in protocol",
     "bft new protocol mine.ts --like zyzzyva # copies a protocol of bft flaws, with its flaw and its repair",
+    "bft new protocol mine.ts --like dolev-strong # copies a classic, which decides once and has no log",
     "bft new scenario crash",
     "bft new experiment geo",
     "bft new node mine.ts --like cometbft # describes an unchanged program for bft up --node",
@@ -54,7 +56,9 @@ export default command({
         "simplex",
         "bullshark",
         "mysticeti",
+        ...CLASSIC_NAMES,
         ...FLAW_NAMES,
+        ...MISTAKE_NAMES,
         ...ENGINE_NAMES,
         ...NODE_NAMES,
       ]),
@@ -82,11 +86,12 @@ export default command({
       throw misuse(`${flags.like} is an engine; copy its adapter with: bft new adapter ${name} --like ${flags.like}`);
     const isTypeScript = ending === "ts";
     const like = flags.like ?? (flags.tolerates === "lies" ? "pbft" : "paxos");
-    const source = readFileSync(bundled(`protocols/${like}.${ending ?? "js"}`), "utf8");
+    const source = templateOf(like, ending ?? "js");
+    const isClassic = [...CLASSIC_NAMES, ...MISTAKE_NAMES].includes(like);
     // In a CommonJS project, Node.js runs ES modules only if their names end with .mjs or .mts.
     const code = `${packageTypeIn(process.cwd()) === "commonjs" ? "m" : ""}${ending ?? "js"}`;
     const file = `${name}.${kind === "experiment" || kind === "scenario" ? "yaml" : code}`;
-    const { text, test, next } = TEMPLATES[kind]({ name, file, source, isTypeScript });
+    const { text, test, next } = (isClassic ? classicTemplate : TEMPLATES[kind])({ name, file, source, isTypeScript });
     const texts = isTypeScript ? withTypes(file, text) : { [file]: text };
     if (isTypeScript) next.push(typeCheckOf(file));
     if (test !== undefined) {

@@ -1,5 +1,6 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
+import { USUAL_PHASES } from "@bft/search/classics";
 import { faultsOf } from "@bft/sim/perf";
 import type { Interfaces } from "@oclif/core";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
@@ -8,6 +9,8 @@ import { type PinTexts, pinsOf, pinTextsOf } from "../sim/subject.js";
 import { programNamed } from "../user-code/custom-code.js";
 
 const REPLICAS_MAX = 7;
+/** Ben-Or needs so many for two liars. */
+export const CLASSIC_REPLICAS_MAX = 11;
 
 /** The flags that narrow a search. */
 export const clusterFlags = {
@@ -17,9 +20,13 @@ export const clusterFlags = {
     0,
     3,
   ),
-  replicas: numberFlag("number of replicas, instead of as many as the protocol needs", 1, REPLICAS_MAX, {
-    exclusive: ["f", "stakes"],
-  }),
+  replicas: numberFlag(
+    `number of replicas, instead of as many as the protocol needs; only a classic takes --f as well, or more than ${REPLICAS_MAX}`,
+    1,
+    CLASSIC_REPLICAS_MAX,
+    { exclusive: ["stakes"] },
+  ),
+  phases: numberFlag(`for a classic with asynchronous rounds: search this many phases (default: ${USUAL_PHASES})`, 1, 100),
   without: withoutFlag,
   behaviour: textFlag("for a program: the only lie that its liars tell, or twin for none", "<name>"),
   f: pinFlags.f,
@@ -28,11 +35,18 @@ export const clusterFlags = {
 
 export const failIfShortFlag = switchFlag("exit with 2 if the search was too short to mean anything");
 
-type ClusterFlags = Omit<Interfaces.InferredFlags<typeof clusterFlags>, "json"> & { readonly protocol: string | undefined };
+/** The values of those flags, and the protocol. */
+export type ClusterFlags = Omit<Interfaces.InferredFlags<typeof clusterFlags>, "json"> & {
+  readonly protocol: string | undefined;
+};
 
 /** Loads the protocol. The `texts` have neither `liars` nor `crashes`. @throws CliError if the flags are invalid */
 export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly texts: PinTexts; readonly mayGrow: boolean }> {
   const { f, replicas, stakes, behaviour, without } = flags;
+  if (replicas !== undefined && f !== undefined)
+    throw misuse("--replicas decides f, except for a classic; omit one of the two flags");
+  if (replicas !== undefined && replicas > REPLICAS_MAX)
+    throw misuse(`the search takes at most ${REPLICAS_MAX} replicas; for more, use: bft sim run`);
   const texts = pinTextsOf({ protocol: flags.protocol, f, stakes, behaviour, without });
   const { protocol = DEFAULT_PROTOCOL, stakes: given = [] } = await pinsOf(texts);
   if (given.length > REPLICAS_MAX) throw misuse(`the search takes at most ${REPLICAS_MAX} stakes; for more, use: bft sim run`);
@@ -41,4 +55,10 @@ export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly t
   if (replicas === undefined) return { texts, mayGrow: f === undefined && stakes === undefined };
   // With --replicas, f is the most that so many replicas tolerate. So there can be more than f liars.
   return { texts: { ...texts, replicas: String(replicas), f: String(faultsOf(protocol, replicas)) }, mayGrow: false };
+}
+
+/** The same, in the form that `bft test` gives to its threads. */
+export async function testedCluster(flags: ClusterFlags) {
+  const { texts, mayGrow } = await searchedCluster(flags);
+  return { texts: { f: "1", ...texts }, faults: { liars: flags.liars, crashes: flags.crashes, mayGrow } };
 }

@@ -1,6 +1,8 @@
+import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
 import { sha256 } from "@bft/lies";
 import { type Plan, writeTranscript } from "@bft/sim";
+import { ResultsFolder } from "../sim/results.js";
 
 /** One cause usually gives many such runs, so a command saves only the first ones. */
 export const UNCONFIRMED_MAX = 10;
@@ -30,6 +32,15 @@ export function unconfirmedFile({ plan, suspicion }: UnconfirmedRun): Unconfirme
   const purpose = `unconfirmed: this run looked wrong (${suspicion}), but the simulator has seen no violation in it`;
   const transcript = writeTranscript({ purpose, plan, violated: null, trace: null });
   return { file: `unconfirmed-${sha256(transcript).slice(0, 8)}.txt`, suspicion, transcript };
+}
+
+/** Users copy all transcripts of a result to their findings, so the unconfirmed runs get a folder of their own. */
+export function saveUnconfirmedIn(out: string, runs: readonly UnconfirmedRun[]): readonly Omit<UnconfirmedFile, "transcript">[] {
+  if (runs.length === 0) return [];
+  const folder = new ResultsFolder(path.join(out, "unconfirmed"));
+  return runs
+    .map(unconfirmedFile)
+    .map(({ file, transcript, suspicion }) => ({ file: folder.write(file, transcript), suspicion }));
 }
 
 /** What such runs mean, and then a text for each saved one. */

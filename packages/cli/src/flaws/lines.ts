@@ -1,21 +1,35 @@
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { column, columnsThatFit, tableLines } from "../terminal/table.js";
 import type { Flaw } from "./catalogue.js";
+import { MISTAKES } from "./mistakes.js";
 import { repairIn } from "./source.js";
 
+/** A column's title, how much it matters on a narrow screen, and its text. */
+type Field<Row> = readonly [title: string, priority: number, text: (row: Row) => string];
+
+function tableOf<Row>(rows: readonly Row[], width: number, fields: readonly Field<Row>[]): readonly Line[] {
+  const columns = fields.map(([title, priority, text]) => {
+    const widest = Math.max(...rows.map((row) => text(row).length));
+    return column(title, widest, priority, (row: Row) => span(text(row), title === "name" ? "strong" : "plain"), "left");
+  });
+  return tableLines(columnsThatFit(columns, width), rows);
+}
+
 export function listLines(flaws: readonly Flaw[], width: number): readonly Line[] {
-  const left = (title: string, priority: number, text: (flaw: Flaw) => string) => {
-    const widest = Math.max(...flaws.map((flaw) => text(flaw).length));
-    return column(title, widest, priority, (flaw: Flaw) => span(text(flaw), title === "name" ? "strong" : "plain"), "left");
-  };
-  const columns = [
-    left("name", 5, ({ name }) => name),
-    left("protocol", 2, ({ protocol }) => protocol),
-    left("year", 3, ({ year }) => String(year)),
-    left("flaw", 4, ({ harm }) => harm),
-    left("found by", 1, ({ foundBy, foundIn }) => `${foundBy}, ${foundIn}`),
-  ];
-  return [...tableLines(columnsThatFit(columns, width), flaws), [], [span("see one now: ", "dim"), span("bft flaws zyzzyva")]];
+  const published = tableOf(flaws, width, [
+    ["name", 5, ({ name }) => name],
+    ["protocol", 2, ({ protocol }) => protocol],
+    ["year", 3, ({ year }) => String(year)],
+    ["flaw", 4, ({ harm }) => harm],
+    ["found by", 1, ({ foundBy, foundIn }) => `${foundBy}, ${foundIn}`],
+  ]);
+  const usual = tableOf(MISTAKES, width, [
+    ["name", 4, ({ name }) => name],
+    ["classic", 3, ({ protocol }) => protocol],
+    ["breaks", 2, ({ breaks }) => breaks],
+    ["usual mistake", 1, ({ title }) => title],
+  ]);
+  return [...published, [], ...usual, [], [span("see one now: ", "dim"), span("bft flaws zyzzyva")]];
 }
 
 const NARROWED: Readonly<Record<NonNullable<Flaw["only"]>, string>> = {

@@ -6,7 +6,7 @@ import type { Context } from "../command-line/command.js";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, writeRows } from "../command-line/output.js";
 import { type Shard, shardOf } from "../experiment/shard.js";
-import { clusterFlags, searchedCluster } from "../explore/flags.js";
+import { clusterFlags, testedCluster } from "../explore/flags.js";
 import { forgetReport, saveReport } from "../test/shards.js";
 import { type Audience, announceMutants } from "./announce.js";
 import { resultsIn } from "./files.js";
@@ -47,8 +47,7 @@ export async function testMutants(protocol: string, folder: string, flags: Flags
     if (shard !== null) forgetReport(resultsIn(folder), shard);
     const original = await originalOf(protocol);
     const chosen = chosenIn(original, flags.only);
-    const { texts, mayGrow } = await searchedCluster({ ...flags, protocol });
-    const cluster = { texts: { f: "1", ...texts }, faults: { liars: flags.liars, crashes: flags.crashes, mayGrow } };
+    const cluster = await testedCluster({ ...flags, protocol });
     const order = { original, chosen, folder, ...cluster, budgetMs: budget, jobs, seed, shard, flags: flagsToKeep(flags) };
     const report = await runMutants(order, context);
     if (shard !== null && !report.isInterrupted) saveReport(resultsIn(folder), shard, report);

@@ -17,6 +17,8 @@ export async function originalOf(protocol: string): Promise<Original> {
       `--mutants needs a one-file protocol such as ./mine.ts, not ${shellWord(protocol)}; bft new protocol writes one`,
     );
   loadOwnProtocol(protocol);
+  if (protocolNamed(protocol).classic !== undefined)
+    throw misuse(`--mutants measures the search for protocols with a log, but ${protocol} is a classic; omit --mutants`);
   const source = new TextDecoder().decode(readFileSync(protocol));
   const { recipes, notChanged } = await recipesIn(protocol, source);
   if (recipes.length === 0)

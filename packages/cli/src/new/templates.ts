@@ -102,6 +102,12 @@ test("two votes are counted", () => {
   }),
 };
 
+/** A classic needs no test of its own, because `bft test` tries all its runs. */
+export const classicTemplate: Template = ({ file, source }) => ({
+  next: [`bft test ./${file}`, `bft up --protocol ./${file}`],
+  text: source,
+});
+
 const EMPTY_DAG = "{ top: 0, committed: 0, pending: [], at: () => [], latest: () => [], isPast: () => false }";
 
 function protocolTest(file: string, source: string, isTypeScript: boolean): string {

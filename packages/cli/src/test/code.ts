@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
-import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
+import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { sha256 } from "@bft/lies";
 import { comparableCode, orNull, portableCode } from "@bft/modules";
 import { namesFile, wordsIn } from "../sim/places.js";
@@ -10,7 +10,7 @@ const isFile = (word: string) => orNull(() => statSync(word).isFile()) === true;
 const isModule = (protocol: string) => namesFile(protocol) && /\.[cm]?[jt]s$/.test(protocol);
 
 function filesOf(protocol: string): readonly string[] {
-  if (ALL_PROTOCOL_NAMES.includes(protocol)) return [];
+  if (BUILT_IN_NAMES.includes(protocol)) return [];
   return (namesFile(protocol) ? [protocol] : wordsIn(protocol)).filter(isFile);
 }
 

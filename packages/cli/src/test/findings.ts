@@ -49,16 +49,20 @@ export class Findings {
   readonly replays: Replay[] = [];
   readonly stale: StaleFinding[] = [];
   readonly unconfirmed: UnconfirmedFile[] = [];
+  /** The kept files that are about another test. */
+  readonly skipped: string[] = [];
   /** How often a program has crashed, but not again in the same run. */
   unrepeatedCrashes = 0;
   readonly #shortened: (text: string) => string;
   readonly #folder: string;
   readonly #protocol: string;
   readonly #without: readonly string[];
+  readonly #belongs: (plan: Plan) => boolean;
   readonly #groups = new Map<string, Group>();
 
-  /** @param without the checkers that the user leaves out */
-  constructor(folder: string, protocol: string, without: readonly string[]) {
+  /** @param without the checkers that the user leaves out. @param belongs whether to replay a kept plan */
+  constructor(folder: string, protocol: string, without: readonly string[], belongs = (_: Plan) => true) {
+    this.#belongs = belongs;
     this.#folder = folder;
     this.#shortened = placesShortener(protocol);
     this.#protocol = protocol;
@@ -89,11 +93,15 @@ export class Findings {
     }
   }
 
-  /** Null if a signal has spoiled the run. */
+  /** Null if the file is skipped, or if a signal has spoiled the run. */
   async #replay(file: string, stopped: () => boolean): Promise<Replay | null> {
     const text = readKept(this.#folder, file);
     const parsed = parseKept(text, this.#protocol, this.#without);
     const { plan } = parsed.transcript;
+    if (!this.#belongs(plan)) {
+      this.skipped.push(file);
+      return null;
+    }
     await allowService(plan.service);
     const replay = replayed("its run", parsed.transcript, parsed.scriptLines);
     const { report, stale } = replay;

@@ -14,8 +14,8 @@ export const ANY_FAULTS = "*";
 
 type Identity = Pick<Entry, "checker" | "symptom" | "needs">;
 
-export function idOf({ checker, symptom, needs }: Identity): string {
-  return `${harmOf(checker) ?? "rule"}-${sha256(JSON.stringify([checker, symptom, needs])).slice(0, 8)}`;
+export function idOf({ checker, symptom, needs }: Identity, word: string = harmOf(checker) ?? "rule"): string {
+  return `${word}-${sha256(JSON.stringify([checker, symptom, needs])).slice(0, 8)}`;
 }
 
 /** All marks that would make this finding known. */

@@ -77,15 +77,26 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ...rows("note", verdict.notes),
     ...rows("replayed", [replays.length > 0 && replaysText(replays)]),
     ...rows("stale", stale),
-    ...rows("searched", [hasSearched ? searchedText(verdict) : "nothing"]),
+    ...rows("holds", [listed(verdict.classic?.holds ?? [])], "good"),
+    ...rows("searched", hasSearched ? (coveredTexts(verdict) ?? [searchedText(verdict)]) : ["nothing"]),
     ...rows("too short", [tooShort !== null && shortfallText(tooShort)], "warn"),
     ...rows("unconfirmed", unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
     ...rows("unexamined", [tried.unexamined > 0 && `${counted(tried.unexamined, "more run")} looked like these findings`]),
-    ...rows("never ran", [neverRan !== null && neverRanText(neverRan)]),
+    ...rows("never ran", [
+      neverRan !== null && (verdict.classic === undefined || neverRan.lines.length > 0) && neverRanText(neverRan),
+    ]),
     ...rows("not tried", [hasSearched && notTried.join(", ")]),
     ...rows("not tested", notTested),
     ...rows("next", [fresh.length > 0 && mark + markAll]),
   ];
+}
+
+/** Null unless the protocol is a classic. */
+function coveredTexts({ classic, processorMs, seeds }: Verdict): readonly string[] | null {
+  if (classic === undefined) return null;
+  const [first, ...details] = classic.covered;
+  const seed = seeds.length === 1 && !classic.isComplete ? `, with --seed ${seeds.join()}` : "";
+  return [`${first}, in ${timeSpan(processorMs)} of processor time${seed}`, ...details];
 }
 
 function entryText(entry: Entry): string {

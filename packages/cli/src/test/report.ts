@@ -45,6 +45,18 @@ const boundedStretch = v.pipe(
   v.check(({ line, lastLine }) => lastLine >= line && lastLine - line < STRETCH_LINES_MAX),
 );
 
+/** The `Coverage` of a classic's search, with its size and its sentences. */
+const CLASSIC = v.object({
+  ...v.entriesFromList(["replicas", "faults", "liars", "openings", "openingsDone", "states", "choices", "samples"], natural),
+  isComplete: v.boolean(),
+  hasAllInputs: v.boolean(),
+  phases: v.nullable(natural),
+  obstacle: v.nullable(text),
+  /** The promises that no attack breaks. Empty unless the search is complete. */
+  holds: list(text),
+  covered: list(text),
+});
+
 /** The optional fields are missing in the reports of release 0.7.0. */
 export const REPORT = v.object({
   /** Shards belong together only if all but `protocol` is the same. `seed` is null if each has drawn its own. */
@@ -73,6 +85,8 @@ export const REPORT = v.object({
   ),
   /** The files among the findings that are no transcripts. */
   notReplayed: v.optional(list(text)),
+  classic: v.optional(CLASSIC),
+  notes: v.optional(list(text)),
   notTried: list(text),
   notTested: list(text),
   /** Of each thread. The files are relative to the protocol's folder. */

@@ -44,7 +44,7 @@ export interface TestOrder {
 
 const SEED_MAX = 1_000_000;
 /** The supervisor, which ends code that blocks, waits this much longer. On a busy machine, one stall takes minutes. */
-const GRACE_MS = 300_000;
+export const GRACE_MS = 300_000;
 /** Shrinking comes on top of the budget. */
 const SHRINKING = { share: 0.25, msMax: 60_000 };
 
@@ -54,28 +54,15 @@ const SHRINKING = { share: 0.25, msMax: 60_000 };
  */
 export async function runTest(order: TestOrder, context: Context, onFinding?: (report: Report) => void): Promise<Report> {
   compileLess();
-  const { protocol, folder, texts, faults, budgetMs, shard } = order;
+  const { protocol, folder, texts, faults, budgetMs } = order;
   const pins = await pinsOf(texts);
   const plan = explaining("the search", () => planFor(pins, []));
-  const options = JSON.stringify({ ...texts, ...faults, protocol: undefined });
-  const test = {
-    protocol,
-    title: titleOf(protocol),
-    budgetMs,
-    code: codeOf(protocol),
-    release: context.version,
-    options,
-    seed: order.seed,
-  };
   const program = programNamed(protocol);
   if (program?.core.toleratesLies === true) context.output.lines(phaseLines(program));
   const { stopped } = context.signals();
-  prepareFolder(folder);
-  context.output.warn(whyGitIgnores(folder));
-
-  const seed = order.seed ?? 1 + randomInt(SEED_MAX);
+  const head = beginTest(order, { ...texts, ...faults, protocol: undefined }, context);
+  const { seed } = head;
   const findings = new Findings(folder, protocol, pins.without ?? []);
-  const head = { test, shard, isProgram: program !== null, seed, notReplayed: keptFilesIn(folder).others };
   let told = "";
   function tellFindings(): void {
     const ids = findings.entries.map(({ id }) => id).join();
@@ -108,6 +95,21 @@ export async function runTest(order: TestOrder, context: Context, onFinding?: (r
   }
 }
 
+/** Prepares the folder, and returns what a report says about the test itself. */
+export function beginTest(order: Omit<TestOrder, "texts" | "faults">, options: object, { output, version }: Context) {
+  const { protocol, folder, budgetMs, seed, shard } = order;
+  const code = codeOf(protocol);
+  prepareFolder(folder);
+  output.warn(whyGitIgnores(folder));
+  return {
+    test: { protocol, title: titleOf(protocol), budgetMs, code, release: version, options: JSON.stringify(options), seed },
+    shard,
+    isProgram: programNamed(protocol) !== null,
+    seed: seed ?? 1 + randomInt(SEED_MAX),
+    notReplayed: keptFilesIn(folder).others,
+  };
+}
+
 function resultsOf(plan: Plan, findings: Findings, news: readonly HuntNews[], isInterrupted: boolean) {
   const survey = merged(news.map((each) => each.survey));
   const tried = triedIn(news);
@@ -135,7 +137,7 @@ function resultsOf(plan: Plan, findings: Findings, news: readonly HuntNews[], is
   };
 }
 
-function relativeTo(folder: string, { messages, stretches }: Unused): Unused {
+export function relativeTo(folder: string, { messages, stretches }: Unused): Unused {
   return { messages, stretches: stretches.map((each) => ({ ...each, file: path.relative(folder, each.file) })) };
 }
 

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
+import { sampleSentences } from "@bft/search/classics";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "../explore/effort.js";
 import { type NeverRan, neverRanIn } from "../explore/never-ran.js";
 import { UNCONFIRMED_MAX, type UnconfirmedFile } from "../explore/unconfirmed.js";
@@ -32,6 +33,7 @@ export interface Verdict
   readonly findings: readonly (Entry & { readonly known: string | null })[];
   readonly absent: readonly Absent[];
   readonly replays: readonly Replay[];
+  readonly classic?: Report["classic"];
   readonly neverRan: NeverRan | null;
   /** Null if the search was long enough, or if none was wanted. */
   readonly tooShort: Shortfall | null;
@@ -54,7 +56,8 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     unconfirmed: total("unconfirmed"),
     unexamined: total("unexamined"),
   };
-  const tooShort = shortfallOfAll(reports);
+  const classic = classicOfAll(reports);
+  const tooShort = classic?.isComplete ? null : shortfallOfAll(reports);
   const obstacles = truthy([
     ...distinct(reports.flatMap((report) => report.obstacles)),
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
@@ -79,13 +82,19 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     tried,
     notTried: reports[0].notTried.filter((fault) => reports.every(({ notTried }) => notTried.includes(fault))),
     notTested,
+    ...(classic && { classic }),
     neverRan: neverRanOfAll(reports),
     tooShort,
     unconfirmedRuns: unconfirmedIn(reports).map(({ file, suspicion }) => ({
       file: path.join(pathsIn(folder).unconfirmed, file),
       suspicion,
     })),
-    notes: [...notes, ...notReplayedNotes(reports), ...findings.flatMap((entry) => formerIdNotes(entry, known))],
+    notes: [
+      ...notes,
+      ...distinct(reports.flatMap((report) => report.notes ?? [])),
+      ...notReplayedNotes(reports),
+      ...findings.flatMap((entry) => formerIdNotes(entry, known)),
+    ],
     obstacles,
     processorMs: sum(reports, ({ processorMs }) => processorMs),
   };
@@ -96,6 +105,15 @@ function shortfallOfAll(reports: readonly Report[]): Shortfall | null {
   const efforts = truthy(reports.map(({ effort }) => effort));
   const [first] = efforts;
   return first === undefined ? null : shortfallOf({ unit: first.unit, count: sum(efforts, ({ count }) => count) });
+}
+
+/** All shards make the same complete search, and each has samples of its own. */
+function classicOfAll(reports: readonly Report[]): Report["classic"] {
+  const all = truthy(reports.map(({ classic }) => classic));
+  const [furthest] = all.toSorted((a, b) => b.openingsDone - a.openingsDone);
+  if (furthest === undefined || furthest.isComplete) return furthest;
+  const together = { ...furthest, samples: sum(all, ({ samples }) => samples) };
+  return { ...together, covered: sampleSentences(together, together) };
 }
 
 function neverRanOfAll(reports: Gathered["reports"]): NeverRan | null {

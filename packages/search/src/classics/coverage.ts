@@ -24,22 +24,33 @@ export interface Coverage {
 const counted = (count: number, thing: string) => `${count.toLocaleString("en")} ${thing}${count === 1 ? "" : "s"}`;
 
 /** Such as "4 replicas (f = 1), of which up to 1 lies". */
-export function scopeText({ replicas, faults }: ClassicSize, { liars }: Pick<Coverage, "liars">): string {
-  const cluster = `${replicas} replicas (f = ${faults}), of which`;
-  if (typeof liars !== "number") return `${cluster} ${liars.length === 0 ? "none lies" : replicasDo(liars, "lie")}`;
-  return liars === 0 ? `${cluster} none lies` : `${cluster} up to ${liars} ${liars === 1 ? "lies" : "lie"}`;
+function scopeText({ replicas, faults }: ClassicSize, { liars, phases }: Coverage): string {
+  const bound = phases === null ? "" : `, within ${counted(phases, "phase")}`;
+  return `${replicas} replicas (f = ${faults}), of which ${liarsText(liars)}${bound}`;
 }
+
+function liarsText(liars: Coverage["liars"]): string {
+  if (typeof liars !== "number") return liars.length === 0 ? "none lies" : replicasDo(liars, "lie");
+  return liars === 0 ? "none lies" : `up to ${liars} ${liars === 1 ? "lies" : "lie"}`;
+}
+
+const openingsText = ({ openings }: Coverage) => `${counted(openings, "choice")} of liars and inputs`;
 
 /** The first sentence says whether the search was complete. */
 export function coverageSentences(classic: Classic, size: ClassicSize, coverage: Coverage): readonly string[] {
-  const { isComplete, openings, openingsDone, states, samples, obstacle, phases } = coverage;
-  const scope = scopeText(size, coverage) + (phases === null ? "" : `, within ${counted(phases, "phase")}`);
-  const choices = `${counted(openings, "choice")} of liars and inputs`;
-  if (isComplete)
-    return [`complete for ${scope}`, `${choices}, ${counted(states, "state")}: ${freedomsText(classic, size, coverage)}`];
+  if (!coverage.isComplete) return sampleSentences(size, coverage);
   return [
-    `a sample, and no proof: ${counted(samples, "random attack")} on ${scope}`,
-    `the complete search has ended after ${openingsDone} of ${choices}, because ${obstacle ?? "its time was up"}`,
+    `complete for ${scopeText(size, coverage)}`,
+    `${openingsText(coverage)}, ${counted(coverage.states, "state")}: ${freedomsText(classic, size, coverage)}`,
+  ];
+}
+
+export function sampleSentences(size: ClassicSize, coverage: Coverage): readonly string[] {
+  const { openingsDone, samples, obstacle } = coverage;
+  const reason = obstacle === null ? "" : `, and can't go on, because ${obstacle}`;
+  return [
+    `a sample, and no proof: ${counted(samples, "random attack")} on ${scopeText(size, coverage)}`,
+    `the complete search has finished only ${openingsDone} of ${openingsText(coverage)}${reason}`,
   ];
 }
 

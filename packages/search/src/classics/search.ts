@@ -45,10 +45,13 @@ export interface ClassicResult {
 export const USUAL_PHASES = 3;
 /** The samples that look for lost variables, before the search begins. */
 const TRIALS = 16;
-/** The complete search has the first steps for itself. So in a small cluster, the findings don't depend on the seed. */
-const HEAD_START = 50_000;
-/** Until then, samples get one step of 32. A complete search that needs more rarely ends, so they then get half. */
-const HOPEFUL_STEPS = 400_000;
+/**
+ * In a small cluster, the complete search begins alone, so that its findings don't depend on the seed.
+ * While it is likely to end, few steps go to samples. Otherwise, half of them do.
+ */
+const SHARING = { aloneUntil: 50_000, likelyUntil: 500_000, fewPeriod: 64 };
+/** The most replicas in a small cluster. */
+const SMALL = { withOneLiar: 6, withMore: 4 };
 const ERRORS_MAX = 5;
 
 /** Tries every attack on a classic. As long as that has not finished, it also tries random attacks. */
@@ -100,16 +103,23 @@ export class ClassicSearch {
     };
   }
 
+  /** While this is true, the latest findings can still get shorter. */
+  get isShrinking(): boolean {
+    return this.#unshrunk.length > 0;
+  }
+
   /** Pauses after each step, and ends only if it has tried everything. @throws a misuse of the interface */
   *work(): Work {
     yield* this.#lookForLostState();
     const complete = this.#tryEverything();
     const samples = this.#sampleForever();
+    const { replicas, faults, mostLiars = faults } = this.#options;
+    const isSmall = replicas <= (mostLiars > 1 ? SMALL.withMore : SMALL.withOneLiar);
     for (let step = 0; ; step++) {
-      const period = step < HOPEFUL_STEPS ? 32 : 2;
-      const isSampled = this.#obstacle !== null || (step > HEAD_START && step % period === 0);
+      const isSampled = this.#obstacle !== null || isTurnOfSamples(step, isSmall);
       const { done } = (isSampled ? samples : complete).next();
-      while (this.#unshrunk.length > 0) yield* this.#unshrunk.pop() as Work;
+      for (const shrinking of this.#unshrunk) yield* shrinking;
+      this.#unshrunk.length = 0;
       if (done === true && this.#obstacle === null) return;
       yield;
     }
@@ -187,6 +197,11 @@ export class ClassicSearch {
     if (typeof error !== "string") throw unrepeatable();
     this.#suspect(error, () => attack);
   }
+}
+
+function isTurnOfSamples(step: number, isSmall: boolean): boolean {
+  if (!isSmall || step >= SHARING.likelyUntil) return step % 2 === 0;
+  return step >= SHARING.aloneUntil && step % SHARING.fewPeriod === 0;
 }
 
 const STEPS_PER_PAUSE = 100;

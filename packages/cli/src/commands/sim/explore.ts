@@ -1,4 +1,3 @@
-import path from "node:path";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
@@ -7,11 +6,13 @@ import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag } from "../../command-line/flags.js";
 import { withinBudget } from "../../command-line/supervised.js";
+import { exploreClassic } from "../../explore/classic.js";
+import { classicOrderOf } from "../../explore/classic-order.js";
 import { violationLines } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
 import { foundText, harmFields, hasSearched, nextSteps, notTriedIn, shortfallIn, subjectText } from "../../explore/lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
-import { unconfirmedFile, unconfirmedTexts } from "../../explore/unconfirmed.js";
+import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";
 import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
 import { ProgressLine } from "../../sim/lines.js";
 import { notTestedField, phaseFields, phaseLines } from "../../sim/program-lines.js";
@@ -33,6 +34,7 @@ export default command({
   description: [
     "A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between a search view by view, which plays long runs with twins and invented messages, random runs of single steps, the runs of bft sim run, crashes at chosen moments, and a complete search of two views (docs/explore.md). It needs to know nothing about the protocol.",
     "For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (docs/engine-search.md). The JSON also has program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.",
+    "For a classic, such as phase-king, it tries every attack in one thread, and ends at the first that breaks a promise (docs/classics-search.md). The JSON is then {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.",
     "With --views or --timeouts, it does the complete search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an inner rule, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
     "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",
@@ -60,6 +62,8 @@ export default command({
     out: outFlag,
   },
   async run({ flags, output, signals }) {
+    const classic = await classicOrderOf(flags);
+    if (classic !== null) return exploreClassic(classic, flags, { output, signals });
     const { protocol, liars, crashes, views, timeouts, seed, jobs = usableCores() } = flags;
     const { texts, mayGrow } = await searchedCluster(flags);
     const program = programNamed(protocol ?? DEFAULT_PROTOCOL);
@@ -79,7 +83,8 @@ export default command({
       dispose();
     });
     const { found } = result;
-    const { file, unconfirmedRuns } = saveRuns(result, flags.out);
+    const file = found && new ResultsFolder(flags.out).write(FILES[found.by], found.transcript);
+    const unconfirmedRuns = saveUnconfirmedIn(flags.out, result.unconfirmed);
     const summary = summaryOf(result);
     const tooShort = found === null ? shortfallIn(result) : null;
     output.object({
@@ -100,18 +105,6 @@ export default command({
     return result.isComplete || (program !== null && bound === null && hasSearched(result)) ? 0 : 2;
   },
 });
-
-/** Users copy all transcripts of a result to their findings, so the unconfirmed runs get a folder of their own. */
-function saveRuns({ found, unconfirmed }: SearchResult, out: string) {
-  const file = found && new ResultsFolder(out).write(FILES[found.by], found.transcript);
-  if (unconfirmed.length === 0) return { file, unconfirmedRuns: [] };
-  const folder = new ResultsFolder(path.join(out, "unconfirmed"));
-  const files = unconfirmed.map(unconfirmedFile);
-  return {
-    file,
-    unconfirmedRuns: files.map((each) => ({ file: folder.write(each.file, each.transcript), suspicion: each.suspicion })),
-  };
-}
 
 function summaryOf({ survey, plan, neverRan, found, isComplete, isInterrupted, elapsedMs, processorMs }: SearchResult) {
   const { complete, randomRuns, randomPlans, crashRuns, used, viewByView: sampled } = survey;

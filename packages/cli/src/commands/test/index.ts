@@ -2,10 +2,12 @@ import { usableCores } from "@bft/replica";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, requiredArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";
-import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
+import { classicOrderOf } from "../../explore/classic-order.js";
+import { clusterFlags, failIfShortFlag, testedCluster } from "../../explore/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
 import { folderFor, nearby, protocolFromHere } from "../../sim/places.js";
 import { announce, junitFlag } from "../../test/announce.js";
+import { testClassic } from "../../test/classic.js";
 import { knownIn } from "../../test/known.js";
 import type { Report } from "../../test/report.js";
 import { runTest } from "../../test/run.js";
@@ -18,6 +20,7 @@ export default command({
   summary: "test a protocol in CI: replay its findings, and search for new ones",
   description: [
     "The command replays the findings that are kept beside the protocol, in bft-test/<name>/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (docs/test.md).",
+    "For a classic, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so. JSON then also has classic (docs/classics-search.md).",
     "A finding fails the test until you repair it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
     "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion}], notes, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null.",
     "Exit codes: 0 if nothing new was found; 1 for a finding that is not marked as known; 2 if it could not test, or with --fail-if-short if it has searched too little; 130 if you interrupted it before any such finding.",
@@ -27,6 +30,7 @@ export default command({
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
     "bft test ./replica --budget 10m --junit report.xml # test an engine in CI",
     "bft test ./mine.ts --replay-only # only replay the kept findings",
+    "bft test phase-king --replicas 3 --f 1 # a classic, with one replica too few",
     "bft test ./mine.ts --mutants # how many planted mistakes would the search find?",
     "bft test ./mine.ts --shard 3/40 --seed 7 # one of forty machines; bft test merge gives their verdict",
   ],
@@ -60,10 +64,13 @@ export default command({
     return announce(protocol, flags.junit, output, async () => {
       if (shard !== null) forgetReport(folder, shard);
       const known = knownIn(folder);
-      const { texts, mayGrow } = await searchedCluster({ ...flags, protocol });
-      const cluster = { texts: { f: "1", ...texts }, faults: { liars: flags.liars, crashes: flags.crashes, mayGrow } };
       const save = shard === null ? undefined : (report: Report) => saveReport(folder, shard, report);
-      const report = await runTest({ protocol, folder, ...cluster, budgetMs, jobs, seed, shard, known }, context, save);
+      const order = { protocol, folder, budgetMs, jobs, seed, shard, known };
+      const classic = await classicOrderOf({ ...flags, protocol });
+      const report =
+        classic === null
+          ? await runTest({ ...order, ...(await testedCluster({ ...flags, protocol })) }, context, save)
+          : await testClassic(classic, order, context, save);
       save?.(report);
       return verdictOf({ reports: [report], missing: [] }, known, folder, flags["fail-if-short"]);
     });

@@ -1,0 +1,102 @@
+import { setImmediate } from "node:timers/promises";
+import { misuse } from "@bft/cluster/base/errors";
+import { counted } from "@bft/cluster/base/text";
+import { type Attack, isMisuse, judge } from "@bft/core/classics";
+import type { Finding } from "@bft/search";
+import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
+import { planOfAttack, simulate } from "@bft/sim";
+import { withinBudget } from "../command-line/supervised.js";
+import { ProgressLine } from "../sim/lines.js";
+import type { ClassicOrder } from "./classic-order.js";
+import type { Effort } from "./effort.js";
+import type { UnconfirmedRun } from "./unconfirmed.js";
+
+/** How long to search, and who follows. */
+export interface ClassicHunt {
+  readonly budgetMs: number;
+  readonly seed: number;
+  stopped(): boolean;
+  /** Gets each finding as soon as the simulator has confirmed it. */
+  onFinding(finding: Finding): void;
+}
+
+/** What a search of a classic has tried. While a run is `unconfirmed`, there is no verdict. */
+export interface ClassicSearched {
+  readonly coverage: Coverage;
+  readonly unconfirmed: readonly UnconfirmedRun[];
+}
+
+export const UNCONFIRMED_ATTACK = "the simulator has not confirmed an attack that the search has found";
+
+/** Signals wait at most this long. */
+const SLICE_MS = 20;
+
+/** Searches in this thread, until all is tried or the time is up. @throws CliError for a misuse of the interface */
+export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promise<ClassicSearched> {
+  const search = new ClassicSearch(order.classic, { ...order, seed: hunt.seed });
+  const work = search.work();
+  const line = new ProgressLine(true);
+  const unconfirmed: UnconfirmedRun[] = [];
+  const seen = new Set<string>();
+
+  function confirmNews(): void {
+    for (const suspect of suspectsIn(search.result)) {
+      if (seen.has(suspect.suspicion) || order.without.includes(suspect.checker)) continue;
+      seen.add(suspect.suspicion);
+      const plan = planOf(order.protocol, suspect);
+      const { violation } = simulate(plan);
+      if (violation?.checker === suspect.checker) hunt.onFinding({ plan, violation, cycle: null });
+      else unconfirmed.push({ plan, suspicion: suspect.suspicion });
+    }
+  }
+
+  async function searchInSlices(): Promise<void> {
+    const endMs = performance.now() + hunt.budgetMs;
+    let isDone = false;
+    while (!isDone && performance.now() < endMs && !hunt.stopped()) {
+      const pauseMs = performance.now() + SLICE_MS;
+      while (!isDone && performance.now() < pauseMs) isDone = work.next().done === true;
+      if (!search.isShrinking) confirmNews();
+      line.update(() => progressText(search.result));
+      await setImmediate();
+    }
+  }
+
+  try {
+    await withinBudget(hunt.budgetMs, searchInSlices);
+    confirmNews();
+    return { coverage: search.result.coverage, unconfirmed };
+  } catch (error) {
+    throw isMisuse(error) ? misuse(`${order.protocol}: ${(error as Error).message.replace(/^TypeError: /, "")}`) : error;
+  } finally {
+    line.clear();
+  }
+}
+
+/** An attack, and what the simulator must say about it. It reports only one promise, so `others` would hide that. */
+type Suspect = Readonly<{ attack: Attack; checker: string; others: readonly string[]; suspicion: string }>;
+
+function suspectsIn({ findings, crashes }: ClassicResult): readonly Suspect[] {
+  return [
+    ...crashes.map(({ attack, error }) => ({ attack, checker: "broke", others: [], suspicion: error })),
+    ...findings.map(({ attack, run, breach: { promise, sentence } }) => {
+      const broken = judge(run).map((each) => each.promise);
+      return { attack, checker: promise, others: broken.slice(0, broken.indexOf(promise)), suspicion: `${promise}: ${sentence}` };
+    }),
+  ];
+}
+
+function planOf(protocol: string, { attack, others }: Suspect) {
+  const plan = planOfAttack(protocol, attack);
+  return others.length === 0 ? plan : { ...plan, without: others };
+}
+
+function progressText({ findings, crashes, coverage: { openings, openingsDone, samples } }: ClassicResult): string {
+  const found = counted(findings.length + crashes.length, "finding");
+  return `${openingsDone} of ${openings} choices of liars and inputs · ${counted(samples, "sample")} · ${found}`;
+}
+
+/** Undefined for a complete search, which is never too short. */
+export function effortOfClassic({ isComplete, samples }: Coverage): Effort | undefined {
+  return isComplete ? undefined : { unit: "runs", count: samples };
+}

@@ -1,0 +1,73 @@
+import { shellWord } from "@bft/modules";
+import type { Finding } from "@bft/search";
+import { keptTranscript, writeTranscript } from "@bft/sim";
+import type { Context } from "../command-line/command.js";
+import { outputWidth } from "../command-line/output.js";
+import { ResultsFolder } from "../sim/results.js";
+import { attackLines, nothingFoundLines, tooFewText } from "./classic-lines.js";
+import type { ClassicOrder } from "./classic-order.js";
+import { type ClassicHunt, type ClassicSearched, huntClassic } from "./classic-search.js";
+import { nextSteps } from "./lines.js";
+import { processorMs } from "./processor-time.js";
+import { saveUnconfirmedIn, unconfirmedTexts } from "./unconfirmed.js";
+
+/** A search that has ended at its first finding. */
+export interface FirstAttack extends ClassicSearched {
+  readonly found: Finding | null;
+  readonly interrupted: boolean;
+  readonly elapsedMs: number;
+  readonly processorMs: number;
+}
+
+export async function firstAttack(order: ClassicOrder, hunt: Omit<ClassicHunt, "onFinding">): Promise<FirstAttack> {
+  const began = { atMs: performance.now(), processorMs: processorMs() };
+  const findings: Finding[] = [];
+  const stopped = () => findings.length > 0 || hunt.stopped();
+  const searched = await huntClassic(order, { ...hunt, stopped, onFinding: (finding) => findings.push(finding) });
+  return {
+    ...searched,
+    found: findings[0] ?? null,
+    interrupted: findings.length === 0 && !searched.coverage.isComplete && hunt.stopped(),
+    elapsedMs: Math.round(performance.now() - began.atMs),
+    processorMs: Math.round(processorMs() - began.processorMs),
+  };
+}
+
+export function transcriptOf({ plan, violation }: Finding): string {
+  return writeTranscript(keptTranscript(violation.what, plan, violation));
+}
+
+/** The fields in JSON. */
+export function attackFields({ replicas, faults }: ClassicOrder, result: FirstAttack, transcript: string | null) {
+  const { found, coverage, unconfirmed: _, ...times } = result;
+  const classic = { replicas, faults, ...coverage };
+  return { complete: exitCodeOf(result) === 0, violation: found?.violation ?? null, transcript, classic, ...times };
+}
+
+export function exitCodeOf({ found, interrupted, coverage, unconfirmed }: FirstAttack): number {
+  if (found !== null) return 1;
+  if (interrupted) return 130;
+  return coverage.isComplete && unconfirmed.length === 0 ? 0 : 2;
+}
+
+type Flags = Readonly<{ budget: number; seed: number; out: string }>;
+
+/** `bft sim explore` for a classic. Returns the exit code. */
+export async function exploreClassic(
+  order: ClassicOrder,
+  { budget, seed, out }: Flags,
+  { output, signals }: Pick<Context, "output" | "signals">,
+): Promise<number> {
+  output.warn(tooFewText(order));
+  const result = await firstAttack(order, { budgetMs: budget, seed, stopped: signals().stopped });
+  const { found } = result;
+  const width = outputWidth(120);
+  const file = found && new ResultsFolder(out).write("attack.txt", transcriptOf(found));
+  const unconfirmedRuns = saveUnconfirmedIn(out, result.unconfirmed);
+  const lines =
+    found === null || file === null
+      ? nothingFoundLines(order, result, width)
+      : [...attackLines(order.classic, found, width), ...nextSteps(found.plan, shellWord(file))];
+  output.answer({ ...attackFields(order, result, file), unconfirmedRuns }, [...lines, ...unconfirmedTexts(0, unconfirmedRuns)]);
+  return exitCodeOf(result);
+}

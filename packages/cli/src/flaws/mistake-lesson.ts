@@ -1,0 +1,100 @@
+import path from "node:path";
+import { invariant, without } from "@bft/core";
+import { type Attack, CLASSICS, promisesOf } from "@bft/core/classics";
+import { shellWord } from "@bft/modules";
+import type { Finding } from "@bft/search";
+import { lookalikeOf } from "@bft/search/classics";
+import { planOfAttack, simulate } from "@bft/sim";
+import { type Output, outputWidth } from "../command-line/output.js";
+import { attackFields, exitCodeOf, firstAttack, transcriptOf } from "../explore/classic.js";
+import { attackLines, nothingFoundLines } from "../explore/classic-lines.js";
+import { type ClassicOrder, classicOrderOf } from "../explore/classic-order.js";
+import { ResultsFolder } from "../sim/results.js";
+import { type Line, paragraph, span } from "../terminal/line.js";
+import { pairLines } from "../terminal/rounds.js";
+import { type Mistake, mistakeFields, templateOf } from "./mistakes.js";
+
+/** What a lesson shows: the simulator's run, and perhaps one that a replica can't tell from it. */
+export type Shown = ReturnType<typeof shownOf>;
+
+/** What the user asks of the lesson about a usual mistake. */
+export interface LessonOrder {
+  readonly out: string;
+  readonly rows: number;
+  readonly seed: number;
+  readonly budgetMs: number;
+  /** Null unless the user wants both searches. */
+  readonly repairBudgetMs: number | null;
+  stopped(): boolean;
+  onShown(shown: Shown): void;
+}
+
+/** Shows the attack on a mistake, and its repair. Returns the exit code. */
+export async function teachMistake(mistake: Mistake, order: LessonOrder, output: Output): Promise<number> {
+  const { name, protocol, breaks, attack: textbook } = mistake;
+  const { repairBudgetMs } = order;
+  const width = outputWidth(120);
+  const folder = new ResultsFolder(order.out);
+  const others = without(promisesOf(CLASSICS[protocol].problem), breaks);
+  const flawed = await orderFor(folder.write(`${name}.ts`, templateOf(name, "ts")), others);
+  const repairedFile = folder.write(`${name}-repaired.ts`, templateOf(protocol, "ts"));
+
+  const searched = await firstAttack(flawed, order);
+  const attack = repairBudgetMs === null ? textbook : undefined;
+  const found = attack === undefined ? searched.found : simulated(flawed, attack);
+  const transcript = found && folder.write(`${name}.txt`, transcriptOf(found));
+  const published = { file: flawed.protocol, ...attackFields(flawed, searched, transcript) };
+  const fields = { flaw: mistakeFields(mistake), published };
+  if (found === null) {
+    output.answer({ ...fields, repaired: null }, searched.interrupted ? [] : "the flaw was not found in time; raise --budget");
+    return searched.interrupted ? 130 : 2;
+  }
+  const shown = shownOf(flawed, found, attack);
+  output.lines(lessonLines(mistake, shown, order, width));
+  order.onShown(shown);
+  if (repairBudgetMs === null) return 0;
+
+  output.lines([[], [span("Searching the repaired protocol", "strong"), span(`, ${repairedFile}`, "dim")]]);
+  const repaired = await orderFor(repairedFile, []);
+  const result = await firstAttack(repaired, { ...order, budgetMs: repairBudgetMs });
+  const lines = result.found ? attackLines(repaired.classic, result.found, width) : nothingFoundLines(repaired, result, width);
+  output.answer({ ...fields, repaired: { file: repairedFile, ...attackFields(repaired, result, null) } }, lines);
+  return exitCodeOf(result);
+}
+
+async function orderFor(protocol: string, leftOut: string[]): Promise<ClassicOrder> {
+  const order = await classicOrderOf({ protocol, without: leftOut });
+  invariant(order !== null, `${protocol} is a classic`);
+  return order;
+}
+
+function simulated({ protocol, without: leftOut }: ClassicOrder, attack: Attack): Finding | null {
+  const plan = { ...planOfAttack(protocol, attack), without: leftOut };
+  const { violation } = simulate(plan);
+  return violation && { plan, violation, cycle: null };
+}
+
+function shownOf({ classic }: ClassicOrder, found: Finding, attack: Attack | undefined) {
+  const run = simulate(found.plan).instance;
+  invariant(run !== undefined, "the plan of a classic runs an instance");
+  return { classic, found, run, lookalike: attack === undefined ? null : lookalikeOf(classic, attack) };
+}
+
+function lessonLines(
+  mistake: Mistake,
+  { classic, found, run, lookalike }: Shown,
+  { out, rows }: LessonOrder,
+  width: number,
+): readonly Line[] {
+  const { name, title, about, repair } = mistake;
+  const head = [...paragraph(`${classic.title}: ${title}`, width, "strong"), ...paragraph(about, width)];
+  const foot = [
+    ...paragraph(`The repair: ${repair}`, width, "good"),
+    [span("  the whole run  ", "dim"), span(`bft sim replay ${shellWord(path.join(out, "latest", `${name}.txt`))}`)],
+    [span("  repair it      ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
+  ];
+  const room = rows - head.length - foot.length;
+  const picture = lookalike === null ? attackLines(classic, found, width, room) : pairLines(classic, run, lookalike, width);
+  const gap = picture.length + 2 <= room ? [[]] : [];
+  return [...head, ...gap, ...picture, ...gap, ...foot];
+}

@@ -1,0 +1,95 @@
+import path from "node:path";
+import { listed, truthy, without } from "@bft/core";
+import { replicasFor } from "@bft/core/classics";
+import { seedFor } from "@bft/search";
+import { coverageSentences } from "@bft/search/classics";
+import type { Plan } from "@bft/sim";
+import type { Context } from "../command-line/command.js";
+import { withinBudget } from "../command-line/supervised.js";
+import { checkedPromises, notTestedOf, tooFewText } from "../explore/classic-lines.js";
+import type { ClassicOrder } from "../explore/classic-order.js";
+import { type ClassicSearched, effortOfClassic, huntClassic, UNCONFIRMED_ATTACK } from "../explore/classic-search.js";
+import { processorMs } from "../explore/processor-time.js";
+import { unusedIn } from "../user-code/custom-code.js";
+import { Findings } from "./findings.js";
+import { sightingOf } from "./hunt.js";
+import type { Report } from "./report.js";
+import { beginTest, GRACE_MS, relativeTo, type TestOrder } from "./run.js";
+
+/**
+ * Replays the kept findings of a classic, and searches it.
+ * @param onFinding gets a report with the findings so far, because the process can be killed at any time
+ */
+export async function testClassic(
+  subject: ClassicOrder,
+  order: Omit<TestOrder, "texts" | "faults">,
+  context: Context,
+  onFinding?: (report: Report) => void,
+): Promise<Report> {
+  const { protocol, folder, budgetMs, shard, known } = order;
+  const { classic: _, protocol: _path, ...options } = subject;
+  const { stopped } = context.signals();
+  const head = beginTest(order, options, context);
+  const findings = new Findings(folder, protocol, subject.without, (plan) => belongsTo(subject, plan));
+  const tellFindings = () => onFinding?.({ ...head, ...resultsOf(subject, findings), isInterrupted: true });
+  await withinBudget(GRACE_MS, () => findings.replayKept(stopped, () => undefined));
+  if (findings.entries.length > 0) tellFindings();
+
+  const seed = seedFor(head.seed, `${shard?.index ?? 1}`);
+  const searched =
+    budgetMs === 0
+      ? null
+      : await huntClassic(subject, {
+          budgetMs,
+          seed,
+          stopped,
+          onFinding: (found) => findings.add(sightingOf(found), tellFindings),
+        });
+  for (const run of searched?.unconfirmed ?? []) findings.addUnconfirmed(run);
+  const results = { ...resultsOf(subject, findings), ...(searched && coverageOf(subject, searched, findings)) };
+  return { ...head, ...results, isInterrupted: stopped(), findings: findings.finish(known) };
+}
+
+/**
+ * Suppose that a student breaks phase king with three replicas, and then tests it with four. The kept attack still
+ * works, but says nothing about four. A test without a chosen size replays all that the protocol must withstand.
+ */
+function belongsTo({ classic, replicas, faults, mostLiars, isSizeChosen }: ClassicOrder, plan: Plan): boolean {
+  if (isSizeChosen) return plan.replicas === replicas && plan.faults === faults && plan.liars.length <= mostLiars;
+  return plan.replicas >= replicasFor(classic, plan.faults);
+}
+
+function resultsOf(subject: ClassicOrder, { replays, entries, unconfirmed, skipped }: Findings) {
+  return {
+    replays,
+    findings: entries,
+    tried: { views: 0, runs: 0, unconfirmed: 0, unexamined: 0 },
+    unconfirmedRuns: unconfirmed,
+    notes: truthy([
+      tooFewText(subject),
+      skipped.length > 0 && `not replayed, because of another size of the cluster: ${listed(skipped)}`,
+    ]),
+    notTried: [],
+    notTested: [],
+    unused: [],
+    obstacles: unconfirmed.length === 0 ? [] : [UNCONFIRMED_ATTACK],
+    endedAt: Date.now(),
+    processorMs: Math.round(processorMs()),
+  };
+}
+
+function coverageOf(subject: ClassicOrder, { coverage, unconfirmed }: ClassicSearched, { entries }: Findings) {
+  const { classic, protocol, replicas, faults, mostLiars } = subject;
+  const broken = entries.map(({ checker }) => checker);
+  // The search doesn't follow a run beyond an error of the rules.
+  const isProof = coverage.isComplete && unconfirmed.length === 0 && !broken.includes("broke");
+  const holds = isProof ? without(checkedPromises(subject, coverage), ...broken) : [];
+  const unused = unusedIn(protocol);
+  return {
+    tried: { views: coverage.states, runs: coverage.samples, unconfirmed: unconfirmed.length, unexamined: 0 },
+    effort: effortOfClassic(coverage),
+    notTested: notTestedOf(subject, coverage),
+    unused: unused === null ? [] : [relativeTo(path.dirname(protocol), unused)],
+    classic: { replicas, faults, ...coverage, liars: mostLiars, holds, covered: coverageSentences(classic, subject, coverage) },
+  };
+}
