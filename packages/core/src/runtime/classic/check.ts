@@ -18,10 +18,16 @@ const EXAMPLES = {
   waitsFor: "({ replicas, faults }) => replicas - faults",
 };
 
-/** Whether a module's default export is meant as a classic, even if its author has forgotten the `problem`. */
+/**
+ * Whether a module's default export is meant as a classic, even if it has a mistake. A protocol with a log can have a
+ * stray field such as `problem`, but its table can have the type `value` only if it declares such a record.
+ */
 export function isClassic(exported: unknown): boolean {
-  if (!isObject(exported)) return false;
-  return "problem" in exported || (Array.isArray(exported.values) && "messages" in exported && !("certificates" in exported));
+  if (!isObject(exported) || "records" in exported || "certificates" in exported) return false;
+  const { problem, values, rounds, messages } = exported;
+  const types = Object.values(messages ?? {}).flatMap((row) => Object.values(row ?? {}));
+  if (types.includes("value") && (problem ?? values) !== undefined) return true;
+  return PROBLEMS.some((each) => each === problem) && (Array.isArray(values) || typeof rounds === "function");
 }
 
 /** @throws ClassicMisuse */
