@@ -1,0 +1,96 @@
+import { without } from "@bft/core";
+import { CLASSICS, type Classic, ClassicMisuse, checkedClassic, type ClassicReplica, promisesOf } from "@bft/core/classics";
+import { addClassic } from "@bft/core/protocols";
+import { Random } from "@bft/lies";
+import { finished, planOfAttack, simulate } from "@bft/sim";
+import { expect } from "chai";
+import { coverageSentences, searchClassic } from "../../src/classics/index.js";
+
+const SHORT = { ...CLASSICS["dolev-strong"], rounds: ({ faults }) => faults } satisfies Classic;
+const ALL = { ...CLASSICS, "dolev-strong with f rounds": SHORT, "ben-or that waits for all": { ...CLASSICS["ben-or"], waitsFor: () => 4 } };
+
+/** Also lets the simulator confirm each finding. */
+function search(classic: Classic, replicas: number, faults = 1, steps = 1_000_000) {
+  const result = finished(searchClassic(classic, { replicas, faults, steps }));
+  addClassic("./searched.js", classic);
+  for (const { attack, breach } of result.findings) {
+    const plan = { ...planOfAttack("./searched.js", attack), without: without(promisesOf(classic.problem), breach.promise) };
+    expect(simulate(plan).violation?.checker).to.equal(breach.promise);
+  }
+  return { ...result, broken: result.findings.map(({ breach }) => breach.promise).sort().join(", ") };
+}
+
+/** One round in which all tell their input. */
+function voting(receive: (replica: ClassicReplica) => void, more = {}): Classic {
+  const start = (replica: ClassicReplica) => ({ send: () => replica.tell({ kind: "vote", value: replica.input }), receive: () => receive(replica) });
+  return checkedClassic({ problem: "agreement", values: [0, 1], rounds: () => 1, messages: { vote: { value: "value" }, ...more }, start });
+}
+
+describe("the search of classics", () => {
+  const BOUNDS: readonly (readonly [keyof typeof ALL, number, number, string, string?])[] = [
+    ["oral-messages", 3, 1, "agreement, validity"],
+    ["oral-messages", 4, 1, ""],
+    ["phase-king", 3, 1, "agreement"],
+    ["phase-king", 4, 1, ""],
+    ["dolev-strong with f rounds", 3, 1, "agreement"],
+    ["dolev-strong", 3, 1, ""],
+    ["dolev-strong with f rounds", 4, 2, "agreement", " @long"],
+    ["dolev-strong", 4, 2, "", " @long"],
+    ["bracha", 3, 1, "totality, validity"],
+    ["bracha", 4, 1, "", " @long"],
+    ["ben-or that waits for all", 4, 1, "termination", " @long"],
+    ["ben-or", 5, 1, "agreement, termination, validity", " @long"],
+    ["ben-or", 6, 1, "", " @long"],
+  ];
+  for (const [name, replicas, faults, expected, tag = ""] of BOUNDS) {
+    it(`shows that ${name} with n = ${replicas} and f = ${faults} breaks ${expected || "nothing"}${tag}`, () => {
+      const { broken, crashes, coverage } = search(ALL[name], replicas, faults);
+      expect([broken, crashes, coverage.isComplete]).to.eql([expected, [], true]);
+    });
+  }
+
+  const SAMPLED: readonly (readonly [keyof typeof ALL, number, number, string])[] = [
+    ["oral-messages", 6, 2, "agreement, validity"],
+    ["oral-messages", 7, 2, ""],
+    ["phase-king", 6, 2, "agreement"],
+    ["dolev-strong with f rounds", 5, 3, "agreement"],
+    ["bracha", 6, 2, "totality, validity"],
+  ];
+  for (const [name, replicas, faults, expected] of SAMPLED) {
+    it(`samples ${name} with n = ${replicas} and f = ${faults}, says so, and breaks ${expected || "nothing"} @long`, () => {
+      const { broken, coverage } = search(ALL[name], replicas, faults, name === "oral-messages" ? 3_000 : 30_000);
+      expect([broken, coverage.isComplete]).to.eql([expected, false]);
+      expect(coverageSentences(ALL[name], { replicas, faults }, coverage)[0]).to.match(/^a sample, and no proof: [1-9]/);
+    });
+  }
+
+  it("lets a liar send two messages of one kind, and reports the error that they cause", () => {
+    const classic = voting(({ heard }) => {
+      if (heard({ kind: "vote", value: 0 }).size + heard({ kind: "vote", value: 1 }).size > 3) throw new Error("too many");
+    });
+    expect(search(classic, 3).crashes.map(({ error, attack }) => [error, attack.script.length])).to.eql([["Error: too many", 2]]);
+  });
+
+  it("is never complete if it can't list all lies @long", () => {
+    const classic = voting(({ heard }) => heard({ kind: "paths" }), { paths: { first: "replicas", second: "replicas" } });
+    expect(search(classic, 4, 1, 330).coverage).to.include({ isComplete: false, obstacle: "a liar has too many messages to choose from" });
+  });
+
+  it("refuses rules that keep a variable outside their memory", () => {
+    const start: Classic["start"] = (replica) => {
+      let value = 0;
+      return {
+        send() {
+          value = 1;
+        },
+        receive: () => replica.output(value),
+      };
+    };
+    expect(() => search({ ...SHORT, start }, 3)).to.throw(ClassicMisuse, "a variable that is lost after each step");
+  });
+
+  it("refuses rules that act differently each time", () => {
+    const random = new Random(1);
+    expect(() => search(voting(({ output }) => output(random.below(2))), 3)).to.throw(ClassicMisuse, "act differently");
+  });
+});
