@@ -52,7 +52,7 @@ function randomClassic(seed: number, shape: Partial<Classic>, finish: Finish): C
     function receive(): void {
       const answers = listen();
       const side = shape.waitsFor !== undefined && draw(4, "toss") === 0 && replica.coin();
-      if (draw(2, "moves", answers, side) === 0) my.mark = draw(MARKS, answers);
+      if (draw(3 ** replica.faults, "moves", answers, side) === 0) my.mark = draw(MARKS, answers);
       if (++my.steps < (replica.rounds || 2)) return;
       finish(replica, my.mark);
       replica.stop();
@@ -86,7 +86,7 @@ describe("the search of classics, beside a naive enumeration @long", () => {
   const TWO_LIARS = { replicas: 4, faults: 2, liars: [0, 3], inputs: [null, null, null, null] };
   const SHAPES: readonly (readonly [string, Partial<Classic>, Opening, number])[] = [
     ["synchronous rounds", { rounds: () => 2 }, ONE_LIAR, 6],
-    ["two liars", { rounds: () => 2 }, TWO_LIARS, 4],
+    ["two liars", { rounds: () => 1 }, TWO_LIARS, 4],
     ["signatures", { rounds: () => 1, messages: MESSAGES.signed }, ONE_LIAR, 4],
     ["asynchronous rounds and coins", { rounds: () => 2, waitsFor: () => 2 }, ONE_LIAR, 6],
     ["no rounds", {}, ONE_LIAR, 10],
