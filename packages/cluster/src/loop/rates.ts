@@ -36,6 +36,8 @@ export const RATES = {
   movesPerEpisode: [2, 7],
   /** The share of episodes whose faults can hit any number of replicas. */
   beyondF: 0.7,
+  /** The share of episodes that begin with the faults that need new blocks. After others, they often wait in vain. */
+  sorted: 0.85,
   /** While f replicas stay down, the vote of each other one is needed. */
   stayDown: 0.5,
   /** Episodes without load have empty blocks. */
@@ -55,8 +57,10 @@ export const RATES = {
   /** The share of messages that a lossy link drops, duplicates and reorders. */
   loss: 0.1,
   diskDelayMs: [10, 80],
+  /** A slow disk needs a start. So the start after a kill at a write prepares the next such kill. */
+  killsAtWrites: [2, 4],
   /** How many matching lines or writes pass before a kill. */
-  skips: [0, 3],
+  skips: [0, 4],
   /** If its moment has not come by then, a kill happens anyway. */
   momentMs: 4_000,
   momentInJoinMs: 20_000,
