@@ -1,11 +1,12 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/cluster/base/errors";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { faultyStake, readStakes, without } from "@bft/core";
+import { requireLog } from "@bft/core/protocols";
 import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
-import { didYouMean } from "../command-line/other-words.js";
 import { checkedProtocol } from "../command-line/flags.js";
+import { didYouMean } from "../command-line/other-words.js";
 import type { Shard } from "../experiment/shard.js";
 import type { clusterFlags } from "../explore/flags.js";
 import { loadOptionsIn } from "../scenario/under-load.js";
@@ -46,14 +47,14 @@ export function testLive(system: System, flags: Flags, context: Context): Promis
 
 /** Refuses what can be refused before a cluster starts. */
 async function liveOrderOf(system: System, flags: Flags): Promise<Pick<LiveOrder, "subject" | "faults">> {
-  const ofSimulator = ["mutants", "liars", "crashes", "replicas", "behaviour"];
+  const ofSimulator = ["mutants", "liars", "phases", "crashes", "replicas", "behaviour"];
   refuseFlags(flags, ofSimulator, "is only for the simulator; real processes take --f, --stakes, --faults and --without");
   const faults = without(flags.faults ? faultsNamed(flags.faults) : FAULT_NAMES, ...faultsNamed(flags.without));
   if (faults.length === 0) throw misuse("no fault is left; name more with --faults, or fewer with --without");
   const size = sizeIn(flags);
   allowCustomModules();
   if ("node" in system) await requireUsable(system.node, flags.load !== undefined);
-  else checkedProtocol(system.protocol);
+  else asMisuse(() => requireLog(checkedProtocol(system.protocol)));
   const { "next-app": app, "next-program": program, within = null } = flags;
   if ("node" in system && program) await requireOtherProgram(loadSystem(system.node), program);
   const upgrade = { ...(app && { app }), ...(program && { program }) };
