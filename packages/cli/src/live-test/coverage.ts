@@ -27,7 +27,7 @@ export class Coverage {
     return addedUp([this.#ended, ...[...this.#active].map(coveredBy)]);
   }
 
-  get notTried(): readonly string[] {
+  get notTried(): readonly FaultName[] {
     const { faults } = this.covered;
     return FAULT_NAMES.filter((name) => !faults[name]);
   }

@@ -141,7 +141,8 @@ export class LiveTest {
       const fresh = entries.filter((entry) => whyKnown(entry, known) === null).length;
       const { episodes, requests } = this.#coverage.covered;
       const time = `${timeSpan(this.#elapsedMs - beganMs)} of ${timeSpan(budgetMs)}`;
-      return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}`;
+      const ending = isOver() ? " · finishing the last episode" : "";
+      return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}${ending}`;
     };
     const work = async (job: number) => {
       for (let count = 0; !isOver(); count++)
@@ -154,7 +155,7 @@ export class LiveTest {
 
   async #searchOnce(seed: number, isOver: () => boolean): Promise<void> {
     const run = await runOnce(this.#order.subject, this.#stopping.signal, (rig) => {
-      const plan = drawPlan(seed, this.#choicesFor(rig.cluster));
+      const plan = drawPlan(seed, this.#choicesFor(rig.cluster), this.#coverage.notTried);
       return this.#coverage.during(rig, () => rig.player.playPlan(plan, isOver));
     });
     if (run.kind === "violated") this.#findings.add(run);

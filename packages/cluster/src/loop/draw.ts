@@ -34,7 +34,7 @@ const rankOf = (name: FaultName) => NEED_BLOCKS.indexOf(name);
 const TURN_SEEDS = 2 ** 31;
 const LOAD_SEEDS = 1_000_000;
 
-export function drawPlan(seed: number, choices: Choices): Plan {
+export function drawPlan(seed: number, choices: Choices, notTried = choices.faults): Plan {
   const random = new Random(seed, "plan");
   const { system, faults } = choices;
   const all = range(system.replicas);
@@ -42,9 +42,16 @@ export function drawPlan(seed: number, choices: Choices): Plan {
   // Only these get lasting faults. From the first such fault on, no other replica stays down.
   const faulty = withinF();
   let hasLasting = false;
+  const untried = new Set(notTried);
+
+  function drawFault(): FaultName {
+    const name = weighted(random, faults, (each) => WEIGHTS[each] * (untried.has(each) ? RATES.untried : 1));
+    untried.delete(name);
+    return name;
+  }
 
   function drawEpisode(): Episode {
-    const drawn = range(between(random, RATES.movesPerEpisode)).map(() => weighted(random, faults));
+    const drawn = range(between(random, RATES.movesPerEpisode)).map(drawFault);
     if (random.chance(RATES.sorted)) drawn.sort((a, b) => rankOf(b) - rankOf(a));
     // A lie comes first, because a twin needs a cluster that works.
     const names = drawn.includes("lie") ? ["lie" as const, ...without(drawn, "lie")] : drawn;
@@ -138,17 +145,17 @@ function aim({ random, replica }: Draw, at: AimedKill["at"]): AimedKill {
 /** Doesn't wait for the replica, so that the next fault can hit its recovery. */
 function start(draw: Draw, options: Start = {}): Move {
   const plain = { kind: "restart", replicas: [draw.replica], noWait: true } as const;
-  const isInterrupted = draw.random.chance(options.wipe ? RATES.killInJoin : RATES.killInRecovery);
+  const isInterrupted = draw.random.chance(options.stateSync ? RATES.killInJoin : RATES.killInRecovery);
   if (!isInterrupted || !draw.faults.includes("kill-at-log")) return [{ ...plain, ...options }];
-  const withinMs = options.wipe ? RATES.momentInJoinMs : RATES.momentMs;
-  // The lines of a join are known only after a whole one.
-  const whole = options.wipe ? [{ ...plain, ...options, noWait: false }] : [];
+  const withinMs = options.stateSync ? RATES.momentInJoinMs : RATES.momentMs;
+  // The lines of a state sync are known only after a whole one.
+  const whole = options.stateSync ? [{ ...plain, ...options, noWait: false }] : [];
   return [...whole, { ...plain, ...options }, { ...aim(draw, "log"), skip: 0, withinMs }, plain];
 }
 
-/** Waits for the replica, so that it serves requests from that disk. */
+/** On such a disk, a replica might never catch up. */
 function slowDisk({ random, replica }: Draw): Step {
-  return { kind: "restart", replicas: [replica], slowDiskMs: between(random, RATES.diskDelayMs) };
+  return { kind: "restart", replicas: [replica], noWait: true, slowDiskMs: between(random, RATES.diskDelayMs) };
 }
 
 function link(draw: Draw, impairment: typeof SOUND): Move {
@@ -168,10 +175,10 @@ export function between(random: Random, [least, greatest]: Span): number {
   return least + Math.floor(random.next() ** 2 * (greatest - least + 1));
 }
 
-function weighted(random: Random, names: readonly FaultName[]): FaultName {
-  let rest = random.next() * sum(names, (name) => WEIGHTS[name]);
+function weighted(random: Random, names: readonly FaultName[], weightOf: (name: FaultName) => number): FaultName {
+  let rest = random.next() * sum(names, weightOf);
   for (const name of names) {
-    rest -= WEIGHTS[name];
+    rest -= weightOf(name);
     if (rest < 0) return name;
   }
   throw new RangeError("expected at least one fault to draw from");

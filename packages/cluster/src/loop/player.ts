@@ -22,6 +22,8 @@ import {
 import { type Circumstances, watch } from "./watch.js";
 
 export const WARM_UP_MS = 20_000;
+const WORKING_MS = 10_000;
+const POLL_MS = 400;
 /** No episode begins after so many steps, so that the run fits into a scenario. */
 const STEPS_MAX = 350;
 
@@ -102,11 +104,25 @@ export class Player {
 
   /** If no such moment is known, the kill comes after a random time. */
   async #aimed({ replica, at, choice, skip, withinMs }: AimedKill): Promise<Step> {
+    if (at === "write") await this.#untilWorking(replica);
     const points = (await this.#cluster.killPoints(replica)).flatMap((point) => (point.kind === at ? [{ ...point, skip }] : []));
     const point = pickPoint(points, choice);
     if (point !== undefined) return { kind: "kill", replicas: [replica], at: point, withinMs, anyway: true };
     await this.play([{ kind: "wait", ms: Math.ceil(choice * withinMs) }]);
     return { kind: "kill", replicas: [replica] };
+  }
+
+  /** Only a replica that has stored a new block shows which files that takes. */
+  async #untilWorking(replica: number): Promise<void> {
+    const beganMs = performance.now();
+    let first: number | null = null;
+    while (performance.now() - beganMs < WORKING_MS) {
+      const height = (await this.#cluster.heights())[replica] ?? null;
+      await setTimeout(POLL_MS, null, { signal: this.#signal });
+      if (height !== null && first !== null && height > first) break;
+      first ??= height;
+    }
+    this.steps.push({ kind: "wait", ms: Math.min(WORKING_MS, Math.round(performance.now() - beganMs)) });
   }
 
   /** False if the step has had no effect. */

@@ -17,7 +17,7 @@ export const WEIGHTS = {
   "lossy-link": 2,
   "slow-disk": 2,
   wipe: 1,
-  "state-sync": 2,
+  "state-sync": 1.5,
   upgrade: 3,
   /** It is rare because the checks ignore a liar for the rest of the run. */
   lie: 0.5,
@@ -34,6 +34,8 @@ export const RATES = {
   /** A short run gives a short scenario, and a long one reaches snapshots and pruning. */
   episodesPerRun: [3, 12],
   movesPerEpisode: [2, 7],
+  /** A fault that has not come yet has so many times its weight, so that a short search tries most of them. */
+  untried: 3,
   /** The share of episodes whose faults can hit any number of replicas. */
   beyondF: 0.7,
   /** The share of episodes that begin with the faults that need new blocks. After others, they often wait in vain. */
@@ -46,7 +48,7 @@ export const RATES = {
   overlap: 0.4,
   /** The share of starts that a further kill interrupts. */
   killInRecovery: 0.25,
-  /** The same after a wipe, where the recovery has more stages. */
+  /** The same for a state sync, which has more stages. */
   killInJoin: 0.6,
   /** The share of partitions that cut off a single replica. */
   isolation: 0.6,
@@ -56,14 +58,14 @@ export const RATES = {
   linkDelayMs: [20, 1_000],
   /** The share of messages that a lossy link drops, duplicates and reorders. */
   loss: 0.1,
-  diskDelayMs: [10, 80],
+  diskDelayMs: [10, 50],
   /** A slow disk needs a start. So the start after a kill at a write prepares the next such kill. */
   killsAtWrites: [2, 4],
   /** How many matching lines or writes pass before a kill. */
   skips: [0, 4],
   /** If its moment has not come by then, a kill happens anyway. */
   momentMs: 4_000,
-  momentInJoinMs: 20_000,
+  momentInJoinMs: 12_000,
   /** A client rests between two requests, so that a check still covers all requests of its episode. */
   restMs: [20, 600],
   /** The share of operations about which another replica is asked first. */
