@@ -194,10 +194,11 @@ describe("classics on real processes @long", () => {
     const [text = ""] = /purpose: A traitor[^`]+/.exec(readFileSync(inProject("docs", "transcripts.md"), "utf8")) ?? [];
     async function replay(transcript: string) {
       write("run.txt", transcript);
-      const { code, stdout } = await lab.run("sim", "replay", "run.txt");
+      const { code, stdout } = await lab.run("sim", "replay", "run.txt", "--trace", "run.jsonl");
       return `${code} ${stdout}`;
     }
     expect(await replay(text)).to.match(/^1 .*agreement and validity violated: replica 0 outputs 1, but replica 1 outputs 0/s);
+    await expectRefusal("trace --file run.jsonl", "needs a log");
     await expectRefusal("sim shrink run.txt", "which the search shrinks itself");
     expect(await replay(text.replace("value: 0", "value: 1"))).to.match(/^0 .*termination hold/s);
     expect(await replay(text.replace("script:", "script:\n0 ms  part 0 from 1"))).to.match(/^2 .*assumption broken/s);

@@ -1,8 +1,7 @@
-import { asMisuse } from "@bft/cluster/base/errors";
 import { beforeOf, beforeText, clusterAt } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { isCustomModule } from "@bft/core";
-import { classicNamed, isProtocol, requireLog } from "@bft/core/protocols";
+import { classicNamed, isProtocol } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
@@ -19,7 +18,7 @@ import {
 } from "../command-line/flags.js";
 import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
-import { traceInstances } from "../trace/classic.js";
+import { refuseInstancesIn, traceInstances } from "../trace/classic.js";
 import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../trace/trace-output.js";
 import { loadOwnProtocol } from "../user-code/custom-code.js";
 
@@ -72,7 +71,7 @@ export default folderCommand({
       const bytes = writeEvents(source, file);
       if (file !== null) reportWritten(output, file, "events", bytes);
     } else {
-      if (isProtocol(source.header.protocol)) asMisuse(() => requireLog(source.header.protocol));
+      if (cluster === null) refuseInstancesIn(source.read(null), source.header.protocol);
       const format = formatOf(flags.format ?? null, file);
       if (format === null)
         throw unknownExtension("--output", file ?? "", ".txt, .svg, .png, .html, .mmd or .json, or add --format");

@@ -3,7 +3,7 @@ import { tooFewText } from "@bft/cluster/model/classic";
 import { range } from "@bft/core";
 import type { Classic, Value } from "@bft/core/classics";
 import { titleOf } from "@bft/core/protocols";
-import { type InstanceBreach, type InstanceRun } from "@bft/observe";
+import type { InstanceBreach, InstanceRun } from "@bft/observe";
 import { type Line, paragraph, span } from "./line.js";
 import { runLines } from "./rounds.js";
 

@@ -3,9 +3,10 @@ import { prefixed } from "@bft/cluster/base/text";
 import { readInstances } from "@bft/cluster/classic/follow";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
-import type { Classic } from "@bft/core/classics";
+import type { TraceEvent } from "@bft/core";
+import { type Classic, noLogText } from "@bft/core/classics";
 import { dirFlag } from "@bft/modules";
-import { type InstanceRun } from "@bft/observe";
+import type { InstanceRun } from "@bft/observe";
 import { type Output, outputWidth, saveFile } from "../command-line/output.js";
 import { roundsPage } from "../play/page.js";
 import { instanceJson, instanceLines } from "../terminal/instance.js";
@@ -36,4 +37,12 @@ function chosenRuns(cluster: Cluster, classic: Classic, { seq, last = 1 }: Flags
   if (runs.length > 0) return runs;
   const next = known.length === 0 ? `begin one with: ${submitToTry(cluster)}` : `they reach from ${known[0]} to ${known.at(-1)}`;
   throw new CliError("not-in-trace", `the traces have no instance${prefixed(" ", seq ?? null)}; ${next}`);
+}
+
+/** For a saved trace. Only its events show that it is of a user's classic, because the module is not loaded. */
+export function refuseInstancesIn(events: Iterable<TraceEvent>, protocol: string): void {
+  for (const { kind } of events) {
+    if (kind === "instance-began") throw misuse(`${noLogText(protocol)}; draw it from its cluster, or with bft sim replay`);
+    if (kind === "sent") return;
+  }
 }
