@@ -43,21 +43,25 @@ function minified(script) {
 /**
  * The page runs no DAG, program or transcript, and its clusters have neither stakes nor an earlier release.
  * Its clients neither lie nor share requests, and its runs end without a period of recovery.
+ * Its game runs the classics without the simulator.
  * These texts replace the modules that only those need.
  * @type {Record<string, string>}
  */
 const LEFT_OUT = {
   "core/dist/base/stake-lists.js": "export const whyNotStakes = () => null, readStakes = null;",
   "core/dist/protocols/dag.js": "export const DAG_PROTOCOLS = {};",
+  "core/dist/runtime/classic/machine/protocol.js": "export const protocolOfClassic = () => ({}), noLogText = null;",
   "core/dist/runtime/one-file/links/links.js": "export class Links {}",
   "core/dist/runtime/one-file/links/messages.js": "export const LINK_MESSAGES = {}, BLOCK_RECORD = {}, FETCH_TIMER = null;",
   "core/dist/runtime/one-file/replica/earlier-forms.js": "export class EarlierForms { areValid = false; canBeLarge = false }",
   "core/dist/runtime/one-file/replica/repeated-joins.js": "export class RepeatedJoins { onEpoch() {} isRepeated() {} }",
   "observe/dist/checkers/links.js": "export const LINK_CHECKERS = [];",
   "observe/dist/checkers/stall.js": "export class Stall { heal() {} crash() {} explain() {} }",
+  "lies/dist/classic.js": "export let classicLies, customClassicLie;",
   "lies/dist/clients.js": "export let CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, NO_OPS, THIEF, createClientBehaviour;",
   "lies/dist/one-file/links.js": "export const withLinkLies = (lies) => lies, LINK_LIES = [];",
   "sim/dist/plan/holds.js": "export class Holds { add() {} clear() {} }",
+  "sim/dist/run/instance-checks.js": "export class InstanceChecks {}",
   "sim/dist/run/invariants.js": "export const watchInvariants = () => {}, invariantsOf = () => [];",
   "sim/dist/run/fruitless-views.js": "export class FruitlessViews { watch() {} observe() {} judge(found) { return found; } }",
   "sim/dist/transcript/wording.js":
@@ -66,6 +70,7 @@ const LEFT_OUT = {
   "sim/dist/world/milestones.js": "export class Milestones { firstIn() { return []; } }",
   "sim/dist/world/passages.js": "export class Passages { heal() {} }",
   "sim/dist/world/recovery.js": "export const recover = (world) => world.end();",
+  "sim/dist/world/script/classic.js": "export class ClassicScript {}",
   "sim/dist/world/script/messages.js": "export class ScriptedMessages {}",
   "sim/dist/world/shared-calls.js": "export class SharedCalls {}",
 };

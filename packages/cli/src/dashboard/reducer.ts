@@ -13,12 +13,13 @@ import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { dagKey } from "./figure/dag.js";
 import { afterKey, played, withNews } from "./figure/replay.js";
+import { instanceKey } from "./sections/rounds-page.js";
 import { reachOf } from "./sections/slots-page.js";
 import {
   type Command,
   type DashboardAction,
   type DashboardState,
-  initialState,
+  classicOf, hasOnePage, initialState,
   next,
   type Page,
   type Press,
@@ -32,6 +33,7 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
   if (action.kind === "paste") return next(pasted(state, action.text));
   if (action.kind === "accounts")
     return next(playing({ ...state, accounts: withNews(state.accounts, action.news) }, action.atMs));
+  if (action.kind === "instances") return next({ ...state, instances: action.instances });
   if (action.kind === "values") return next({ ...state, values: action.values });
   if (action.kind === "resize") return next({ ...state, size: action.size });
   if (action.kind === "chart") return next({ ...state, chart: action.drawn, isDrawing: false });
@@ -52,7 +54,7 @@ function afresh({ cluster, size, owned, page, history, replay, hasTraffic, mode 
     cluster,
     size,
     owned,
-    page,
+    page: hasOnePage(cluster.facts) ? "overview" : page,
     behaviours: cluster.facts.hasNodes ? [] : behavioursOf(cluster.facts.protocol),
   });
   const kept = {
@@ -98,7 +100,8 @@ function onKey(state: DashboardState, press: Press, atMs: number): Transition {
   if (ctrl || press.meta) return next(state);
   if (input === "q") return next(state, { kind: "quit" });
   if (mode.kind === "help") return next({ ...state, mode: { kind: "watch" } });
-  const overviewKey = isDag(state.cluster.facts.protocol) ? dagKey : figureKey;
+  const logKey = isDag(state.cluster.facts.protocol) ? dagKey : figureKey;
+  const overviewKey = classicOf(state.cluster.facts) === null ? logKey : instanceKey;
   const moved = state.page === "overview" ? overviewKey(state, press, atMs) : null;
   if (moved !== null) return next(moved);
   const isCharacter = input !== "" && !press.tab && !press.return && !press.escape;
@@ -127,7 +130,7 @@ function navigated(state: DashboardState, press: Press): DashboardState {
  * Elsewhere, it opens the overview.
  */
 function openPage(state: DashboardState, page: Page): DashboardState {
-  if (page === state.page || state.cluster.facts.hasNodes) return state;
+  if (page === state.page || hasOnePage(state.cluster.facts)) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
   const cameFrom = isDetail(state.page) ? state.cameFrom : state.page;
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };

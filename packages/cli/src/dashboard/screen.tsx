@@ -23,8 +23,9 @@ import { Fitting, Heading, type Height, Shown, section, Texts } from "./sections
 import { Pulse } from "./sections/pulse.js";
 import { ReplicaPage } from "./sections/replica-page.js";
 import { SlotsPage } from "./sections/slots-page.js";
-import { type DashboardState, type Page, pages } from "./state.js";
-import { typingLine } from "./typing.js";
+import { RoundsPage } from "./sections/rounds-page.js";
+import { classicOf, hasOnePage, type DashboardState, type Page, pages } from "./state.js";
+import { promptFor, typingLine } from "./typing.js";
 
 export function Screen({ state }: { readonly state: DashboardState }) {
   return (
@@ -48,7 +49,7 @@ const Parts = section((state) => {
     5 -
     (page === "overview" ? figureRows(cluster.replicas.length, size.columns, state.accounts) : 0);
   const isNarrow = size.columns < 60;
-  const isBare = isNarrow || cluster.facts.hasNodes || (mode.kind === "help" && rows < 29);
+  const isBare = isNarrow || hasOnePage(cluster.facts) || (mode.kind === "help" && rows < 29);
   const hasFooter = rows > 1;
   const hasTitle = rows > 3;
   const hasTabs = height > 15 && !isBare;
@@ -73,6 +74,7 @@ const Body = section<Height>(({ cluster, mode, page, selected, cursor }, { rows 
   if (mode.kind === "help") return <Help rows={rows} />;
   if (mode.kind === "behaviours") return <BehaviourMenu rows={rows} />;
   if (cluster.facts.hasNodes) return <NodesPage rows={rows} />;
+  if (classicOf(cluster.facts) !== null) return <RoundsPage rows={rows} />;
   if (page === "overview") return <Overview rows={rows} />;
   if (page === "slots") return <SlotsPage rows={rows} />;
   // A new React `key` resets the page's scroll position.
@@ -93,10 +95,10 @@ const Title = section(({ cluster, size: { columns } }) => {
   ];
   const leftWith = (sizes: string) => [
     span(" bft ", "strong"),
-    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${facts.service}`),
+    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${classicOf(facts)?.problem ?? facts.service}`),
     between,
     span(sizes),
-    ...(facts.hasNodes ? [] : position),
+    ...(hasOnePage(facts) ? [] : position),
   ];
   // Stakes can have many digits. Then the faulty stake becomes a share, and the total and f make way for the quorum.
   const whole = leftWith(sizeText(facts, replicas.length));
@@ -147,7 +149,7 @@ const VerdictLine = section<{ readonly rates: boolean }>(({ cluster }, { rates }
   const counts = cluster.facts.hasNodes
     ? [executedTo > 0 && `height ${executedTo}`]
     : [`executed ${executedTo}`, operations, `${compact(messages)} msg/s`];
-  const load = truthy(counts).join(` ${glyphs.separator} `);
+  const load = classicOf(cluster.facts) === null ? truthy(counts).join(` ${glyphs.separator} `) : "";
   return <Fitting apart of={[[span(` ${headline} `, bar), span(prefixed(" ", why))], [span(`${load} `, "dim")]]} />;
 });
 
@@ -167,7 +169,7 @@ type Hints = Readonly<Record<string, string>>;
 
 const Footer = section((state) => {
   const { mode, owned, size, cluster } = state;
-  if (mode.kind === "typing") return <Texts of={typingLine(mode, size.columns, cluster.facts.service)} />;
+  if (mode.kind === "typing") return <Texts of={typingLine(mode, size.columns, promptFor(cluster))} />;
   if (mode.kind === "help") return <Keys hints={{ "any key": "closes the help" }} />;
   if (mode.kind === "behaviours") {
     const Esc = mode.filter === "" ? "cancel" : "show all";
@@ -195,6 +197,7 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
   if (page === "overview") {
     const traffic = { T: hasTraffic ? "stop traffic" : "traffic" };
     if (cluster.facts.hasNodes) return { s: "submit", ...actOnSelected, ...traffic };
+    if (classicOf(cluster.facts) !== null) return { s: "submit", ...actOnSelected, ...traffic };
     if (isDag(cluster.facts.protocol))
       return { "←→": "leader", s: "submit", ...traffic, space: stillDag ? "go on" : "hold", ...actOnSelected };
     if (replay.account === null) return { s: "submit", ...actOnSelected, ...traffic, Enter: "details" };

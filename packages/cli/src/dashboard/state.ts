@@ -1,7 +1,10 @@
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
-import type { ClusterModel } from "@bft/cluster/model/model";
+import type { Classic } from "@bft/core/classics";
+import { classicNamed } from "@bft/core/protocols";
+import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import type { WatchAction } from "@bft/cluster/model/observe";
 import type { BehaviourInfo } from "@bft/lies";
+import type { InstanceRun } from "@bft/observe";
 import type { Account } from "@bft/observe/account";
 import type { Fault } from "@bft/sim/faults";
 import type { Key } from "ink";
@@ -11,6 +14,15 @@ import { noReplay, type Replay } from "./figure/replay.js";
 export const pages = ["overview", "slots", "replica", "links", "chart"] as const;
 
 export type Page = (typeof pages)[number];
+
+/** The other pages show a log. A classic has none, and bft cannot read that of nodes. */
+export function hasOnePage(facts: ClusterFacts): boolean {
+  return facts.hasNodes === true || classicOf(facts) !== null;
+}
+
+export function classicOf({ hasNodes, protocol }: ClusterFacts): Classic | null {
+  return hasNodes ? null : classicNamed(protocol);
+}
 
 export type Size = Readonly<Record<"columns" | "rows", number>>;
 
@@ -29,6 +41,8 @@ export interface DashboardState {
   readonly cursor: number | null;
   /** What happened to the latest numbers, in ascending order. Under load, this is a sample. */
   readonly accounts: readonly Account[];
+  /** With a classic: its latest instances, in ascending order. `cursor` selects one. */
+  readonly instances: readonly InstanceRun[];
   readonly replay: Replay;
   /** While the picture of a DAG is paused: the cluster at that moment, and the round that the user has chosen. */
   readonly stillDag: { readonly cluster: ClusterModel; readonly round: number | null } | null;
@@ -72,6 +86,7 @@ export type DashboardAction = Readonly<
   | { kind: "key"; press: Press; atMs: number }
   | { kind: "paste"; text: string }
   | { kind: "accounts"; news: AccountNews; atMs: number }
+  | { kind: "instances"; instances: readonly InstanceRun[] }
   | { kind: "values"; values: Values }
   | { kind: "resize"; size: Size }
   | { kind: "chart"; drawn: DrawnChart }
@@ -110,6 +125,7 @@ export function initialState(given: Given): DashboardState {
     cameFrom: "overview",
     cursor: null,
     accounts: [],
+    instances: [],
     replay: noReplay,
     stillDag: null,
     values: null,

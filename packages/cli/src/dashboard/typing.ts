@@ -1,7 +1,8 @@
 import { charactersOf, printable, widthOf } from "@bft/cluster/base/text";
 import { clamp } from "@bft/core";
 import { type Line, span } from "../terminal/line.js";
-import { type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
+import type { ClusterModel } from "@bft/cluster/model/model";
+import { classicOf, type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
 
 type Typing = Extract<Mode, { kind: "typing" }>;
 
@@ -58,14 +59,22 @@ function submitted(state: DashboardState, operation: string): Transition {
   return next({ ...watching, history }, { kind: "submit", operation });
 }
 
-export function typingLine({ text, cursor }: Typing, columns: number, service: string): Line {
+/** What the user can submit to this cluster. */
+export function promptFor({ facts, replicas }: ClusterModel): string {
+  const classic = classicOf(facts);
+  if (classic === null) return `an operation${facts.service === "kv" ? ", such as set x 1" : ""}`;
+  const { problem, values } = classic;
+  const inputs = replicas.map(({ id }) => values[(id + 1) % values.length]);
+  return problem === "agreement" ? `the inputs, such as ${inputs.join(" ")}` : `the sender's input, such as ${inputs[0]}`;
+}
+
+export function typingLine({ text, cursor }: Typing, columns: number, what: string): Line {
   const characters = charactersOf(text).map(printable);
   const under = characters[cursor] ?? " ";
   const room = Math.max(1, columns - PROMPT.length - widthOf(under));
   const before = characters.slice(Math.max(0, cursor - room), cursor);
   while (widthOf(before.join("")) > room) before.shift();
   const after = characters.slice(cursor + 1).join("");
-  const what = `an operation${service === "kv" ? ", such as set x 1" : ""}`;
   const hint = text === "" ? [span(`  ${what}; Enter sends it, Esc cancels`, "dim")] : [];
   return [span(PROMPT, "strong"), span(before.join("")), span(under, "chosen"), span(after), ...hint];
 }

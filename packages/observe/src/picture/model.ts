@@ -103,7 +103,7 @@ export const GENERALS: Names = {
   output: "does",
   title: (id) => (id === 0 ? "commander" : `general ${id}`),
   replica: (id) => (id === 0 ? "the commander" : `general ${id}`),
-  signers: (ids) => ids.map((id) => (id === 0 ? "commander" : id)).join(", "),
+  signers: (ids) => `by ${ids.map((id) => (id === 0 ? "C" : id)).join(", ")}`,
   value: (value) => ["retreat", "attack"][Number(value ?? -1)] ?? "wait",
   acts: (value) => `${GENERALS.value(value)}s`,
 };

@@ -94,7 +94,7 @@ export class Game {
       const runs = allAttacks(this.level).map((each) => play(this.level.classic, each));
       const wins = runs.filter((run) => judge(run).length > 0).length;
       const others = coverage.isComplete ? "every other message that a traitor could send" : "other messages";
-      this.answer = `Tried all ${runs.length} attacks that you can click: ${wins} win. The search has also tried ${others}, in vain.`;
+      this.answer = `Tried all ${runs.length} attacks that you can click, and ${wins || "none"} of them won. The search has also tried ${others}, and found no attack.`;
       return;
     }
     this.order = attack.inputs[SENDER] ?? this.order;

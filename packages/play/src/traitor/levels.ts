@@ -39,7 +39,7 @@ export const LEVELS: readonly [Level, ...Level[]] = [
     generals: 3,
     traitor: 2,
     rules:
-      "An order counts only with the commander's signature. In round 2, each general passes it on, and it needs a second signature. A general with exactly one order obeys it, and otherwise retreats.",
+      "An order counts only with the signature of the commander, C. In round 2, each general passes it on, and it needs a second signature. A general with exactly one order obeys it, and otherwise retreats.",
     lesson:
       "A general can't forge the commander's signature. A commander can sign both orders, but then both generals see both, and retreat. With signatures, three are enough.",
   },
@@ -49,7 +49,7 @@ export const LEVELS: readonly [Level, ...Level[]] = [
     generals: 3,
     traitor: 0,
     rules:
-      "Orders are still signed, but the generals are in a hurry, and skip round 2. A general with exactly one order obeys it, and otherwise retreats.",
+      "The commander, C, still signs its orders. But the generals are in a hurry, and skip round 2. A general with exactly one order obeys it, and otherwise retreats.",
     lesson: "Signatures expose a lying commander only if the others have time to compare. So f traitors take f+1 rounds.",
   },
 ];

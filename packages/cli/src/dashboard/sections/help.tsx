@@ -2,27 +2,29 @@ import { fit, glyphs } from "@bft/cluster/base/text";
 import { isDag } from "@bft/cluster/model/dag";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { lineText, span } from "../../terminal/line.js";
-import type { Page } from "../state.js";
+import { classicOf, hasOnePage, type Page } from "../state.js";
 import { type Height, Rows, remarks, section } from "./parts.js";
 import { legend } from "./slots-page.js";
 
 export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) => {
   const { hasNodes, protocol } = cluster.facts;
   const ofPage = page === "overview" && isDag(protocol) ? DAG_KEYS : pageKeys[page];
+  const isClassic = classicOf(cluster.facts) !== null;
+  const onlyPage = hasOnePage(cluster.facts) ? ONLY_PAGES[hasNodes ? "nodes" : "classic"] : null;
   const keys = {
-    ...(hasNodes ? NODE_KEYS : ofPage),
+    ...(onlyPage?.keys ?? ofPage),
     ...(cluster.facts.isSpread
       ? { K: "kill the replica" }
       : { "K  R  P": "kill the replica, restart it, or pause and resume it" }),
     L: "make the replica lie, or make it honest again",
     X: "cut the replica off from the others, or reconnect it",
-    "s or /": "type an operation; Enter sends it, Esc cancels",
-    ...(!hasNodes && { "Tab, o g i n c": "change the page: overview, grid, replica, links, chart" }),
+    "s or /": `type ${isClassic ? "the input of an instance" : "an operation"}; Enter sends it, Esc cancels`,
+    ...(onlyPage === null && { "Tab, o g i n c": "change the page: overview, grid, replica, links, chart" }),
     "Ctrl-Z": "return to the shell; fg brings the dashboard back",
     "q or Ctrl-C": owned ? "stop the whole cluster, and keep its data" : "leave; the cluster keeps running",
   };
   const keyLines = Object.entries(keys).map(([key, does]) => [span(`  ${fit(key, 17)}`, "strong"), span(does)]);
-  const texts = remarks(hasNodes ? NODE_MEANINGS : meanings[page](protocol), size.columns);
+  const texts = remarks(onlyPage?.meanings ?? meanings[page](protocol), size.columns);
   const spare = rows - keyLines.length - texts.length;
   const gap = spare > 0 ? [[]] : [];
   return <Rows of={[...(spare > 1 ? gap : []), ...keyLines, ...gap, ...texts]} />;
@@ -35,6 +37,20 @@ const NODE_MEANINGS = [
   `Votes have one sign for each replica: a letter names a block, - is a vote for no block, and ${glyphs.off} has not arrived.`,
   `1' is the twin of replica 1: a second process with the same key. ${glyphs.convicted}: a block has evidence that this replica signed twice.`,
 ];
+const CLASSIC_KEYS = {
+  "← →  End": "show an earlier or a later instance; follow the newest one",
+  ...NODE_KEYS,
+  T: "keep starting instances, or stop that",
+};
+const CLASSIC_MEANINGS = [
+  "Each submit starts an instance. Time runs down, and a column is all that one replica knows: its input, what it hears, and its output.",
+  'Below "hears from", each sender has its place. In its own place, a replica has what it tells the others.',
+  `${glyphs.lying} marks a lie. Without synchronous rounds, it marks all that a liar says.`,
+];
+const ONLY_PAGES = {
+  nodes: { keys: NODE_KEYS, meanings: NODE_MEANINGS },
+  classic: { keys: CLASSIC_KEYS, meanings: CLASSIC_MEANINGS },
+};
 const DAG_KEYS = { "← →": "explain an earlier or a later leader", space: "hold the picture, or let it go on", ...OVERVIEW_KEYS };
 const DAG_MEANINGS = [
   "Each column is a round, and each row has the blocks of one replica. A line leads from each vote to its leader; other links are not drawn. ✓ marks the blocks that a replica counted when it decided.",

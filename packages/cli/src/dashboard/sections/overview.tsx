@@ -77,7 +77,7 @@ function replicaTable(state: DashboardState): readonly Line[] {
 }
 
 /** The replicas' states side by side. If their words don't fit into one row, only their signs are left. */
-function replicaStrip(state: DashboardState): readonly Line[] {
+export function replicaStrip(state: DashboardState): readonly Line[] {
   const { cluster, selected, size } = state;
   const convictions = convictionsOf(cluster.replicas);
   const items = (hasWords: boolean) =>
