@@ -96,7 +96,7 @@ const tools = [
   {
     name: "chromium-headless-shell",
     purpose: "pages in a browser",
-    tests: /e2e\/(?:play|trace)\.test/,
+    tests: /e2e\/(?:play|trace|traitor)\.test/,
     isThere: () => findBrowser() !== undefined,
   },
   { name: "git", purpose: "findings in clones", tests: /e2e\/(?:team-week|test-in-ci)\.test/, isThere: onPath("git") },

@@ -6,6 +6,7 @@ import { lastExecutedBy } from "@bft/cluster/model/model";
 import { distinct } from "@bft/core";
 import type { Account } from "@bft/observe/account";
 import { AdminClient, ClusterPaths, isSpread, traceNow } from "@bft/replica";
+import { instanceReader } from "./follow-instances.js";
 import type { DashboardAction, DashboardState } from "./state.js";
 
 /** A look that takes longer means that the cluster is busy. The dashboard then rests, and shows only a sample. */
@@ -30,6 +31,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
     histories: followHistories(new ClusterPaths(cluster.dir).history),
     roundTrips: roundTripsAfter(traceNow()),
     accounts: new LiveAccounts(cluster),
+    instances: instanceReader(cluster),
     askForValues: valuesAsker(cluster, report),
   });
   const collect = collector(cluster);
@@ -39,6 +41,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
 
   async function look(state: DashboardState): Promise<void> {
     if (live.clusterId !== cluster.config.clusterId) live = begin();
+    if (live.instances !== null) return report({ kind: "instances", instances: live.instances() });
     const ofClients = await live.histories();
     const tookMs = live.roundTrips(ofClients);
     if (tookMs.length > 0) report({ kind: "round-trips", atMs: Date.now(), tookMs });

@@ -27,9 +27,9 @@ export class Words {
   /** Leaves out what is `shared`, because the row's label says that. */
   ofMessage(message: ClassicMessage, shared: readonly string[]): Word {
     const main = this.#mainField(message);
-    const word = main === undefined ? { text: "●" } : this.#ofField(message, main);
+    const word = main === undefined ? null : this.#ofField(message, main);
     const details = this.#details(message, true).filter((detail) => !shared.includes(detail));
-    const text = shared.includes(message.kind) ? word.text : `${message.kind} ${word.text}`;
+    const text = truthy([!shared.includes(message.kind) && message.kind, word?.text]).join(" ") || "✓";
     return { ...word, text, ...(details.length > 0 && { detail: details.join(" ") }) };
   }
 

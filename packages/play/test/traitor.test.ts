@@ -1,0 +1,67 @@
+import { judge, type Passage, play } from "@bft/core/classics";
+import { expect } from "chai";
+import { addressOfLevel, levelIn } from "../src/traitor/address.js";
+import { Game } from "../src/traitor/game.js";
+import { LEVELS } from "../src/traitor/levels.js";
+import { allAttacks } from "../src/traitor/moves.js";
+
+const gameAt = (level: number) => new Game(LEVELS[level - 1] ?? expect.fail(`there is no level ${level}`));
+const click = (game: Game, turn: number) => game.change(game.turns[turn] as Passage);
+
+describe("be the traitor", () => {
+  it("each level begins without a lie, whomever the student plays", () => {
+    for (const level of LEVELS) {
+      const game = new Game(level);
+      for (let traitor = 0; traitor < level.generals; traitor++) {
+        game.become(traitor);
+        expect([game.isWon, game.picture.legend]).to.deep.equal([false, []]);
+      }
+    }
+  });
+
+  it("a student can win against three generals and without the last round, but not against four or signatures", () => {
+    const counts = LEVELS.map((level) => {
+      const runs = allAttacks(level).map((attack) => play(level.classic, attack));
+      return `${runs.filter((run) => judge(run).length > 0).length} of ${runs.length}`;
+    });
+    expect(counts).to.deep.equal(["4 of 21", "0 of 81", "0 of 320", "6 of 20"]);
+  });
+
+  it("clicks lead through retreat and silence back to the truth", () => {
+    const game = gameAt(1);
+    const outcomes = [1, 2, 3].map(() => {
+      click(game, 0);
+      return game.outcome;
+    });
+    const won = "The loyal commander orders “attack”, but general 1 retreats.";
+    expect(outcomes).to.deep.equal([won, won, "The loyal generals attack as ordered."]);
+  });
+
+  it("a commander that signs both orders wins only without round 2", () => {
+    const outcomes = [3, 4].map(gameAt).map((game) => {
+      game.become(0);
+      click(game, 0);
+      return game.outcome;
+    });
+    expect(outcomes).to.deep.equal(["The loyal generals retreat together.", "General 1 retreats, but general 2 attacks."]);
+  });
+
+  it("Show me plays the search's attack, or counts the attacks", () => {
+    const games = [1, 2, 3, 4].map(gameAt);
+    for (const game of games) game.showMe();
+    expect(games.map(({ isWon }) => isWon)).to.deep.equal([true, false, false, true]);
+    expect(games[1]?.answer).to.contain("all 81 attacks").and.contain("none of them won").and.contain("every other message");
+    expect(games.map((game) => game.comparison() !== null)).to.deep.equal([true, false, false, false]);
+  });
+
+  it("an attack that the student has changed is not called the search's", () => {
+    const game = gameAt(1);
+    game.showMe();
+    click(game, 0);
+    expect(game.answer).to.equal(null);
+  });
+
+  it("has addresses that no earlier chapter has", () => {
+    expect([addressOfLevel(1), addressOfLevel(3), "#chapter=8", ""].map(levelIn)).to.deep.equal([1, 3, null, null]);
+  });
+});
