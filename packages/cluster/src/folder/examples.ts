@@ -1,4 +1,7 @@
+import { hasInput } from "@bft/core/classics";
+import { classicNamed } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
+import type { Turn } from "@bft/nodes";
 import { serviceInUse } from "@bft/replica";
 import type { Cluster } from "./cluster.js";
 
@@ -10,6 +13,11 @@ const EXAMPLES: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function exampleOperations({ dir, config }: Cluster): readonly string[] {
+  const classic = classicNamed(config.protocol);
+  if (classic !== null) {
+    const withInput = config.replicas.filter(({ id }) => hasInput(classic.problem, id));
+    return [withInput.map(({ id }) => classic.values[(id + 1) % 2]).join(" ")];
+  }
   return serviceInUse(dir, config).examples ?? EXAMPLES[config.service] ?? [];
 }
 
@@ -23,7 +31,13 @@ export function quoted(operation: string): string {
 }
 
 export function trafficOperation({ dir, config }: Cluster, count: number): string {
-  if (config.service === "kv") return `set traffic ${count}`;
+  if (config.service === "kv" && classicNamed(config.protocol) === null) return `set traffic ${count}`;
   const examples = exampleOperations({ dir, config });
   return examples[(count - 1) % examples.length] ?? "hello";
+}
+
+/** A client of the store writes and reads in turn, so that linearizability has something to judge. */
+export function loadOperation(cluster: Cluster, { count, key, value }: Turn): string {
+  if (cluster.config.service !== "kv") return trafficOperation(cluster, count + 1);
+  return count % 2 === 1 || value === "" ? `get ${key}` : `set ${key} ${value}`;
 }

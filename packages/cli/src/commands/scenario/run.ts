@@ -6,6 +6,7 @@ import { fileFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-lin
 import { writeRunPage } from "../../play/page.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../../scenario/command.js";
 import { entryLines, introLines, outcomeLines, scenarioExitCode, stageLines } from "../../scenario/lines.js";
+import { loadFlags } from "../../scenario/under-load.js";
 
 export default command({
   summary: "run a scenario, and explain what happens",
@@ -26,6 +27,7 @@ export default command({
     protocol: protocolFlag("run only on this protocol"),
     ...playFlags,
     ...nodeFlags,
+    ...loadFlags,
     page: fileFlag("write a page that shows each run"),
     keep: switchFlag("keep the folders of the temporary clusters", { exclusive: ["sim"] }),
   },

@@ -8,6 +8,11 @@ import { type CheckLine, line, orUnknown, violated } from "../report.js";
 const SPARE_BLOCKS = 2;
 const SLOW = "might only be slow; allow more time with --within";
 
+/** True if no fault explains an unknown verdict, so that more time decides it. */
+export function mightBeSlow({ why }: CheckLine): boolean {
+  return why?.endsWith(SLOW) === true;
+}
+
 /** Whether nodes get new blocks, and requests get into them. */
 export function liveness(reading: NodesReading, honest: readonly NodeView[], system: QuorumSystem): CheckLine {
   const { view, progress, probe } = reading;
@@ -60,7 +65,7 @@ function excuseIn({ view, haveFaultsChanged, stranded = [] }: NodesReading, syst
   const areTooMany = (ids: Iterable<number>) => missingStake(system, system.replicas, ids) > system.faults;
   const bound = system.stakes ? ` (the stakes are ${system.stakes}, so f = ${system.faults})` : "";
   if (areTooMany(faults.keys())) return `there are more than f faults: ${missingText(view, system, faults)}${bound}`;
-  const accused = distinct([...view.liars, ...idsOf(view.evidence.filter(({ wasWiped }) => wasWiped))]);
+  const accused = distinct([...view.liars, ...idsOf(view.evidence.filter(({ hadForgotten }) => hadForgotten))]);
   if (areTooMany([...faults.keys(), ...accused]))
     return `${replicasNamed(accused)} might have lost the right to vote, which makes more than f faults`;
   if (areTooMany([...faults.keys(), ...stranded]))
