@@ -1,6 +1,7 @@
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { isNodes, parseReplicaId } from "@bft/cluster/folder/cluster";
 import { shellWord } from "@bft/modules";
+import { classicNamed } from "@bft/core/protocols";
 import { folderCommand } from "../command-line/command.js";
 import {
   choiceFlag,
@@ -22,8 +23,9 @@ export default folderCommand({
   description: [
     "The first page replays each request in slow motion: who was told what, who voted for what, and who lied. Space pauses, and the arrows step. The other pages are the grid of sequence numbers, one replica, the links and the message chart. Tab changes the page, and ? explains it. When you leave, the cluster keeps running.",
     "With the transcript of a finding, it replays that simulated run in the same way, and Tab shows its story.",
+    "A classic, such as phase-king, has one page, with the rounds of an instance. For its transcript, the command prints that picture.",
     "Without a terminal, the command prints events line by line, or the story.",
-    'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}. With a transcript: {story}.',
+    'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}. With a transcript: {story}, or for a classic {instance}.',
   ],
   examples: [
     "bft dashboard",
@@ -58,6 +60,8 @@ export default folderCommand({
     const cluster = await openAny();
     if (isNodes(cluster) && (flags.page !== "overview" || flags.seq !== undefined))
       throw misuse("nodes have only one page, because bft cannot read their messages; omit --page and --seq");
+    if (!isNodes(cluster) && flags.page !== "overview" && classicNamed(cluster.config.protocol) !== null)
+      throw misuse(`${cluster.config.protocol} keeps no log, so its dashboard has only one page; omit --page`);
     const selected = parseReplicaId(String(flags.replica ?? 0), cluster.config);
     const view = { page: flags.page, selected, cursor: flags.seq ?? null };
     const until = signals().first;
@@ -92,6 +96,11 @@ async function showFinding(
     import("../sim/story.js"),
   ]);
   const { plan } = await subjectOf(file, { protocol });
+  const classic = classicNamed(plan.protocol);
+  if (classic !== null) {
+    const { printAttack } = await import("../dashboard/attack.js");
+    return printAttack({ file, classic, plan }, svg, size, output);
+  }
   const story = explaining(file, () => storyFor(plan));
   if (story === null)
     throw new CliError(

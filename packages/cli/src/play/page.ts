@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
+import { verdictText } from "@bft/cluster/classic/words";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { capital, isCustomModule } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
@@ -45,11 +46,7 @@ export function writeRoundsPage(file: string, classic: Classic, run: DrawnRun, v
 
 /** The pictures of a classic's instances, each with its verdict. */
 export function roundsPage(classic: Classic, runs: readonly InstanceRun[]): string {
-  const parts = runs.map((run) => {
-    const { kind, sentence } = run.verdict;
-    const verdict = `Instance ${run.instance}: ${kind === "assumption-broken" ? "an assumption is broken: " : ""}${sentence}`;
-    return { verdict, drawing: pictureOfRun(classic, run) };
-  });
+  const parts = runs.map((run) => ({ verdict: `Instance ${run.instance}: ${verdictText(run)}`, drawing: pictureOfRun(classic, run) }));
   return sheetPage(classic, parts);
 }
 

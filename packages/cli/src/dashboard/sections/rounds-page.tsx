@@ -1,6 +1,8 @@
 import type { InstanceRun } from "@bft/observe";
 import { Box } from "ink";
-import { type Line, paragraph, span } from "../../terminal/line.js";
+import { verdictText } from "@bft/cluster/classic/words";
+import { INSTANCE_TONES } from "../../terminal/instance.js";
+import { paragraph, span } from "../../terminal/line.js";
 import { runLines } from "../../terminal/rounds.js";
 import { classicOf, type DashboardState, type Press } from "../state.js";
 import { promptFor } from "../typing.js";
@@ -14,7 +16,7 @@ export const RoundsPage = section<Height>((state, { rows }) => {
   if (classic === null) return null;
   const run = shownInstance(state);
   const replicas = replicaStrip(state);
-  const verdict = run === undefined ? [] : verdictLines(run, size.columns);
+  const verdict = run === undefined ? [] : paragraph(verdictText(run), size.columns, INSTANCE_TONES[run.verdict.kind]);
   const room = Math.max(1, rows - replicas.length - verdict.length - 2);
   const invitation = [[], ...remarks([`No instance yet. Press s, and type ${promptFor(cluster)}`], size.columns), []];
   const picture = run === undefined ? invitation : runLines(classic, run, size.columns, { rows: room });
