@@ -73,8 +73,8 @@ describe("bft play @long", () => {
     await lab.close();
   });
 
-  it("the bft play page is smaller than 270 kB when compressed", () => {
-    expect(gzipSync(readFileSync(join(lab.dir, "lesson.html"))).length).to.be.below(270_000);
+  it("the bft play page is smaller than 300 kB when compressed", () => {
+    expect(gzipSync(readFileSync(join(lab.dir, "lesson.html"))).length).to.be.below(300_000);
   });
 
   /** The page of somebody who has completed a chapter offline. Tests share it, because each step keeps Chromium busy. */

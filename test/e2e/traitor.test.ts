@@ -87,11 +87,15 @@ describe("the classics in a browser @long", () => {
     await shows(".answer", "81");
     await page.evaluate(readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
     // On a phone, the reader scrolls down.
-    for (const [width, height, value] of [[390, 1300, "light"], [1024, 768, "dark"]] as const) {
+    for (const [width, height, value] of [
+      [390, 1300, "light"],
+      [1024, 768, "dark"],
+    ] as const) {
       await page.setViewport({ width, height });
       await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value }]);
       expect(await page.evaluate(UNSEEN), value).to.deep.equal([]);
-      const serious = "violations.filter(({ impact }) => /serious|critical/.test(impact)).map(({ id, nodes }) => id + nodes[0].html)";
+      const serious =
+        "violations.filter(({ impact }) => /serious|critical/.test(impact)).map(({ id, nodes }) => id + nodes[0].html)";
       expect(await page.evaluate(`axe.run().then(({ violations }) => ${serious})`), value).to.deep.equal([]);
     }
   });

@@ -1,7 +1,7 @@
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { isNodes, parseReplicaId } from "@bft/cluster/folder/cluster";
-import { shellWord } from "@bft/modules";
 import { classicNamed } from "@bft/core/protocols";
+import { shellWord } from "@bft/modules";
 import { folderCommand } from "../command-line/command.js";
 import {
   choiceFlag,

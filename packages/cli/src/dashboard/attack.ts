@@ -11,7 +11,12 @@ import type { Size } from "./state.js";
 export type KeptAttack = Readonly<{ file: string; classic: Classic; plan: Plan }>;
 
 /** One picture shows the whole attack, so there is nothing to step through. */
-export function printAttack({ file, classic, plan }: KeptAttack, svg: string | undefined, { columns }: Size, output: Output): void {
+export function printAttack(
+  { file, classic, plan }: KeptAttack,
+  svg: string | undefined,
+  { columns }: Size,
+  output: Output,
+): void {
   const { instance } = explaining(file, () => simulate(plan));
   invariant(instance !== undefined, "the plan of a classic runs an instance");
   const linesFor = (width: number) => instanceLines(plan.protocol, classic, instance, width);

@@ -15,7 +15,9 @@ export function instanceReader(cluster: Cluster): (() => readonly InstanceRun[])
   return () => {
     const instances = read();
     const settled = known.slice(0, -FRESH).filter(({ isSettled }) => isSettled);
-    known = instances.numbers().flatMap((number) => settled.find(({ instance }) => instance === number) ?? instances.run(number) ?? []);
+    known = instances
+      .numbers()
+      .flatMap((number) => settled.find(({ instance }) => instance === number) ?? instances.run(number) ?? []);
     return known;
   };
 }

@@ -17,9 +17,11 @@ import { instanceKey } from "./sections/rounds-page.js";
 import { reachOf } from "./sections/slots-page.js";
 import {
   type Command,
+  classicOf,
   type DashboardAction,
   type DashboardState,
-  classicOf, hasOnePage, initialState,
+  hasOnePage,
+  initialState,
   next,
   type Page,
   type Press,

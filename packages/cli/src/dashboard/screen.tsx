@@ -22,9 +22,9 @@ import { Overview } from "./sections/overview.js";
 import { Fitting, Heading, type Height, Shown, section, Texts } from "./sections/parts.js";
 import { Pulse } from "./sections/pulse.js";
 import { ReplicaPage } from "./sections/replica-page.js";
-import { SlotsPage } from "./sections/slots-page.js";
 import { RoundsPage } from "./sections/rounds-page.js";
-import { classicOf, hasOnePage, type DashboardState, type Page, pages } from "./state.js";
+import { SlotsPage } from "./sections/slots-page.js";
+import { classicOf, type DashboardState, hasOnePage, type Page, pages } from "./state.js";
 import { promptFor, typingLine } from "./typing.js";
 
 export function Screen({ state }: { readonly state: DashboardState }) {

@@ -1,8 +1,8 @@
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
-import type { Classic } from "@bft/core/classics";
-import { classicNamed } from "@bft/core/protocols";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import type { WatchAction } from "@bft/cluster/model/observe";
+import type { Classic } from "@bft/core/classics";
+import { classicNamed } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
 import type { InstanceRun } from "@bft/observe";
 import type { Account } from "@bft/observe/account";

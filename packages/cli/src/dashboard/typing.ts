@@ -1,7 +1,7 @@
 import { charactersOf, printable, widthOf } from "@bft/cluster/base/text";
+import type { ClusterModel } from "@bft/cluster/model/model";
 import { clamp } from "@bft/core";
 import { type Line, span } from "../terminal/line.js";
-import type { ClusterModel } from "@bft/cluster/model/model";
 import { classicOf, type DashboardState, type Mode, next, type Press, type Transition } from "./state.js";
 
 type Typing = Extract<Mode, { kind: "typing" }>;

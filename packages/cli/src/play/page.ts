@@ -46,7 +46,10 @@ export function writeRoundsPage(file: string, classic: Classic, run: DrawnRun, v
 
 /** The pictures of a classic's instances, each with its verdict. */
 export function roundsPage(classic: Classic, runs: readonly InstanceRun[]): string {
-  const parts = runs.map((run) => ({ verdict: `Instance ${run.instance}: ${verdictText(run)}`, drawing: pictureOfRun(classic, run) }));
+  const parts = runs.map((run) => ({
+    verdict: `Instance ${run.instance}: ${verdictText(run)}`,
+    drawing: pictureOfRun(classic, run),
+  }));
   return sheetPage(classic, parts);
 }
 

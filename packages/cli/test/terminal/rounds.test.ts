@@ -1,6 +1,15 @@
 import { asciiOf } from "@bft/cluster/base/text";
 import { range } from "@bft/core";
-import { CLASSICS, type Classic, type ClassicMessage, hasInput, play, replicasFor, type Told, type Value } from "@bft/core/classics";
+import {
+  CLASSICS,
+  type Classic,
+  type ClassicMessage,
+  hasInput,
+  play,
+  replicasFor,
+  type Told,
+  type Value,
+} from "@bft/core/classics";
 import { expect } from "chai";
 import { type Line, lineText, lineWidth } from "../../src/terminal/line.js";
 import { pairLines, runLines } from "../../src/terminal/rounds.js";
@@ -11,7 +20,12 @@ const lie = (round: number, from: number, to: number, message: ClassicMessage): 
 const order = (value: number, ...via: number[]) => ({ kind: "order", value, via });
 const vote = (value: number) => ({ kind: "vote", value });
 const textOf = (lines: readonly Line[]) => lines.map(lineText).join("\n");
-const squeezed = (lines: readonly Line[]) => lines.map((line) => lineText(line).replace(/([ ─])\1+/g, "$1").trim());
+const squeezed = (lines: readonly Line[]) =>
+  lines.map((line) =>
+    lineText(line)
+      .replace(/([ ─])\1+/g, "$1")
+      .trim(),
+  );
 
 function runOf(classic: Classic, inputs: readonly (Value | null)[], liars: readonly number[], ...script: Told[]) {
   return play(classic, { replicas: inputs.length, faults: 1, inputs, liars, script, missed: [], coins: [], lastRound: null });
@@ -60,7 +74,9 @@ traitor is, so it must do the same in both.
 
   it("calls a crash no lie", () => {
     const text = textOf(runLines(king, runOf(king, [1, null, 1, 0], [1]), 80, { down: [1] }));
-    expect(text).to.contain("DOWN").and.not.match(/▲|LIAR|✗/);
+    expect(text)
+      .to.contain("DOWN")
+      .and.not.match(/▲|LIAR|✗/);
   });
 
   it("shows whom a replica has not waited for, and its coin", () => {

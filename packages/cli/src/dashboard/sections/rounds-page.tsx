@@ -1,6 +1,6 @@
+import { verdictText } from "@bft/cluster/classic/words";
 import type { InstanceRun } from "@bft/observe";
 import { Box } from "ink";
-import { verdictText } from "@bft/cluster/classic/words";
 import { INSTANCE_TONES } from "../../terminal/instance.js";
 import { paragraph, span } from "../../terminal/line.js";
 import { runLines } from "../../terminal/rounds.js";
@@ -21,11 +21,15 @@ export const RoundsPage = section<Height>((state, { rows }) => {
   const invitation = [[], ...remarks([`No instance yet. Press s, and type ${promptFor(cluster)}`], size.columns), []];
   const picture = run === undefined ? invitation : runLines(classic, run, size.columns, { rows: room });
   const height = Math.min(room, picture.length);
-  const title = run === undefined ? "rounds" : `instance ${run.instance}${cursor === null ? "" : ` of ${instances.at(-1)?.instance}`}`;
+  const title =
+    run === undefined ? "rounds" : `instance ${run.instance}${cursor === null ? "" : ` of ${instances.at(-1)?.instance}`}`;
   return (
     <>
       <Rows of={replicas} />
-      <Heading left={[span("── ", "dim"), span(`${title} `, "strong")]} right={instances.length > 1 ? " ←→ other instances ──" : ""} />
+      <Heading
+        left={[span("── ", "dim"), span(`${title} `, "strong")]}
+        right={instances.length > 1 ? " ←→ other instances ──" : ""}
+      />
       <Box flexDirection="column" height={height} flexShrink={0}>
         {picture.length > room ? (
           <Scrolled>
