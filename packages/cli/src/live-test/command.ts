@@ -1,7 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { faultyStake, readStakes, without } from "@bft/core";
-import { loadSystem, requireProgram } from "@bft/nodes";
+import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
 import { didYouMean } from "../command-line/other-words.js";
@@ -46,7 +46,7 @@ export function testLive(system: System, flags: Flags, context: Context): Promis
 
 /** Refuses what can be refused before a cluster starts. */
 async function liveOrderOf(system: System, flags: Flags): Promise<Pick<LiveOrder, "subject" | "faults">> {
-  const ofSimulator = ["mutants", "liars", "crashes", "replicas", "behaviour"];
+  const ofSimulator = ["mutants", "liars", "phases", "crashes", "replicas", "behaviour"];
   refuseFlags(flags, ofSimulator, "is only for the simulator; real processes take --f, --stakes, --faults and --without");
   const faults = without(flags.faults ? faultsNamed(flags.faults) : FAULT_NAMES, ...faultsNamed(flags.without));
   if (faults.length === 0) throw misuse("no fault is left; name more with --faults, or fewer with --without");
@@ -55,6 +55,7 @@ async function liveOrderOf(system: System, flags: Flags): Promise<Pick<LiveOrder
   if ("node" in system) await requireUsable(system.node, flags.load !== undefined);
   else checkedProtocol(system.protocol);
   const { "next-app": app, "next-program": program, within = null } = flags;
+  if ("node" in system && program) await requireOtherProgram(loadSystem(system.node), program);
   const upgrade = { ...(app && { app }), ...(program && { program }) };
   return { subject: { system, size, load: loadOptionsIn(flags), upgrade, withinMs: within }, faults };
 }

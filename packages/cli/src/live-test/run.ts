@@ -19,7 +19,7 @@ import { keptFilesIn, readKept } from "../test/kept.js";
 import { whyKnown } from "../test/known.js";
 import type { Replay, Report } from "../test/report.js";
 import { SEED_MAX, type TestOrder } from "../test/run.js";
-import { Coverage } from "./coverage.js";
+import { Coverage, whyNoTest } from "./coverage.js";
 import { LiveFindings } from "./findings.js";
 import { saveLogs } from "./logs.js";
 import { runOnce, type UnjudgedRun } from "./one-run.js";
@@ -141,20 +141,21 @@ export class LiveTest {
       const fresh = entries.filter((entry) => whyKnown(entry, known) === null).length;
       const { episodes, requests } = this.#coverage.covered;
       const time = `${timeSpan(this.#elapsedMs - beganMs)} of ${timeSpan(budgetMs)}`;
-      return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}`;
+      const ending = isOver() ? " · finishing the last episode" : "";
+      return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}${ending}`;
     };
     const work = async (job: number) => {
       for (let count = 0; !isOver(); count++)
         await this.#searchOnce(seedFor(this.#seed, `${shard?.index ?? 1} ${job} ${count}`), isOver);
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(() => work(job))));
-    const isEmpty = this.#coverage.covered.episodes === 0 && this.#obstacles.length === 0 && !this.#stopping.signal.aborted;
-    if (isEmpty) this.#obstacles.push("no episode of faults has got a verdict");
+    if (this.#obstacles.length > 0 || this.#stopping.signal.aborted) return;
+    this.#obstacles.push(...truthy([whyNoTest(this.#coverage.covered, this.#unjudged.length)]));
   }
 
   async #searchOnce(seed: number, isOver: () => boolean): Promise<void> {
     const run = await runOnce(this.#order.subject, this.#stopping.signal, (rig) => {
-      const plan = drawPlan(seed, this.#choicesFor(rig.cluster));
+      const plan = drawPlan(seed, this.#choicesFor(rig.cluster), this.#coverage.notTried);
       return this.#coverage.during(rig, () => rig.player.playPlan(plan, isOver));
     });
     if (run.kind === "violated") this.#findings.add(run);

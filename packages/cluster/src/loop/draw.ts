@@ -1,4 +1,4 @@
-import { ascending, fittingIn, type QuorumSystem, range, sum, without } from "@bft/core";
+import { ascending, fittingIn, groupBy, type QuorumSystem, range, sum, without } from "@bft/core";
 import { Random } from "@bft/lies";
 import type { Turn } from "@bft/nodes";
 import { type Fault, SOUND } from "@bft/sim/faults";
@@ -28,10 +28,13 @@ interface Draw extends Choices {
 
 /** A replica that has lied, or lost its data, can be faulty for the rest of the run. */
 export const LASTING: readonly FaultName[] = ["wipe", "state-sync", "lie"];
+/** These need a cluster that works. The higher its rank, the earlier a fault comes in a sorted episode. */
+const NEED_BLOCKS: readonly FaultName[] = ["wipe", "state-sync", "slow-disk", "kill-at-log", "kill-at-height", "kill-at-write"];
+const rankOf = (name: FaultName) => NEED_BLOCKS.indexOf(name);
 const TURN_SEEDS = 2 ** 31;
 const LOAD_SEEDS = 1_000_000;
 
-export function drawPlan(seed: number, choices: Choices): Plan {
+export function drawPlan(seed: number, choices: Choices, notTried = choices.faults): Plan {
   const random = new Random(seed, "plan");
   const { system, faults } = choices;
   const all = range(system.replicas);
@@ -39,9 +42,17 @@ export function drawPlan(seed: number, choices: Choices): Plan {
   // Only these get lasting faults. From the first such fault on, no other replica stays down.
   const faulty = withinF();
   let hasLasting = false;
+  const untried = new Set(notTried);
+
+  function drawFault(): FaultName {
+    const name = weighted(random, faults, (each) => WEIGHTS[each] * (untried.has(each) ? RATES.untried : 1));
+    untried.delete(name);
+    return name;
+  }
 
   function drawEpisode(): Episode {
-    const drawn = range(between(random, RATES.movesPerEpisode)).map(() => weighted(random, faults));
+    const drawn = range(between(random, RATES.movesPerEpisode)).map(drawFault);
+    if (random.chance(RATES.sorted)) drawn.sort((a, b) => rankOf(b) - rankOf(a));
     // A lie comes first, because a twin needs a cluster that works.
     const names = drawn.includes("lie") ? ["lie" as const, ...without(drawn, "lie")] : drawn;
     hasLasting ||= names.some((name) => LASTING.includes(name));
@@ -69,6 +80,14 @@ function drawValue(random: Random, seed: number): string {
   return random.chance(RATES.longValue) ? `${seed}`.padEnd(between(random, RATES.longValueLength), "x") : `${seed}`;
 }
 
+/** Picks a folder first, so that an application with one file is hit as often as a node with many. */
+export function pickPoint<Point extends { text: string }>(points: readonly Point[], choice: number): Point | undefined {
+  const folders = [...groupBy(points, ({ text }) => /^[^/]*\//.exec(text)?.[0]).values()];
+  const position = choice * folders.length;
+  const inFolder = folders[Math.floor(position)] ?? [];
+  return inFolder[Math.floor((position % 1) * inFolder.length)];
+}
+
 /** A move with this fault, by which a cluster can tell whether it can have it. */
 export function exampleOf(name: FaultName, choices: Choices): Move {
   return MOVES[name]({ ...choices, faults: [], random: new Random(0), victims: [0], replica: 0 });
@@ -88,7 +107,10 @@ const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
     return [{ ...kill(draw), at, withinMs: RATES.momentMs, anyway: true }, ...start(draw)];
   },
   "kill-at-log": (draw) => [aim(draw, "log"), ...start(draw)],
-  "kill-at-write": (draw) => [...slowDisk(draw), aim(draw, "write"), ...start(draw)],
+  "kill-at-write"(draw) {
+    const kills = range(between(draw.random, RATES.killsAtWrites)).flatMap(() => [slowDisk(draw), aim(draw, "write")]);
+    return [...kills, ...start(draw)];
+  },
   restart: (draw) => start(draw),
   pause(draw) {
     const replicas = [draw.replica];
@@ -105,7 +127,7 @@ const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
     return link(draw, { ...SOUND, delayMs, jitterMs });
   },
   "lossy-link": (draw) => link(draw, { ...SOUND, drop: RATES.loss, duplicate: RATES.loss, reorder: RATES.loss }),
-  "slow-disk": slowDisk,
+  "slow-disk": (draw) => [slowDisk(draw), wait(draw.random, RATES.holdMs)],
   wipe: (draw) => start(draw, { wipe: true }),
   "state-sync": (draw) => start(draw, { wipe: true, stateSync: true }),
   upgrade: (draw) => start(draw, draw.upgrade),
@@ -123,15 +145,17 @@ function aim({ random, replica }: Draw, at: AimedKill["at"]): AimedKill {
 /** Doesn't wait for the replica, so that the next fault can hit its recovery. */
 function start(draw: Draw, options: Start = {}): Move {
   const plain = { kind: "restart", replicas: [draw.replica], noWait: true } as const;
-  const isInterrupted = draw.random.chance(options.wipe ? RATES.killInJoin : RATES.killInRecovery);
+  const isInterrupted = draw.random.chance(options.stateSync ? RATES.killInJoin : RATES.killInRecovery);
   if (!isInterrupted || !draw.faults.includes("kill-at-log")) return [{ ...plain, ...options }];
-  const withinMs = options.wipe ? RATES.momentInJoinMs : RATES.momentMs;
-  return [{ ...plain, ...options }, { ...aim(draw, "log"), skip: 0, withinMs }, plain];
+  const withinMs = options.stateSync ? RATES.momentInJoinMs : RATES.momentMs;
+  // The lines of a state sync are known only after a whole one.
+  const whole = options.stateSync ? [{ ...plain, ...options, noWait: false }] : [];
+  return [...whole, { ...plain, ...options }, { ...aim(draw, "log"), skip: 0, withinMs }, plain];
 }
 
-/** Waits for the replica, so that it serves requests from that disk. */
-function slowDisk({ random, replica }: Draw): Move {
-  return [{ kind: "restart", replicas: [replica], slowDiskMs: between(random, RATES.diskDelayMs) }, wait(random, RATES.holdMs)];
+/** On such a disk, a replica might never catch up. */
+function slowDisk({ random, replica }: Draw): Step {
+  return { kind: "restart", replicas: [replica], noWait: true, slowDiskMs: between(random, RATES.diskDelayMs) };
 }
 
 function link(draw: Draw, impairment: typeof SOUND): Move {
@@ -151,10 +175,10 @@ export function between(random: Random, [least, greatest]: Span): number {
   return least + Math.floor(random.next() ** 2 * (greatest - least + 1));
 }
 
-function weighted(random: Random, names: readonly FaultName[]): FaultName {
-  let rest = random.next() * sum(names, (name) => WEIGHTS[name]);
+function weighted(random: Random, names: readonly FaultName[], weightOf: (name: FaultName) => number): FaultName {
+  let rest = random.next() * sum(names, weightOf);
   for (const name of names) {
-    rest -= WEIGHTS[name];
+    rest -= weightOf(name);
     if (rest < 0) return name;
   }
   throw new RangeError("expected at least one fault to draw from");
