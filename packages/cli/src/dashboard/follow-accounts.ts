@@ -26,14 +26,13 @@ export function followAccounts(cluster: AnyCluster, report: (action: DashboardAc
 }
 
 function followTraces(cluster: Cluster, report: (action: DashboardAction) => void) {
-  const begin = () => ({
-    clusterId: cluster.config.clusterId,
+  const beginLog = () => ({
     histories: followHistories(new ClusterPaths(cluster.dir).history),
     roundTrips: roundTripsAfter(traceNow()),
     accounts: new LiveAccounts(cluster),
-    instances: instanceReader(cluster),
     askForValues: valuesAsker(cluster, report),
   });
+  const begin = () => ({ clusterId: cluster.config.clusterId, ...(instanceReader(cluster) ?? beginLog()) });
   const collect = collector(cluster);
   let live = begin();
   let restsUntilMs = 0;
@@ -41,7 +40,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
 
   async function look(state: DashboardState): Promise<void> {
     if (live.clusterId !== cluster.config.clusterId) live = begin();
-    if (live.instances !== null) return report({ kind: "instances", instances: live.instances() });
+    if ("instances" in live) return report({ kind: "instances", instances: live.instances() });
     const ofClients = await live.histories();
     const tookMs = live.roundTrips(ofClients);
     if (tookMs.length > 0) report({ kind: "round-trips", atMs: Date.now(), tookMs });
