@@ -29,6 +29,7 @@ async function install(): Promise<void> {
   await promisify(execFile)("go", words, { env: { ...process.env, GOBIN: FOLDER } });
 }
 
+const SNAPSHOT_APP = `"${process.execPath}" "${inProject("docs", "examples", "nodes", "snapshot-app.mjs")}"`;
 const MISLEADING = ["CMTHOME", "TMHOME", "CMT_HOME", "CMT_DB_DIR", "CMTGENESIS_FILE", "CMT_CONSENSUS_WAL_FILE"];
 
 describe("the published CometBFT @long", function () {
@@ -71,9 +72,8 @@ describe("the published CometBFT @long", function () {
   });
 
   it("lets wiped validators join by state sync and by block sync", async () => {
-    const app = `"${process.execPath}" "${inProject("docs", "examples", "nodes", "snapshot-app.mjs")}"`;
     const logOf = (id: number) => readFileSync(join(lab.cluster, `replica-${id}`, "node.log"), "utf8");
-    await lab.ok("up", "--detach", "--node", "cometbft", "--app", app);
+    await lab.ok("up", "--detach", "--node", "cometbft", "--app", SNAPSHOT_APP);
     await submit("x=kept");
     await lab.ok("kill", "0", "--at-height", "+6", "--within", "5m");
     expect(await lab.ok("restart", "0", "--wipe", "--state-sync")).to.contain("it has caught up");
@@ -92,6 +92,17 @@ describe("the published CometBFT @long", function () {
     expect((await lab.run("restart", "3", "--wipe")).stderr).to.contain("no other running replica has block 1");
     expect((await lab.run("restart", "3", "--wipe", "--state-sync")).stderr).to.contain("no other replica has a snapshot");
     expect(existsSync(join(lab.cluster, "replica-3", "node", "data", "blockstore.db"))).to.equal(true);
+    expect((await lab.run("restart", "3")).stderr).to.contain("its application has saved nothing");
+    expect((await checkOf(lab)).flaws).to.equal("broke unknown");
+  });
+
+  it("says so if an application keeps its data outside ABCI_HOME", async () => {
+    const flags = ["--node", "cometbft", "--app", `ABCI_HOME=. ${SNAPSHOT_APP}`];
+    await alone(...flags);
+    await submit("x=1");
+    await lab.ok("down");
+    const { stderr } = await lab.run("up", "--detach", "--fresh", "--f", "0", ...flags);
+    expect(stderr).to.contain("keep all data under $ABCI_HOME");
   });
 
   it("continues a cluster of release 0.7.0, with its acknowledged request", async () => {

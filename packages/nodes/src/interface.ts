@@ -22,6 +22,8 @@ export interface NodeSystem {
   readonly isStore?: boolean;
   /** Matches a line of a node's output which says that the node has failed, such as a panic. */
   readonly failure?: RegExp;
+  /** Lines which show that a node ends because of how it is set up. That is no failure, and bft says `why`. */
+  readonly cannotStart?: readonly { readonly line: RegExp; readonly why: string }[];
   /** True if a node forgets what it has signed whenever it ends. A fork after more than f such ends is not its bug. */
   readonly votesInMemory?: boolean;
   /** Allows `bft restart --wipe`. */

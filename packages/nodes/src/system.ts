@@ -30,6 +30,7 @@ const systemSchema = v.strictObject({
   ...v.entriesFromList(["load", "query"], v.optional(v.function())),
   defaultApp: v.optional(v.string()),
   failure: v.optional(v.instance(RegExp)),
+  cannotStart: v.optional(v.array(v.strictObject({ line: v.instance(RegExp), why: v.string() }))),
   wipe: v.optional(
     v.strictObject({
       keeps: innerPaths,

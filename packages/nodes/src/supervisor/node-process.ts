@@ -47,7 +47,9 @@ interface Run {
   readonly disk: SlowDisk | null;
   /** The line in which a wiped node has said that it reached no peer. */
   gaveUp: string | null;
-  waitsFor: string | undefined;
+  waitsFor?: string | undefined;
+  /** From `cannotStart` of the node's file. */
+  excuse?: string | undefined;
 }
 
 /** The programs of one replica or twin, through all its restarts. */
@@ -173,9 +175,10 @@ export class NodeProcess {
 
   #newRun(disk: SlowDisk | null): Run {
     const { phrases, system } = this.#owner;
-    const run: Run = { groups: [], log: new LogReader(logOf(this.node)), disk, gaveUp: null, waitsFor: undefined };
+    const run: Run = { groups: [], log: new LogReader(logOf(this.node)), disk, gaveUp: null };
     run.log.onLine = (line) => {
       phrases.add(this.#activity, line, performance.now());
+      run.excuse ??= system.cannotStart?.find((each) => line.search(each.line) >= 0)?.why;
       const retryAfter = this.wipe && system.wipe?.retryAfter;
       if (retryAfter && line.search(retryAfter) >= 0) run.gaveUp = line;
     };
@@ -292,6 +295,10 @@ export class NodeProcess {
   async #endedAlone(command: Command, how: string, isMain: boolean): Promise<void> {
     this.readLog("findInRest");
     if (this.retryJoining()) return;
+    if (this.#run?.excuse !== undefined && this.failure === null) {
+      this.#whyDown = this.#run.excuse;
+      return this.end("SIGKILL");
+    }
     const lastLine = this.#run?.log.lastLine;
     const why = `${programOf(command)} has ended with ${how}${lastLine ? `, after the line "${lastLine}"` : ""}`;
     const ending = this.failure === null ? endingOf(how, isMain, this.reader.hasJoined) : "failed";

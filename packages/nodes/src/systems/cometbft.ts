@@ -27,9 +27,9 @@ const BUSY = /mempool is full|still rechecking|max_subscription|ECONNREFUSED/;
 const LAST_VOTE = "data/priv_validator_state.json";
 /** The application e2e makes a snapshot every 100 blocks. */
 const E2E_SNAPSHOT_HEIGHT = 100;
-// Two requests of ABCI, each after its length.
-const FLUSH = "021200";
-const LIST_SNAPSHOTS = "026200";
+/** Empty requests of ABCI, each after its length. None changes anything. */
+const REQUESTS = { Flush: "021200", Info: "021a00", ListSnapshots: "026200" };
+const GRPC_HEADER_BYTES = 5;
 const GREETING_MS = 10_000;
 const MEMPOOL_EVERY_MS = 500;
 
@@ -144,9 +144,9 @@ function askOverSocket(port: number, hex: string): Promise<Buffer | null> {
   return firstAnswer(socket);
 }
 
-/** Sends Flush, which changes nothing, until a server for gRPC has enough bytes to see that this is no HTTP/2. */
+/** Sends Flush until a server for gRPC has enough bytes to see that this is no HTTP/2. */
 async function answersOverSocket(port: number): Promise<boolean> {
-  return (await askOverSocket(port, FLUSH.repeat(8)))?.[0] === 2;
+  return (await askOverSocket(port, REQUESTS.Flush.repeat(8)))?.[0] === 2;
 }
 
 async function speaksGrpc(port: number): Promise<boolean> {
@@ -159,19 +159,50 @@ async function speaksGrpc(port: number): Promise<boolean> {
   }).finally(() => session.destroy());
 }
 
-/** Asks an application. Each answer begins with its length, which shows whether the list is empty. */
-async function listsSnapshots(port: number): Promise<boolean> {
-  if (!(await speaksGrpc(port))) {
-    const [length = 0, tag] = (await askOverSocket(port, LIST_SNAPSHOTS + FLUSH)) ?? [];
-    const isException = length < 128 && tag === 0x0a;
-    return length > 2 && !isException;
+/** Reads a number of Protocol Buffers, and returns it with the bytes after it. */
+function varintOf(bytes: Buffer): [number, Buffer] {
+  const size = bytes.findIndex((byte) => byte < 128) + 1 || bytes.length;
+  return [bytes.subarray(0, size).reduceRight((value, byte) => 128 * value + (byte % 128), 0), bytes.subarray(size)];
+}
+
+function fieldsOf(message: Buffer): Map<number, number | Buffer> {
+  const fields = new Map<number, number | Buffer>();
+  for (let rest = message; rest.length > 0; ) {
+    const [tag, afterTag] = varintOf(rest);
+    const [value, afterValue] = varintOf(afterTag);
+    const hasBytes = tag % 8 === 2;
+    fields.set(tag >> 3, hasBytes ? afterValue.subarray(0, value) : value);
+    rest = afterValue.subarray(hasBytes ? value : 0);
   }
+  return fields;
+}
+
+async function askOverGrpc(port: number, method: string): Promise<Buffer | undefined> {
   const session = http2.connect(`http://127.0.0.1:${port}`).on("error", () => undefined);
-  const path = "/tendermint.abci.ABCI/ListSnapshots";
+  const path = `/tendermint.abci.ABCI/${method}`;
   const request = session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" });
-  request.end(Buffer.alloc(5)).setTimeout(GREETING_MS);
-  const answer = await firstAnswer(request).finally(() => session.destroy());
-  return answer !== null && answer.readUInt32BE(1) > 0;
+  request.end(Buffer.alloc(GRPC_HEADER_BYTES)).setTimeout(GREETING_MS);
+  return (await firstAnswer(request).finally(() => session.destroy()))?.subarray(GRPC_HEADER_BYTES);
+}
+
+/** The first fields of an application's answer, by their numbers. Empty if it gives none. */
+async function askApp(port: number, method: keyof typeof REQUESTS, isGrpc: boolean) {
+  const none = Buffer.alloc(0);
+  if (isGrpc) return fieldsOf((await askOverGrpc(port, method)) ?? none);
+  const [, response] = varintOf((await askOverSocket(port, REQUESTS[method] + REQUESTS.Flush)) ?? none);
+  const [[kind, answer] = []] = fieldsOf(response);
+  const isException = kind === 1;
+  return fieldsOf(Buffer.isBuffer(answer) && !isException ? answer : none);
+}
+
+/** Runs when the application is up. Beside a new or wiped node, it must have no blocks either. */
+async function flagsForApp({ dir, sparePorts: [port] }: Node): Promise<string[]> {
+  const isGrpc = await speaksGrpc(port);
+  const isNew = !existsSync(`${dir}/data/blockstore.db`) && !existsSync(`${dir}/data/cs.wal`);
+  const height = isNew ? (await askApp(port, "Info", isGrpc)).get(4) : 0;
+  if (typeof height === "number" && height > 0)
+    throw new Error(`its application is at height ${height}, but the node has no data; keep all data under $ABCI_HOME`);
+  return isGrpc ? ["--abci", "grpc"] : [];
 }
 
 /** CometBFT checks a waiting transaction again after each block, but doesn't tell the client if it is refused then. */
@@ -210,6 +241,12 @@ export default {
   acceptsStakes: true,
   defaultApp: "noop",
   failure: new RegExp(FAILURES.map(({ source }) => source).join("|")),
+  cannotStart: [
+    {
+      line: /app block height \(0\) is too far below block store base/i,
+      why: "its application has saved nothing, and needs the blocks that pruning or state sync has left out",
+    },
+  ],
   wipe: {
     keeps: ["config"],
     votes: [LAST_VOTE],
@@ -241,7 +278,8 @@ export default {
   },
 
   async hasSnapshot(node, { app }) {
-    if (!BUILT_IN_APPS.test(app)) return listsSnapshots(node.sparePorts[0]);
+    const [port] = node.sparePorts;
+    if (!BUILT_IN_APPS.test(app)) return (await askApp(port, "ListSnapshots", await speaksGrpc(port))).size > 0;
     return app.startsWith("e2e") && (await heightOf(node)) > E2E_SNAPSHOT_HEIGHT;
   },
 
@@ -250,10 +288,9 @@ export default {
     if (BUILT_IN_APPS.test(app)) return [{ words: [...words, "--proxy_app", app], unset: UNSET }];
     const [port] = node.sparePorts;
     const env = { ABCI_ADDRESS: `tcp://127.0.0.1:${port}`, ABCI_PORT: String(port), ABCI_HOME: node.dir };
-    const moreWords = async () => ((await speaksGrpc(port)) ? ["--abci", "grpc"] : []);
     return [
       { words: ["sh", "-c", app], env, cwd, opens: port },
-      { words: [...words, "--proxy_app", `127.0.0.1:${port}`], moreWords, unset: UNSET },
+      { words: [...words, "--proxy_app", `127.0.0.1:${port}`], moreWords: () => flagsForApp(node), unset: UNSET },
     ];
   },
 
