@@ -20,6 +20,9 @@ const REPETITIONS = 3;
 const SHRINKING_SHARE = 0.7;
 const STEPS_SHOWN = 24;
 
+/** Plays a plan on a new cluster. Null if `limit` has ended it. */
+export type Attempt = (plan: Plan, doing: string, limit: AbortSignal | null) => Promise<Run | null>;
+
 /** All runs with one id. */
 interface Finding {
   /** The one with the fewest faults. */
@@ -75,29 +78,33 @@ export class LiveFindings {
   }
 
   /** Drops faults as long as the finding still shows, and then repeats it at least once. */
-  async examine(id: string, ms: number, play: (plan: Plan, doing: string) => Promise<Run>): Promise<void> {
+  async examine(id: string, ms: number, play: Attempt): Promise<void> {
     const finding = this.#all.get(id);
     if (finding === undefined) return;
     const beganMs = performance.now();
     const hasTime = (share: number) => performance.now() - beganMs < share * ms;
-    const shown = async (plan: Plan, doing: string) => {
-      const run = await play(plan, `${doing} ${id}`);
-      if (run.kind !== "violated") return null;
-      if (run.id !== id) this.add(run);
-      return run.id === id ? run : null;
-    };
+    const limit = AbortSignal.timeout(Math.max(0, Math.ceil(ms)));
     const tried = new Set<string>();
     while (hasTime(SHRINKING_SHARE)) {
       const smaller = [...smallerPlans(finding.run.plan)].find((plan) => !tried.has(JSON.stringify(plan)));
       if (smaller === undefined) break;
       tried.add(JSON.stringify(smaller));
-      const run = await shown(smaller, "shrinking");
-      if (run !== null) this.#save(finding, run);
+      const run = await play(smaller, `shrinking ${id}`, limit);
+      if (this.#shows(run, id)) this.#save(finding, run);
     }
     do {
-      if ((await shown(finding.run.plan, "repeating")) !== null) finding.shownAgain += 1;
+      const run = await play(finding.run.plan, `repeating ${id}`, finding.repeated === 0 ? null : limit);
+      if (run === null) return;
+      if (this.#shows(run, id)) finding.shownAgain += 1;
       finding.repeated += 1;
     } while (finding.repeated < REPETITIONS && hasTime(1));
+  }
+
+  /** If the run shows another finding, that one is kept too. */
+  #shows(run: Run | null, id: string): run is FailedRun {
+    if (run?.kind !== "violated") return false;
+    if (run.id !== id) this.add(run);
+    return run.id === id;
   }
 
   #pathOf(file: string): string {

@@ -20,7 +20,7 @@ import { whyKnown } from "../test/known.js";
 import type { Replay, Report } from "../test/report.js";
 import { SEED_MAX, type TestOrder } from "../test/run.js";
 import { Coverage, whyNoTest } from "./coverage.js";
-import { LiveFindings } from "./findings.js";
+import { type Attempt, LiveFindings } from "./findings.js";
 import { saveLogs } from "./logs.js";
 import { runOnce, type UnjudgedRun } from "./one-run.js";
 import { readScenario, scenarioText } from "./scenario-file.js";
@@ -37,7 +37,7 @@ const EXAMINING = { share: 0.5, msMin: 60_000, msMax: 600_000 };
 const REPLAYS_MAX = 3;
 const TICK_MS = 250;
 /** A longer gap between two ticks means that the job was suspended. */
-const TICK_MS_MAX = 5_000;
+const TICK_MS_MAX = 30_000;
 
 /** One `bft test` on real processes: it replays the kept findings, searches, and examines what is new. */
 export class LiveTest {
@@ -196,15 +196,21 @@ export class LiveTest {
 
   /** The new findings share the time, the most frequent one first. */
   async #examine(): Promise<void> {
-    const { subject, budgetMs, known } = this.#order;
+    const { budgetMs, known } = this.#order;
     const fresh = this.#findings.entries.filter((entry) => entry.transcript !== null && whyKnown(entry, known) === null);
     const endMs = this.#elapsedMs + clamp(EXAMINING.share * budgetMs, EXAMINING.msMin, EXAMINING.msMax);
     for (const [index, { id }] of fresh.toSorted((a, b) => b.runs - a.runs).entries())
-      await this.#findings.examine(id, (endMs - this.#elapsedMs) / (fresh.length - index), (plan, doing) => {
-        this.#doing = () => doing;
-        return runOnce(subject, this.#stopping.signal, ({ player }) => player.playPlan(plan));
-      });
+      await this.#findings.examine(id, (endMs - this.#elapsedMs) / (fresh.length - index), this.#attempt);
   }
+
+  readonly #attempt: Attempt = (plan, doing, limit) => {
+    this.#doing = () => doing;
+    const signal = AbortSignal.any(truthy([this.#stopping.signal, limit]));
+    return runOnce(this.#order.subject, signal, ({ player }) => player.playPlan(plan)).catch((error: unknown) => {
+      if (limit?.aborted) return null;
+      throw error;
+    });
+  };
 
   #report(isInterrupted: boolean): Report {
     const { subject, shard, folder } = this.#order;

@@ -6,7 +6,7 @@ import type { Cluster, Node, NodeSystem } from "../interface.js";
 import type { NodesView } from "../view.js";
 import type { NodeProcess } from "./node-process.js";
 import { pipe } from "./pipe.js";
-import { filesOf, tcpSockets } from "./sockets.js";
+import { filesOf, filesOfProcesses, tcpSockets } from "./sockets.js";
 
 const JOIN_EVERY_MS = 250;
 const CONNECTIONS_MAX = 256;
@@ -82,7 +82,10 @@ export class Relays {
 
   #diallerOf({ localPort, remotePort }: Socket): NodeProcess | undefined {
     const other = tcpSockets().find((each) => each.port === remotePort && each.remotePort === localPort);
-    return other && this.#nodes.find(({ pids }) => pids.length > 0 && filesOf(pids).has(other.link));
+    if (other === undefined) return undefined;
+    const ownerBy = (files: typeof filesOf) => this.#nodes.find(({ pids }) => pids.length > 0 && files(pids).has(other.link));
+    // Usually the leader of a group dials. Finding its other members means reading all processes of the host.
+    return ownerBy(filesOfProcesses) ?? ownerBy(filesOf);
   }
 
   #joinAll(): void {

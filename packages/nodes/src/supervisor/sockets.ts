@@ -30,5 +30,9 @@ export function tcpSockets(): readonly TcpSocket[] {
 export function filesOf(groups: readonly number[]): ReadonlySet<string | null> {
   const groupOf = (stat: string) => Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[2]);
   const pids = numbersIn(namesIn("/proc"), /^(\d+)$/).filter((pid) => groups.includes(groupOf(textOf(`/proc/${pid}/stat`))));
+  return filesOfProcesses(pids);
+}
+
+export function filesOfProcesses(pids: readonly number[]): ReadonlySet<string | null> {
   return new Set(pids.flatMap((pid) => namesIn(`/proc/${pid}/fd`).map((fd) => linkAt(`/proc/${pid}/fd/${fd}`))));
 }
