@@ -1,6 +1,7 @@
 import path from "node:path";
-import { misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/cluster/base/errors";
 import { stakesField } from "@bft/core";
+import { requireLog } from "@bft/core/protocols";
 import { command } from "../../command-line/command.js";
 import { fileFlag, nodeFlags, protocolFlag, switchFlag } from "../../command-line/flags.js";
 import { writeRunPage } from "../../play/page.js";
@@ -38,6 +39,7 @@ export default command({
     if (flags.node !== undefined && (flags.sim || protocol !== null || page !== null))
       throw misuse("--sim, --protocol and --page work only for bft's own replicas; omit them, or --node");
     const request = await requestFor(args.scenario, flags, context);
+    if (protocol !== null) asMisuse(() => requireLog(protocol));
     const { scenario, columns } = request;
     const isOne = protocol !== null || scenario.plays.length === 1;
     output.lines(introLines(scenario, columns));
