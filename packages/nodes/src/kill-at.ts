@@ -97,5 +97,8 @@ export function writePoints(diskTrace: string | null): readonly KillPoint[] {
   if (diskTrace === null) return [];
   const lines = new LogReader(diskTrace, Math.max(0, sizeOfFile(diskTrace) - RECENT_BYTES)).read();
   const names = truthy(lines.map((line) => /[^\d\\]{1,200}/.exec(fileWrittenIn(line) ?? "")?.[0]));
-  return distinct(names).map((text) => ({ kind: "write", text, skip: 0 }));
+  // A file to which the node has come back is likely to be written again, unlike one that only its start writes.
+  const visits = names.filter((name, index) => name !== names[index - 1]);
+  const revisited = visits.filter((name, index) => visits.indexOf(name) < index);
+  return distinct(revisited.length > 1 ? revisited : names).map((text) => ({ kind: "write", text, skip: 0 }));
 }

@@ -86,7 +86,7 @@ export class LiveFindings {
     const limit = AbortSignal.timeout(Math.max(0, Math.ceil(ms)));
     const tried = new Set<string>();
     while (hasTime(SHRINKING_SHARE)) {
-      const smaller = [...smallerPlans(finding.run.plan)].find((plan) => !tried.has(JSON.stringify(plan)));
+      const smaller = [...smallerPlans(finding.run.plan, finding.run.replicas)].find((plan) => !tried.has(JSON.stringify(plan)));
       if (smaller === undefined) break;
       tried.add(JSON.stringify(smaller));
       const run = await play(smaller, `shrinking ${id}`, limit);

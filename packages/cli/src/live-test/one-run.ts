@@ -27,6 +27,7 @@ export interface FailedRun extends Traces {
   readonly kind: "violated";
   readonly id: string;
   readonly checker: string;
+  readonly replicas: readonly number[];
   readonly symptom: string;
   readonly title: string;
   readonly plan: Plan;
@@ -95,11 +96,11 @@ async function outcomeOf({ cluster, load, player }: Rig): Promise<Run> {
     return { kind: "unknown", what: portable(what), steps, logs };
   }
   const { violation } = ruling;
-  const { checker } = violation;
+  const { checker, replicas } = violation;
   const symptom = symptomOf(violation);
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
   const id = idOf({ checker, symptom, needs: [] });
   const parting = partingOf(violation, lastSeen);
   const title = portable(headlineOf(violation));
-  return { kind: "violated", id, checker, symptom, title, what: portable(violation.what), parting, plan, steps, logs };
+  return { kind: "violated", id, checker, replicas, symptom, title, what: portable(violation.what), parting, plan, steps, logs };
 }

@@ -139,7 +139,7 @@ function kill({ replica }: Draw) {
 }
 
 function aim({ random, replica }: Draw, at: AimedKill["at"]): AimedKill {
-  return { kind: "aim", replica, at, choice: random.next(), skip: between(random, RATES.skips), withinMs: RATES.momentMs };
+  return { kind: "aim", replica, at, choice: random.next(), skip: random.below(RATES.skips[at]), withinMs: RATES.momentMs };
 }
 
 /** Doesn't wait for the replica, so that the next fault can hit its recovery. */

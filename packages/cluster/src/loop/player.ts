@@ -23,9 +23,11 @@ import { type Circumstances, watch } from "./watch.js";
 
 export const WARM_UP_MS = 20_000;
 const WORKING_MS = 10_000;
+/** A younger cluster seldom has a snapshot, so a state sync could not be shrunk to the first episode. */
+const FIRST_SNAPSHOT_MS = 12_000;
 const POLL_MS = 400;
 /** No episode begins after so many steps, so that the run fits into a scenario. */
-const STEPS_MAX = 350;
+const STEPS_MAX = 330;
 
 /** Carries out steps on one cluster, and writes down what has really happened. */
 export class Player {
@@ -44,6 +46,7 @@ export class Player {
   readonly #load: Load;
   readonly #limits: Pick<Circumstances, "startMs" | "withinMs">;
   readonly #signal: AbortSignal;
+  readonly #beganMs = performance.now();
   #checkedAtMs = performance.now();
 
   /** If `signal` is aborted, the methods throw. */
@@ -85,6 +88,8 @@ export class Player {
   async #playMove(move: Move): Promise<readonly Step[]> {
     const first = this.steps.length;
     for (const step of move) {
+      const earlyMs = Math.ceil(FIRST_SNAPSHOT_MS - (performance.now() - this.#beganMs));
+      if (step.kind === "restart" && step.stateSync && earlyMs > 0) await this.play([{ kind: "wait", ms: earlyMs }]);
       const before = this.steps.length;
       await this.play([step]);
       if (step.kind === "restart" && this.steps.length === before) break;
@@ -112,14 +117,14 @@ export class Player {
     return { kind: "kill", replicas: [replica] };
   }
 
-  /** Only a replica that has stored a new block shows which files that takes. */
+  /** Only a replica that has stored two new blocks shows which files that takes. */
   async #untilWorking(replica: number): Promise<void> {
     const beganMs = performance.now();
     let first: number | null = null;
     while (performance.now() - beganMs < WORKING_MS) {
       const height = (await this.#cluster.heights())[replica] ?? null;
       await setTimeout(POLL_MS, null, { signal: this.#signal });
-      if (height !== null && first !== null && height > first) break;
+      if (height !== null && first !== null && height > first + 1) break;
       first ??= height;
     }
     this.steps.push({ kind: "wait", ms: Math.min(WORKING_MS, Math.round(performance.now() - beganMs)) });

@@ -60,9 +60,9 @@ export const RATES = {
   loss: 0.1,
   diskDelayMs: [10, 50],
   /** A slow disk needs a start. So the start after a kill at a write prepares the next such kill. */
-  killsAtWrites: [2, 4],
-  /** How many matching lines or writes pass before a kill. */
-  skips: [0, 4],
+  killsAtWrites: [2, 5],
+  /** Fewer matching lines or writes than this pass before a kill. Replacing one file safely takes three writes. */
+  skips: { log: 3, write: 7 },
   /** If its moment has not come by then, a kill happens anyway. */
   momentMs: 4_000,
   momentInJoinMs: 12_000,

@@ -1,5 +1,5 @@
 import { range, sum } from "@bft/core";
-import type { Episode, Plan } from "./steps.js";
+import type { Episode, Move, Plan } from "./steps.js";
 
 const partsOf = ({ moves, stayDown }: Episode) => moves.length + Math.min(1, stayDown.length);
 
@@ -17,9 +17,15 @@ function keeping(plan: Plan, isKept: (position: number) => boolean): Plan {
   return { ...plan, episodes: episodes.filter((episode) => partsOf(episode) > 0) };
 }
 
-/** Smaller plans, the boldest first: the last episode alone, and then the plan without a half, a quarter, and so on. */
-export function* smallerPlans(plan: Plan): Generator<Plan> {
+/**
+ * Smaller plans, the boldest first: the last fault of the processes that have `failed`, the last episode alone, and
+ * then the plan without a half, a quarter, and so on.
+ */
+export function* smallerPlans(plan: Plan, failed: readonly number[] = []): Generator<Plan> {
   const size = sizeOf(plan);
+  const hits = (move: Move) => move.some((step) => "replicas" in step && step.replicas.some((id) => failed.includes(id)));
+  const last = plan.episodes.at(-1)?.moves.findLast(hits);
+  if (last !== undefined && size > 1) yield { ...plan, episodes: [{ moves: [last], stayDown: [] }] };
   if (plan.episodes.length > 1) yield { ...plan, episodes: plan.episodes.slice(-1) };
   for (let length = Math.ceil(size / 2); length >= 1; length = Math.floor(length / 2))
     for (const part of range(Math.ceil(size / length))) yield keeping(plan, (position) => Math.floor(position / length) !== part);
