@@ -1,6 +1,7 @@
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { replicasNamed } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
+import { after, NOTHING } from "@bft/cluster/loop/steps";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { planPartition } from "@bft/cluster/running/links";
@@ -58,13 +59,13 @@ export interface FaultInjector {
 }
 
 export function faultInjector(cluster: RunningCluster): FaultInjector {
-  const [down, paused, lying] = [new Set<number>(), new Set<number>(), new Set<number>()];
-  let linksAreFaulty = false;
+  let now = NOTHING;
   let underWay: Promise<unknown> = Promise.resolve();
   let isOver = false;
 
   async function carryOut(fault: Fault): Promise<void> {
-    if (fault.kind === "partition" || fault.kind === "link") linksAreFaulty = true;
+    // A change of links that fails can still have reached some replicas.
+    if (fault.kind === "partition" || fault.kind === "link") now = after(now, fault);
     if ("replicas" in fault && fault.kind !== "byzantine" && fault.replicas.length > 1) {
       // Handle each replica separately.
       // If the fault fails at one replica, `undo` must still know which others to repair.
@@ -72,45 +73,16 @@ export function faultInjector(cluster: RunningCluster): FaultInjector {
       return;
     }
     await makeFault(cluster, fault);
-    noteEffect(fault);
-  }
-
-  function noteEffect(fault: Fault): void {
-    const mark = (state: Set<number>, ids: readonly number[], isIn: boolean) => {
-      for (const id of ids) isIn ? state.add(id) : state.delete(id);
-    };
-    switch (fault.kind) {
-      case "kill":
-        for (const state of [paused, lying]) mark(state, fault.replicas, false);
-        // A replica on another host does not stay down, because that machine restarts it.
-        return mark(
-          down,
-          fault.replicas.filter((id) => cluster.isHere(id)),
-          true,
-        );
-      case "restart":
-        for (const state of [down, paused, lying]) mark(state, fault.replicas, false);
-        return;
-      case "pause":
-      case "resume":
-        return mark(paused, fault.replicas, fault.kind === "pause");
-      case "byzantine":
-        return mark(lying, fault.replicas, fault.behaviour !== null);
-      case "partition":
-      case "link":
-      case "heal":
-        linksAreFaulty = fault.kind !== "heal";
-        return;
-      default:
-        fault satisfies never;
-    }
+    const next = after(now, fault);
+    // A replica on another host does not stay down, because that machine restarts it.
+    now = { ...next, down: next.down.filter((id) => cluster.isHere(id)) };
   }
 
   return {
     async inject({ text, fault }: TimedFault, elapsedMs: () => number, isLate: () => boolean): Promise<FaultOutcome> {
       let atMs = elapsedMs();
       try {
-        const chosen = await whenPossible(cluster, fault, new Set(lying), () => isOver || isLate());
+        const chosen = await whenPossible(cluster, fault, new Set(now.lying), () => isOver || isLate());
         atMs = elapsedMs();
         if (!chosen.ok) return { text, atMs, failed: chosen.error };
         const injection = isOver ? Promise.resolve() : carryOut(chosen.value);
@@ -125,19 +97,21 @@ export function faultInjector(cluster: RunningCluster): FaultInjector {
     get left() {
       const flag = dirFlag(cluster.dir);
       return [
-        ...Array.from(down, (id) => ({ what: `replica ${id} is down`, undo: `bft restart ${id}${flag}` })),
-        ...Array.from(paused, (id) => ({ what: `replica ${id} is paused`, undo: `bft resume ${id}${flag}` })),
-        ...Array.from(lying, (id) => ({ what: `replica ${id} is lying`, undo: `bft byzantine ${id} --off${flag}` })),
-        ...(linksAreFaulty ? [{ what: "links are faulty", undo: `bft heal${flag}` }] : []),
+        ...now.down.map((id) => ({ what: `replica ${id} is down`, undo: `bft restart ${id}${flag}` })),
+        ...now.paused.map((id) => ({ what: `replica ${id} is paused`, undo: `bft resume ${id}${flag}` })),
+        ...now.lying.map((id) => ({ what: `replica ${id} is lying`, undo: `bft byzantine ${id} --off${flag}` })),
+        ...(now.hasLinkFaults ? [{ what: "links are faulty", undo: `bft heal${flag}` }] : []),
       ];
     },
     async undo(): Promise<void> {
       isOver = true;
       await underWay;
       const repair = (faults: readonly Fault[]) => Promise.allSettled(faults.map(carryOut));
-      await repair([...down, ...paused].map((id) => ({ kind: down.has(id) ? "restart" : "resume", replicas: [id] })));
-      await repair(Array.from(lying, (id) => ({ kind: "byzantine", replicas: [id], behaviour: null })));
-      if (linksAreFaulty) await repair([{ kind: "heal" }]);
+      await repair(
+        [...now.down, ...now.paused].map((id) => ({ kind: now.down.includes(id) ? "restart" : "resume", replicas: [id] })),
+      );
+      await repair(now.lying.map((id) => ({ kind: "byzantine", replicas: [id], behaviour: null })));
+      if (now.hasLinkFaults) await repair([{ kind: "heal" }]);
     },
   };
 }

@@ -23,7 +23,8 @@ export class Checks {
   readonly names: readonly string[];
   readonly #knowledge: Knowledge;
   /**
-   * Only the first broken rule is reported, so simple rules come first. List a new rule in cluster/src/check/trace.ts, too.
+   * Only the first broken rule is reported, so simple rules come first.
+   * List a new rule in cluster/src/check/trace.ts, too.
    */
   readonly #checkers: readonly Checker[];
   readonly #byKind = new Map<EventKind, Checker[]>();
