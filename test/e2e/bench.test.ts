@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { replicaProcess } from "@bft/replica";
+import { AdminClient, replicaProcess } from "@bft/replica";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
@@ -68,6 +68,13 @@ describe("bft bench @long", () => {
     const checked = JSON.parse(await lab.ok("check", "--json")) as { readonly verdict: string };
     expect(checked.verdict).to.equal("holds");
     await lab.restart(3);
+  });
+
+  it("keeps a replica cut off when it restarts that replica during its own partition", async () => {
+    await measured("--clients", "1", "--fault", "partition 3 @100ms", "--fault", "restart 3 @200ms");
+    const { status } = await AdminClient.use(lab.cluster, 3, (admin) => admin.status());
+    await lab.ok("heal");
+    expect(status.links.map(({ fault }) => fault?.cut)).to.deep.equal([true, true, true]);
   });
 
   it("with --fresh, measures a temporary cluster and leaves no files behind", async () => {

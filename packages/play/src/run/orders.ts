@@ -33,9 +33,9 @@ function readOrder(text: string, { protocol, faults }: Setup): Order | null {
   const parsed = parseFault(text);
   if (!parsed.ok) return null;
   const fault = parsed.value;
-  // The page cannot show these faults.
-  if (fault.kind === "pause" || fault.kind === "resume" || fault.kind === "link") return null;
   if (fault.kind === "heal") return fault;
+  // The page can show only these faults.
+  if (fault.kind !== "kill" && fault.kind !== "restart" && fault.kind !== "byzantine" && fault.kind !== "partition") return null;
   const named = fault.kind === "partition" ? fault.groups.flat() : fault.replicas;
   if (named.some((id) => id >= protocolNamed(protocol).replicasFor(faults)) || new Set(named).size < named.length) return null;
   return fault.kind === "byzantine" && fault.behaviour !== null && !knows(protocol, fault.behaviour) ? null : fault;
