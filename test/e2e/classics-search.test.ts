@@ -31,7 +31,13 @@ describe("the commands that search a classic @long", () => {
     write("example.ts", example);
     write("wrong.ts", example.replace('kind: "vote"', 'kind: "vot"'));
     const files = [...CLASSIC_NAMES, "example", "wrong"].map((name) => `${name}.ts`);
-    const { stdout } = await lab.node(inProject("node_modules/typescript/bin/tsc"), "--ignoreConfig", "--strict", "--noEmit", ...files);
+    const { stdout } = await lab.node(
+      inProject("node_modules/typescript/bin/tsc"),
+      "--ignoreConfig",
+      "--strict",
+      "--noEmit",
+      ...files,
+    );
     expect(stdout.match(/^\S+\.ts/gm), stdout).to.eql(["wrong.ts"]);
   });
 
@@ -62,7 +68,10 @@ describe("the commands that search a classic @long", () => {
   });
 
   it("claim nothing after a sample, and never termination for Ben-Or", async () => {
-    expect((await json("test", "phase-king", "--f", "3", "--budget", "300ms")).classic).to.deep.include({ isComplete: false, holds: [] });
+    expect((await json("test", "phase-king", "--f", "3", "--budget", "300ms")).classic).to.deep.include({
+      isComplete: false,
+      holds: [],
+    });
     const { classic, notTested } = await json("test", "ben-or", "--phases", "1", "--liars", "0", "--budget", "10m");
     expect(classic).to.deep.include({ isComplete: true, phases: 1, holds: ["agreement", "validity"] });
     expect(notTested.join()).to.match(/^termination/);
@@ -94,6 +103,7 @@ describe("the commands that search a classic @long", () => {
       "bracha --f 1 --liars 2": /use --f 2/,
       "bracha --without liveness": /promises agreement, validity and totality/,
       "bracha --crashes 1": /takes no --crashes/,
+      "ben-or --f 3": /needs 16 replicas, but the search takes at most 11/,
       "pbft --phases 2": /only for a classic/,
       "pbft --replicas 4 --f 1": /omit one of the two flags/,
       "pbft --replicas 8": /at most 7 replicas/,

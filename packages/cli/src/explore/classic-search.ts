@@ -6,6 +6,7 @@ import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
 import { planOfAttack, simulate } from "@bft/sim";
 import { withinBudget } from "../command-line/supervised.js";
+import { compileLess } from "../sim/engine.js";
 import { ProgressLine } from "../sim/lines.js";
 import type { ClassicOrder } from "./classic-order.js";
 import type { Effort } from "./effort.js";
@@ -33,6 +34,7 @@ const SLICE_MS = 20;
 
 /** Searches in this thread, until all is tried or the time is up. @throws CliError for a misuse of the interface */
 export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promise<ClassicSearched> {
+  compileLess();
   const search = new ClassicSearch(order.classic, { ...order, seed: hunt.seed });
   const work = search.work();
   const line = new ProgressLine(true);

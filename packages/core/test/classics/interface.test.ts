@@ -1,9 +1,28 @@
 import { expect } from "chai";
-import { type Attack, CLASSICS, ClassicMisuse, type ClassicReplica, checkedClassic, ImpossibleLie, isClassic, type Judged, judge, play, possibleMessages, readMessage } from "../../src/protocols/classics/index.js";
+import {
+  type Attack,
+  CLASSICS,
+  ClassicMisuse,
+  type ClassicReplica,
+  checkedClassic,
+  ImpossibleLie,
+  isClassic,
+  type Judged,
+  judge,
+  play,
+  possibleMessages,
+  readMessage,
+} from "../../src/protocols/classics/index.js";
 
 const CALM: Attack = { replicas: 3, faults: 1, liars: [], inputs: [1, 1, 1], script: [], missed: [], coins: [], lastRound: null };
 const IDLE = { send: () => undefined, receive: () => undefined };
-const VALID = { problem: "agreement", values: [0, 1], rounds: () => 2, messages: { vote: { value: "value" } }, start: () => IDLE };
+const VALID = {
+  problem: "agreement",
+  values: [0, 1],
+  rounds: () => 2,
+  messages: { vote: { value: "value" } },
+  start: () => IDLE,
+};
 const SIGNED = { vote: { value: "value", by: "signatures" } };
 
 type Act = (replica: ClassicReplica) => unknown;
@@ -37,7 +56,10 @@ describe("the interface of classics", () => {
     ["vote.value must be one of 0, 1, not undefined", telling({ kind: "vote" })],
     ['messages.vote has no field "from"', telling({ kind: "vote", value: 1, from: 0 })],
     ["the receiver must be a replica from 0 to 2, not 3", telling({ kind: "vote", value: 1 }, 3)],
-    ["replica 0 has no signature of replica 2 on 1", { messages: SIGNED, ...telling({ kind: "vote", value: 1, by: [{ from: 2, value: 1 }] }) }],
+    [
+      "replica 0 has no signature of replica 2 on 1",
+      { messages: SIGNED, ...telling({ kind: "vote", value: 1, by: [{ from: 2, value: 1 }] }) },
+    ],
     ["only send can tell", inRule("receive", (replica) => replica.tell({ kind: "vote" }))],
     ["only receive can ask what was heard", inRule("send", (replica) => replica.heard({ kind: "vote" }))],
     ["replica.heard: expected an object with a kind", inRule("receive", (replica) => replica.heard("vote" as never))],
@@ -62,7 +84,8 @@ describe("the interface of classics", () => {
   });
 
   it("counts a signer once, and refuses a signature on another value", () => {
-    const read = (...signatures: readonly object[]) => readMessage(CLASSICS["dolev-strong"], 3, { kind: "chain", value: 1, signatures });
+    const read = (...signatures: readonly object[]) =>
+      readMessage(CLASSICS["dolev-strong"], 3, { kind: "chain", value: 1, signatures });
     const signature = { from: 2, value: 1 };
     expect(read(signature, signature)).to.eql({ kind: "chain", value: 1, signatures: [signature] });
     expect(read({ from: 2, value: 0 })).to.include("must be a list of signatures on its value");
@@ -70,7 +93,9 @@ describe("the interface of classics", () => {
 
   it("lists each message that the table allows", () => {
     const row = { by: "signatures", value: "value", maybe: "value | null", flag: "boolean", who: "replica", via: "replicas" };
-    const all = possibleMessages(checkedClassic({ ...VALID, messages: { vote: row } }), 3, [{ from: 0, value: 1 }], { kind: "vote" });
+    const all = possibleMessages(checkedClassic({ ...VALID, messages: { vote: row } }), 3, [{ from: 0, value: 1 }], {
+      kind: "vote",
+    });
     // An unsigned 0, an unsigned 1 and a signed 1. Three replicas give 1 + 3 + 6 + 6 paths.
     expect(new Set(Array.from(all, (message) => JSON.stringify(message))).size).to.equal(3 * 3 * 2 * 3 * 16);
   });
@@ -104,7 +129,9 @@ describe("the judge of classics", () => {
   ];
   for (const [title, text, change, broken] of CASES) {
     it(`finds that ${title} breaks ${broken || "nothing"}`, () => {
-      const outputs = text.split(" ").flatMap((word, replica) => Array.from(word.replace("-", ""), (digit) => ({ round: 1, replica, value: Number(digit) })));
+      const outputs = text
+        .split(" ")
+        .flatMap((word, replica) => Array.from(word.replace("-", ""), (digit) => ({ round: 1, replica, value: Number(digit) })));
       const breaches = judge({ ...CALM, problem: "agreement", outputs, isOver: true, loop: null, ...change });
       expect(breaches.map(({ promise }) => promise).join()).to.equal(broken);
     });

@@ -1,5 +1,17 @@
 import { expect } from "chai";
-import { advance, begin, CLASSICS, type ClassicName, type ClassicState, endRound, type Heard, inboxOf, newlyTold, type Seat, type Value } from "../../src/protocols/classics/index.js";
+import {
+  advance,
+  begin,
+  CLASSICS,
+  type ClassicName,
+  type ClassicState,
+  endRound,
+  type Heard,
+  inboxOf,
+  newlyTold,
+  type Seat,
+  type Value,
+} from "../../src/protocols/classics/index.js";
 
 /** One replica, whose coin always shows 1. */
 class Replica {
@@ -31,7 +43,8 @@ class Replica {
   }
 }
 
-const said = (kind: string, value: Value | null, senders: readonly number[], more = {}) => senders.map((from) => ({ from, message: { kind, value, ...more } }));
+const said = (kind: string, value: Value | null, senders: readonly number[], more = {}) =>
+  senders.map((from) => ({ from, message: { kind, value, ...more } }));
 
 describe("oral messages (§3)", () => {
   const lieutenant = () => new Replica("oral-messages", 4, 1);
@@ -55,7 +68,11 @@ describe("oral messages (§3)", () => {
 
 describe("phase king", () => {
   const replica = () => new Replica("phase-king", 4, 1, 0);
-  const afterPhase = (proposers: readonly number[], king: readonly Heard[]) => replica().hears().hears(said("propose", 1, proposers)).hears(king).told[0]?.value;
+  const afterPhase = (proposers: readonly number[], king: readonly Heard[]) =>
+    replica()
+      .hears()
+      .hears(said("propose", 1, proposers))
+      .hears(king).told[0]?.value;
 
   it("proposes a value with n-f votes", () => {
     expect(replica().hears(said("vote", 0, [0, 2])).told).to.eql([{ kind: "propose", value: 0 }]);
@@ -82,7 +99,8 @@ describe("phase king", () => {
 
 describe("Dolev-Strong", () => {
   const replica = () => new Replica("dolev-strong", 4, 1);
-  const chain = (value: number, ...signers: readonly number[]) => said("chain", value, [3], { signatures: signers.map((from) => ({ from, value })) });
+  const chain = (value: number, ...signers: readonly number[]) =>
+    said("chain", value, [3], { signatures: signers.map((from) => ({ from, value })) });
 
   it("lets the sender sign its input", () => {
     expect(new Replica("dolev-strong", 4, 0, 1).told).to.eql([chain(1, 0)[0]?.message]);
@@ -100,7 +118,11 @@ describe("Dolev-Strong", () => {
   });
 
   it("outputs the default if it has accepted two values", () => {
-    expect(replica().hears(chain(1, 0)).hears(chain(0, 0, 3)).outputs).to.eql([0]);
+    expect(
+      replica()
+        .hears(chain(1, 0))
+        .hears(chain(0, 0, 3)).outputs,
+    ).to.eql([0]);
   });
 });
 
@@ -110,7 +132,11 @@ describe("Bracha's broadcast", () => {
   it("echoes only the sender, and only once", () => {
     expect(replica().hears(said("initial", 1, [3])).told).to.eql([]);
     const first = said("initial", 1, [0]);
-    expect(replica().hears(first).hears(first, said("initial", 0, [0])).told).to.eql([{ kind: "echo", value: 1 }]);
+    expect(
+      replica()
+        .hears(first)
+        .hears(first, said("initial", 0, [0])).told,
+    ).to.eql([{ kind: "echo", value: 1 }]);
   });
 
   it("is ready after more than (n+f)/2 echoes", () => {
@@ -131,7 +157,10 @@ describe("Bracha's broadcast", () => {
 
 describe("Ben-Or (protocol B)", () => {
   const replica = () => new Replica("ben-or", 6, 1, 0);
-  const proposedBy = (...senders: readonly number[]) => replica().hears().hears(said("propose", 0, senders));
+  const proposedBy = (...senders: readonly number[]) =>
+    replica()
+      .hears()
+      .hears(said("propose", 0, senders));
 
   it("proposes a value with more than (n+f)/2 votes, and otherwise none", () => {
     expect(replica().hears(said("vote", 0, [0, 2, 3])).told).to.eql([{ kind: "propose", value: 0 }]);

@@ -22,9 +22,21 @@ export function chosen<Item>(items: readonly Item[], choose: Choose): Item {
 }
 
 /** Each way to take one item from each list. */
-export function product<Item>(lists: readonly (readonly Item[])[]): Iterable<readonly Item[]> {
-  if (lists.some(({ length }) => length === 0)) return [];
-  return everyWay((choose) => lists.map((list) => chosen(list, choose)));
+export function* product<Item>(lists: readonly (readonly Item[])[]): Generator<readonly Item[]> {
+  if (lists.some(({ length }) => length === 0)) return;
+  const digits = lists.map((list) => ({ list, at: 0 }));
+  const lastFirst = digits.toReversed();
+  do yield digits.map(({ list, at }) => list[at] as Item);
+  while (countOn(lastFirst));
+}
+
+/** Adds one, with carries. False if all digits are back at 0. */
+function countOn(digits: readonly { readonly list: readonly unknown[]; at: number }[]): boolean {
+  for (const digit of digits) {
+    digit.at = (digit.at + 1) % digit.list.length;
+    if (digit.at > 0) return true;
+  }
+  return false;
 }
 
 /** Each way to take `size` of the items. */

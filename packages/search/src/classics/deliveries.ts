@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import { type Attack, type Opening, seatsOf, signaturesOfLiars, type Told } from "@bft/core/classics";
 import { Vocabulary } from "./liar.js";
-import { type Bits, type Guise, Listener, type Prospect, type Stage } from "./listener.js";
+import { type Bits, type InboxGroup, Listener, type Stage, type Successors } from "./listener.js";
 import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.js";
 
 /** All that correct replicas have told one replica, and the same with all that liars can tell it. */
@@ -11,10 +11,10 @@ type Offer = Readonly<{ listener: Listener; due: Bits; available: Bits }>;
 type Situation = Readonly<{ offers: readonly Offer[]; judged: Set<"open" | "over"> }>;
 
 /** One correct replica within a node. */
-interface Part extends Prospect {
+interface Part extends Successors {
   readonly offer: Offer;
   /** As it was when the node began. */
-  readonly entry: Guise;
+  readonly entry: InboxGroup;
 }
 
 /** The cluster after a replica has changed its state, and until the next one does. */
@@ -45,13 +45,18 @@ export class DeliverySearch {
     const situations = new Map<string, Situation>();
     const nodes = new Map<string, Node>();
 
-    function* add(parent: Node | null, entries: readonly Guise[]): Work {
+    function* add(parent: Node | null, entries: readonly InboxGroup[]): Work {
       const stages = entries.map(({ stage }) => stage);
-      const situation = getOrCreate(situations, stages.map(({ key }) => key).join(), (): Situation => ({ offers: offersOf(task, opening, listeners, stages), judged: new Set() }));
+      const situation = getOrCreate(
+        situations,
+        stages.map(({ key }) => key).join(),
+        (): Situation => ({ offers: offersOf(task, opening, listeners, stages), judged: new Set() }),
+      );
       const parts: Part[] = [];
       for (const offer of situation.offers) {
-        const entry = entries[parts.length] as Guise;
-        const { quiet, changes } = entry.prospects.get(offer.available) ?? (yield* offer.listener.explore(entry, offer.available));
+        const entry = entries[parts.length] as InboxGroup;
+        const { quiet, changes } =
+          entry.successors.get(offer.available) ?? (yield* offer.listener.explore(entry, offer.available));
         parts.push({ offer, entry, quiet, changes });
       }
       const key = parts.map(({ quiet }) => quiet.key).join();
@@ -64,15 +69,15 @@ export class DeliverySearch {
     // The map grows during the loop.
     for (const node of nodes.values()) {
       task.counts.states += 1;
-      const guises = node.parts.map(({ quiet }) => quiet);
-      const stages = guises.map(({ stage }) => stage);
+      const groups = node.parts.map(({ quiet }) => quiet);
+      const stages = groups.map(({ stage }) => stage);
       const ending = node.parts.every((part) => finalInboxOf(part) !== undefined) ? "over" : "open";
       const harms = node.situation.judged.has(ending) ? [] : harmsOf(task, opening, stages, ending === "over");
       node.situation.judged.add(ending);
       for (const harm of harms) task.suspect(harm, () => attackOf(opening, node));
       if (hasCrashed(stages)) continue;
       for (const [index, { changes }] of node.parts.entries()) {
-        for (const change of changes) yield* add(node, guises.with(index, change));
+        for (const change of changes) yield* add(node, groups.with(index, change));
       }
       yield;
     }

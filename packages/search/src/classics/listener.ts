@@ -1,50 +1,50 @@
 import { getOrCreate } from "@bft/core";
 import { advance, type Heard, inboxOf, messageKey, newlyTold, type Seat, type Told } from "@bft/core/classics";
-import { LIMITS, type Standing, standingAfter, type Task, TooLarge, type Work } from "./task.js";
+import { type CorrectReplica, LIMITS, replicaAfter, type Task, TooLarge, type Work } from "./task.js";
 import { firstTurn } from "./turn.js";
 
 /** A set of messages to one replica, with one bit for each. */
 export type Bits = number;
 
 /** A state of the replica. Equal states are the same object. */
-export interface Stage extends Standing {
+export interface Stage extends CorrectReplica {
   readonly key: number;
   readonly told: readonly Told[];
   /** What the rules make of this state, by all that the replica has heard. */
   readonly next: Map<Bits, Stage>;
-  readonly guises: Map<string, Guise>;
+  readonly groups: Map<string, InboxGroup>;
 }
 
 /** A state of the replica, with each inbox that it can have in that state. The others can't tell these apart. */
-export interface Guise {
+export interface InboxGroup {
   readonly key: number;
   readonly stage: Stage;
   readonly inboxes: Int32Array;
   /** By the messages that can arrive. */
-  readonly prospects: Map<Bits, Prospect>;
+  readonly successors: Map<Bits, Successors>;
 }
 
 /** Where further messages lead: as long as they change nothing, and just after the first that does. */
-export interface Prospect {
-  readonly quiet: Guise;
-  readonly changes: readonly Guise[];
+export interface Successors {
+  readonly quiet: InboxGroup;
+  readonly changes: readonly InboxGroup[];
 }
 
 /** Finds all that can become of one correct replica of a protocol without rounds, and keeps the results. */
 export class Listener {
-  readonly first: Guise;
+  readonly first: InboxGroup;
   readonly #task: Task;
   readonly #seat: Seat;
   readonly #bits = new Map<string, Bits>();
   readonly #messages: Heard[] = [];
   readonly #stages = new Map<string, Stage>();
-  #guises = 0;
+  #groups = 0;
   #kept = 0;
 
   constructor(task: Task, seat: Seat) {
     this.#task = task;
     this.#seat = seat;
-    this.first = this.#guiseOf(this.#stageOf(firstTurn(seat, () => 0).after), [0]);
+    this.first = this.#groupOf(this.#stageOf(firstTurn(seat, () => 0).after), [0]);
   }
 
   /** @throws TooLarge */
@@ -59,8 +59,8 @@ export class Listener {
     return bits;
   }
 
-  /** Delivers the `available` messages in every order, and adds the result to the `prospects`. @throws TooLarge */
-  *explore({ stage, inboxes, prospects }: Guise, available: Bits): Work<Prospect> {
+  /** Delivers the `available` messages in every order, and adds the result to the `successors`. @throws TooLarge */
+  *explore({ stage, inboxes, successors }: InboxGroup, available: Bits): Work<Successors> {
     const seen = new Set(inboxes);
     const quiet = [...inboxes];
     const changes = new Map<Stage, Bits[]>();
@@ -76,14 +76,14 @@ export class Listener {
         else getOrCreate(changes, next, () => []).push(larger);
       }
     }
-    const prospect = { quiet: this.#guiseOf(stage, quiet), changes: Array.from(changes, (each) => this.#guiseOf(...each)) };
-    prospects.set(available, prospect);
-    prospect.quiet.prospects.set(available, prospect);
-    return prospect;
+    const found = { quiet: this.#groupOf(stage, quiet), changes: Array.from(changes, (each) => this.#groupOf(...each)) };
+    successors.set(available, found);
+    found.quiet.successors.set(available, found);
+    return found;
   }
 
-  /** One step back: the latest message of an inbox that has grown from one of this guise, and the inbox before it. */
-  latestOf(inbox: Bits, { inboxes }: Guise): readonly [Told, Bits] {
+  /** One step back: the latest message of an inbox that has grown from one of this group, and the inbox before it. */
+  latestOf(inbox: Bits, { inboxes }: InboxGroup): readonly [Told, Bits] {
     const bit = singlesOf(inbox).findLast((each) => inboxes.includes(inbox ^ each)) as Bits;
     const { from, message } = this.#messages[Math.log2(bit)] as Heard;
     return [{ round: 0, from, to: this.#seat.id, message }, inbox ^ bit];
@@ -91,7 +91,7 @@ export class Listener {
 
   *#step(stage: Stage, inbox: Bits): Work<Stage> {
     const heard = this.#messages.filter((_, index) => (inbox & (1 << index)) !== 0);
-    const after = standingAfter(this.#seat, () => advance(this.#seat, stage.state, inboxOf(heard)));
+    const after = replicaAfter(this.#seat, () => advance(this.#seat, stage.state, inboxOf(heard)));
     const next = after.state === stage.state ? stage : this.#stageOf(after);
     stage.next.set(inbox, next);
     this.#keep(STEP_WEIGHT);
@@ -100,21 +100,21 @@ export class Listener {
     return next;
   }
 
-  #stageOf(standing: Standing): Stage {
-    const { seat, state, error } = standing;
+  #stageOf(replica: CorrectReplica): Stage {
+    const { seat, state, error } = replica;
     // Messages overtake each other, so the order of telling doesn't matter.
     const told = state.told.map((each) => JSON.stringify(each)).sort();
     return getOrCreate(this.#stages, JSON.stringify({ ...state, told, error }), () => {
       this.#keep(STAGE_WEIGHT);
-      return { ...standing, key: this.#stages.size, told: newlyTold(seat, null, state), next: new Map(), guises: new Map() };
+      return { ...replica, key: this.#stages.size, told: newlyTold(seat, null, state), next: new Map(), groups: new Map() };
     });
   }
 
-  #guiseOf(stage: Stage, unsorted: readonly Bits[]): Guise {
+  #groupOf(stage: Stage, unsorted: readonly Bits[]): InboxGroup {
     const inboxes = Int32Array.from(unsorted).sort();
-    return getOrCreate(stage.guises, inboxes.join(), () => {
+    return getOrCreate(stage.groups, inboxes.join(), () => {
       this.#keep(inboxes.length);
-      return { key: this.#guises++, stage, inboxes, prospects: new Map() };
+      return { key: this.#groups++, stage, inboxes, successors: new Map() };
     });
   }
 

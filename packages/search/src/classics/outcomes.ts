@@ -11,11 +11,11 @@ import {
 } from "@bft/core/classics";
 import { everyWay } from "./choices.js";
 import { Vocabulary } from "./liar.js";
-import { LIMITS, type Standing, type Task, TooLarge, type Work } from "./task.js";
-import { audiblesOf, firstTurn, nextTurn, type Turn } from "./turn.js";
+import { type CorrectReplica, LIMITS, type Task, TooLarge, type Work } from "./task.js";
+import { firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.js";
 
 /** A state of one correct replica. Equal states are the same object. */
-export interface Local extends Standing {
+export interface Local extends CorrectReplica {
   readonly key: number;
   /** Identifies its outputs and its error. */
   readonly resultKey: number;
@@ -30,16 +30,17 @@ export interface Local extends Standing {
 export type Options = Readonly<{ key: number; turns: readonly Turn<Local>[] }>;
 
 /** What the liars can say in a round. */
-export type Means = Readonly<{ key: number; vocabulary: Vocabulary }>;
+export type LiarKnowledge = Readonly<{ key: number; vocabulary: Vocabulary }>;
 
 /** Finds all that certain liars can make of one replica in one round, and keeps the results. */
 export class Outcomes {
   readonly #task: Task;
   readonly #replicas: number;
   readonly #liars: readonly number[];
+  readonly #hasSignatures: boolean;
   readonly #keys = new Map<string, number>();
   readonly #locals = new Map<string, Local>();
-  readonly #means = new Map<string, Means>();
+  readonly #knowledge = new Map<string, LiarKnowledge>();
   readonly #options = new Map<string, Options>();
   #kept = 0;
 
@@ -47,17 +48,18 @@ export class Outcomes {
     this.#task = task;
     this.#replicas = replicas;
     this.#liars = liars;
+    this.#hasSignatures = hasSignatures(task.classic);
   }
 
   /** The liars rush: they get the signatures of a round before they speak in it. */
-  meansWith(earlier: Means | null, locals: readonly Local[]): Means {
+  knowledgeWith(earlier: LiarKnowledge | null, locals: readonly Local[]): LiarKnowledge {
     const { classic } = this.#task;
-    if (earlier !== null && !hasSignatures(classic)) return earlier;
+    if (earlier !== null && !this.#hasSignatures) return earlier;
     const told = locals.flatMap(({ mail }) => mail.flatMap(({ heard }) => heard));
     const kept: readonly Signature[] = earlier?.vocabulary.signatures ?? [];
     const signatures = distinctSignatures([...kept, ...signaturesOfLiars(classic, this.#liars, told)]);
-    return getOrCreate(this.#means, JSON.stringify(signatures), () => ({
-      key: this.#means.size,
+    return getOrCreate(this.#knowledge, JSON.stringify(signatures), () => ({
+      key: this.#knowledge.size,
       vocabulary: new Vocabulary(classic, this.#replicas, signatures),
     }));
   }
@@ -67,14 +69,14 @@ export class Outcomes {
   }
 
   /** The options of each replica. @throws TooLarge */
-  *afterRound(locals: readonly Local[], means: Means): Work<readonly Options[]> {
+  *afterRound(locals: readonly Local[], knowledge: LiarKnowledge): Work<readonly Options[]> {
     const all: Options[] = [];
     for (const local of locals) {
-      let key = `${local.key} ${means.key}`;
+      let key = `${local.key} ${knowledge.key}`;
       for (const { mail } of locals) key += ` ${mail[local.seat.id]?.key}`;
       let options = this.#options.get(key);
       if (options === undefined) {
-        options = yield* this.#tryAll(local, locals, means);
+        options = yield* this.#tryAll(local, locals, knowledge);
         this.#options.set(key, options);
       }
       all.push(options);
@@ -82,22 +84,22 @@ export class Outcomes {
     return all;
   }
 
-  *#tryAll(local: Local, locals: readonly Local[], means: Means): Work<Options> {
+  *#tryAll(local: Local, locals: readonly Local[], knowledge: LiarKnowledge): Work<Options> {
     const mails = locals.map(({ seat, mail }) => ({ from: seat.id, ...mail[local.seat.id] }));
     const truths = mails.flatMap(({ heard }) => heard ?? []);
     const best = new Map<Local, Turn<Local>>();
-    for (const audible of audiblesOf(local, truths, this.#liars)) {
+    for (const audible of senderGroupsOf(local, truths, this.#liars)) {
       // Of a sender that the replica doesn't hear, it only matters whether it has spoken.
       const heardKeys = mails.map(({ from, key, heard }) => (audible?.includes(from) ? key : heard?.length === 0));
-      const key = `${local.key} ${means.key} hears ${audible}: ${heardKeys}`;
-      const options = this.#options.get(key) ?? (yield* this.#collect(this.#everyTurn(local, truths, audible, means)));
+      const key = `${local.key} ${knowledge.key} hears ${audible}: ${heardKeys}`;
+      const options = this.#options.get(key) ?? (yield* this.#collect(this.#everyTurn(local, truths, audible, knowledge)));
       this.#options.set(key, options);
       for (const turn of options.turns) keepSimpler(best, turn);
     }
     return this.#optionsOf(best);
   }
 
-  #everyTurn(local: Local, truths: readonly Heard[], audible: readonly number[] | null, { vocabulary }: Means) {
+  #everyTurn(local: Local, truths: readonly Heard[], audible: readonly number[] | null, { vocabulary }: LiarKnowledge) {
     return everyWay((choose) => {
       const pick = <Lie>(open: readonly Lie[]) => [undefined, ...open][choose(open.length + 1)];
       const turn = nextTurn(local, truths, audible, { liars: this.#liars, vocabulary, choose, pick });
@@ -122,8 +124,8 @@ export class Outcomes {
     return { key: this.#keyOf(turns.map(({ after, coins }) => `${after.key} ${coins.length > 0}`).sort()), turns };
   }
 
-  #localOf(standing: Standing): Local {
-    const { seat, state, error } = standing;
+  #localOf(replica: CorrectReplica): Local {
+    const { seat, state, error } = replica;
     return getOrCreate(this.#locals, JSON.stringify([seat.id, seat.input, error]) + fingerprintOf(seat, state), () => {
       const told = newlyTold(seat, null, state);
       this.#keep(1 + told.length);
@@ -131,7 +133,7 @@ export class Outcomes {
         const heard = told.filter(({ to }) => to === receiver);
         return { key: this.#keyOf(heard.map(({ message }) => message)), heard };
       });
-      return { ...standing, key: this.#locals.size, resultKey: this.#keyOf([state.outputs, error]), mail };
+      return { ...replica, key: this.#locals.size, resultKey: this.#keyOf([state.outputs, error]), mail };
     });
   }
 

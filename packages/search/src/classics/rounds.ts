@@ -1,7 +1,7 @@
 import { getOrCreate } from "@bft/core";
 import { type Opening, seatsOf } from "@bft/core/classics";
 import { product } from "./choices.js";
-import type { Local, Means, Options, Outcomes } from "./outcomes.js";
+import type { LiarKnowledge, Local, Options, Outcomes } from "./outcomes.js";
 import { harmsOf, hasCrashed, LIMITS, type Task, TooLarge, type Work } from "./task.js";
 import { attackOf, type Turn } from "./turn.js";
 
@@ -12,7 +12,7 @@ interface Node {
   readonly parent: Node | null;
   readonly turns: Turns;
   readonly locals: readonly Local[];
-  readonly means: Means;
+  readonly knowledge: LiarKnowledge;
   /** What the next round can make of each replica. Null until the search gets there. */
   options: readonly Options[] | null;
 }
@@ -46,7 +46,7 @@ export class RoundSearch {
     for (let round = 1; level.length > 0 && round <= (lastRound ?? round); round++) {
       const next: Node[] = [];
       for (const node of level) {
-        node.options = yield* this.#outcomes.afterRound(node.locals, node.means);
+        node.options = yield* this.#outcomes.afterRound(node.locals, node.knowledge);
         yield* this.#addChildren(node, node.options, next);
       }
       level = next;
@@ -55,17 +55,17 @@ export class RoundSearch {
   }
 
   *#addChildren(parent: Node | null, options: readonly Options[], level: Node[]): Work {
-    const productKey = `${parent?.means.key} ${options.map(({ key }) => key).join()}`;
+    const productKey = `${parent?.knowledge.key} ${options.map(({ key }) => key).join()}`;
     yield;
     if (this.#multiplied.has(productKey)) return;
     this.#multiplied.add(productKey);
     for (const turns of product(options.map((each) => each.turns))) {
       const locals = turns.map(({ after }) => after);
-      const means = this.#outcomes.meansWith(parent?.means ?? null, locals);
-      const key = keyOf(turns, means);
+      const knowledge = this.#outcomes.knowledgeWith(parent?.knowledge ?? null, locals);
+      const key = keyOf(turns, knowledge);
       if (this.#nodes.has(key)) continue;
       if (this.#nodes.size >= LIMITS.states) throw new TooLarge("the cluster has too many states");
-      const node = { parent, turns, locals, means, options: null };
+      const node = { parent, turns, locals, knowledge, options: null };
       this.#nodes.set(key, node);
       this.#task.counts.states += 1;
       const isOver = locals.every(({ state }) => state.isStopped);
@@ -88,9 +88,9 @@ export class RoundSearch {
     const seen = new Set<Node>();
     const stack: { node: Node; untried: Iterator<Node, undefined> }[] = [];
     const enter = (node: Node) => {
-      if (seen.has(node) || node.locals.every(({ state }) => state.outputs.length > 0)) return;
+      if (node.options === null || seen.has(node) || node.locals.every(({ state }) => state.outputs.length > 0)) return;
       seen.add(node);
-      const successors = this.#successorsWithoutCoin(node);
+      const successors = this.#successorsWithoutCoin(node.options, node.knowledge);
       stack.push({ node, untried: successors.values() });
       const begin = stack.findLastIndex((frame) => successors.has(frame.node));
       if (begin < 0) return;
@@ -109,12 +109,11 @@ export class RoundSearch {
     }
   }
 
-  /** Asynchronous rounds have no signatures, so the means stay the same. */
-  #successorsWithoutCoin({ options, means }: Node): ReadonlySet<Node> {
-    if (options === null) return new Set();
+  /** Asynchronous rounds have no signatures, so the liars learn nothing. */
+  #successorsWithoutCoin(options: readonly Options[], knowledge: LiarKnowledge): ReadonlySet<Node> {
     return getOrCreate(this.#successors, options.map(({ key }) => key).join(), () => {
       const ways = product(options.map((each) => each.turns.filter(({ coins }) => coins.length === 0)));
-      return new Set(Array.from(ways, (turns) => this.#nodes.get(keyOf(turns, means)) as Node));
+      return new Set(Array.from(ways, (turns) => this.#nodes.get(keyOf(turns, knowledge)) as Node));
     });
   }
 }
@@ -123,8 +122,8 @@ function turnsBetween({ options }: Node, { locals }: Node): Turns {
   return (options ?? []).flatMap(({ turns }) => turns.filter(({ after }) => locals.includes(after)));
 }
 
-function keyOf(turns: Turns, means: Means): string {
-  return `${means.key} ${turns.map(({ after }) => after.key).join()}`;
+function keyOf(turns: Turns, knowledge: LiarKnowledge): string {
+  return `${knowledge.key} ${turns.map(({ after }) => after.key).join()}`;
 }
 
 function pathTo({ parent, turns }: Node): readonly Turns[] {

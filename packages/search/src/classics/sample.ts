@@ -18,8 +18,8 @@ import {
 } from "@bft/core/classics";
 import type { Random } from "@bft/lies";
 import { Vocabulary } from "./liar.js";
-import { harmsOf, hasCrashed, type Standing, standingAfter, type Task, type Work } from "./task.js";
-import { attackOf, audiblesOf, firstTurn, nextTurn, type Turn } from "./turn.js";
+import { type CorrectReplica, harmsOf, hasCrashed, replicaAfter, type Task, type Work } from "./task.js";
+import { attackOf, firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.js";
 
 /** Each sample draws one chance from each list. Lies that are drawn one by one would cancel each other out. */
 const CHANCES = {
@@ -80,16 +80,16 @@ export class Sample {
         return { attack: attackOf(this.#task, this.#opening, rounds), all, isOver };
       const told = this.#overheard(all.flatMap(({ seat, state }) => newlyTold(seat, null, state)));
       const turns: Turn[] = [];
-      for (const standing of all) {
-        const { id } = standing.seat;
+      for (const replica of all) {
+        const { id } = replica.seat;
         const truths = told.filter(({ to }) => to === id);
         const pick = (open: readonly ClassicMessage[]) => (round < this.#firstLoudRound ? undefined : this.#lie(open, id, round));
         const adversary = { liars, vocabulary: this.#vocabulary, choose: this.#choose, pick };
-        const audibles = audiblesOf(standing, truths, liars);
+        const senderGroups = senderGroupsOf(replica, truths, liars);
         // The first group needs no liar to speak.
         const turn =
-          nextTurn(standing, truths, this.#random.pick(audibles), adversary) ??
-          nextTurn(standing, truths, audibles[0] ?? null, adversary);
+          nextTurn(replica, truths, this.#random.pick(senderGroups), adversary) ??
+          nextTurn(replica, truths, senderGroups[0] ?? null, adversary);
         turns.push(turn as Turn);
         yield;
       }
@@ -114,8 +114,8 @@ export class Sample {
       const told = message && { round: 0, from, to, message };
       if (told === undefined || index < 0 || script.some((earlier) => isSameTold(earlier, told))) continue;
       script.push(told);
-      const { seat, state } = all[index] as Standing;
-      const after = standingAfter(seat, () => advance(seat, state, inboxOf(script.filter((each) => each.to === to))));
+      const { seat, state } = all[index] as CorrectReplica;
+      const after = replicaAfter(seat, () => advance(seat, state, inboxOf(script.filter((each) => each.to === to))));
       all[index] = after;
       waiting.push(...this.#overheard(newlyTold(seat, state, after.state)));
       yield;

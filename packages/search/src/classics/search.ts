@@ -22,7 +22,7 @@ import { RoundSearch } from "./rounds.js";
 import { Sample } from "./sample.js";
 import { type Task, TooLarge, type Work } from "./task.js";
 
-/** What to search. */
+/** What to search. The search lists all groups of liars, so it suits no more than about a dozen replicas. */
 export interface ClassicOptions extends ClassicSize {
   /** Exactly these replicas lie. By default, the search tries each group of up to `mostLiars`. */
   readonly liars?: readonly number[] | undefined;

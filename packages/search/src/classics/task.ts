@@ -40,7 +40,7 @@ export const LIMITS = {
 export class TooLarge extends Error {}
 
 /** A correct replica between two steps. After an `error` of its rules, it takes no further step. */
-export interface Standing {
+export interface CorrectReplica {
   readonly seat: Seat;
   readonly state: ClassicState;
   readonly error: string | null;
@@ -49,7 +49,7 @@ export interface Standing {
 const BLANK: ClassicState = { round: 0, memory: null, signatures: [], outputs: [], told: [], isStopped: false };
 
 /** @throws a misuse of the interface */
-export function standingAfter(seat: Seat, step: () => ClassicState): Standing {
+export function replicaAfter(seat: Seat, step: () => ClassicState): CorrectReplica {
   try {
     return { seat, state: step(), error: null };
   } catch (error) {
@@ -58,12 +58,12 @@ export function standingAfter(seat: Seat, step: () => ClassicState): Standing {
   }
 }
 
-export function hasCrashed(all: readonly Standing[]): boolean {
+export function hasCrashed(all: readonly CorrectReplica[]): boolean {
   return all.some(({ error }) => error !== null);
 }
 
 /** The errors of the rules, or else the broken promises. */
-export function harmsOf({ classic }: Task, opening: Opening, all: readonly Standing[], isOver: boolean): readonly string[] {
+export function harmsOf({ classic }: Task, opening: Opening, all: readonly CorrectReplica[], isOver: boolean): readonly string[] {
   if (hasCrashed(all)) return all.flatMap(({ error }) => error ?? []);
   const outputs = all.flatMap(({ seat, state }) => state.outputs.map((value) => ({ round: 0, replica: seat.id, value })));
   return judge({ ...opening, problem: classic.problem, outputs, isOver, loop: null }).map(({ promise }) => promise);

@@ -15,10 +15,10 @@ import {
 } from "@bft/core/classics";
 import { type Choose, chosen, groupsOf } from "./choices.js";
 import { Liar, type PickLie, type Vocabulary } from "./liar.js";
-import { type Standing, standingAfter, type Task } from "./task.js";
+import { type CorrectReplica, replicaAfter, type Task } from "./task.js";
 
 /** What the adversary does to one correct replica in one round, and what becomes of that replica. */
-export interface Turn<After extends Standing = Standing> {
+export interface Turn<After extends CorrectReplica = CorrectReplica> {
   readonly lies: readonly Heard[];
   /** The correct replicas that it doesn't wait for. */
   readonly missed: readonly number[];
@@ -46,12 +46,12 @@ function coinOf({ classic }: Seat, choose: Choose) {
 
 export function firstTurn(seat: Seat, choose: Choose): Turn {
   const { coins, toss } = coinOf(seat, choose);
-  return { lies: [], missed: [], coins, after: standingAfter(seat, () => begin(seat, toss)) };
+  return { lies: [], missed: [], coins, after: replicaAfter(seat, () => begin(seat, toss)) };
 }
 
 /** Each group of senders with which a replica can end its round. Null means that it never does. */
-export function audiblesOf(
-  { seat, state }: Standing,
+export function senderGroupsOf(
+  { seat, state }: CorrectReplica,
   truths: readonly Heard[],
   liars: readonly number[],
 ): readonly (readonly number[] | null)[] {
@@ -65,7 +65,7 @@ export function audiblesOf(
 
 /** Ends a replica's round, in which it hears only the `audible` senders. Null if the choices contradict each other. */
 export function nextTurn(
-  { seat, state }: Standing,
+  { seat, state }: CorrectReplica,
   truths: readonly Heard[],
   audible: readonly number[] | null,
   adversary: Adversary,
@@ -82,7 +82,7 @@ export function nextTurn(
     return heard;
   }
   const { coins, toss } = coinOf(seat, choose);
-  const after = standingAfter(seat, () => endRound(seat, state, inbox, toss));
+  const after = replicaAfter(seat, () => endRound(seat, state, inbox, toss));
   if (timingOf(seat.classic) === "asynchronous rounds" && !liars.every((liar) => liar.speakUp())) return null;
   const lies = liars.flatMap(({ id, told }) => told.map((message) => ({ from: id, message })));
   return { lies, missed: without(sendersOf(truths), ...audible), coins, after };

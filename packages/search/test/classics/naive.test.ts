@@ -1,5 +1,16 @@
 import { distinct, range } from "@bft/core";
-import { CLASSICS, type Classic, type ClassicReplica, hasInput, judge, type Opening, roundsOf, seatsOf, signaturesIn, type Value } from "@bft/core/classics";
+import {
+  CLASSICS,
+  type Classic,
+  type ClassicReplica,
+  hasInput,
+  judge,
+  type Opening,
+  roundsOf,
+  seatsOf,
+  signaturesIn,
+  type Value,
+} from "@bft/core/classics";
 import { Random } from "@bft/lies";
 import { finished } from "@bft/sim";
 import { expect } from "chai";
@@ -19,14 +30,19 @@ function endingsOf(classic: Classic, opening: Opening): readonly Ending[] {
 
 function brokenNaively(classic: Classic, opening: Opening): readonly string[] {
   const breaches = endingsOf(classic, opening).flatMap((states) => {
-    const outputs = seatsOf(classic, opening).flatMap(({ id }, index) => (states[index]?.outputs ?? []).map((value) => ({ round: 0, replica: id, value })));
+    const outputs = seatsOf(classic, opening).flatMap(({ id }, index) =>
+      (states[index]?.outputs ?? []).map((value) => ({ round: 0, replica: id, value })),
+    );
     return judge({ ...opening, problem: classic.problem, outputs, isOver: true, loop: null });
   });
   return distinct(breaches.map(({ promise }) => promise)).sort();
 }
 
 const MARKS = 4;
-const MESSAGES = { plain: { say: { value: "value | null" } }, signed: { say: { value: "value", signatures: "signatures" } } } as const;
+const MESSAGES = {
+  plain: { say: { value: "value | null" } },
+  signed: { say: { value: "value", signatures: "signatures" } },
+} as const;
 
 /** What a random protocol does with a replica's last mark. */
 type Finish = (replica: ClassicReplica, mark: number) => void;
@@ -35,7 +51,8 @@ type Finish = (replica: ClassicReplica, mark: number) => void;
 function randomClassic(seed: number, shape: Partial<Classic>, finish: Finish): Classic {
   const start: Classic["start"] = (replica) => {
     const my = replica.remember({ mark: 0, steps: 0 });
-    const draw = (count: number, ...about: readonly unknown[]) => new Random(seed, JSON.stringify([replica.id, my, about])).below(count);
+    const draw = (count: number, ...about: readonly unknown[]) =>
+      new Random(seed, JSON.stringify([replica.id, my, about])).below(count);
     function send(): void {
       const value = draw(2, "value");
       replica.tell({ kind: "say", value, ...(shape.messages === MESSAGES.signed && { signatures: [replica.sign(value)] }) });
@@ -68,7 +85,11 @@ function randomClassic(seed: number, shape: Partial<Classic>, finish: Finish): C
 
 describe("the search of classics, beside a naive enumeration @long", () => {
   const dolevStrong = CLASSICS["dolev-strong"];
-  const TEXTBOOK = { "phase king": CLASSICS["phase-king"], "Dolev-Strong": dolevStrong, "Dolev-Strong in one round": { ...dolevStrong, rounds: () => 1 } };
+  const TEXTBOOK = {
+    "phase king": CLASSICS["phase-king"],
+    "Dolev-Strong": dolevStrong,
+    "Dolev-Strong in one round": { ...dolevStrong, rounds: () => 1 },
+  };
   for (const [name, classic] of Object.entries(TEXTBOOK)) {
     it(`finds the same broken promises in ${name} with three replicas, for each liar and all inputs`, () => {
       // A lying sender has 2^16 sets of chains for each second round, so Dolev-Strong gets those only in one round.
@@ -98,7 +119,9 @@ describe("the search of classics, beside a naive enumeration @long", () => {
         // The outputs of this copy spell the mark.
         const spelled = [[0], [1], [0, 1], [1, 0]];
         const telltale = randomClassic(seed, shape, (replica, mark) => spelled[mark]?.map(replica.output));
-        const reached = endingsOf(telltale, opening).map((states) => states.map(({ outputs }) => spelled.findIndex((each) => each.join() === outputs.join())));
+        const reached = endingsOf(telltale, opening).map((states) =>
+          states.map(({ outputs }) => spelled.findIndex((each) => each.join() === outputs.join())),
+        );
         for (const pair of combinations([range(MARKS), range(MARKS)])) {
           // Replicas 1 and 2 disagree if both end with their mark, and break totality if only one does.
           const probe = randomClassic(seed, shape, ({ id, output }, mark) => mark === pair[id - 1] && output(id - 1));

@@ -1,5 +1,20 @@
 import { distinct, range } from "@bft/core";
-import { advance, begin, type Classic, type ClassicState, endRound, inboxOf, newlyTold, type Opening, possibleMessages, type Seat, seatsOf, signaturesOfLiars, subsets, type Told } from "@bft/core/classics";
+import {
+  advance,
+  begin,
+  type Classic,
+  type ClassicState,
+  endRound,
+  inboxOf,
+  newlyTold,
+  type Opening,
+  possibleMessages,
+  type Seat,
+  seatsOf,
+  signaturesOfLiars,
+  subsets,
+  type Told,
+} from "@bft/core/classics";
 
 // This enumeration shares no code with the search. It writes out each inbox and each order of arrival.
 
@@ -16,7 +31,9 @@ function unique<Item>(items: readonly Item[]): Item[] {
 
 function liesTo({ classic, replicas, id }: Seat, liars: readonly number[], sent: readonly Told[]): readonly Told[] {
   const signatures = signaturesOfLiars(classic, liars, sent);
-  const messages = Object.keys(classic.messages).flatMap((kind) => [...possibleMessages(classic, replicas, signatures, { kind })]);
+  const messages = Object.keys(classic.messages).flatMap((kind) => [
+    ...possibleMessages(classic, replicas, signatures, { kind }),
+  ]);
   return liars.flatMap((from) => messages.map((message) => ({ round: 0, from, to: id, message })));
 }
 
@@ -38,9 +55,16 @@ export function endingsOfRounds(classic: Classic, opening: Opening, rounds: numb
       const results = seats.map((seat, index) => {
         const truths = told.filter(({ to }) => to === seat.id);
         const inboxes = [...subsets(liesTo(seat, opening.liars, sent))].flatMap((lies) => asHeard([...truths, ...lies]));
-        return unique(inboxes.flatMap((inbox) => sides.map((side) => endRound(seat, states[index] as ClassicState, inboxOf(inbox), () => side))));
+        return unique(
+          inboxes.flatMap((inbox) =>
+            sides.map((side) => endRound(seat, states[index] as ClassicState, inboxOf(inbox), () => side)),
+          ),
+        );
       });
-      return combinations(results).map((after) => ({ states: after, sent: sent.filter(({ message }) => "signatures" in message) }));
+      return combinations(results).map((after) => ({
+        states: after,
+        sent: sent.filter(({ message }) => "signatures" in message),
+      }));
     });
     worlds = unique(next);
   }

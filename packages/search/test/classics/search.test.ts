@@ -1,5 +1,5 @@
 import { without } from "@bft/core";
-import { CLASSICS, type Classic, ClassicMisuse, checkedClassic, type ClassicReplica, promisesOf } from "@bft/core/classics";
+import { CLASSICS, type Classic, ClassicMisuse, type ClassicReplica, checkedClassic, promisesOf } from "@bft/core/classics";
 import { addClassic } from "@bft/core/protocols";
 import { Random } from "@bft/lies";
 import { finished, planOfAttack, simulate } from "@bft/sim";
@@ -7,7 +7,11 @@ import { expect } from "chai";
 import { coverageSentences, searchClassic } from "../../src/classics/index.js";
 
 const SHORT = { ...CLASSICS["dolev-strong"], rounds: ({ faults }) => faults } satisfies Classic;
-const ALL = { ...CLASSICS, "dolev-strong with f rounds": SHORT, "ben-or that waits for all": { ...CLASSICS["ben-or"], waitsFor: () => 4 } };
+const ALL = {
+  ...CLASSICS,
+  "dolev-strong with f rounds": SHORT,
+  "ben-or that waits for all": { ...CLASSICS["ben-or"], waitsFor: () => 4 },
+};
 
 /** Also lets the simulator confirm each finding. */
 function search(classic: Classic, replicas: number, faults = 1, steps = 1_000_000) {
@@ -17,13 +21,28 @@ function search(classic: Classic, replicas: number, faults = 1, steps = 1_000_00
     const plan = { ...planOfAttack("./searched.js", attack), without: without(promisesOf(classic.problem), breach.promise) };
     expect(simulate(plan).violation?.checker).to.equal(breach.promise);
   }
-  return { ...result, broken: result.findings.map(({ breach }) => breach.promise).sort().join(", ") };
+  return {
+    ...result,
+    broken: result.findings
+      .map(({ breach }) => breach.promise)
+      .sort()
+      .join(", "),
+  };
 }
 
 /** One round in which all tell their input. */
 function voting(receive: (replica: ClassicReplica) => void, more = {}): Classic {
-  const start = (replica: ClassicReplica) => ({ send: () => replica.tell({ kind: "vote", value: replica.input }), receive: () => receive(replica) });
-  return checkedClassic({ problem: "agreement", values: [0, 1], rounds: () => 1, messages: { vote: { value: "value" }, ...more }, start });
+  const start = (replica: ClassicReplica) => ({
+    send: () => replica.tell({ kind: "vote", value: replica.input }),
+    receive: () => receive(replica),
+  });
+  return checkedClassic({
+    problem: "agreement",
+    values: [0, 1],
+    rounds: () => 1,
+    messages: { vote: { value: "value" }, ...more },
+    start,
+  });
 }
 
 describe("the search of classics", () => {
@@ -64,6 +83,13 @@ describe("the search of classics", () => {
     });
   }
 
+  it("finds no attack on oral messages with a third value", () => {
+    expect(search({ ...CLASSICS["oral-messages"], values: [0, 1, 2] }, 4)).to.nested.include({
+      broken: "",
+      "coverage.isComplete": true,
+    });
+  });
+
   it("lets a liar send two messages of one kind, and reports the error that they cause", () => {
     const classic = voting(({ heard }) => {
       if (heard({ kind: "vote", value: 0 }).size + heard({ kind: "vote", value: 1 }).size > 3) throw new Error("too many");
@@ -73,7 +99,10 @@ describe("the search of classics", () => {
 
   it("is never complete if it can't list all lies @long", () => {
     const classic = voting(({ heard }) => heard({ kind: "paths" }), { paths: { first: "replicas", second: "replicas" } });
-    expect(search(classic, 4, 1, 330).coverage).to.include({ isComplete: false, obstacle: "a liar has too many messages to choose from" });
+    expect(search(classic, 4, 1, 330).coverage).to.include({
+      isComplete: false,
+      obstacle: "a liar has too many messages to choose from",
+    });
   });
 
   it("refuses rules that keep a variable outside their memory", () => {
@@ -91,6 +120,11 @@ describe("the search of classics", () => {
 
   it("refuses rules that act differently each time", () => {
     const random = new Random(1);
-    expect(() => search(voting(({ output }) => output(random.below(2))), 3)).to.throw(ClassicMisuse, "act differently");
+    expect(() =>
+      search(
+        voting(({ output }) => output(random.below(2))),
+        3,
+      ),
+    ).to.throw(ClassicMisuse, "act differently");
   });
 });

@@ -26,7 +26,7 @@ export default {
       const direct = my.orders.find((order) => order.via.join() === via.join())?.value;
       const relayed = via.length < replica.rounds ? othersThan(via).map((id) => majority([...via, id])) : [];
       const votes = [direct, ...relayed];
-      return votes.filter((vote) => vote === 1).length > votes.length / 2 ? 1 : RETREAT;
+      return votes.find((value) => votes.filter((vote) => vote === value).length > votes.length / 2) ?? RETREAT;
     }
 
     return {
