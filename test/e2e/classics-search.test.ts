@@ -15,7 +15,8 @@ describe("the commands that search a classic @long", () => {
 
   async function json(...args: readonly string[]) {
     const { code, stdout } = await lab.run(...args, "--json");
-    return { code, ...JSON.parse(stdout) };
+    // A replay first prints its events.
+    return { code, ...JSON.parse(stdout.trim().split("\n").at(-1) ?? "") };
   }
 
   before(async () => {
