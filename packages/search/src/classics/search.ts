@@ -43,8 +43,8 @@ export interface ClassicResult {
 }
 
 export const USUAL_PHASES = 3;
-/** The samples that look for lost variables, before the search begins. */
-const TRIALS = 16;
+/** The samples that look for lost variables, before the search begins. In a large cluster, one can take seconds. */
+const TRIALS = { small: 16, large: 1 };
 /**
  * In a small cluster, the complete search begins alone, so that its findings don't depend on the seed.
  * While it is likely to end, few steps go to samples. Otherwise, half of them do.
@@ -110,11 +110,11 @@ export class ClassicSearch {
 
   /** Pauses after each step, and ends only if it has tried everything. @throws a misuse of the interface */
   *work(): Work {
-    yield* this.#lookForLostState();
     const complete = this.#tryEverything();
     const samples = this.#sampleForever();
     const { replicas, faults, mostLiars = faults } = this.#options;
     const isSmall = replicas <= (mostLiars > 1 ? SMALL.withMore : SMALL.withOneLiar);
+    yield* this.#lookForLostState(isSmall ? TRIALS.small : TRIALS.large);
     for (let step = 0; ; step++) {
       const isSampled = this.#obstacle !== null || isTurnOfSamples(step, isSmall);
       const { done } = (isSampled ? samples : complete).next();
@@ -125,10 +125,10 @@ export class ClassicSearch {
     }
   }
 
-  *#lookForLostState(): Work {
+  *#lookForLostState(trials: number): Work {
     const random = new Random(0);
     const task = { ...this.#task, suspect: () => undefined };
-    for (const _ of range(TRIALS))
+    for (const _ of range(trials))
       refuseLostState(task.classic, yield* new Sample(task, this.#drawOpening(random), random).run());
   }
 
