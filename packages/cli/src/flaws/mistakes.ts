@@ -148,7 +148,7 @@ export function mistakeFields({ name, protocol, title, breaks, about, repair }: 
 }
 
 /** The template with the mistake, and a comment above it. */
-export function withMistake(template: string, { title, repair, edit: [right, wrong] }: Mistake): string {
+function withMistake(template: string, { title, repair, edit: [right, wrong] }: Mistake): string {
   const at = template.indexOf(right);
   invariant(at >= 0, `the template has no "${right}"`);
   const edited = template.replace(right, wrong);

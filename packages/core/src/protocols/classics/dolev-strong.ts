@@ -1,6 +1,6 @@
 /**
  * Dolev and Strong, "Authenticated Algorithms for Byzantine Agreement", SIAM Journal on Computing, 1983.
- * It assumes synchronous rounds, and signatures that all can check and nobody can forge. Any number of replicas can lie.
+ * It assumes synchronous rounds, and signatures that all can check and nobody can forge. It tolerates any f < n.
  * A value that is accepted in round f+1 has a correct replica's signature, and that replica has passed it on to all.
  */
 import type { Classic, Signature, Value } from "../../runtime/classic/interface.js";
