@@ -86,6 +86,7 @@ const Title = section(({ cluster, size: { columns } }) => {
   const { facts, replicas } = cluster;
   const view = currentView(replicas);
   const primary = isDag(facts.protocol) ? null : currentPrimary(replicas);
+  const classic = classicOf(facts);
   const words = wordsOf(facts.protocol);
   const between = span(` ${glyphs.separator} `, "dim");
   const position = [
@@ -95,13 +96,13 @@ const Title = section(({ cluster, size: { columns } }) => {
   ];
   const leftWith = (sizes: string) => [
     span(" bft ", "strong"),
-    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${classicOf(facts)?.problem ?? facts.service}`),
+    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${classic?.problem ?? facts.service}`),
     between,
     span(sizes),
     ...(hasOnePage(facts) ? [] : position),
   ];
   // Stakes can have many digits. Then the faulty stake becomes a share, and the total and f make way for the quorum.
-  const whole = leftWith(sizeText(facts, replicas.length));
+  const whole = leftWith(classic === null ? sizeText(facts, replicas.length) : `n = ${replicas.length}, f = ${facts.faults}`);
   const fits = (line: Line, right: Span) => facts.stakes === undefined || lineWidth([...line, right]) + 3 <= columns;
   const faulty = faultsSpan(cluster, !fits(whole, faultsSpan(cluster, false)));
   const left = fits(whole, faulty) ? whole : leftWith(`quorum ${facts.quorum}`);
