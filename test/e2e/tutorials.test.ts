@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,12 +42,22 @@ describe("the tutorials, with the installed package @long", function () {
   });
   after(async () => {
     const { dir, env } = installation;
-    spawnSync("bft", ["down"], { cwd: join(dir, "tutorial"), env });
+    for (const folder of ["tutorial", "classics"]) spawnSync("bft", ["down"], { cwd: join(dir, folder), env });
     await rm(dir, { recursive: true, force: true });
   });
 
   it("a protocol forks, stalls, is repaired, and runs as a cluster", () => {
     expect(follow("tutorial-protocol.md").at(-1)).to.match(/^bft test /);
+  });
+
+  it("the lesson on the classics shows what its commands print, and the dashboard shows the same rounds", () => {
+    const dir = join(installation.dir, "classics");
+    mkdirSync(dir);
+    const lesson = readFileSync(inProject("docs", "classics.md"), "utf8")
+      .replace("bft play", "bft play --no-open")
+      .replace("bft down", "bft dashboard --svg screen.svg --watch 1s\nbft down");
+    followTutorial(lesson, { ...installation, dir });
+    expect(readFileSync(join(dir, "screen.svg"), "utf8")).to.match(/LIAR.*propose.*termination/s);
   });
 
   it("the page on the search shows what its commands print", () => {

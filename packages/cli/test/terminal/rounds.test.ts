@@ -41,7 +41,7 @@ describe("the picture of a classic", () => {
                   ┌───────────┐                        ┌───────────┐
          commander│ general 1 │general 2      commander│ general 1 │general 2
                   │           │ TRAITOR        TRAITOR │           │
-wants     attack  │           │                        │           │
+wants     attack  │           │                   ?    │           │
 round 1      ●─────▶ attack   │               lie ▲─────▶ attack   │
              ●────────────────▶ attack        lie ▲────────────────▶ retreat
 round 2           │     ●─────▶ attack                 │     ●─────▶ attack

@@ -10,7 +10,7 @@ export interface DrawnRun extends ClassicRun {
 /** An input, an output, a toss of a coin, or what one message says. */
 export interface Word {
   readonly text: string;
-  /** The other fields of a message, such as `signed 0,2`. */
+  /** The other fields of a message, such as `via 0,2`. */
   readonly detail?: string;
   /** The place of its value among the protocol's `values`. It chooses the colour. */
   readonly colour?: number;
@@ -90,7 +90,7 @@ export const REPLICAS: Names = {
   output: "output",
   title: (id) => `replica ${id}`,
   replica: (id) => `replica ${id}`,
-  signers: (ids) => ids.join(","),
+  signers: (ids) => `(sig ${ids.join(",")})`,
   value: (value) => String(value ?? SIGNS.noValue),
   acts: (value) => `outputs ${REPLICAS.value(value)}`,
 };
@@ -103,7 +103,7 @@ export const GENERALS: Names = {
   output: "does",
   title: (id) => (id === 0 ? "commander" : `general ${id}`),
   replica: (id) => (id === 0 ? "the commander" : `general ${id}`),
-  signers: (ids) => `by ${ids.map((id) => (id === 0 ? "C" : id)).join(", ")}`,
+  signers: (ids) => `signed by ${ids.map((id) => (id === 0 ? "C" : id)).join(", ")}`,
   value: (value) => ["retreat", "attack"][Number(value ?? -1)] ?? "wait",
   acts: (value) => `${GENERALS.value(value)}s`,
 };

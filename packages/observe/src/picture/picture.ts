@@ -1,5 +1,5 @@
 import { ascending, distinct, groupBy, range, truthy } from "@bft/core";
-import { type Classic, judge, type Passage, roundsOf, type Told } from "@bft/core/classics";
+import { type Classic, hasInput, judge, type Passage, roundsOf, type Told } from "@bft/core/classics";
 import { liesIn, passageKey } from "./lies.js";
 import {
   type Cell,
@@ -85,14 +85,17 @@ class Drawing {
 
   /** Includes round 0, which has the first coins, or without rounds all messages. */
   #rounds(): readonly number[] {
-    const { timing, isOver, coins } = this.#run;
+    const { timing, isOver, coins, loop } = this.#run;
+    if (loop !== null) return range(1 + loop.last);
     const rounds = distinct([...this.#entries, ...coins, ...this.#options.passages].map(({ round }) => round));
     const due = timing === "synchronous rounds" && isOver ? roundsOf(this.#classic, this.#run) : 0;
     return range(1 + Math.max(due, ...rounds));
   }
 
   #inputRow(): Row {
-    const cells = this.#run.inputs.map((input) => (input === null ? [] : [this.#words.ofValue(input)]));
+    const { inputs, liars, problem } = this.#run;
+    const unknown = (id: number) => (liars.includes(id) && hasInput(problem, id) ? [{ text: "?" }] : []);
+    const cells = inputs.map((input, id) => (input === null ? unknown(id) : [this.#words.ofValue(input)]));
     return { kind: "input", label: this.#options.names.input, topic: "", cells };
   }
 
@@ -190,6 +193,7 @@ class Drawing {
       layout === "grid" && `${SIGNS.nothing} nothing`,
       words.some(({ isLate }) => isLate) && `${SIGNS.late} not heard in time`,
       words.some(({ text }) => text === SIGNS.noValue) && `${SIGNS.noValue} no value`,
+      words.some(({ detail }) => detail?.includes("(sig ")) && "sig: signed by",
       words.some(({ isWrong }) => isWrong) && `${SIGNS.wrong} breaks a promise`,
       loop !== null && `after round ${loop.last}, all is as before round ${loop.first}`,
     ]);

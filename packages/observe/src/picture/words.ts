@@ -61,6 +61,6 @@ export class Words {
   }
 
   #signed(signatures: readonly Signature[]): string {
-    return signatures.length === 0 ? "unsigned" : `signed ${this.#names.signers(signatures.map(({ from }) => from))}`;
+    return signatures.length === 0 ? "unsigned" : this.#names.signers(signatures.map(({ from }) => from));
   }
 }
