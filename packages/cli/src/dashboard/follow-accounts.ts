@@ -6,6 +6,7 @@ import { lastExecutedBy } from "@bft/cluster/model/model";
 import { distinct } from "@bft/core";
 import type { Account } from "@bft/observe/account";
 import { AdminClient, ClusterPaths, isSpread, traceNow } from "@bft/replica";
+import { instanceReader } from "./follow-instances.js";
 import type { DashboardAction, DashboardState } from "./state.js";
 
 /** A look that takes longer means that the cluster is busy. The dashboard then rests, and shows only a sample. */
@@ -25,13 +26,13 @@ export function followAccounts(cluster: AnyCluster, report: (action: DashboardAc
 }
 
 function followTraces(cluster: Cluster, report: (action: DashboardAction) => void) {
-  const begin = () => ({
-    clusterId: cluster.config.clusterId,
+  const beginLog = () => ({
     histories: followHistories(new ClusterPaths(cluster.dir).history),
     roundTrips: roundTripsAfter(traceNow()),
     accounts: new LiveAccounts(cluster),
     askForValues: valuesAsker(cluster, report),
   });
+  const begin = () => ({ clusterId: cluster.config.clusterId, ...(instanceReader(cluster) ?? beginLog()) });
   const collect = collector(cluster);
   let live = begin();
   let restsUntilMs = 0;
@@ -39,6 +40,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
 
   async function look(state: DashboardState): Promise<void> {
     if (live.clusterId !== cluster.config.clusterId) live = begin();
+    if ("instances" in live) return report({ kind: "instances", instances: live.instances() });
     const ofClients = await live.histories();
     const tookMs = live.roundTrips(ofClients);
     if (tookMs.length > 0) report({ kind: "round-trips", atMs: Date.now(), tookMs });
