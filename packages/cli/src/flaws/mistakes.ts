@@ -109,8 +109,8 @@ export const MISTAKES: readonly Mistake[] = [
     name: "few-echoes",
     protocol: "bracha",
     title: "ready after f+1 echoes",
-    breaks: "agreement",
-    about: "Each replica echoes the sender's value. Here, f+1 echoes make it ready, and 2f+1 readies make it output.",
+    breaks: "totality",
+    about: "A replica outputs after 2f+1 readies. Here, f+1 echoes make it ready, so replicas can be ready for different values.",
     repair: "more than (n+f)/2 echoes, which only one value can get.",
     edit: ["> (n + f) / 2", "> f"],
   },
@@ -148,7 +148,7 @@ export function mistakeFields({ name, protocol, title, breaks, about, repair }: 
 }
 
 /** The template with the mistake, and a comment above it. */
-export function withMistake(template: string, { title, repair, edit: [right, wrong] }: Mistake): string {
+function withMistake(template: string, { title, repair, edit: [right, wrong] }: Mistake): string {
   const at = template.indexOf(right);
   invariant(at >= 0, `the template has no "${right}"`);
   const edited = template.replace(right, wrong);
