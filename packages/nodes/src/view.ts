@@ -98,6 +98,8 @@ export interface NodesReading {
   readonly progress: Readonly<{ before: readonly (number | null)[]; goal: number; withinMs: number }> | null;
   /** True if a command has started or ended a fault during the check. */
   readonly haveFaultsChanged: boolean;
+  /** True if the supervisor had no time to spare while it waited for blocks, so that its relays were slow. */
+  readonly wasOverloaded?: boolean;
 }
 
 /**

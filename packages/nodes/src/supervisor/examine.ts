@@ -11,6 +11,8 @@ import { strandedIn } from "./wipe.js";
 const NEW_BLOCKS = 2;
 /** A node that has failed seldom goes on, so it gets less time. */
 const FAILED_MS = 3_000;
+/** If the supervisor works for more than this share of the time, bytes queue up in its relays. */
+const OVERLOADED = 0.95;
 
 /** Reads what `bft check` needs, and judges nothing. */
 export async function examine(cluster: Supervisor, withinMs: number, signal: AbortSignal): Promise<NodesReading> {
@@ -20,7 +22,9 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
   const requests = [...history.requests];
   await cluster.read();
   const probe = cluster.sample() === null ? null : new Probe(cluster, withinMs);
+  const workBefore = performance.eventLoopUtilization();
   const progress = await watchProgress(cluster, probe, withinMs, signal);
+  const { utilization } = performance.eventLoopUtilization(workBefore);
   // The first read might have begun before the latest request was acknowledged.
   await cluster.read();
   const wanted = replicas.map(({ height }) => height ?? 0);
@@ -44,6 +48,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
     })),
     olderRequests,
     progress,
+    wasOverloaded: utilization > OVERLOADED,
     haveFaultsChanged: cluster.faultsChangedAtMs > beganMs,
   };
 }

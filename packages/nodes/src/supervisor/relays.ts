@@ -4,9 +4,9 @@ import { type LinkChange, LOOPBACK, listening, portBusy } from "@bft/replica";
 import { changedFault } from "@bft/replica/process";
 import type { Cluster, Node, NodeSystem } from "../interface.js";
 import type { NodesView } from "../view.js";
+import { Diallers } from "./diallers.js";
 import type { NodeProcess } from "./node-process.js";
 import { pipe } from "./pipe.js";
-import { filesOf, filesOfProcesses, tcpSockets } from "./sockets.js";
 
 const JOIN_EVERY_MS = 250;
 const CONNECTIONS_MAX = 256;
@@ -40,8 +40,9 @@ export class Relays {
 
   async open(wiring: NodeSystem["wiring"], { portTo }: Cluster): Promise<void> {
     if (wiring === "joined") return void setInterval(() => this.#joinAll(), JOIN_EVERY_MS);
+    const diallers = new Diallers(this.#nodes);
     for (const to of this.#nodes) {
-      if (wiring === "shared") await this.#listen(portTo(to.node, to.node), to, (socket) => this.#diallerOf(socket));
+      if (wiring === "shared") await this.#listen(portTo(to.node, to.node), to, (socket) => diallers.of(socket));
       else for (const from of this.#nodes) await this.#listen(portTo(from.node, to.node), to, () => from);
     }
   }
@@ -78,14 +79,6 @@ export class Relays {
     await listening(server.listen(port, LOOPBACK)).catch((error: unknown) => {
       throw portBusy(String(port), error, "a relay needs it, so stop that program");
     });
-  }
-
-  #diallerOf({ localPort, remotePort }: Socket): NodeProcess | undefined {
-    const other = tcpSockets().find((each) => each.port === remotePort && each.remotePort === localPort);
-    if (other === undefined) return undefined;
-    const ownerBy = (files: typeof filesOf) => this.#nodes.find(({ pids }) => pids.length > 0 && files(pids).has(other.link));
-    // Usually the leader of a group dials. Finding its other members means reading all processes of the host.
-    return ownerBy(filesOfProcesses) ?? ownerBy(filesOf);
   }
 
   #joinAll(): void {
