@@ -107,10 +107,12 @@ describe("bft test on real processes", function () {
     expect([folder, live.episodes, live.faults["kill-all"]]).to.eql(["bft-test/live-raft", 1, 1]);
   });
 
-  it("leaves nothing after Ctrl+C during the start @long", async () => {
-    describeNode(`touch ${at("begun")}; sleep 600`);
+  for (const stage of ["set-up", "start"])
+  it(`leaves nothing after Ctrl+C during the ${stage} @long`, async () => {
+    const hang = `touch ${at("begun")}; exec tail -f ${at("begun")}`;
+    describeNode(hang, stage === "start" ? "" : `setUp: ({ run }) => run("sh", "-c", ${JSON.stringify(hang)})`);
     const child = lab.spawn("test", ...NODE);
-    await until("a node starts", () => existsSync(at("begun")));
+    await until("a program hangs", () => existsSync(at("begun")));
     child.kill("SIGINT");
     expect((await finished(child)).code).to.equal(130);
   });

@@ -13,17 +13,19 @@ import {
 } from "@bft/replica";
 import { NODES_MAX, type NodeCluster, type NodesConfig } from "./config.js";
 import { layoutOf, portCount } from "./layout.js";
-import { loadSystem, requireProgram } from "./system.js";
+import { loadSystem, requireProgram, runUnlessAborted } from "./system.js";
 
 /** What the user chooses about a new cluster of nodes. */
 export interface NodesOptions extends Staked {
   readonly node: string;
   readonly app?: string | undefined;
+  /** Ends the programs that set the nodes up. */
+  readonly signal?: AbortSignal;
   readonly faults?: number | undefined;
 }
 
 /** Replaces whatever cluster is in `dir`, but only once the options and the program are known to be usable. */
-export async function createNodes(dir: string, { node, app, stakes, faults: wanted = 1 }: NodesOptions): Promise<NodeCluster> {
+export async function createNodes(dir: string, { node, app, stakes, faults: wanted = 1, signal }: NodesOptions): Promise<NodeCluster> {
   const system = loadSystem(node);
   const { title, tolerates, wiring, defaultApp } = system;
   const faults = stakes ? faultyStake(stakes) : wanted;
@@ -57,7 +59,7 @@ export async function createNodes(dir: string, { node, app, stakes, faults: want
   if (replicasIn(dir).length > 0) throw refuse(`${dir} already has folders of replicas; choose another folder with --dir`);
   for (const folder of [paths.supervisor, ...layout.replicas.map((each) => each.dir)]) makeFolder(folder);
   try {
-    await system.setUp?.(layout);
+    await system.setUp?.({ ...layout, run: (...words) => runUnlessAborted(words, signal) });
   } catch (error) {
     throw new ClusterError("start-failed", `the nodes could not be set up: ${reasonOf(error)}`, { cause: error });
   }

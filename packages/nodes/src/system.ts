@@ -97,9 +97,13 @@ export async function requireOtherProgram(system: NodeSystem, path: string): Pro
 }
 
 /** Returns the program's standard output or, if that is empty, its standard error. */
-export function runProgram(...[program = "", ...words]: readonly string[]): Promise<string> {
+export function runProgram(...words: readonly string[]): Promise<string> {
+  return runUnlessAborted(words);
+}
+
+export function runUnlessAborted([program = "", ...words]: readonly string[], signal?: AbortSignal): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = execFile(program, words, { timeout: RUN_MS, killSignal: "SIGKILL" }, (error, stdout, stderr) => {
+    const child = execFile(program, words, { timeout: RUN_MS, killSignal: "SIGKILL", signal }, (error, stdout, stderr) => {
       if (error === null) return resolve(stdout.trim() || stderr.trim());
       if (systemCode(error) === "ENOENT") return reject(new Error(`there is no program ${program} in the PATH`));
       const why = (stderr.trim() || stdout.trim()).split("\n").at(-1) || String(error.signal ?? error.code);

@@ -137,7 +137,7 @@ function entryOf(finding: Finding): Entry {
 function storyOf({ run, isKept, firstSize, repeated, shownAgain }: Finding): Entry["story"] {
   const { what, parting, steps, plan } = run;
   const hidden = steps.length - STEPS_SHOWN;
-  const rare = shownAgain === 0 ? "; it depends on timing, so read its logs" : "";
+  const rare = shownAgain === 0 ? "; timing varies, so read its logs" : "";
   const again = repeated === 0 ? "not yet" : `it showed again in ${shownAgain} of ${counted(repeated, "run")}${rare}`;
   const rows = truthy([
     hidden > 0 && `    (${counted(hidden, "earlier step")})`,

@@ -69,7 +69,7 @@ export async function runOnce(subject: Subject, signal: AbortSignal, play: (rig:
 
 async function start({ system, size, load }: Subject, signal: AbortSignal): Promise<TemporaryCluster<AnyCluster>> {
   async function create(dir: string): Promise<AnyCluster> {
-    if ("node" in system) return createNodes(dir, { ...system, ...size });
+    if ("node" in system) return createNodes(dir, { ...system, ...size, signal });
     const service = await serviceToReplicate(system.service);
     return { dir, config: await createCluster({ ...system, ...size, service, clients: load.clients, dir, basePort: null }) };
   }

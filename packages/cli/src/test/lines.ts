@@ -34,13 +34,13 @@ export function absentText({ state }: Absent): string {
 }
 
 /** The story of one finding, and how to see more. */
-export function entryLines({ protocol, isProgram, live, folder }: Verdict, { id, story, what, file }: Entry): readonly Line[] {
+export function entryLines({ protocol, isProgram, live, folder, shards }: Verdict, { id, story, what, file }: Entry): readonly Line[] {
   const subject =
     isProgram || isCustomModule(protocol) ? `${shellWord(file)} --protocol ${shellWord(protocol)}` : shellWord(file);
   // A job tells no story if it is ended, and neither does a shard that knows the finding.
   const told = story.length > 0 ? story : what.split("\n").map((text) => [span(text)]);
   if (live !== undefined) {
-    const logs = path.join(pathsIn(folder).logs, id);
+    const logs = path.join(pathsIn(folder).logs, id) + (shards === null ? "" : ", where the shard has run");
     return [
       ...told,
       [span(`  logs       ${logs}`)],

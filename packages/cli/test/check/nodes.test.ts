@@ -60,6 +60,7 @@ const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a panic of a node that goes on", { failures: [{ kind: "failure", replica: 2, why: "panic" }] }, "broke violated"],
   ["a halt without faults", seen(ALL_STUCK), "liveness violated"],
   ["a halt that was healed late", { ...seen(ALL_STUCK), haveFaultsChanged: true }, "liveness unknown"],
+  ["a halt behind overloaded relays", { ...seen(ALL_STUCK), wasOverloaded: true }, "liveness unknown"],
   ["new blocks while the faults change", { haveFaultsChanged: true }, ""],
   ["a node that could not start", seen([{ ...DOWN, whyDown: "its port is busy" }]), "broke unknown"],
   [

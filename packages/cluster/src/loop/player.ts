@@ -107,13 +107,13 @@ export class Player {
       }
   }
 
-  /** If no such moment is known, the kill comes after a random time. */
+  /** If no such moment is known, the kill comes at a random one. */
   async #aimed({ replica, at, choice, skip, withinMs }: AimedKill): Promise<Step> {
     if (at === "write") await this.#untilWorking(replica);
     const points = (await this.#cluster.killPoints(replica)).flatMap((point) => (point.kind === at ? [{ ...point, skip }] : []));
     const point = pickPoint(points, choice);
     if (point !== undefined) return { kind: "kill", replicas: [replica], at: point, withinMs, anyway: true };
-    await this.play([{ kind: "wait", ms: Math.ceil(choice * withinMs) }]);
+    if (at === "log") await this.play([{ kind: "wait", ms: Math.ceil(choice * withinMs) }]);
     return { kind: "kill", replicas: [replica] };
   }
 
