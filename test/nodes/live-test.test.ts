@@ -108,14 +108,14 @@ describe("bft test on real processes", function () {
   });
 
   for (const stage of ["set-up", "start"])
-  it(`leaves nothing after Ctrl+C during the ${stage} @long`, async () => {
-    const hang = `touch ${at("begun")}; exec tail -f ${at("begun")}`;
-    describeNode(hang, stage === "start" ? "" : `setUp: ({ run }) => run("sh", "-c", ${JSON.stringify(hang)})`);
-    const child = lab.spawn("test", ...NODE);
-    await until("a program hangs", () => existsSync(at("begun")));
-    child.kill("SIGINT");
-    expect((await finished(child)).code).to.equal(130);
-  });
+    it(`leaves nothing after Ctrl+C during the ${stage} @long`, async () => {
+      const hang = `touch ${at("begun")}; exec tail -f ${at("begun")}`;
+      describeNode(hang, stage === "start" ? "" : `setUp: ({ run }) => run("sh", "-c", ${JSON.stringify(hang)})`);
+      const child = lab.spawn("test", ...NODE);
+      await until("a program hangs", () => existsSync(at("begun")));
+      child.kill("SIGINT");
+      expect((await finished(child)).code).to.equal(130);
+    });
 
   it("leaves nothing after SIGTERM while a node is paused and the load hangs @long", async () => {
     keep("load: 1", "pause: 2", "wait: 1m");

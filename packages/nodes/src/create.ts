@@ -25,7 +25,10 @@ export interface NodesOptions extends Staked {
 }
 
 /** Replaces whatever cluster is in `dir`, but only once the options and the program are known to be usable. */
-export async function createNodes(dir: string, { node, app, stakes, faults: wanted = 1, signal }: NodesOptions): Promise<NodeCluster> {
+export async function createNodes(
+  dir: string,
+  { node, app, stakes, faults: wanted = 1, signal }: NodesOptions,
+): Promise<NodeCluster> {
   const system = loadSystem(node);
   const { title, tolerates, wiring, defaultApp } = system;
   const faults = stakes ? faultyStake(stakes) : wanted;

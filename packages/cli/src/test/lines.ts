@@ -34,7 +34,10 @@ export function absentText({ state }: Absent): string {
 }
 
 /** The story of one finding, and how to see more. */
-export function entryLines({ protocol, isProgram, live, folder, shards }: Verdict, { id, story, what, file }: Entry): readonly Line[] {
+export function entryLines(
+  { protocol, isProgram, live, folder, shards }: Verdict,
+  { id, story, what, file }: Entry,
+): readonly Line[] {
   const subject =
     isProgram || isCustomModule(protocol) ? `${shellWord(file)} --protocol ${shellWord(protocol)}` : shellWord(file);
   // A job tells no story if it is ended, and neither does a shard that knows the finding.

@@ -113,6 +113,7 @@ export class Player {
     const points = (await this.#cluster.killPoints(replica)).flatMap((point) => (point.kind === at ? [{ ...point, skip }] : []));
     const point = pickPoint(points, choice);
     if (point !== undefined) return { kind: "kill", replicas: [replica], at: point, withinMs, anyway: true };
+    this.refusals.set(`kill-at-${at}`, `bft knew no ${at === "log" ? "line" : "file"} to wait for`);
     if (at === "log") await this.play([{ kind: "wait", ms: Math.ceil(choice * withinMs) }]);
     return { kind: "kill", replicas: [replica] };
   }
