@@ -39,7 +39,7 @@ describe("the plan of a run on real processes", () => {
   });
 
   for (const system of [USUAL.system, pbft.quorums(7, 2), { ...pbft.quorums(4, 1), faults: 3, stakes: [4, 3, 2, 1] }])
-    it(`checks only under load, and with at most f = ${system.faults} down, wiped or lying, even after shrinking`, () => {
+    it(`checks only under load, and with at most f = ${system.faults} down, wiped or lying, even after shrinking @long`, () => {
       let withDown = 0;
       for (const plan of plansOf({ ...USUAL, system }).flatMap((each) => [each, ...[...smallerPlans(each)].slice(0, 3)])) {
         const faulty: number[] = [];
