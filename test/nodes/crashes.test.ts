@@ -148,6 +148,16 @@ describe("the flags of bft kill and bft restart @long", function () {
     await lab.ok("check", "--within", "45s");
   });
 
+  it("say what is missing for a slow disk, and for the example of neo-go", async () => {
+    lab.reusesProcesses = false;
+    lab.env["PATH"] = process.platform === "linux" ? lab.dir : "/bin";
+    const example = inProject("docs", "examples", "nodes", "neo-go.mjs");
+    expect(await refusal("up", "--detach", "--node", example)).to.contain("put neo-go into the PATH");
+    await up();
+    expect(await refusal("restart", "3", "--slow-disk", "5ms")).to.match(/a slow disk needs .*strace/);
+    expect((await shown(3))?.state).to.equal("running");
+  });
+
   const stages = { nodes: ["--node", FILE, "--app", PROGRAM], "our own replicas": [], "the simulator": ["--sim"] };
   for (const [stage, flags] of Object.entries(stages))
     it(`are steps of a scenario on ${stage}`, async () => {

@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
 import { killAt } from "@bft/nodes";
@@ -21,6 +22,9 @@ import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interfac
 import { downError, refuseIfPaused, refuseSecondPause, refuseUnlessPaused, type UpState } from "../refusals.js";
 import { diskTraceOf, refuseRiskyWipe, slowedBy, wipe } from "./disk.js";
 import { ReplicaLinks } from "./links.js";
+
+const STOPS_WITHIN_MS = 10_000;
+const POLL_MS = 5;
 
 /** @param command the arguments that make `node` run a replica */
 export function replicaFaults(cluster: Cluster, command: readonly string[]): FaultHandlers {
@@ -81,6 +85,10 @@ async function restart(
 async function pause(cluster: Cluster, id: number): Promise<void> {
   refuseSecondPause(cluster.dir, id, stateOf(cluster, id));
   if (!signalReplica(cluster.dir, id, "SIGSTOP")) throw notRunning(cluster, id);
+  // With a slow disk, the signal waits for strace. Until then, a resume would be refused.
+  const deadline = performance.now() + STOPS_WITHIN_MS;
+  while (diskTraceOf(cluster, id) !== null && stateOf(cluster, id) !== "paused" && performance.now() < deadline)
+    await setTimeout(POLL_MS);
 }
 
 async function resume(cluster: Cluster, id: number, links: ReplicaLinks): Promise<void> {
