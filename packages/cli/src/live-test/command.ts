@@ -1,11 +1,12 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/cluster/base/errors";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { faultyStake, readStakes, without } from "@bft/core";
+import { requireLog } from "@bft/core/protocols";
 import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
-import { didYouMean } from "../command-line/other-words.js";
 import { checkedProtocol } from "../command-line/flags.js";
+import { didYouMean } from "../command-line/other-words.js";
 import type { Shard } from "../experiment/shard.js";
 import type { clusterFlags } from "../explore/flags.js";
 import { loadOptionsIn } from "../scenario/under-load.js";
@@ -53,7 +54,7 @@ async function liveOrderOf(system: System, flags: Flags): Promise<Pick<LiveOrder
   const size = sizeIn(flags);
   allowCustomModules();
   if ("node" in system) await requireUsable(system.node, flags.load !== undefined);
-  else checkedProtocol(system.protocol);
+  else asMisuse(() => requireLog(checkedProtocol(system.protocol)));
   const { "next-app": app, "next-program": program, within = null } = flags;
   if ("node" in system && program) await requireOtherProgram(loadSystem(system.node), program);
   const upgrade = { ...(app && { app }), ...(program && { program }) };
