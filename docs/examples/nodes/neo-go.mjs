@@ -137,8 +137,11 @@ export default {
     const { hash } = await rpc(node, "sendrawtransaction", transaction).catch((error) => {
       throw Object.assign(error, { canRetry: /insufficient funds/i.test(error.message) });
     });
-    while ((await heightOf(node)) <= validUntil) {
-      await setTimeout(ASK_EVERY_MS);
+    // The node logs each question in vain, so ask only after a new block.
+    for (let seen = validUntil - VALID_BLOCKS; seen < validUntil; await setTimeout(ASK_EVERY_MS)) {
+      const before = seen;
+      seen = await heightOf(node);
+      if (seen === before) continue;
       const height = await rpc(node, "gettransactionheight", hash).catch(() => null);
       if (height !== null) return { height };
     }

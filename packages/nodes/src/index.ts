@@ -4,13 +4,9 @@ export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js
 export { createNodes, type NodesOptions } from "./create.js";
 export { evidenceText, forkText } from "./history.js";
 export type { Turn } from "./interface.js";
-export { killAt, writePoints } from "./kill-at.js";
 export { addressOf, homeOfNode } from "./layout.js";
-export { whyNoRestart, whyNoTwins } from "./limits.js";
 export { GUARDED } from "./process-groups.js";
-export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";
 export type { TwinsOutcome } from "./supervisor/twins.js";
 export { loadSystem, NODE_NAMES, requireOtherProgram, requireProgram } from "./system.js";
 export { mainGroup, type NodesReading, type NodesView, type NodeView } from "./view.js";
 export { missingStake } from "./voters.js";
-export { wipeFolder } from "./wipe-folder.js";

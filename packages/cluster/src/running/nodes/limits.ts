@@ -1,5 +1,6 @@
 import { listed } from "@bft/core";
-import { loadSystem, type NodeCluster, sourceOf, whyNoRestart, whyNoTwins } from "@bft/nodes";
+import { loadSystem, type NodeCluster, sourceOf } from "@bft/nodes";
+import { whyNoRestart, whyNoTwins } from "@bft/nodes/faults";
 import type { Fault } from "@bft/sim/faults";
 
 /** An unchanged node lies only through a twin. */

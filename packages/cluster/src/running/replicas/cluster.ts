@@ -1,6 +1,6 @@
 import { getOrCreate } from "@bft/core";
 import { classicNamed, wordsOf } from "@bft/core/protocols";
-import { writePoints } from "@bft/nodes";
+import { writePoints } from "@bft/nodes/faults";
 import { ClusterPaths, quorumsOf } from "@bft/replica";
 import type { Fault } from "@bft/sim/faults";
 import { misuse } from "../../base/errors.js";

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stakeOf } from "@bft/core";
 import { ClusterError, makeFolder, textIfThere } from "@bft/modules";
-import { isTraced, slowDiskWords, wipeFolder } from "@bft/nodes";
+import { isTraced, slowDiskWords, wipeFolder } from "@bft/nodes/faults";
 import { ClusterPaths, replicaProcess } from "@bft/replica";
 import { idsOf, replicasNamed } from "../../base/text.js";
 import type { Cluster } from "../../folder/cluster.js";

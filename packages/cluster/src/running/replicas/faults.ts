@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
-import { killAt } from "@bft/nodes";
+import { killAt } from "@bft/nodes/faults";
 import {
   AdminClient,
   ClusterPaths,

@@ -1,6 +1,6 @@
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
-import { whyNoSlowDisk } from "@bft/nodes";
+import { whyNoSlowDisk } from "@bft/nodes/faults";
 import { isSpread } from "@bft/replica";
 import { type Fault, firstRefusal, type RestartOptions } from "@bft/sim/faults";
 import { CliError } from "../../base/errors.js";

@@ -1,0 +1,5 @@
+// An entry of its own, because these files load a part of the simulator's package, which `bft run` must not.
+export { killAt, writePoints } from "./kill-at.js";
+export { whyNoRestart, whyNoTwins } from "./limits.js";
+export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";
+export { wipeFolder } from "./wipe-folder.js";
