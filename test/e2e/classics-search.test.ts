@@ -49,7 +49,7 @@ describe("the commands that search a classic @long", () => {
     const { code, findings, classic } = await json("test", "./mine.js", "--junit", "report.xml");
     expect([code, findings.length, classic.holds]).to.eql([1, 1, ["validity", "termination"]]);
     const [{ id, file, story }] = findings;
-    expect(story.join("\n")).to.match(/1 signed 0.*agreement is violated: replica 1 outputs/s);
+    expect(story.join("\n")).to.match(/1 \(sig 0\).*agreement is violated: replica 1 outputs/s);
     expect(read("report.xml")).to.include(`name="${id}"><failure message="agreement is violated with 3 replicas and f = 1"`);
     expect((await json("sim", "replay", file)).violation.checker).to.equal("agreement");
 

@@ -1,5 +1,5 @@
 import { fit, glyphs, widthOf } from "@bft/cluster/base/text";
-import { range, runsOf, sum, truthy } from "@bft/core";
+import { range, runsOf, truthy } from "@bft/core";
 import { type Cell, type Picture, type Row, SIGNS, type Word } from "@bft/observe/picture";
 import { type Line, lineWidth, merged, type Span, span, type Tone } from "./line.js";
 
@@ -8,8 +8,8 @@ export const DENSITIES = ["loose", "tight", "bare"] as const;
 type Density = (typeof DENSITIES)[number];
 
 const VALUE_TONES: readonly Tone[] = ["warn", "primary", "good"];
-/** The least width of a column in which an arrow begins: the sender in the middle, and the word "lie" beside it. */
-const ARROW_WIDTH = 9;
+/** With the room for tips, a column of this width has the sender in its middle, and the word "lie" beside it. */
+const ARROW_WIDTH = 7;
 
 /** Which parts of a picture a table shows. */
 export interface TableParts {
@@ -58,12 +58,14 @@ export class RoundsTable {
     this.#foot = stripsOf(rows.slice(-1));
     const all = [...this.#head, ...this.#rounds.flat(), ...this.#foot];
     this.labelWidth = hasLabels ? Math.max(...all.map(({ label }) => widthOf(label))) + (density === "bare" ? 1 : 2) : 0;
-    const needed = all.map(({ cells, arrow }) => Math.max(...cells.map(lineWidth)) + (arrow === undefined ? 0 : 2));
-    this.#cellWidth = Math.max(layout === "arrow" ? ARROW_WIDTH : 0, ...needed) + (density === "loose" ? 4 : 0);
+    // A tip can stand between two columns, but not on the frame of a box.
+    const tips = boxed === undefined ? 2 : 4;
+    const needed = all.map(({ cells, arrow }) => Math.max(...cells.map(lineWidth)) + (arrow === undefined ? 0 : tips));
+    this.#cellWidth = Math.max(layout === "arrow" ? ARROW_WIDTH + tips : 0, ...needed) + (density === "loose" ? 4 : 0);
   }
 
   width(): number {
-    return this.labelWidth + sum(this.#ids, (id) => this.#widthOf(id) + 1) - 1;
+    return this.labelWidth + this.#ids.length * (this.#cellWidth + 1) - 1;
   }
 
   /** Leaves out the earliest rounds, but never the last one, until `rows` are enough. */
@@ -73,7 +75,7 @@ export class RoundsTable {
     const hidden = range(this.#rounds.length).find((count) => heightWithout(count) <= rows) ?? this.#rounds.length - 1;
     const linesOf = (strips: readonly Strip[]) => strips.map((strip) => this.#lineOf(strip));
     return [
-      ...this.#edge("┌", "┐"),
+      ...this.#edge("┌", "┐", "all it sees"),
       ...linesOf(this.#head),
       ...(hidden > 0 ? [[span("… no room for the earlier rounds", "dim")]] : []),
       ...linesOf([...this.#rounds.slice(hidden).flat(), ...this.#foot]),
@@ -81,15 +83,11 @@ export class RoundsTable {
     ];
   }
 
-  #widthOf(id: number): number {
-    return this.#cellWidth + (id === this.#boxed ? 2 : 0);
-  }
-
-  #edge(left: string, right: string): readonly Line[] {
+  #edge(left: string, right: string, label = ""): readonly Line[] {
     if (this.#boxed === undefined) return [];
     const before = this.labelWidth + this.#boxed * (this.#cellWidth + 1);
     const corner = this.#boxed === 0 ? " ".repeat(before) : left.padStart(before);
-    return [[span(corner + glyphs.rule.repeat(this.#widthOf(this.#boxed)) + right, "strong")]];
+    return [[span(corner + label.padEnd(this.#cellWidth, glyphs.rule) + right, "strong")]];
   }
 
   #titles(): readonly Strip[] {
@@ -140,10 +138,13 @@ export class RoundsTable {
   }
 
   #lineOf({ label, cells, arrow }: Strip): Line {
+    // An arrow between two other replicas passes behind the box.
+    const hiding = arrow?.from === this.#boxed || arrow?.to === this.#boxed ? undefined : this.#boxed;
     const columns = this.#ids.flatMap((id) => {
-      const [cell, width] = [cells[id] ?? [], this.#widthOf(id)];
-      const part = arrow === undefined ? centred(cell, width) : arrowPart(arrow, id, cell, width);
-      return [...part, (arrow && crossing(arrow, id, cells, (each) => this.#widthOf(each))) ?? this.#borderAfter(id)];
+      const [cell, width] = [cells[id] ?? [], this.#cellWidth];
+      const part = arrow === undefined || id === hiding ? centred(cell, width) : arrowPart(arrow, id, cell, width);
+      if (id === hiding || id + 1 === hiding) return [...part, this.#borderAfter(id)];
+      return [...part, (arrow && crossing(arrow, id, cells, width)) ?? this.#borderAfter(id)];
     });
     const line = merged([span(fit(label, this.labelWidth)), ...columns]);
     return line.map((part, index) => (index === line.length - 1 ? span(part.text.trimEnd(), part.tone) : part));
@@ -212,10 +213,10 @@ function arrowPart(arrow: Arrow, id: number, cell: Line, width: number): Line {
 }
 
 /** The sign after a column, if the arrow passes there. That is its tip if the receiver's column has no room for it. */
-function crossing(arrow: Arrow, id: number, cells: readonly Line[], widthOfColumn: (id: number) => number): Span | undefined {
+function crossing(arrow: Arrow, id: number, cells: readonly Line[], width: number): Span | undefined {
   const { from, to } = arrow;
   if (id < Math.min(from, to) || id >= Math.max(from, to)) return undefined;
-  const [left, right] = marginsOf(cells[to] ?? [], widthOfColumn(to));
+  const [left, right] = marginsOf(cells[to] ?? [], width);
   if (id === to - 1 && left === 1) return shaft(arrow, "▶");
   return shaft(arrow, id === to && right === 1 ? "◀" : glyphs.rule);
 }

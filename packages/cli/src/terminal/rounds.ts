@@ -4,7 +4,7 @@ import { type DrawnRun, layoutsFor, type Picture, pictureOfPair, pictureOfRun, t
 import { type Line, lineWidth, paragraph, span } from "./line.js";
 import { DENSITIES, padded, RoundsTable } from "./rounds-table.js";
 
-const BETWEEN_RUNS = 6;
+const BETWEEN_RUNS = 3;
 
 /** What a picture must know besides its run. With `rows`, it leaves out the earliest rounds if it must. */
 export interface RunLinesOptions {

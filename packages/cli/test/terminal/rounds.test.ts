@@ -38,16 +38,16 @@ describe("the picture of a classic", () => {
   it("puts two runs side by side, and says what each output of the general would break", () => {
     expect(`\n${textOf(pairLines(oral, lyingGeneral, { replica: 1, run: lyingCommander }, 80))}`).to.equal(`
          Run A: general 2 lies                Run B: the commander lies
-                  ┌───────────┐                        ┌───────────┐
-         commander│ general 1 │general 2      commander│ general 1 │general 2
-                  │           │ TRAITOR        TRAITOR │           │
-wants     attack  │           │                   ?    │           │
-round 1      ●─────▶ attack   │               lie ▲─────▶ attack   │
-             ●────────────────▶ attack        lie ▲────────────────▶ retreat
-round 2           │     ●─────▶ attack                 │     ●─────▶ attack
-                  │  retreat ◀─────▲ lie               │  retreat ◀─────●
-does      attack  │ retreat ✗ │                        │  retreat  │ retreat
-                  └───────────┘                        └───────────┘
+                    ┌all it sees┐                        ┌all it sees┐
+          commander │ general 1 │ general 2    commander │ general 1 │ general 2
+                    │           │  TRAITOR      TRAITOR  │           │
+wants      attack   │           │                  ?     │           │
+round 1       ●──────▶ attack   │              lie ▲──────▶ attack   │
+              ●─────│           │▶ attack      lie ▲─────│           │▶ retreat
+round 2             │     ●──────▶ attack                │     ●──────▶ attack
+                    │  retreat ◀──────▲ lie              │  retreat ◀──────●
+does       attack   │ retreat ✗ │                        │  retreat  │  retreat
+                    └───────────┘                        └───────────┘
 ▲ a lie   ✗ breaks a promise
 
 General 1 hears the same in both runs: compare the boxes. It can't tell who the

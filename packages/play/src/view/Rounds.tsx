@@ -42,7 +42,7 @@ export function Rounds({ picture, title, boxed, choices }: RoundsProps) {
           {columns.map(({ title: name, fault }, id) => (
             <th scope="col" class={classOf(id)}>
               {name}
-              <small>{fault !== null && choices !== undefined ? "you" : fault}</small>
+              <small>{fault !== null && choices !== undefined ? "you" : fault}{id === boxed && "all it sees"}</small>
             </th>
           ))}
         </tr>
