@@ -93,7 +93,7 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ),
     ...rows("stale", stale),
     ...rows("holds", [listed(verdict.classic?.holds ?? [])], "good"),
-    ...rows("searched", hasSearched ? (coveredTexts(verdict) ?? [searchedText(verdict)]) : ["nothing"]),
+    ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
     ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
     ...rows("too short", [tooShort !== null && shortfallText(tooShort)], "warn"),
     ...rows("unconfirmed", live ? unjudgedTexts(verdict) : unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
@@ -108,11 +108,13 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
 }
 
 /** Null unless the protocol is a classic. */
-function coveredTexts({ classic, processorMs, seeds }: Verdict): readonly string[] | null {
+function coveredTexts({ classic, processorMs, seeds }: Verdict, showsAttack: boolean): readonly string[] | null {
   if (classic === undefined) return null;
   const [first, ...details] = classic.covered;
   const seed = seeds.length === 1 && !classic.isComplete ? `, with --seed ${seeds.join()}` : "";
-  return [`${first}, in ${timeSpan(processorMs)} of processor time${seed}`, ...details];
+  // The details would push the picture of the attack off a screen of 24 rows.
+  const isBrief = showsAttack && classic.isComplete;
+  return [`${first}, in ${timeSpan(processorMs)} of processor time${seed}`, ...(isBrief ? [] : details)];
 }
 
 function entryText(entry: Entry): string {

@@ -1,4 +1,4 @@
-import { range, truthy } from "@bft/core";
+import { capital, range, truthy } from "@bft/core";
 import type { Passage } from "@bft/core/classics";
 import {
   type Cell,
@@ -33,7 +33,6 @@ export function Rounds({ picture, title, boxed, choices }: RoundsProps) {
   const { columns, rows, layout, legend } = picture;
   const classOf = (id: number) => truthy([id === boxed && "boxed", columns[id]?.fault]).join(" ");
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must reach what can scroll
     <figure class={`rounds by-${layout}`} tabIndex={choices === undefined ? 0 : -1}>
       {title !== undefined && <figcaption>{title}</figcaption>}
       <table>
@@ -42,7 +41,10 @@ export function Rounds({ picture, title, boxed, choices }: RoundsProps) {
           {columns.map(({ title: name, fault }, id) => (
             <th scope="col" class={classOf(id)}>
               {name}
-              <small>{fault !== null && choices !== undefined ? "you" : fault}{id === boxed && "all it sees"}</small>
+              <small>
+                {fault !== null && choices !== undefined ? "you" : fault}
+                {id === boxed && "all it sees"}
+              </small>
             </th>
           ))}
         </tr>
@@ -156,7 +158,7 @@ export function RoundsPage({ sheet: { title, parts } }: { readonly sheet: Sheet 
       <h1>{title}</h1>
       {parts.map(({ verdict, drawing }) => (
         <>
-          <p class="caption">{verdict}</p>
+          <p class="caption">{capital(verdict)}</p>
           {"runs" in drawing ? <TwoRuns pair={drawing} /> : <Rounds picture={drawing} />}
         </>
       ))}
