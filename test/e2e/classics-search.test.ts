@@ -68,6 +68,11 @@ describe("the commands that search a classic @long", () => {
     expect(notes.join()).to.include("not replayed, because of another size");
   });
 
+  it("say in the first line of a pass that it is only a sample", async () => {
+    const output = await lab.ok("test", "phase-king", "--f", "3", "--budget", "1s");
+    expect(output).to.match(/^passed: 0 new findings, 0 known; (not every attack was tried|the search was too short)/m);
+  });
+
   it("claim nothing after a sample, and never termination for Ben-Or", async () => {
     expect((await json("test", "phase-king", "--f", "3", "--budget", "300ms")).classic).to.deep.include({
       isComplete: false,

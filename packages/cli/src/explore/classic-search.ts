@@ -100,5 +100,5 @@ function progressText({ findings, crashes, coverage: { openings, openingsDone, s
 
 /** Undefined for a complete search, which is never too short. */
 export function effortOfClassic({ isComplete, samples }: Coverage): Effort | undefined {
-  return isComplete ? undefined : { unit: "runs", count: samples };
+  return isComplete ? undefined : { unit: "attacks", count: samples };
 }

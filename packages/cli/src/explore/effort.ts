@@ -10,6 +10,8 @@ const EFFORT_MIN = {
   views: 1_000,
   /** For programs, and for protocols that don't tell their views. go-ibft gets about 200, and has many lies to try. */
   runs: 50,
+  /** For a classic whose search is not complete. A subtle mistake needs several lies that fit together. */
+  attacks: 1_000,
   /** On real processes, this takes a few minutes. With fewer, several kinds of faults are usually not even drawn. */
   episodes: 10,
 };

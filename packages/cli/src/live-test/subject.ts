@@ -55,7 +55,7 @@ export function liesOf(system: System): readonly string[] {
 export function notTestedIn(system: System): readonly string[] {
   if (!("node" in system)) return ["power failures, full disks, wrong clocks, changes of the members"];
   return [
-    "power failures, full disks, wrong clocks, changed messages",
+    "power failures, full disks, wrong clocks, changed messages, long outages",
     "answers to reads, and state that no hash in a block covers",
   ];
 }

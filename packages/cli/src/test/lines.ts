@@ -81,8 +81,11 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
   const tooShort = outcome === "failed" ? null : verdict.tooShort;
   const [word, tone] = OUTCOMES[outcome];
   const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
+  // Users of a classic expect that every attack was tried.
+  const isSample = outcome === "passed" && verdict.classic?.isComplete === false;
+  const caveat = tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT;
   return [
-    tooShort === null ? [span(word, tone), counts] : [span(word, "warn"), counts, span(`; ${TOO_SHORT}`, "warn")],
+    caveat === false ? [span(word, tone), counts] : [span(word, "warn"), counts, span(`; ${caveat}`, "warn")],
     ...rows("new", fresh, "bad"),
     ...rows("known", known, "warn"),
     ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),

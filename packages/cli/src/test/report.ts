@@ -83,7 +83,7 @@ export const REPORT = v.object({
   replays: list(REPLAY),
   findings: list(ENTRY),
   tried: v.object({ views: natural, runs: natural, unconfirmed: natural, unexamined: natural }),
-  effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "episodes"]), count: natural })),
+  effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "attacks", "episodes"]), count: natural })),
   unconfirmedRuns: v.optional(
     list(v.object({ file: v.pipe(text, v.regex(UNCONFIRMED_NAME)), suspicion: text, transcript: text })),
   ),
