@@ -20,6 +20,7 @@ const source = (name: string, file = "index.ts") => inProject("packages", name, 
 /** The source files for imports that normally lead to compiled code. */
 const ENTRIES: Readonly<Record<string, string>> = {
   "@bft/core": core("index.ts"),
+  "@bft/core/classics": core("protocols", "classics", "index.ts"),
   "@bft/core/evidence": core("runtime", "evidence.ts"),
   "@bft/core/pbft": core("protocols", "pbft", "index.ts"),
   "@bft/core/multipaxos": core("protocols", "multipaxos", "index.ts"),

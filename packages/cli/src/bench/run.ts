@@ -11,7 +11,7 @@ import { clamp, sum, truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { dirFlag, shellWord } from "@bft/modules";
 import { type ClusterClient, type ClusterConfig, type ReplicaStatus, serviceInUse } from "@bft/replica";
-import type { Fault } from "@bft/sim/faults";
+import type { Fault, Fault } from "@bft/sim/faults";
 import type { Output } from "../command-line/output.js";
 import { running } from "../running/running.js";
 import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
@@ -19,6 +19,18 @@ import { type Bottleneck, type LimitFacts, limitOf } from "./limit.js";
 import { closedLoop, type LoadOptions, openLoop, submittersOf, withClients } from "./load.js";
 import { type ClientFigures, type ClusterFigures, clusterFigures, measureFor } from "./measurement.js";
 import { BENCH_SERVICES, type BenchPlan, type BenchService, type Workload, workloadFor } from "./workload.js";
+
+/** While such a fault is still to come, a cluster that doesn't answer might recover. */
+const CAN_REPAIR: Readonly<Record<Fault["kind"], boolean>> = {
+  kill: false,
+  pause: false,
+  restart: true,
+  resume: true,
+  byzantine: true,
+  partition: true,
+  link: true,
+  heal: true,
+};
 
 const ANSWER_TIMEOUT_MS = 10_000;
 /** At the end, open requests get this long to finish. Their answers are not measured. */
@@ -126,7 +138,7 @@ async function measure(bench: Bench, clients: readonly ClusterClient[], { next }
   const now = () => performance.now() - beganAt;
   const measurement = measureFor(durationMs);
   const pendingFaults = new Set(plan.faults);
-  const outageIn = outageDetector(() => [...pendingFaults].some(({ fault: { kind } }) => kind !== "kill" && kind !== "pause"));
+  const outageIn = outageDetector(() => [...pendingFaults].some(({ fault: { kind } }) => CAN_REPAIR[kind]));
   let outage = null as LimitFacts["outage"];
   const isOver = () => stopped() || outage !== null;
   const ended = () => now() >= durationMs || isOver();
