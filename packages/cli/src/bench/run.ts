@@ -11,7 +11,7 @@ import { clamp, sum, truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { dirFlag, shellWord } from "@bft/modules";
 import { type ClusterClient, type ClusterConfig, type ReplicaStatus, serviceInUse } from "@bft/replica";
-import type { Fault, Fault } from "@bft/sim/faults";
+import type { Fault } from "@bft/sim/faults";
 import type { Output } from "../command-line/output.js";
 import { running } from "../running/running.js";
 import { checkFaults, type FaultInjector, type FaultLeft, type FaultOutcome, failIfNoLies, faultInjector } from "./faults.js";
