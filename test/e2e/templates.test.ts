@@ -1,5 +1,6 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { CLASSIC_NAMES } from "@bft/core/classics";
 import { expect } from "chai";
 import { buildSync } from "esbuild";
 import { Lab } from "../support/lab.js";
@@ -14,7 +15,17 @@ describe("a protocol from bft new @long", () => {
 
   // The folder also has the kept run of each published flaw.
   const files = readdirSync(inProject("packages", "cli", "bundle", "protocols")).filter((file) => !file.endsWith(".txt"));
-  for (const file of files)
+  const isClassic = (file: string) => CLASSIC_NAMES.some((name) => file.startsWith(`${name}.`));
+
+  // A classic comes without a test of its own. The tests of the search try it with liars.
+  for (const file of files.filter(isClassic))
+    it(`passes bft test without liars, and loads without a warning (${file})`, async () => {
+      await lab.ok("new", "protocol", file, "--like", file.slice(0, -".ts".length));
+      expect(await lab.ok("test", `./${file}`, "--liars", "0", "--budget", "10m")).to.contain("complete for");
+      expect(await lab.run("byzantine", "--list", "--protocol", `./${file}`)).to.include({ code: 0, stderr: "" });
+    });
+
+  for (const file of files.filter((each) => !isClassic(each)))
     it(`passes its own test, and loads without a warning (${file})`, async () => {
       const [like = "", ending] = file.split(".");
       await lab.ok("new", "protocol", file, ...(like === "paxos" ? [] : ["--like", like]));
