@@ -62,7 +62,8 @@ export default command({
     out: outFlag,
   },
   async run({ flags, output, signals }) {
-    const classic = await classicOrderOf(flags);
+    // This loads the user's code, which can block.
+    const classic = await withinBudget(flags.budget, () => classicOrderOf(flags));
     if (classic !== null) return exploreClassic(classic, flags, { output, signals });
     const { protocol, liars, crashes, views, timeouts, seed, jobs = usableCores() } = flags;
     const { texts, mayGrow } = await searchedCluster(flags);
