@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { range } from "@bft/core";
+import type { ClusterConfig } from "@bft/replica";
 import type { Cluster, connect } from "../packages/cli/src/client.js";
 import { Lab, pidsIn } from "../test/support/lab.js";
 import type { Clients, Servers, Write } from "./servers.js";
@@ -8,15 +9,18 @@ import type { Clients, Servers, Write } from "./servers.js";
 /** `bft up` refuses a lower number. */
 const CLIENTS_MIN = 32;
 
+/** A value of `bft up --auth`. */
+export type Auth = ClusterConfig["auth"];
+
 /**
- * Starts a cluster with the defaults of `bft up`: f = 1, signatures, traces, and waiting for the disk.
+ * Starts a cluster with the defaults of `bft up`: f = 1, traces, and waiting for the disk.
  * @param clone the folder of the built clone whose replicas and clients run
  */
-export async function ownCluster(clone: string, protocol: string, clients: number): Promise<Servers> {
+export async function ownCluster(clone: string, protocol: string, clients: number, auth: Auth = "signatures"): Promise<Servers> {
   const lab = await Lab.open(join(clone, "packages", "cli"));
   lab.reusesProcesses = false;
   try {
-    await lab.ok("up", "--detach", "--protocol", protocol, "--clients", `${Math.max(clients, CLIENTS_MIN)}`);
+    await lab.ok("up", "--detach", "--protocol", protocol, "--auth", auth, "--clients", `${Math.max(clients, CLIENTS_MIN)}`);
   } catch (error) {
     await lab.close();
     throw error;

@@ -3,7 +3,7 @@ import { inProject } from "../../test/support/project.js";
 import { cometCluster } from "../cometbft.js";
 import { Contender, type Load, type Turn } from "../contender.js";
 import { etcdCluster } from "../etcd.js";
-import { ownCluster } from "../own-cluster.js";
+import { type Auth, ownCluster } from "../own-cluster.js";
 import { figure, type Row, row, type Section } from "../report.js";
 import { type Servers, versionOf } from "../servers.js";
 import type { Settings } from "../settings.js";
@@ -24,9 +24,20 @@ const LATENCY = { shows: "medianMs", unit: "ms", schedule: { warmUpMs: 7_000, ro
 const THROUGHPUT = { shows: "perSecond", unit: "writes/s", schedule: { warmUpMs: 3_000, rounds: 6, turnMs: 1_200 } } as const;
 
 export const LONE: Comparison = { ...ONE, ...LATENCY, title: "a lone write" };
-const SEPARATE: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} clients`, clients: CALLS };
+export const SEPARATE: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} clients`, clients: CALLS };
 export const OPEN_CALLS: Comparison = { ...ONE, ...THROUGHPUT, title: `${CALLS} open calls`, outstanding: CALLS };
 const LOADS = [LONE, SEPARATE, OPEN_CALLS];
+
+/** One of our clusters, and the loads that it gets. All begin with the lone write, so that all are equally warm. */
+type OwnCluster = Readonly<{ name: string; protocol: string; auth: Auth; loads: readonly Comparison[] }>;
+
+function signed(name: string, loads = LOADS): OwnCluster {
+  return { name, protocol: name.toLowerCase(), auth: "signatures", loads };
+}
+
+function pbftWith(auth: Auth): OwnCluster {
+  return { name: `PBFT --auth ${auth}`, protocol: "pbft", auth, loads: [LONE, SEPARATE] };
+}
 
 /** Each peer, with those of our protocols that tolerate the same faults. */
 const PEERS = [
@@ -36,7 +47,7 @@ const PEERS = [
     versionArgument: "--version",
     start: etcdCluster,
     source: "Debian (etcd-server) and conda-forge (etcd) have it",
-    ours: ["Raft"],
+    ours: [signed("Raft")],
   },
   {
     name: "CometBFT",
@@ -44,15 +55,21 @@ const PEERS = [
     versionArgument: "version",
     start: cometCluster,
     source: "Install a release 0.38",
-    ours: ["PBFT", "Tendermint", "Mysticeti", "Bullshark"],
+    ours: [
+      signed("PBFT"),
+      pbftWith("macs"),
+      pbftWith("none"),
+      signed("Tendermint"),
+      signed("Mysticeti", [LONE]),
+      signed("Bullshark", [LONE]),
+    ],
   },
 ] as const;
-const ONLY_LONE: readonly string[] = ["Mysticeti", "Bullshark"];
 
 const DIFFERENCES = `
 | | bft | etcd | CometBFT |
 | --- | --- | --- | --- |
-| signed | requests, replies and messages between replicas | nothing | proposals and votes, but no requests or replies |
+| signed | requests, replies and messages between replicas. With \`--auth macs\`, all but commits and replies; with \`--auth none\`, nothing | nothing | proposals and votes, but no requests or replies |
 | encrypted | nothing, on one host | nothing | the links between validators |
 | a client believes | the leader in Raft, otherwise two replicas | the leader | one validator; one connection follows its blocks for all clients |
 | open calls on one connection | share a request and its signatures | each get an entry in the log | each are a transaction |
@@ -71,9 +88,11 @@ export type Measured = Entrant & Readonly<{ load: Comparison; turns: readonly Tu
 export async function peers(settings: Settings): Promise<Section> {
   const { before, isQuick, progress } = settings;
   const entrants = new Map<Contender, Entrant>();
-  const enter = (entrant: Entrant, servers: Servers) => {
+  const loadsOf = new Map<Contender, readonly Comparison[]>();
+  const enter = (entrant: Entrant, loads: readonly Comparison[], servers: Servers) => {
     const contender = new Contender(entrant.name, servers);
     entrants.set(contender, entrant);
+    loadsOf.set(contender, loads);
     // This shows that the cluster works, and pauses it.
     return contender.turn(LONE, 0);
   };
@@ -82,15 +101,15 @@ export async function peers(settings: Settings): Promise<Section> {
     for (const { name, flag, versionArgument, start, ours } of PEERS) {
       const version = versionOf(settings[flag], versionArgument);
       if (version === null) progress(1, 1 + LOADS.length, `${name} was not found`);
-      else await enter({ name, version }, await start(settings[flag]));
-      for (const title of ours) {
-        await enter({ name: title }, await ownCluster(inProject(), title.toLowerCase(), CALLS));
-        if (before !== null) await enter({ name: title, isEarlier: true }, await ownCluster(before, title.toLowerCase(), CALLS));
+      else await enter({ name, version }, LOADS, await start(settings[flag]));
+      for (const { name, protocol, auth, loads } of ours) {
+        await enter({ name }, loads, await ownCluster(inProject(), protocol, CALLS, auth));
+        if (before !== null) await enter({ name, isEarlier: true }, loads, await ownCluster(before, protocol, CALLS, auth));
       }
     }
     const measured: Measured[] = [];
     for (const [index, load] of LOADS.entries()) {
-      const contenders = [...entrants.keys()].filter(({ title }) => load === LONE || !ONLY_LONE.includes(title));
+      const contenders = [...entrants.keys()].filter((each) => loadsOf.get(each)?.includes(load));
       const say = (what: string) => progress(2 + index, 1 + LOADS.length, what);
       for (const [contender, turns] of await inTurns(contenders, load, isQuick ? QUICK : load.schedule, say))
         measured.push({ ...(entrants.get(contender) as Entrant), load, turns });
@@ -133,7 +152,7 @@ function figureOf({ turns, load }: Measured): number {
 
 function rowOf(measured: Measured, all: readonly Measured[]): Row {
   const { name, version, load, turns } = measured;
-  const peer = PEERS.find(({ ours }) => ours.some((each) => each === name));
+  const peer = PEERS.find(({ ours }) => ours.some((each) => each.name === name));
   const baseline = all.find((each) => each.name === peer?.name && each.load === load);
   const shown = (which: keyof Turn) => figure(medianOf(turns, which));
   const note = `each server ${shown("serverUs")} µs, clients ${shown("clientsUs")} µs; ${shown("serverMb")} MB`;

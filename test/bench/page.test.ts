@@ -1,7 +1,7 @@
 import { expect } from "chai";
 import { page } from "../../bench/page.js";
 import { row, sectionText } from "../../bench/report.js";
-import { LONE, OPEN_CALLS, peersSection } from "../../bench/sections/peers.js";
+import { LONE, OPEN_CALLS, peersSection, SEPARATE } from "../../bench/sections/peers.js";
 
 const SECTIONS = [{ title: "A", about: "why", rows: [row("it", 3, "ms", 2)] }];
 const ORIGIN = {
@@ -38,6 +38,13 @@ describe("the comparison with etcd and CometBFT", () => {
     expect(text).to.contain("| a lone write: Raft | 4 ms | × 2 | each server 40 µs, clients 1 µs; 60 MB |");
     expect(text).to.contain("| 200 open calls: PBFT | 100 writes/s | × 4 |");
     expect(text).to.contain("PBFT: 10 ms for a lone write, 100 writes/s for 200 open calls").and.not.contain("not found");
+  });
+
+  it("compares PBFT without signatures with CometBFT too, but keeps it out of the headline", () => {
+    const separate = (name: string, ms: number) => ({ name, load: SEPARATE, turns: cluster(name, ms)[0]?.turns ?? [] });
+    const text = page(ORIGIN, [peersSection([separate("CometBFT", 2), separate("PBFT", 4), separate("PBFT --auth none", 1)])]);
+    expect(text).to.contain("| 200 clients: PBFT --auth none | 1,000 writes/s | × 2 |");
+    expect(text).to.contain("**PBFT: 250 writes/s for 200 clients.**");
   });
 
   it("names a missing peer, and gives no ratio to it", () => {

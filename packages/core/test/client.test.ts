@@ -261,6 +261,20 @@ describe("§4.1: a client", () => {
       expect(client.outcome(1 as Timestamp)).to.equal(null);
       expect(client.outcome(20 as Timestamp)?.timestamp).to.equal(20);
     });
+
+    it("a client keeps few outcomes, unless it still wants all replies to one of them", () => {
+      const firstOutcome = (first: "all" | "enough") => {
+        const client = clientWith({ window: 64 });
+        for (let timestamp = 1; timestamp <= 20; timestamp++) {
+          client.step({ kind: "submit", operations: ["x"], replies: timestamp === 1 ? first : "enough" });
+          for (const from of [0, 1]) client.step(replyOf(from, timestamp));
+        }
+        expect(client.isKnown(replyOf(3, 17).signed.message as Reply)).to.equal(true);
+        return client.outcome(1 as Timestamp);
+      };
+      expect(firstOutcome("enough")).to.equal(null);
+      expect(firstOutcome("all")?.agreed).to.deep.equal([0, 1]);
+    });
   });
 
   it("refuses to submit a request without operations", () => {

@@ -40,6 +40,41 @@ describe("the pool of waiting requests", () => {
     expect(timestampsOf(pool.take(false))).to.deep.equal([1, 2, 3, 4]);
   });
 
+  describe("after all clients of a batch have got their answers", () => {
+    const LARGE = { ...CONFIG, batchOperationsMax: 1024 };
+
+    /** Returns the batches of a leader with two places in its pipeline, as these clients' requests arrive one by one. */
+    function batchesOfBurst(pool: RequestPool, clients: number): readonly number[] {
+      const sizes: number[] = [];
+      for (const client of range(clients)) {
+        pool.add(requestOf("set a 1", client, 1), null);
+        const { length } = sizes.length < 2 ? pool.take(sizes.length > 0) : [];
+        if (length > 0) sizes.push(length);
+      }
+      const rest = pool.take(false).length;
+      pool.clear();
+      return [...sizes, rest];
+    }
+
+    it("fills the pipeline at once if they are few", () => {
+      const pool = new RequestPool(LARGE);
+      batchesOfBurst(pool, 16);
+      expect(batchesOfBurst(pool, 16)).to.deep.equal([1, 1, 14]);
+    });
+
+    it("proposes the first request at once, and then waits for a large batch, if they are many", () => {
+      const pool = new RequestPool(LARGE);
+      expect(batchesOfBurst(pool, 102)).to.deep.equal([1, 1, 100]);
+      expect(batchesOfBurst(pool, 102)).to.deep.equal([1, 90, 11]);
+    });
+
+    it("holds no request back once the pipeline is empty, and forgets the large batch", () => {
+      const pool = new RequestPool(LARGE);
+      batchesOfBurst(pool, 102);
+      expect(range(3).map(() => batchesOfBurst(pool, 3).join())).to.deep.equal(["1,2", "1,2", "1,1,1"]);
+    });
+  });
+
   it("relays only the oldest request to a leader that executes nothing", () => {
     const pool = poolWithChain(range(60, 1));
     expect(range(3).map(() => timestampsOf(pool.overdue()))).to.deep.equal([[1], [1], [1]]);

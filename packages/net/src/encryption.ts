@@ -1,5 +1,6 @@
-import { connect, type Socket } from "node:net";
+import { connect, type OnReadOpts, type Socket } from "node:net";
 import type { SecureContext, TLSSocket } from "node:tls";
+import { copyBytes } from "@bft/core";
 
 /**
  * Connections between machines use TLS 1.3 (docs/adr/0074).
@@ -16,9 +17,27 @@ const BINDING_BYTES = 32;
 const BINDING_LABEL = "EXPORTER-bft-handshake";
 const TLS = { minVersion: "TLSv1.3" } as const;
 
-export function dial(encryption: Encryption, host: string, port: number, onReady: () => void): Socket {
+const READ_BUFFER = new Uint8Array(64 << 10);
+
+/** A stream allocates 64 KiB for each read, and then a buffer of the right size. For a short reply, that is slow. */
+function readingDirectly(onData: (chunk: Uint8Array) => void): OnReadOpts {
+  const callback = (length: number) => {
+    onData(copyBytes(READ_BUFFER.subarray(0, length)));
+    return true;
+  };
+  return { buffer: READ_BUFFER, callback };
+}
+
+/** Without encryption, `onData` takes the place of the socket's event `data`. */
+export function dial(
+  encryption: Encryption,
+  host: string,
+  port: number,
+  onReady: () => void,
+  onData?: (chunk: Uint8Array) => void,
+): Socket {
   const options = { host, port, noDelay: true, keepAlive: true };
-  if (encryption === "none") return connect(options, onReady);
+  if (encryption === "none") return connect({ ...options, onread: onData && readingDirectly(onData) }, onReady);
   const socket = tls().connect({ ...options, ...TLS, rejectUnauthorized: false }, onReady);
   // For TLS, Node.js 20 and 22 ignore `noDelay` (nodejs/node#62003), so a small message could wait for 40 ms.
   return socket.once("connect", () => socket.setNoDelay(true));

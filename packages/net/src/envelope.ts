@@ -63,7 +63,7 @@ export function sealFrame(frame: Uint8Array, macs: Macs, carriesMac: (payload: U
   const length = new DataView(body.buffer, body.byteOffset).getUint32(LENGTH_AT);
   const payload = body.subarray(PAYLOAD_AT, PAYLOAD_AT + length);
   if (!carriesMac(payload)) return frame;
-  const sealed = Uint8Array.from(frame);
+  const sealed = copyBytes(frame);
   macs.seal(sealed.subarray(FRAME_HEADER_BYTES + SIGNATURE_AT, FRAME_HEADER_BYTES + LENGTH_AT), payload);
   return sealed;
 }

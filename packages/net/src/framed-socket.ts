@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { afterAllReads } from "./after-reads.js";
 import { timeOfDay } from "./clock.js";
 import type { NetContext } from "./context.js";
 import type { Macs } from "./crypto/macs.js";
@@ -62,6 +63,8 @@ export class FramedSocket {
   /** Returns 0 if the frame can be handled now, or else the milliseconds to wait. */
   admit: (body: Uint8Array) => number = () => 0;
 
+  /** A process can have hundreds of connections of clients, whose frames it handles together. */
+  isOfClient = false;
   macs: Macs | null = null;
   tellsTime = false;
   /** The wire version on which the handshake has agreed. */
@@ -81,6 +84,7 @@ export class FramedSocket {
   #cancelTimeout: () => void = () => undefined;
   isClosed = false;
   #held = false;
+  #isDue = false;
   #waiting: Uint8Array | null = null;
   #cancelSleep: (() => void) | null = null;
   #open = false;
@@ -96,7 +100,7 @@ export class FramedSocket {
     this.#queue = queue;
     this.#onClosed = onClosed;
     this.#heardAt = context.clock.now();
-    socket.on("data", this.#onData);
+    socket.on("data", this.onData);
     socket.on("drain", () => {
       this.#full = false;
       this.flushSoon();
@@ -169,7 +173,7 @@ export class FramedSocket {
   detach(): Socket {
     this.isClosed = true;
     this.#cancelTimeout();
-    this.#socket.off("data", this.#onData);
+    this.#socket.off("data", this.onData);
     // `#handle` might have paused the socket after the last frame.
     return this.#socket.resume();
   }
@@ -280,13 +284,22 @@ export class FramedSocket {
     }
   }
 
-  readonly #onData = (chunk: Buffer): void => {
+  readonly onData = (chunk: Uint8Array): void => {
     if (this.isClosed) return;
     this.#context.traffic.bytesIn += chunk.length;
     this.#heardAt = this.#context.clock.now();
     for (const heard of this.#onHeard) heard();
     this.#parser.push(chunk);
-    if (this.#cancelSleep === null && !this.#held) this.#handle();
+    if (this.#cancelSleep !== null || this.#held) return;
+    // A second chunk in one turn is handled at once, so that a flood can't pile up in the parser.
+    if (!this.isOfClient || this.#isDue) return this.#handle();
+    this.#isDue = true;
+    afterAllReads(this.#handleDue);
+  };
+
+  readonly #handleDue = (): void => {
+    this.#isDue = false;
+    if (this.#cancelSleep === null) this.#handle();
   };
 
   #handle(): void {

@@ -100,6 +100,7 @@ export class Link {
     this.#upSince = clock.now();
     this.#problem = null;
     const { onFrame, onChange } = this.#events;
+    connection.isOfClient = this.#context.keyring.self.role === "client";
     connection.open(limits.clientFrameBytesMax, (body) => onFrame(body, connection));
     if (this.#context.encryption === "tls") this.#checkLater(connection);
     onChange(true, hint);
@@ -164,8 +165,10 @@ function connect(
   const looksUp = isIP(host) === 0;
   // By default, the GNU C library waits 5 s for a dead name server in every lookup, before it asks the next one.
   if (looksUp) process.env["RES_OPTIONS"] ??= "timeout:1 attempts:5";
-  const socket = dial(context.encryption, host, port, () => handshake.next());
-  const connection = new FramedSocket(context, socket, queue, onClosed);
+  // Only a client reads much from the connections that it dials. An operator needs the socket's stream.
+  const onData = context.keyring.self.role === "client" ? (chunk: Uint8Array) => connection.onData(chunk) : undefined;
+  const socket = dial(context.encryption, host, port, () => handshake.next(), onData);
+  const connection: FramedSocket = new FramedSocket(context, socket, queue, onClosed);
   const handshake = dialling(context, id, connection);
   connection.authenticate(handshake, ({ hint }) => onUp(connection, hint), looksUp);
   return connection;

@@ -169,6 +169,7 @@ export class Server {
       return waitMs;
     };
     const frameBytesMax = isClient ? limits.clientFrameBytesMax : limits.frameBytesMax;
+    connection.isOfClient = isClient;
     connection.open(frameBytesMax, (body) => this.#events.onFrame(peer, body, connection));
     if (this.#held) connection.hold();
     this.#events.onPeer(peer);

@@ -1,5 +1,7 @@
+import { createHash, createHmac } from "node:crypto";
 import { type PeerAddress, portsOf } from "@bft/net";
 import { expect } from "chai";
+import { hmacWith } from "../src/crypto/macs.js";
 import { client, closeAll, listen, replica, startAll, startOne, ToyKeys } from "./support/cluster.js";
 import { closeRaw, dialProven } from "./support/raw-peer.js";
 import { toyCodec, toySigned } from "./support/toy.js";
@@ -15,6 +17,15 @@ afterEach(async () => {
 });
 
 describe("messages with MACs (docs/adr/0078)", () => {
+  it("computes the same MACs as OpenSSL, and so as earlier releases", () => {
+    const key = createHash("sha256").update("a key").digest();
+    const macOf = hmacWith(key);
+    for (const length of [0, 1, 55, 56, 64, 65, 100_000, 40]) {
+      const payload = Uint8Array.from({ length }, (_, index) => 255 - index);
+      expect(macOf(payload), `${length} bytes`).to.deep.equal(createHmac("sha256", key).update(payload).digest());
+    }
+  });
+
   it("every replica believes the MAC that it gets", async () => {
     const replicas = await startAll(keys, 3);
     const [speaker, ...others] = replicas;

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { newBytes } from "@bft/core";
 
 /** An Ed25519 seed is what RFC 8032 §5.1.5 calls the private key. */
 export const SEED_BYTES = 32;
@@ -23,9 +24,10 @@ export interface SignatureScheme {
 
 /** Traces identify messages by their signatures. If a message has no signature, this hash takes its place. */
 export function nameFor(publicKey: Uint8Array, bytes: Uint8Array): Uint8Array {
-  const name = new Uint8Array(SIGNATURE_BYTES);
-  name.set(hash("sha256", bytes, "buffer"));
-  for (let i = 0; i < publicKey.length; i++) name[i] = (name[i] ?? 0) ^ (publicKey[i] ?? 0);
+  const name = newBytes(SIGNATURE_BYTES);
+  // Node.js takes longer to allocate a buffer than to compute this hash.
+  const digest = hash("sha256", bytes, "binary");
+  for (let i = 0; i < digest.length; i++) name[i] = digest.charCodeAt(i) ^ (publicKey[i] ?? 0);
   return name;
 }
 

@@ -119,7 +119,7 @@ export class Calls {
 
   /** Lets the program's running code make its other calls first, but waits for no timer and no I/O. */
   #sendSoon(): void {
-    if (this.#isSending) return;
+    if (this.#isSending || (this.#ordered.isEmpty && this.#fastReads.isEmpty)) return;
     this.#isSending = true;
     process.nextTick(() => void this.#sendDue());
   }

@@ -15,9 +15,9 @@ export class Conditions {
     for (const check of this.#checks) check();
   };
 
-  async until(holds: () => boolean, ms: number): Promise<void> {
-    if (holds()) return;
-    await new Promise<void>((resolve) => {
+  until(holds: () => boolean, ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      if (holds()) return resolve();
       const end = () => {
         clearTimeout(timer);
         this.#checks.delete(check);

@@ -4,7 +4,6 @@ import type { TimeAhead } from "@bft/net";
 import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { withResolvers } from "../promises.js";
 import { ClusterClient, type SubmitOptions, type SubmitOutcome } from "./cluster-client.js";
 import { NoQuorumError, StoppedError } from "./request-failures.js";
 
@@ -104,14 +103,18 @@ export class FolderClient {
   }
 
   /** Makes `work` count as an open call. */
-  async unlessReplaced<T>(work: Promise<T>): Promise<T> {
-    const replaced = withResolvers<never>();
-    this.#open.add(replaced.reject);
-    try {
-      return await Promise.race([work, replaced.promise]);
-    } finally {
-      this.#open.delete(replaced.reject);
-    }
+  unlessReplaced<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const fail = (error: unknown) => {
+        this.#open.delete(fail);
+        reject(error);
+      };
+      this.#open.add(fail);
+      work.then((result) => {
+        this.#open.delete(fail);
+        resolve(result);
+      }, fail);
+    });
   }
 
   async close(): Promise<void> {
@@ -155,17 +158,19 @@ export class FolderClient {
       this.#version = version;
       return;
     }
+    let hasTold: boolean;
     try {
       const next = await ClusterClient.open(dir);
       void this.#client.close();
       this.#client = next;
       this.#version = version;
     } finally {
+      hasTold = this.#open.size > 0;
       // The old cluster won't answer, even if we can't connect to the new one.
       for (const fail of this.#open) fail(new ReplacedError(this.#dir, clusterId, true));
     }
     const replaced = new ReplacedError(this.#dir, clusterId, false);
-    this.#untold = this.#open.size === 0 ? replaced : null;
+    this.#untold = hasTold ? null : replaced;
     throw replaced;
   }
 }

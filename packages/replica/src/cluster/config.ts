@@ -336,7 +336,9 @@ export function requireOperator(dir: string, { operator }: ClusterConfig): void 
 }
 
 export function keyringOf(config: ClusterConfig, self: Member, { seed }: Pick<PrincipalKey, "seed">, source: string): Keyring {
-  const options = publicOptions(config);
+  // A client never checks another client's signature.
+  const clients = self.role === "client" ? config.clients.filter(({ id }) => id === self.id) : config.clients;
+  const options = publicOptions({ ...config, clients });
   const scheme = config.auth === "none" ? selectScheme("none") : options.scheme;
   const listed = options.keys.find(({ principal }) => principal.role === self.role && principal.id === self.id);
   if (listed !== undefined && toHex(scheme.publicKey(seed)) !== toHex(listed.publicKey))

@@ -4,7 +4,7 @@ import { type ClientMessage, type Ports, type SignedOf, toHex } from "@bft/core"
 import { type ProofRefusal, type ProofVerdict, verifyProof } from "@bft/core/evidence";
 import { protocolNamed } from "@bft/core/protocols";
 import { namesIn, natural, orNull, readJson, replaceFile } from "@bft/modules";
-import { type PublicKeys, sha256 } from "@bft/net";
+import { type PublicKeys, SIGNATURE_BYTES, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { type ClusterConfig, publicKeysOf } from "../cluster/config.js";
 import { beginningOf } from "../trace/packing.js";
@@ -164,6 +164,18 @@ function proofNameOf({ accused, rule, first, second }: FoundProof): string {
 /** A client remembers only this many requests, because contradictory replies arrive close together. */
 const REQUESTS_MAX = 128;
 
+/** A reply's signature and payload. For the garbage collector, one string is far less work than arrays of bytes. */
+type PackedReply = string;
+
+function packReply({ signature, payload }: FoundProof["first"]): PackedReply {
+  return Buffer.concat([signature, payload]).toString("latin1");
+}
+
+function unpackReply(packed: PackedReply): FoundProof["first"] {
+  const bytes = new Uint8Array(Buffer.from(packed, "latin1"));
+  return { kind: "reply", signature: bytes.subarray(0, SIGNATURE_BYTES), payload: bytes.subarray(SIGNATURE_BYTES) };
+}
+
 /**
  * The returned function takes a client's verified messages. It keeps a proof if a replica contradicts its own reply.
  */
@@ -172,7 +184,7 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
   if (config.auth !== "signatures") return () => undefined;
   const evidence = new EvidenceFolder(folder, config);
   /** Each replica's first reply to each request, by timestamp. Null once the replica has contradicted that reply. */
-  const firstReplies = config.replicas.map(() => new Map<number, FoundProof["first"] | null>());
+  const firstReplies = config.replicas.map(() => new Map<number, PackedReply | null>());
   return ({ kind, signer, message, payload, signature }) => {
     // Correct answers to an unordered read can differ.
     if (message.kind !== "reply" || signer.role !== "replica" || !message.ordered) return;
@@ -181,11 +193,11 @@ export function replyComparison(folder: string, config: ClusterConfig): (signed:
     const second = { kind, payload, signature };
     if (replies === undefined || first === null) return;
     if (first === undefined) {
-      replies.set(message.timestamp, second);
+      replies.set(message.timestamp, packReply(second));
       if (replies.size > REQUESTS_MAX) replies.delete(replies.keys().next().value as number);
       return;
     }
-    const pair = { accused: signer.id, first, second };
+    const pair = { accused: signer.id, first: unpackReply(first), second };
     // The client has already verified both signatures.
     const verdict = verdictOn(pair, config, () => true);
     if (!verdict.ok) return;

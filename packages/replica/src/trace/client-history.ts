@@ -15,7 +15,7 @@ const FILE_PART_MIN = 1 / 1024;
  * So a process measures the folder again after it has used this share of the free space.
  */
 const FREE_PART = 1 / 16;
-/** Answers are written after this delay. If the process dies first, checkers treat the operation as unanswered. */
+/** Answers are written within this time. If the process dies first, checkers treat the operation as unanswered. */
 const FLUSH_MS = 100;
 const HEADER_BYTES_MAX = 512;
 const NEWLINE = 10;
@@ -39,13 +39,14 @@ const allowances = new Map<string, number>();
  * and the oldest are deleted. If the disk fails, the client continues without a history.
  */
 export class ClientHistory {
+  static readonly #due: ClientHistory[] = [];
   readonly #folder: string;
   readonly #path: string;
   readonly #bytesMax: number;
   readonly #header: HistoryHeader;
   #fd: number | null = null;
   #waiting = "";
-  #timer: NodeJS.Timeout | null = null;
+  #isFlushDue = false;
   #isPacking = false;
 
   constructor({ folder, clusterId, client, behaviour, bytesMax = HISTORY_BYTES_MAX }: ClientHistoryOptions) {
@@ -62,14 +63,22 @@ export class ClientHistory {
       if (!isFinished(this.#fd)) appendFileSync(this.#fd, "\n");
       appendFileSync(this.#fd, lineOf(this.#header));
       if (behaviour === null) return;
-      this.#put({ kind: "client-behaves", client, behaviour });
+      this.#put({ at: traceNow(), kind: "client-behaves", client, behaviour });
       this.close();
     });
   }
 
   /** Call this before the request is sent. Pass the values that the client has signed. */
   invoked(timestamp: number, { operations, readOnly, shared }: Invoked): void {
-    this.#put({ kind: "invoked", client: this.#header.client, timestamp, operations, readOnly, ...(shared && { shared }) });
+    this.#put({
+      at: traceNow(),
+      kind: "invoked",
+      client: this.#header.client,
+      timestamp,
+      operations,
+      readOnly,
+      ...(shared && { shared }),
+    });
     this.#flush();
   }
 
@@ -78,13 +87,23 @@ export class ClientHistory {
    * Send it in the same turn of the event loop.
    */
   fellBack(from: number, timestamp: number): void {
-    this.#put({ kind: "fell-back", client: this.#header.client, from, timestamp });
+    this.#put({ at: traceNow(), kind: "fell-back", client: this.#header.client, from, timestamp });
     this.#flush();
   }
 
   answered({ timestamp, seq, results }: Readonly<{ timestamp: number; seq: number; results: readonly OperationResult[] }>): void {
-    this.#put({ kind: "answered", client: this.#header.client, timestamp, seq, results });
-    if (this.#fd !== null) this.#timer ??= setTimeout(() => this.#flush(), FLUSH_MS).unref();
+    this.#put({ at: traceNow(), kind: "answered", client: this.#header.client, timestamp, seq, results });
+    if (this.#fd === null || this.#isFlushDue) return;
+    this.#isFlushDue = true;
+    if (ClientHistory.#due.push(this) === 1) setTimeout(ClientHistory.#flushDue, FLUSH_MS).unref();
+  }
+
+  /** All histories of a process share one timer. In a busy client, the next request has usually written the answer. */
+  static #flushDue(): void {
+    for (const history of ClientHistory.#due.splice(0)) {
+      history.#isFlushDue = false;
+      history.#flush();
+    }
   }
 
   close(): void {
@@ -93,15 +112,13 @@ export class ClientHistory {
   }
 
   #flush(): void {
-    if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#timer = null;
     const text = this.#waiting;
     this.#waiting = "";
     if (text !== "") this.#trying(() => this.#write(text));
   }
 
-  #put(event: UntimedClientEvent): void {
-    if (this.#fd !== null) this.#waiting += lineOf({ at: traceNow(), ...event });
+  #put(event: UntimedClientEvent & { readonly at: number }): void {
+    if (this.#fd !== null) this.#waiting += lineOf(event);
   }
 
   #write(text: string): void {

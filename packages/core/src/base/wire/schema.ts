@@ -175,6 +175,6 @@ export function codecOf<M extends MessageBase>(
       });
     },
     // CBOR writes a number from 24 to 255 as the byte 0x18, followed by the number.
-    kindOf: ([, first = 0, second = 0]) => kinds.get(first === 0x18 ? second : first) ?? null,
+    kindOf: (payload) => kinds.get(payload[payload[1] === 0x18 ? 2 : 1] ?? 0) ?? null,
   };
 }

@@ -67,6 +67,11 @@ export class CallQueue<C extends Call> {
     return [...this.#crowdedOut.keys(), ...this.#fresh.keys()];
   }
 
+  /** True if no call waits to be sent. */
+  get isEmpty(): boolean {
+    return this.#fresh.size === 0 && this.#crowdedOut.size === 0;
+  }
+
   get next(): { readonly call: C; readonly isAlone: boolean } | null {
     for (const [call, { callsMax }] of this.#inOrder()) return { call, isAlone: callsMax <= 1 };
     return null;
@@ -88,7 +93,7 @@ export class CallQueue<C extends Call> {
   /** True if the next request should be sent now. */
   isDue(canShare = true): boolean {
     const { eagerRequests, requestsMax } = this.#limits;
-    if (this.next === null || this.#requests.size >= requestsMax) return false;
+    if (this.isEmpty || this.#requests.size >= requestsMax) return false;
     if (this.#requests.size < eagerRequests) return true;
     const sentCalls = sum([...this.#requests], ({ calls }) => calls.length);
     return sentCalls < SENT_CALLS_MAX && this.#choose({ canShare }).isFull;

@@ -17,6 +17,12 @@ const SESSION_TRIES = 4;
 /** Only the oldest requests are resent, up to this size. Resending all would add to the load that delays them. */
 const RESENT_BYTES_MAX = 1 << 20;
 
+/**
+ * A client keeps answered requests for two windows, so that late replies still show in `outcome`. If it wants only
+ * enough replies, it keeps this many more than are outstanding, so that it can skip most late ones (`isKnown`).
+ */
+const ANSWERED_KEPT = 4;
+
 type Submission = Omit<Extract<ClientInput, { readonly kind: "submit" }>, "kind">;
 
 /** A client (§4.1) of any protocol, as a pure machine. */
@@ -31,6 +37,7 @@ export class Client {
   readonly #views = new Map<ReplicaId, number>();
   /** What each replica said when its link last came up. */
   readonly #predatesSharing = new Map<ReplicaId, boolean>();
+  #areAllSharing = false;
   #view = 0 as View;
   #preferred: PreferredRepliers;
   #session: SessionId;
@@ -47,6 +54,7 @@ export class Client {
   #moved = { times: 0, since: 0 };
   #nextTimestamp: number;
   #lastInOrder: Timestamp | null = null;
+  #lastWantingAll = 0;
   #effects: ClientEffect[] = [];
 
   constructor(config: ClientConfig, ports: Ports) {
@@ -74,8 +82,7 @@ export class Client {
 
   /** True if the replicas report a shared request call by call. One that was never reached doesn't prevent that. */
   get canShare(): boolean {
-    const hasMetQuorum = stakeOf(this.#config, this.#predatesSharing.keys()) >= this.#config.quorum;
-    return isSharingSession(this.#session) && hasMetQuorum && ![...this.#predatesSharing.values()].includes(true);
+    return isSharingSession(this.#session) && this.#areAllSharing;
   }
 
   /** The requests that the client still resends, oldest first. Their calls might have ended long ago. */
@@ -155,6 +162,7 @@ export class Client {
     this.#pending.set(timestamp, pending);
     if (!isFastRead) this.#outstanding.add(timestamp);
     if (inOrder && !isFastRead) this.#lastInOrder = timestamp;
+    if (replies === "all") this.#lastWantingAll = timestamp;
     this.#forgetOld();
     this.#effects.push({ kind: "submitted", timestamp });
     if (!isFastRead && primary !== null && this.#linksUp.has(primary)) this.#send(primary, pending);
@@ -176,6 +184,7 @@ export class Client {
     this.#all = range(replicas) as ReplicaId[];
     this.#preferred = new PreferredRepliers(this.#config);
     this.#answered = null;
+    this.#areAllSharing = false;
     this.#view = 0 as View;
     for (const known of [this.#linksUp, this.#views, this.#predatesSharing, this.#lastSessions]) known.clear();
     for (const [timestamp, pending] of this.#pending) {
@@ -374,6 +383,8 @@ export class Client {
 
   #onLinkUp({ replica, hint, predatesSharing = false }: Extract<ClientInput, { kind: "link" }>): void {
     this.#predatesSharing.set(replica, predatesSharing);
+    const hasMetQuorum = stakeOf(this.#config, this.#predatesSharing.keys()) >= this.#config.quorum;
+    this.#areAllSharing = hasMetQuorum && ![...this.#predatesSharing.values()].includes(true);
     this.#sessionTries = 0;
     this.#linksUp.add(replica);
     if (hint !== null) this.#noteView(replica, hint);
@@ -449,8 +460,10 @@ export class Client {
   }
 
   #forgetOld(): void {
+    const many = 2 * this.#config.window;
+    const few = Math.min(many, 2 * this.#outstanding.size + ANSWERED_KEPT);
     for (const [timestamp, { accepted }] of this.#pending) {
-      if (this.#pending.size <= 2 * this.#config.window) return;
+      if (this.#pending.size <= (timestamp <= this.#lastWantingAll ? many : few)) return;
       if (accepted !== null) this.#pending.delete(timestamp);
     }
   }

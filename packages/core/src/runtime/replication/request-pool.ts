@@ -37,6 +37,13 @@ const RELAYED = { most: 128, growth: 8 };
 /** A shorter backlog needs no timer of its own, because that for the oldest request already limits its wait. */
 const BACKLOG_MIN = 5;
 
+/**
+ * The clients of a large batch get their answers together, and return together. Their first few requests would fill the
+ * pipeline with tiny batches, each of which costs all replicas a round of votes. So the pool remembers the size of a
+ * large batch, and forgets a share of it with each further batch. With fewer clients, waiting costs more than it saves.
+ */
+const LARGE_BATCH = { requestsMin: 64, kept: 0.9 };
+
 export type RequestKey = string;
 
 export function requestKey(request: RequestName): RequestKey {
@@ -56,6 +63,8 @@ export class RequestPool {
   readonly #forwarded = new Map<RequestKey, ReplicaId>();
   #unproposed = 0;
   #lastTaken = 0;
+  /** See `LARGE_BATCH`. */
+  #recentlyTaken = 0;
   /** True after a batch runs out of steps. Clients then take turns until all waiting requests fit into one batch. */
   #isCostly = false;
   #removed = 0;
@@ -221,16 +230,19 @@ export class RequestPool {
 
   /**
    * Takes the oldest requests for the next batch. If they do not all fit, clients take turns. While other batches are
-   * in flight, takes nothing until as many requests wait as the previous batch had. So batches grow with the load.
+   * in flight, takes nothing until as many requests wait as the previous batch had, or nearly as many as a recent
+   * large one. So batches grow with the load.
    */
   take(othersInFlight: boolean): readonly Signed<Request>[] {
-    if (othersInFlight && this.#unproposed < this.#lastTaken) return [];
+    const large = this.#recentlyTaken >= LARGE_BATCH.requestsMin ? this.#recentlyTaken : 0;
+    if (othersInFlight && this.#unproposed < Math.max(this.#lastTaken, large)) return [];
     let taken = fillBatch(this.#notProposed(), this.#config);
     const allFit = taken.length === this.#unproposed;
     if (!allFit || this.#isCostly) taken = fillBatch(this.#inTurns(), this.#config);
     if (allFit) this.#isCostly = false;
     for (const waiting of taken) this.#mark(waiting, true);
     this.#lastTaken = taken.length;
+    if (taken.length > 0) this.#recentlyTaken = Math.max(taken.length, Math.floor(LARGE_BATCH.kept * this.#recentlyTaken));
     const hasPostponed = taken.some(({ postponed }) => postponed.length > 0);
     return (hasPostponed ? fillBatch(withPostponed(taken), this.#config) : taken).map(({ request }) => request);
   }
