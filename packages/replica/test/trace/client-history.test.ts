@@ -1,6 +1,7 @@
 import { appendFileSync, readdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
+import { until } from "../../../../test/support/lab.js";
 import { bootId } from "../../src/disk/host-clock.js";
 import { ClientHistory } from "../../src/trace/client-history.js";
 import { type ReadHistories, readHistories } from "../../src/trace/history-reader.js";
@@ -33,6 +34,15 @@ describe("a client's history", () => {
     history.fellBack(8, 9);
     expect(textIn(folder)).to.match(/"answered".*\n.*"fell-back"/);
     history.close();
+  });
+
+  it("writes the answers of all idle clients of a process, again and again", async () => {
+    const clients = [folders.make(), folders.make()].map((folder) => ({ folder, history: open(folder) }));
+    for (const seq of [1, 2]) {
+      for (const { history } of clients) history.answered({ timestamp: seq, seq, results: OK });
+      await until("the answers are written", () => clients.every(({ folder }) => textIn(folder).includes(`"seq":${seq}`)));
+    }
+    for (const { history } of clients) history.close();
   });
 
   it("knows the sequence numbers of answered writes, even after a restart of the host", () => {

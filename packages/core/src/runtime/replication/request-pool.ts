@@ -234,15 +234,15 @@ export class RequestPool {
    * large one. So batches grow with the load.
    */
   take(othersInFlight: boolean): readonly Signed<Request>[] {
-    const large = this.#recentlyTaken >= LARGE_BATCH.requestsMin ? this.#recentlyTaken : 0;
-    if (othersInFlight && this.#unproposed < Math.max(this.#lastTaken, large)) return [];
+    if (othersInFlight && this.#unproposed < Math.max(this.#lastTaken, this.#recentlyTaken)) return [];
     let taken = fillBatch(this.#notProposed(), this.#config);
     const allFit = taken.length === this.#unproposed;
     if (!allFit || this.#isCostly) taken = fillBatch(this.#inTurns(), this.#config);
     if (allFit) this.#isCostly = false;
     for (const waiting of taken) this.#mark(waiting, true);
     this.#lastTaken = taken.length;
-    if (taken.length > 0) this.#recentlyTaken = Math.max(taken.length, Math.floor(LARGE_BATCH.kept * this.#recentlyTaken));
+    if (taken.length > 0) this.#recentlyTaken = Math.floor(LARGE_BATCH.kept * this.#recentlyTaken);
+    if (taken.length >= LARGE_BATCH.requestsMin) this.#recentlyTaken = Math.max(this.#recentlyTaken, taken.length);
     const hasPostponed = taken.some(({ postponed }) => postponed.length > 0);
     return (hasPostponed ? fillBatch(withPostponed(taken), this.#config) : taken).map(({ request }) => request);
   }
