@@ -102,9 +102,8 @@ const STALL = [
 function transcriptOf(liar: number, drop: number, lines: readonly string[], checker: string): string {
   const manual = readFileSync(inProject("docs/transcripts.md"), "utf8");
   const settings = (/^seed: 1.*?^script:/ms.exec(manual)?.[0] ?? "")
-    .replace("pbft", "./slots.js")
-    .replace("clients: 1", "clients: 2")
-    .replace("0 collude, 1 collude", `${liar} silent\nwithout: finality`)
+    .replace("./mine.ts", "./slots.js")
+    .replace("2 silent", `${liar} silent\nwithout: finality`)
     .replace("drop: 0", `drop: ${drop}`);
   const script = ['client 0 submits "set x a"', 'client 1 submits "set x b"', ...lines].map((line, at) => `  ${at} ms  ${line}`);
   return ["purpose: a test", settings, ...script, `expect: ${checker} violated\n`].join("\n");

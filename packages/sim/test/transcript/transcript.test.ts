@@ -247,7 +247,8 @@ describe("a transcript with a mistake", () => {
 
 describe("docs/transcripts.md", () => {
   const docs = readFileSync(inProject("docs", "transcripts.md"), "utf8");
-  const example = docs.split("```").find((block) => block.startsWith("\npurpose:")) ?? "";
+  // The page's repaired protocol is a copy of Tendermint.
+  const example = (/^```txt\n(.*?)^```/ms.exec(docs)?.[1] ?? "").replace("./mine.ts", "tendermint");
 
   it("shows a valid transcript whose verdict matches a real run", () => {
     const parsed = parseTranscript(example.trim());
