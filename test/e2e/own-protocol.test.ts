@@ -120,7 +120,7 @@ describe("a user's own protocol @long", () => {
     await lab.ok("new", "protocol", "typed.ts", "--like", "hotstuff");
     const source = readFileSync(join(lab.dir, "typed.ts"), "utf8");
     writeFileSync(join(lab.dir, "wrong.ts"), source.replace('{ kind: "timeout", view });', '{ kind: "timeout", round: view });'));
-    const [, example = ""] = /```ts\n(import[\s\S]*?)```/.exec(readFileSync(inProject("docs", "protocols.md"), "utf8")) ?? [];
+    const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readFileSync(inProject("docs", "protocols.md"), "utf8")) ?? [];
     writeFileSync(join(lab.dir, "manual.ts"), example);
     const files = ["typed.ts", "wrong.ts", "manual.ts"];
     const { stdout } = await lab.node(

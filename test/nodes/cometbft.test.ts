@@ -1,11 +1,13 @@
 import { execFile, execFileSync } from "node:child_process";
-import { existsSync, readFileSync } from "node:fs";
+import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
+import { linkProgram } from "../support/linked-program.js";
 import { inProject } from "../support/project.js";
 import { nodesOnFreePorts, RELEASES, unpack } from "../support/releases.js";
+import { followTutorial } from "../support/tutorial.js";
 import { checkOf, clientOf, cometWith, doubleSignWith, statusOf } from "./support.js";
 
 const VERSION = "v0.38.27";
@@ -52,16 +54,24 @@ describe("the published CometBFT @long", function () {
     await lab.close();
   });
 
-  it("runs the first block of docs/nodes.md, continues with its data, and forks under two liars", async () => {
-    const block = /```sh\n(.*?)\n```/s.exec(readFileSync(inProject("docs", "nodes.md"), "utf8"))?.[1] ?? "";
-    const patience: Record<string, string[]> = { submit: ["--timeout", "45s"], check: ["--within", "45s"] };
-    let printed = "";
-    for (const line of block.split("\n")) {
-      const [, command = "", ...words] = line.replace(/ *#.*|"/g, "").split(" ");
-      printed += await lab.ok(command, ...words, ...(patience[command] ?? []));
-    }
-    expect(printed).to.match(/replica 1 signed twice at height \d+; the evidence is in block \d+/);
-    expect(printed).to.contain("holds: all 5 checks");
+  it("does what docs/nodes.md shows for a crash and a double signature", () => {
+    const page = readFileSync(inProject("docs", "nodes.md"), "utf8");
+    const steps = page
+      .slice(page.indexOf("## Start four validators"), page.indexOf("## A test in your CI"))
+      .replace(/^bft submit .*/gm, "$& --timeout 45s")
+      .replace(/^bft check/gm, "$& --within 45s");
+    copyFileSync(inProject("docs", "examples", "nodes", "slashing-app.mjs"), join(lab.dir, "app.mjs"));
+    expect(followTutorial(steps, linkProgram(lab.dir, lab.env)).at(-1)).to.equal("bft down");
+  });
+
+  it("survives a crash and a liar, continues with its data, and forks under two liars", async () => {
+    await lab.ok("up", "--node", "cometbft", "--detach");
+    await submit("x=1");
+    await lab.ok("kill", "0");
+    await lab.ok("restart", "0");
+    expect(await lab.ok("byzantine", "1")).to.match(/replica 1 signed twice at height \d+; the evidence is in block \d+/);
+    expect(await lab.ok("check", "--within", "45s")).to.contain("holds: all 5 checks");
+    await lab.ok("down");
     expect(existsSync(join(lab.dir, "real-validator")), "the folder in CMTHOME was used").to.equal(false);
     await lab.ok("up", "--detach");
     expect(await lab.ok("byzantine", "0,1", "collude")).to.contain("fork: at height");

@@ -1,0 +1,14 @@
+import { mkdirSync, symlinkSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { plainEnvironment } from "./environment.js";
+import type { Installation } from "./package.js";
+import { inProject } from "./project.js";
+
+/** Lets a shell in `dir` find the built program as `bft`. That is quicker than installing the package. */
+export function linkProgram(dir: string, variables: NodeJS.ProcessEnv = {}): Installation {
+  const bin = join(dir, "bin");
+  mkdirSync(bin);
+  symlinkSync(inProject("packages", "cli", "bin", "bft.js"), join(bin, "bft"));
+  const { BFT_DIR: _, PATH, ...others } = { ...plainEnvironment(), ...variables };
+  return { dir, env: { ...others, PATH: [bin, PATH].join(delimiter) } };
+}
