@@ -89,7 +89,8 @@ describe("bft new adapter", () => {
   afterEach(() => lab.close());
 
   it("copies an engine's adapter with the shared code, and without its other versions", async () => {
-    const { files } = JSON.parse(await lab.ok("new", "adapter", "mine", "--like", "go-ibft", "--json"));
+    const { files, next } = JSON.parse(await lab.ok("new", "adapter", "mine", "--like", "go-ibft", "--json"));
+    expect(next).to.deep.equal(["cd mine", "./build.sh", "bft test ./replica"]);
     expect(files).to.include.members(["mine/lies.go", "mine/not_tested.go", "mine/go.sum", "mine/build.sh"]);
     expect(files.join()).to.not.match(/versions|engine\.json|replica/);
     expect(lstatSync(join(lab.dir, "mine/bft.go")).isFile()).to.equal(true);

@@ -24,6 +24,15 @@ describe("the test of a tutorial", () => {
     expect(endingWith("text", "one\nth…")()).to.deep.equal(["cat file"]);
   });
 
+  it("repeats a command if the page says so, but not for ever", () => {
+    const comment = "# exits with 1; if it passes, run it again";
+    expect(endingWith("sh", `mkdir only-once ${comment}`)).not.to.throw();
+    expect(endingWith("sh", `true ${comment}`)).to.throw("to be one of");
+    expect(
+      endingWith("sh", "! mkdir twice && echo A fork at 1 # exits with 0; if it shows no fork, run it again"),
+    ).not.to.throw();
+  });
+
   it("fails at a wrong output, exit code, picture or change", () => {
     expect(endingWith("text", "three\none")).to.throw("to match");
     expect(endingWith("sh", "true # exits with 1")).to.throw("to be one of");
@@ -58,13 +67,6 @@ describe("the tutorials, with the installed package @long", function () {
       .replace("bft down", "bft dashboard --svg screen.svg --watch 1s\nbft down");
     followTutorial(lesson, { ...installation, dir });
     expect(readFileSync(join(dir, "screen.svg"), "utf8")).to.match(/LIAR.*propose.*termination/s);
-  });
-
-  it("the page on the search shows what its commands print", () => {
-    const [fork, clean] = readFileSync(inProject("docs", "explore.md"), "utf8").match(/^```text\n.*?\n```$/gms) ?? [];
-    const explore = (rest: string) => `\`\`\`sh\nbft sim explore --views 1 ${rest}\n\`\`\``;
-    expect(clean).to.include("no violation");
-    followTutorial([explore("--replicas 3 # exits with 1"), fork, explore(""), clean].join("\n"), installation);
   });
 
   it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {

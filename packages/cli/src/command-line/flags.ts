@@ -160,13 +160,10 @@ export function checkedProtocol(name: string): string {
   if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
   if (isExecutable(name)) {
     const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
-    throw misuse(
-      `${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft sim run --protocol ${shellWord(name)}`,
-    );
+    throw misuse(`${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft test ${shellWord(name)}`);
   }
   if (isCustomModule(name)) return name;
-  if (/\s/.test(name))
-    throw misuse(`programs such as "${name}" run only in the simulator; try: bft sim run --protocol "${name}"`);
+  if (/\s/.test(name)) throw misuse(`programs such as "${name}" run only in the simulator; try: bft test "${name}"`);
   throw misuse(`unknown protocol "${name}"; use ${BUILT_IN_NAMES.join(", ")} or the path of your own module`);
 }
 

@@ -23,7 +23,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   "judge a run": ["check", "evidence"],
   "break it, or stop it": ["pause", "resume", "partition", "link", "heal", "down"],
   "learn and teach": ["play", "compare", "scenario", "flaws", "grade"],
-  "test your own code": ["new", "sim", "test"],
+  "test your own code": ["new", "test", "sim"],
   measure: ["bench", "experiment"],
   "run a service": ["gateway", "service", "client", "backup", "restore"],
   "change the replicas": ["grow", "shrink", "replace", "init", "run"],

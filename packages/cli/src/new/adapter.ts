@@ -38,7 +38,7 @@ export function newAdapter(
   }
   const files = Object.keys(texts).map((file) => path.join(name, file));
   const main = path.join(name, language.mainFiles.find((file) => file in sources) ?? "");
-  const next = [`cd ${name}`, "./build.sh", "bft sim explore --protocol ./replica"];
+  const next = [`cd ${name}`, "./build.sh", "bft test ./replica"];
   output.answer({ files, next }, [
     [span("wrote "), span(main, "strong"), span(`, and what it needs to run with ${language.name}`)],
     ...next.map((command, index) => [span(index === 0 ? "try   " : "      ", "dim"), span(command)]),

@@ -11,5 +11,5 @@ export function newNode(name: string, ending = "ts", like = "cometbft") {
   if (!NODE_NAMES.includes(like)) throw misuse(`${like} is not a node; --like knows ${listed(NODE_NAMES)}`);
   const file = `${name}.ts`;
   const source = readFileSync(bundled(`nodes/${like}.ts`), "utf8").replace("../interface.js", "bft-cli/node");
-  return { texts: withTypes(file, source, "node"), next: [`bft up --node ./${file}`] };
+  return { texts: withTypes(file, source, "node"), next: [`bft up --node ./${file}`, `bft test --node ./${file}`] };
 }

@@ -1,5 +1,6 @@
-// Every number by which the searches decide is in this folder, with its reason. A number between 0 and 1 is a
-// probability, unless it is a share or a weight. From a list, one item is drawn.
+// The rates, shares and weights of the adversary and its loop, each with its reason. Random plans have theirs in
+// sim/src/random-plans. A number between 0 and 1 is a probability, unless it is a share or a weight. From a list, one
+// item is drawn.
 
 import { forgeries, liars, network, restarts, synchrony, timers } from "./adversary.js";
 import { dag } from "./dag.js";

@@ -43,7 +43,7 @@ export default command({
   examples: [
     "bft sim explore --protocol ./mine.js # search your own protocol for five minutes, on all cores",
     "bft sim explore --protocol ./mine.js --without liveness # look for forks in a protocol that is known to stall",
-    "bft sim explore --protocol ./replica --budget 10m # search your own engine, for example in CI",
+    "bft sim explore --protocol ./replica --budget 10m # search your own engine until its first finding; in CI, use bft test",
     "bft sim explore --views 1 # everything that can happen in the first view of PBFT while one of four replicas lies",
     "bft sim explore --replicas 3 --views 1 # one replica too few: the shortest run in which replicas execute different requests",
   ],

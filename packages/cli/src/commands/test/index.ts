@@ -20,7 +20,7 @@ import { verdictOf } from "../../test/verdict.js";
 const BUDGET_MS = 60_000;
 
 export default command({
-  summary: "test a protocol in CI: replay its findings, and search for new ones",
+  summary: "search a protocol, an engine or real nodes for bugs, and keep each finding",
   description: [
     "The command replays the findings that are kept beside the protocol, in bft-test/<name>/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (docs/test.md).",
     "For a classic, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so. JSON then also has classic (docs/classics-search.md).",
