@@ -1,4 +1,5 @@
-import { readFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -35,6 +36,41 @@ describe("the pages about findings @long", () => {
     const replay = (name: string) => `${keepOnly(name)}\nbft test ./mine.ts --replay-only`;
     const page = exampleOf("stories.md").replace(search, replay(FORK)).replace(search, replay(STALL));
     expect(follow(page).at(-1)).to.include("--replay-only");
+  });
+
+  describe("a replay of their findings", () => {
+    const example = (name: string) => inProject("docs", "examples", "findings", name);
+    const bft = (...args: string[]) =>
+      spawnSync(process.execPath, [inProject("packages", "cli", "bin", "bft.js"), ...args], { cwd: dir, encoding: "utf8" });
+    const replay = (path: string, ...flags: string[]) => bft("sim", "replay", path, "--protocol", "./mine.ts", ...flags);
+    const plantStall = () => {
+      const file = join(dir, "mine.ts");
+      writeFileSync(file, readFileSync(file, "utf8").replace("later])) >= quorum", "later])) > quorum"));
+    };
+    beforeEach(() => void bft("new", "protocol", "mine.ts", "--like", "tendermint"));
+
+    it("names the message that a replica drops", () => {
+      expect(replay(example(FORK), "--events").stdout)
+        .to.include("drops proposal from replica 2: refused")
+        .and.not.include("drops own");
+    });
+
+    it("draws a proposal above the vote of the same step", () => {
+      plantStall();
+      expect(replay(example(STALL)).stdout.match(/(proposes|votes) n\b/g)).to.deep.equal(["proposes n", "votes n", "votes n"]);
+    });
+
+    it("doesn't call a stall outdated if liveness is not checked", () => {
+      plantStall();
+      cpSync(example(STALL), join(dir, FINDINGS, STALL));
+      const without = ["--without", "liveness"];
+      const runs = [bft("test", "./mine.ts", "--replay-only", ...without), replay(FINDINGS, "--strict", ...without)];
+      for (const { stdout, stderr } of runs)
+        expect(stdout + stderr)
+          .to.include("1 not judged")
+          .and.not.match(/stale|no longer|a repair/);
+      expect(runs.map(({ status }) => status)).to.deep.equal([2, 1]);
+    });
   });
 
   it("a repair makes the finding stale, and the written transcript fails only with the bug", () => {

@@ -3,7 +3,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import { canMix, type Pins, type Plan, simProtocolNamed } from "@bft/sim";
 import { isProgramProtocol } from "@bft/sim/program";
 import { CompleteSearch } from "./complete/part.js";
-import { explore } from "./complete/search.js";
+import { explore, obstacleIn } from "./complete/search.js";
 import type { Search } from "./driver/contract.js";
 import type { Finding } from "./driver/finding.js";
 import type { SampleOptions } from "./driver/options.js";
@@ -101,7 +101,7 @@ export class Portfolio {
       return elapsedMs < quickMs || this.#complete?.counts.complete.views === 0 ? tuning.complete.atFirst : tuning.complete.later;
     };
     const steps = explore(pins, { ...bound, liars: options.liars ?? Math.min(1, liars) }, options.onUnconfirmed);
-    this.#complete = new CompleteSearch(steps, aloneMs !== undefined);
+    this.#complete = new CompleteSearch(steps, aloneMs !== undefined, obstacleIn(plan));
     this.#add("complete", share, this.#complete);
   }
 

@@ -44,6 +44,14 @@ describe("the searches of bft sim explore together", () => {
     expect([complete.views, randomRuns, viewByView?.views]).to.deep.equal([1, 0, 0]);
   });
 
+  it("know before their first step that there is no complete search", () => {
+    const options = { seed: 1, bound: { views: 2, timeouts: 2 } };
+    const why = (pins: ConstructorParameters<typeof Portfolio>[0]) => new Portfolio(pins, options, () => 0).survey.whyNotComplete;
+    expect(why({ protocol: "raft", f: 1 })).to.contain("cannot be compared");
+    expect(why({ protocol: "mysticeti", f: 1 })).to.contain("a DAG");
+    for (const protocol of ["pbft", "tendermint"]) expect(why({ protocol, f: 1 })).to.equal(null);
+  });
+
   it("go on without the complete search if a protocol allows none, but not if a bound is given @long", () => {
     const portfolio = portfolioOf("raft", { withoutIdeas: ["random-plans"] }, 1_000);
     stepUntil(portfolio, () => portfolio.survey.randomRuns > 0);

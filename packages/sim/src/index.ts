@@ -50,6 +50,7 @@ export type * from "./story/story.js";
 export { STORY_SIZE, storyFrom, storyOf } from "./story/tell.js";
 export { formatterFor } from "./transcript/event.js";
 export { changeablePlan, keptTranscript } from "./transcript/keep.js";
+export { uncheckedIn } from "./transcript/misfit.js";
 export { replayOf } from "./transcript/replay.js";
 export { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "./transcript/transcript.js";
 export type { Step } from "./world/environment.js";

@@ -171,8 +171,7 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   const { views = 0 } = options.bound ?? {};
   const unseen = hasTried ? unseenTexts(searched) : [];
   const deeper = `--views ${views + 1} tries everything within ${counted(views + 1, "view")}`;
-  const finishing = searched.plan.stakes === undefined ? `, and can finish the complete search of ${counted(views, "view")}` : "";
-  const longer = `a larger --budget samples more${finishing}`;
+  const longer = `a larger --budget samples more, and can finish the complete search of ${counted(views, "view")}`;
   const isEmpty = survey.complete.views === views && survey.complete.states === 0;
   return truthy([
     isEmpty && `the replicas are beyond ${counted(views, "view")} after their first step, so raise --views or omit it`,

@@ -4,7 +4,7 @@ import type { InstanceRun } from "@bft/observe";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { instanceJson, instanceLines } from "../terminal/instance.js";
 import { span } from "../terminal/line.js";
-import { outcomeFields, type Replayed, STALE_HINT, staleLine } from "./outcome.js";
+import { hasLeftScript, outcomeFields, type Replayed, STALE_HINT, staleLine } from "./outcome.js";
 
 /** Shows the replay of a classic's transcript. Returns the exit code. */
 export function reportInstance(classic: Classic, run: InstanceRun, replay: Replayed, isStrict: boolean, output: Output): number {
@@ -21,7 +21,7 @@ export function reportInstance(classic: Classic, run: InstanceRun, replay: Repla
       stale && [span("the script "), ...staleLine(stale)],
     ]),
   );
-  if (stale !== null) output.hint(STALE_HINT);
+  if (hasLeftScript(stale)) output.hint(STALE_HINT);
   if (violation !== null || (isStrict && stale !== null)) return 1;
   return isUnjudged ? 2 : 0;
 }

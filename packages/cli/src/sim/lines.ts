@@ -199,7 +199,8 @@ export function statsLine(stats: SimulationStats, isOfProgram = false, knowsView
     knowsView && `view ${viewName(view)}`,
     counted(crashes, "crash", "crashes"),
     !isOfProgram && counted(transfers, "state transfer"),
-    counted(lies, "lie"),
+    // Each step in which a liar withholds its messages counts, too.
+    isOfProgram || lies === 0 ? counted(lies, "lie") : counted(lies, "lie or omission", "lies or omissions"),
   ]);
   return [span(parts.join(", "), "dim")];
 }

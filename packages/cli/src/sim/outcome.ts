@@ -1,5 +1,5 @@
 import { printable } from "@bft/cluster/base/text";
-import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
+import { replayOf, type SimulationReport, type Transcript, uncheckedIn } from "@bft/sim";
 import { type Line, span } from "../terminal/line.js";
 import { explaining } from "./subject.js";
 
@@ -38,6 +38,12 @@ export function outcomeFields(replay: Replayed) {
   return { outcome: outcomeOf(replay), stale: replay.stale, adapted: replay.adapted };
 }
 
+/** False if the replay is stale only because the check of its finding is missing. */
+export function hasLeftScript(stale: Stale | null): boolean {
+  return stale !== null && uncheckedIn(stale.reason) === null;
+}
+
 export function staleLine({ line, reason }: Stale): Line {
+  if (uncheckedIn(reason) !== null) return [span("was not judged", "warn"), span(`: ${printable(reason)}`)];
   return [span("no longer applies", "warn"), span(` from line ${line} on: ${printable(reason)}`)];
 }

@@ -9,7 +9,7 @@ import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { programNamed } from "../user-code/custom-code.js";
 import { verdictLine } from "./lines.js";
-import { outcomeFields, outcomeOf, replayed, STALE_HINT, staleLine } from "./outcome.js";
+import { hasLeftScript, outcomeFields, outcomeOf, replayed, STALE_HINT, staleLine } from "./outcome.js";
 import { notTestedField, notTestedLines } from "./program-lines.js";
 import { storyWidth } from "./story.js";
 import { subjectOf } from "./subject.js";
@@ -34,6 +34,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   const files = transcriptsIn(folder).toSorted();
   const outcomes: Record<ReturnType<typeof outcomeOf>, string[]> = { passed: [], failed: [], stale: [] };
   const plans: Plan[] = [];
+  let outdated = 0;
   for (const file of files) {
     const { transcript, scriptLines } = await subjectOf(file, flags);
     const replay = replayed(file, transcript as Transcript, scriptLines);
@@ -41,6 +42,7 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
     const program = programNamed(plan.protocol);
     if (violation === null) plans.push(plan);
     outcomes[outcomeOf(replay)].push(file);
+    if (hasLeftScript(replay.stale)) outdated += 1;
     output.object({
       kind: "verdict",
       file,
@@ -64,14 +66,15 @@ export async function replayFolder(folder: string, flags: Flags, output: Output)
   const counts = truthy([
     `${passed.length} of ${counted(files.length, "transcript")} passed`,
     failed.length > 0 && `${failed.length} failed`,
-    stale.length > 0 && `${stale.length} no longer ${stale.length === 1 ? "applies" : "apply"}`,
+    outdated > 0 && `${outdated} no longer ${outdated === 1 ? "applies" : "apply"}`,
+    stale.length > outdated && `${stale.length - outdated} not judged`,
   ]);
   const unharmed = stale.length === 0 ? "good" : "warn";
   const programs = truthy(distinct(plans.map(({ protocol }) => protocol)).map((name) => programNamed(name)));
   output.lines(programs.flatMap((each) => notTestedLines(each, storyWidth())));
   if (files.length === 0) output.warn(`${folder} has no transcripts (*.txt), so nothing was tested`);
   else output.lines([[span(counts.join(", "), first === undefined ? unharmed : "bad")]]);
-  if (stale.length > 0) output.hint(STALE_HINT);
+  if (outdated > 0) output.hint(STALE_HINT);
   if (first === undefined) return flags.strict && stale.length > 0 ? 1 : 0;
   const program = flags.protocol === undefined ? "" : ` --protocol ${shellWord(flags.protocol)}`;
   output.hint(`to see the story: bft sim replay ${shellWord(first)}${program}`);

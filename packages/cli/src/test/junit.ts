@@ -1,4 +1,5 @@
 import path from "node:path";
+import { uncheckedIn } from "@bft/sim";
 import { shortfallText, TOO_SHORT } from "../explore/effort.js";
 import { xmlText } from "../picture/markup.js";
 import { titleOf } from "../sim/places.js";
@@ -27,7 +28,7 @@ function casesOf(verdict: Verdict): readonly Case[] {
   const replays = verdict.replays.flatMap(({ file, outcome, reason }): Case[] => {
     // Readers follow a test from build to build by its name.
     const name = path.relative(pathsIn(verdict.folder).findings, file);
-    if (outcome === "stale") return [{ name, result: "skipped", message: `no longer applies ${reason}` }];
+    if (outcome === "stale") return [{ name, result: "skipped", message: uncheckedIn(reason) ?? `no longer applies ${reason}` }];
     if (outcome === "not-shown") return [{ name, result: "skipped", message: reason ?? "" }];
     return outcome === "passed" ? [{ name }] : [];
   });

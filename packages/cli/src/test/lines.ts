@@ -2,6 +2,7 @@ import path from "node:path";
 import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, isCustomModule, listed, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
+import { uncheckedIn } from "@bft/sim";
 import { shortfallText, TOO_SHORT } from "../explore/effort.js";
 import { neverRanText } from "../explore/never-ran.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
@@ -66,9 +67,8 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
   const fresh = findings.filter(({ known }) => known === null).map(entryText);
   const known = findings.flatMap((entry) => (entry.known === null ? [] : `${entryText(entry)}: ${entry.known}`));
-  const stale = replays.flatMap(({ file, outcome, reason }) =>
-    outcome === "stale" ? `${file} no longer applies ${reason}` : [],
-  );
+  const replayRows = (word: string, textOf: (replay: Replay) => string, tone?: Tone) =>
+    rows(word, replays.filter((each) => wordFor(each) === word).map(textOf), tone);
   const hasSearched = tried.views + tried.runs > 0;
   const scope = shards === null ? "" : `, in ${shards.done.length} of ${counted(shards.of, "shard")}`;
   const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
@@ -92,12 +92,9 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ...rows("problem", obstacles, "warn"),
     ...rows("note", verdict.notes),
     ...rows("replayed", [replays.length > 0 && replaysText(replays, live ? "scenario" : "transcript")]),
-    ...rows(
-      "not shown",
-      replays.map(({ file, outcome, reason }) => outcome === "not-shown" && `${file} ${reason}`),
-      "warn",
-    ),
-    ...rows("stale", stale),
+    ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),
+    ...replayRows("stale", ({ file, reason }) => `${file} no longer applies ${reason}`),
+    ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
     ...rows("holds", [listed(verdict.classic?.holds ?? [])], "good"),
     ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
     ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
@@ -128,10 +125,12 @@ function entryText(entry: Entry): string {
   return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
 }
 
+function wordFor({ outcome, reason }: Replay): string {
+  return outcome === "stale" && uncheckedIn(reason) !== null ? "not judged" : outcome.replace("-", " ");
+}
+
 function replaysText(replays: readonly Replay[], noun: string): string {
-  const counts = [...groupBy(replays, ({ outcome }) => outcome)].map(
-    ([outcome, { length }]) => `${length} ${outcome.replace("-", " ")}`,
-  );
+  const counts = [...groupBy(replays, wordFor)].map(([word, { length }]) => `${length} ${word}`);
   return `${counted(replays.length, noun)}: ${counts.join(", ")}`;
 }
 

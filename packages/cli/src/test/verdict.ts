@@ -1,6 +1,7 @@
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
 import { sampleSentences } from "@bft/search/classics";
+import { uncheckedIn } from "@bft/sim";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "../explore/effort.js";
 import { type NeverRan, neverRanIn } from "../explore/never-ran.js";
 import { UNCONFIRMED_MAX, type UnconfirmedFile } from "../explore/unconfirmed.js";
@@ -192,8 +193,10 @@ function replaysOf(reports: readonly Report[]): readonly Replay[] {
 
 function whyReplaysAreTooFew(replays: readonly Replay[]): string | null {
   if (replays.length === 0) return "nothing was searched, and there is no finding to replay; give the search some time";
-  const isStale = replays.some(({ outcome }) => outcome === "stale");
-  return isStale ? "nothing was searched, and a kept finding no longer applies; give the search some time" : null;
+  const stale = replays.filter(({ outcome }) => outcome === "stale");
+  if (stale.length === 0) return null;
+  const what = stale.every(({ reason }) => uncheckedIn(reason) !== null) ? "was not judged" : "no longer applies";
+  return `nothing was searched, and a kept finding ${what}; give the search some time`;
 }
 
 function absentOf(id: string, reason: string, replays: readonly Replay[]): Absent {

@@ -62,6 +62,7 @@ export class Slicer {
     this.#ended.push(running);
     this.#latest[sets] = running;
     if (isReturn) this.#onReturn(running);
+    for (const name of skips[value ? "false" : "true"]) this.calls.push({ did: "pass", name, stack: [running] });
     for (const name of skips[value ? "true" : "false"]) this.calls.push({ did: "skip", name, stack: [running] });
     return value;
   }

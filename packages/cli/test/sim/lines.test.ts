@@ -164,7 +164,7 @@ describe("the simulator's output", () => {
       clientLies: 0,
     };
     expect(lineText(statsLine(stats))).to.equal(
-      "5 s simulated, 10 messages, executed up to 4, 1 answer, view 2, 2 crashes, 0 state transfers, 1 lie",
+      "5 s simulated, 10 messages, executed up to 4, 1 answer, view 2, 2 crashes, 0 state transfers, 1 lie or omission",
     );
   });
 

@@ -96,6 +96,15 @@ describe("a story in the terminal", () => {
       .and.to.include("hasSpoken.");
   });
 
+  it("quotes no early return that the stuck replicas have got past", () => {
+    const protocol = path.join(folder, "past.js");
+    writeFileSync(protocol, STUBBORN.replace("if (my.hasSpoken) return;", ""));
+    const actions = [{ at: 5, kind: "submit", client: 0, operations: ["set x a"], readOnly: false }] as const;
+    const heal = { at: 1, core: [0, 1, 2, 3], withinMs: 1_000, clients: "idle" } as const;
+    const lines = storyLines(storyFor({ ...calm, protocol, clients: 1, actions, heal }) as Story).map(lineText);
+    expect(lines.join("\n")).to.include("has sent wait").and.not.include("isBusy");
+  });
+
   it("quotes a statement that goes on in further lines as one", () => {
     const lines = ["const isSafe =", "  a &&", "  b;", "if (isSafe)", '  replica.tell({ kind: "vote" });'];
     expect([0, 3].map((index) => codeAt(lines, index))).to.deep.equal(["const isSafe = a && b;", "if (isSafe) replica.tell(…)"]);

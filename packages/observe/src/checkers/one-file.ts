@@ -172,7 +172,7 @@ export function agreements(knowledge: Knowledge): Checker {
       const { view, seq, digest, signers } = supporters.add(statement, replica);
       const more = missing(knowledge, view, stakeOf(knowledge.facts, signers));
       if (statement.kind !== "commit" || more <= 0) return null;
-      const did = `voted for ${short(digest)} in the last round of ${knowledge.viewWord} ${view} at sequence number ${seq}`;
+      const did = `voted for ${short(digest)} in the last phase of ${knowledge.viewWord} ${view} at sequence number ${seq}`;
       return finding(
         replica,
         `${did}: even if all liars have agreed to it, ${more} more ${knowledge.facts.stakes ? "stake " : ""}would be needed`,

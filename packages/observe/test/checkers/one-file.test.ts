@@ -82,7 +82,7 @@ describe("the checkers for protocols with certificates", () => {
     const commit = votes("commit", 1, 1, "A", { view: 2 });
     expect(check(facts, prevotes([0, 1], 2), commit)).to.equal("holds");
     const broken =
-      /^agreements: replica 1 voted for A in the last round of round 2 at sequence number 1: .* 1 more would be needed/;
+      /^agreements: replica 1 voted for A in the last phase of round 2 at sequence number 1: .* 1 more would be needed/;
     expect(check(facts, prevotes([0, 2], 1), prevotes([1], 2), commit)).to.match(broken);
     // Whoever has just restarted can count a first vote that has never left.
     expect(check(facts, prevotes([0], 2), commit)).to.equal("holds");

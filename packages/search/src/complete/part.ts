@@ -17,7 +17,9 @@ export class CompleteSearch implements Search {
   readonly #steps: ReturnType<typeof explore>;
   readonly #isRequired: boolean;
 
-  constructor(steps: ReturnType<typeof explore>, isRequired: boolean) {
+  /** @param obstacle counts from the start, because a short budget ends before the first turn of this search */
+  constructor(steps: ReturnType<typeof explore>, isRequired: boolean, obstacle: string | null) {
+    this.counts.whyNotComplete = obstacle;
     this.#steps = steps;
     this.#isRequired = isRequired;
   }

@@ -75,6 +75,10 @@ export interface Replicas extends Processes {
   attempt(before: State, causes: readonly Cause[], requests?: readonly Cause[]): Outcome;
 }
 
+export function incomparableText(protocol: string): string {
+  return `the states of ${protocol} cannot be compared; only pbft and protocols with certificates support this`;
+}
+
 /**
  * The states of single replicas, and the steps between them.
  * A replica can restart after each step, so only its disk counts.
@@ -97,10 +101,7 @@ export function replicasOf(plan: Plan, bound: Bound): Replicas {
   const { machine } = start(0);
   machine.step(START);
   const firstView = machine.inspect().view;
-  if (machine.memory?.() === undefined)
-    throw new RangeError(
-      `the states of ${plan.protocol} cannot be compared; only pbft and protocols with certificates support this`,
-    );
+  if (machine.memory?.() === undefined) throw new RangeError(incomparableText(plan.protocol));
   const empty = { view: firstView, executed: "", broke: null, records: [] };
   /** For each replica, its state before the first start. */
   const initial = range(plan.replicas).map((replica) => stateOf(`${replica}`, { ...empty, replica }));

@@ -9,7 +9,7 @@ import { proofsIn, withProofs } from "../replicas/contents.js";
 import { arrivalOf, begun, type Cause, RESTART, signedBy } from "../replicas/processes.js";
 import { type Graph, graphOf, holds, type StateClass } from "./graph.js";
 import type { Message } from "./messages.js";
-import { type Bound, type Replicas, replicasOf, type State, type Step } from "./replicas.js";
+import { type Bound, incomparableText, type Replicas, replicasOf, type State, type Step } from "./replicas.js";
 import { findSteps } from "./steps.js";
 
 /**
@@ -190,6 +190,14 @@ function disagree(states: readonly State[]): boolean {
   return states.some((a) => a.broke !== null || states.some((b) => !isPrefix(a, b) && !isPrefix(b, a)));
 }
 
+/** Why there is no complete search, as far as that is known without running the protocol. */
+export function obstacleIn({ protocol, stakes }: Plan): string | null {
+  const { hasLinks, usesRuntime } = protocolNamed(protocol);
+  if (hasLinks) return "a DAG has too many states before its first commit";
+  if (stakes !== undefined) return "trying everything needs votes of equal weight, not stakes";
+  return usesRuntime || protocol === "pbft" ? null : incomparableText(protocol);
+}
+
 /**
  * Tries everything that can happen within one view, then within two, and so on.
  * Returns the first run that breaks a rule, or null.
@@ -197,8 +205,8 @@ function disagree(states: readonly State[]): boolean {
  */
 export function* explore(pins: Pins, bound: Bound, onUnconfirmed?: OnUnconfirmed): Generator<Readonly<Progress>, Plan | null> {
   const honest = planFor(pins, []);
-  if (protocolNamed(honest.protocol).hasLinks) throw new RangeError("a DAG has too many states before its first commit");
-  if (honest.stakes !== undefined) throw new RangeError("trying everything needs votes of equal weight, not stakes");
+  const obstacle = obstacleIn(honest);
+  if (obstacle !== null) throw new RangeError(obstacle);
   const progress: Progress = { ...NO_PROGRESS };
   for (let views = 1; views <= bound.views; views++) {
     const replicas = replicasOf(honest, { ...bound, views });

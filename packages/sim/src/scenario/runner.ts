@@ -177,6 +177,7 @@ const STEPS: ByKind<ScenarioStep | typeof START, [now: Situation], Promise<Resul
     const within = `within ${spanText(withinMs)}`;
     if (answer === null) {
       const did = `${asked}: ${refusal() ?? `no answer ${within}`}`;
+      if (wanted === "now" && refusal() !== null) return result("failed", did, "expected an answer, but the request has failed");
       if (wanted === "now") return result("failed", did, `expected an answer ${within}, but there was none`);
       if (wanted === "none" && refusal() !== null) return result("failed", did, "expected silence, but the request was refused");
       return result(wanted === "none" ? "held" : "done", did);

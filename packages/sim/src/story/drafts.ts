@@ -28,6 +28,8 @@ export interface Mark extends Words {
   readonly replica: number;
   /** When the replica has done this. What it hears has no tick. */
   readonly tick?: number | undefined;
+  /** Only for messages: the index in the plot, which orders those of one tick. */
+  readonly index?: number | undefined;
   /** Only for faults: whether the replica starts again. */
   readonly isStart?: boolean;
   /** The legend explains the rest: the batch of a vote or an execution, the claims, the phase of the verb, a term. */

@@ -79,9 +79,10 @@ function stepsOf(
     );
     if (marks === undefined) return tone === "fault" && end === "stuck" ? [{ label, view, text, tone, marks: null }] : [];
     if (isBare(each) && hasMore && !isTelling(each) && here.length === 0 && each !== lastTalk) return [];
-    const pointers = here.map(
-      ({ from, tick }): Mark => ({ replica: from, tick, text: `^ ${TERMS.cause}`, term: "cause", tone: "fatal" }),
-    );
+    const pointers = here.map(({ from, tick }): Mark => {
+      const index = marks.findLast((one) => one.replica === from && one.tick === tick)?.index;
+      return { replica: from, tick, index, text: `^ ${TERMS.cause}`, term: "cause", tone: "fatal" };
+    });
     const [done, heard] = [marks.filter((one) => one.tone !== "aside"), marks.filter((one) => one.tone === "aside")];
     const leader = plot.leaderOf(view);
     const isIdle = each === lastTalk && leader !== null && end === "stuck";

@@ -103,6 +103,7 @@ function saidBy({ plot, names, collector }: Talk, own: readonly Message[]): read
     return [isPassedOn ? `${what} to ${collector}` : isTwoFaced ? `${what} to ${idsText(to)}` : what, ...flags].map((text) => ({
       text,
       tick,
+      index: plot.messages.indexOf(all[0]),
       phase,
       about: all[0],
     }));
@@ -125,7 +126,11 @@ function reportedBy(talk: Talk, own: readonly Message[]): readonly Line[] {
   const [sign = unsigned ?? "nothing", ...more] = claimSigns(names, counted?.details ?? {});
   // The rows above show how a correct replica has got its certificate. A liar can have kept its own vote to itself.
   const signed = counted !== undefined && plot.lies(counted.from) ? signersIn(plot, names, counted, more.length > 0) : [];
-  const facts = { tick: counted?.tick, claims: names.claimsIn(counted?.details ?? {}) };
+  const facts = {
+    tick: counted?.tick,
+    index: counted && plot.messages.indexOf(counted),
+    claims: names.claimsIn(counted?.details ?? {}),
+  };
   const shown = [`shows ${sign}`, ...more.map((each) => `and ${each}`)].map((text) => ({ text }));
   return [...shown, ...signed].map((line) => ({ ...line, ...facts }));
 }

@@ -12,7 +12,7 @@ export function inTrueOrder<Row extends { readonly marks: readonly Mark[] | null
   let waiting = rows.flatMap((row) => (row.marks ?? []).map((mark) => ({ row, mark })));
   type Cell = (typeof waiting)[number];
   const precedes = ({ mark: a }: Cell, { mark: b }: Cell) =>
-    a.replica === b.replica && replicas.includes(a.replica) && a.tick !== undefined && a.tick < (b.tick ?? 0);
+    a.replica === b.replica && replicas.includes(a.replica) && isEarlier(a, b);
   const blockersOf = (cell: Cell) => waiting.filter((other) => other.row !== cell.row && precedes(other, cell));
   const isReady = (cell: Cell) => blockersOf(cell).length === 0;
   const ordered: Row[] = [];
@@ -23,13 +23,20 @@ export function inTrueOrder<Row extends { readonly marks: readonly Mark[] | null
   for (const row of rows) {
     const own = () => waiting.filter((cell) => cell.row === row);
     while (!own().every(isReady)) {
-      // What a replica hears has no tick. It stays with the last messages of its row.
-      draw(own().filter((cell) => cell.mark.tick !== undefined && isReady(cell)));
       const blockers = new Set(own().flatMap(blockersOf));
+      // The votes of the other replicas, too, stay below a proposal that they follow.
+      const proposed = Math.min(...[...blockers].flatMap(({ mark }) => (mark.phase === 0 ? (mark.tick ?? []) : [])));
+      // What a replica hears has no tick. It stays with the last messages of its row.
+      draw(own().filter((cell) => cell.mark.tick !== undefined && cell.mark.tick <= proposed && isReady(cell)));
       draw(waiting.filter((cell) => blockers.has(cell) && isReady(cell)));
     }
     if (row.marks === null) ordered.push(row);
     else draw(own());
   }
   return ordered;
+}
+
+function isEarlier(a: Mark, b: Mark): boolean {
+  const [first, second] = a.tick === b.tick ? [a.index, b.index] : [a.tick, b.tick];
+  return first !== undefined && second !== undefined && first < second;
 }

@@ -1,4 +1,4 @@
-import { groupBy, range, truthy, viewInEpoch } from "@bft/core";
+import { groupBy, range, viewInEpoch } from "@bft/core";
 import { simulate } from "../run/simulate.js";
 import type { World } from "../world/world.js";
 import { type Draft, draft, type Question, WEIGHTS } from "./drafts.js";
@@ -86,6 +86,19 @@ function isAnswer({ reader }: Plot, { did, name, about }: Question, call: RuleCa
   return isInView && seq === about.seq && (typeof digest !== "string" || digest === about.digest);
 }
 
+/** The rules run again and again. A condition holds a replica back only until they get past it. */
+function lastingSkips(question: Question, calls: readonly RuleCall[]): readonly RuleCall[] {
+  const skips = new Map<string, RuleCall>();
+  for (const call of calls.filter(({ name }) => name === question.name)) {
+    const [condition] = call.stack;
+    const place = placeOf(condition?.source());
+    if (call.did === "skip") skips.set(place, call);
+    // In a loop, the same line can stop one item and let the next one through.
+    if (call.did === "pass" && skips.get(place)?.stack[0]?.subject === condition?.subject) skips.delete(place);
+  }
+  return [...skips.values()];
+}
+
 /** Runs the plan again, up to the last question. */
 function answersTo(plot: Plot, questions: readonly Question[], tracer: Tracer): ReadonlyMap<Question, readonly RuleCall[]> {
   const answers = new Map<Question, readonly RuleCall[]>();
@@ -103,10 +116,10 @@ function answersTo(plot: Plot, questions: readonly Question[], tracer: Tracer): 
         tick += 1;
         for (const question of questions) {
           if (question.replica !== replica || question.tick < tick) continue;
-          const matching = made.filter((call) => isAnswer(plot, question, call));
-          // The rules run again until nothing changes. What they skip in the last pass is what they have left undone.
-          const latest = [...groupBy(matching, ({ stack }) => placeOf(stack[0]?.source())).values()].map((all) => all.at(-1));
-          if (matching.length > 0) answers.set(question, question.did === "skip" ? truthy(latest) : matching.slice(0, 1));
+          const first = made.find((call) => isAnswer(plot, question, call));
+          const earlier = first === undefined ? (answers.get(question) ?? []) : [];
+          if (question.did === "skip") answers.set(question, lastingSkips(question, [...earlier, ...made]));
+          else if (first !== undefined) answers.set(question, [first]);
         }
         if (tick === last) world?.end();
       },

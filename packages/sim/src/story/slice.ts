@@ -38,7 +38,9 @@ export interface Evaluation {
 }
 
 /** What a protocol's rules have done, or have not done (`skip`), with the statement that is responsible. */
-export interface RuleCall extends Pick<Question, "did" | "name"> {
+export interface RuleCall extends Pick<Question, "name"> {
+  /** With `pass`, a condition that can skip something has let the rules go on. */
+  readonly did: Question["did"] | "pass";
   /** For `tell`, the message. For `execute`, its `seq`. */
   readonly about?: Fields | undefined;
   /** The statement, and those that have called its function. */

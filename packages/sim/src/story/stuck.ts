@@ -103,9 +103,19 @@ function waitingText(plot: Plot, names: Names, replica: number): string {
   if (last === undefined) return remembered.length === 0 ? "" : `remembers ${listed(remembered)}`;
   const tally = tallyOf(plot, last);
   const whose = tally?.senders.length === 1 ? "only its own" : `those of ${ids(tally?.senders ?? [])}`;
-  const got = tally && `and ${tally.isShort ? "lacks a quorum: it " : ""}has got ${whose}`;
+  const got = tally && `and ${tally.isShort ? "lacks a quorum: it " : ""}has got ${whose}${dissentText(plot, last)}`;
   const what = last.digest === null && last.namesView ? `${last.kind} for ${names.view(last.view)}` : names.dated(last);
   return truthy([truthy([`has sent ${what}`, got]).join(", "), remembers]).join("; ");
+}
+
+/** The messages of the same kind and view that the sender of `own` has got, but that don't match it. */
+function dissentText(plot: Plot, own: Message): string {
+  const different = without(plot.messages, ...plot.alike(own)).filter(
+    (each) => each.kind === own.kind && each.view === own.view && each.seq === own.seq,
+  );
+  const got = different.filter((each) => (plot.arrival(each, own.from) ?? Number.POSITIVE_INFINITY) <= plot.end);
+  if (got.length === 0) return "";
+  return `, besides ${got.length === 1 ? "a different one" : "different ones"} from ${ids(sendersOf(got))}`;
 }
 
 function lastMarksOf(plot: Plot, replica: number, core: readonly number[]): readonly string[] {

@@ -11,14 +11,27 @@ export function formatEvent(event: TraceEvent, text = untimedEventText(event)): 
 /** The result is null for events that the protocol omits. */
 export function formatterFor(protocol: string): (event: TraceEvent) => string | null {
   const { textOf = untimedEventText } = simProtocolNamed(protocol);
+  const named = usesRuntime(protocol) ? namingDrops() : (event: TraceEvent) => event;
   return (event) => {
-    const text = textOf(event);
+    const text = textOf(named(event));
     return text === null ? null : inWordsOf(protocol, formatEvent(event, text));
   };
 }
 
-/** A message that a replica sends or receives, in a line of `formatEvent`. */
-const MESSAGE = /^(.*? ms {2}replica \d+ +(?:to [\d, ]+: |receives ))([a-z-]+)/;
+/** The runtime drops all of a protocol's messages under the kind `own`. The event of the sender has the name. */
+function namingDrops(): (event: TraceEvent) => TraceEvent {
+  const names = new Map<string | null, string>();
+  return (event) => {
+    if (event.kind === "sent")
+      names.set(event.id, event.statement.kind === "other" ? event.statement.message : event.statement.kind);
+    return event.kind === "dropped" && event.message === "own"
+      ? { ...event, message: names.get(event.id) ?? "a message" }
+      : event;
+  };
+}
+
+/** A message that a replica sends, receives or drops, in a line of `formatEvent`. */
+const MESSAGE = /^(.*? ms {2}replica \d+ +(?:to [\d, ]+: |receives |drops ))([a-z-]+)/;
 
 /**
  * In traces, all protocols that the runtime runs use the same names for messages.

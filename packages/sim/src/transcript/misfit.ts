@@ -117,6 +117,11 @@ function doubtfulLie({ report, watcher, drops }: Observed): Misfit | null {
   return first;
 }
 
+/** If the script still applies, and only the check is missing, returns the part of a misfit's reason that says so. */
+export function uncheckedIn(reason: string | null): string | null {
+  return reason?.match(/the finding is about .*, which this run has not checked$/)?.[0] ?? null;
+}
+
 function unjudged({ violated }: Transcript, { plan, undecided }: SimulationReport): Misfit | null {
   if (violated === null) return null;
   const isGone = invariantIn(violated) !== null && invariantsOf(plan).every(({ checker }) => checker !== violated);

@@ -104,6 +104,14 @@ describe("the scenario runner", () => {
     expect(rows(outcome)[4]?.[1]).to.match(/^after 25 ms: stuck answered; replica 1 is the primary of view 1/);
   });
 
+  it("names no time limit if a request fails before it", async () => {
+    const stage = Object.assign(new TinyStage(), { refusal: () => "no replica can take a request" });
+    const { entries } = await runScenario(scenarioOf("- kill: 0,1\n- submit: set x 1"), stage, false, () => {});
+    const failed = entries.find(({ verdict }) => verdict === "failed");
+    expect(failed?.did).to.include("no replica can take a request");
+    expect(failed?.why).to.equal("expected an answer, but the request has failed");
+  });
+
   const failing: readonly (readonly [title: string, steps: string, step: number, why: RegExp])[] = [
     [
       "a missing answer",

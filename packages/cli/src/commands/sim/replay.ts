@@ -12,7 +12,7 @@ import { roundsPage, writeRunPage, writeStoryPage } from "../../play/page.js";
 import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { reportInstance } from "../../sim/instance.js";
 import { neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
-import { outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
+import { hasLeftScript, outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
 import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
 import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
@@ -115,7 +115,7 @@ export default command({
     const isComparable = transcript !== null && stale === null && flags.without === undefined;
     output.warn(different, first?.adapted ?? (isComparable ? differenceFrom(transcript, { ...run, report }) : null));
     output.warn(first?.ignored ?? null);
-    if (stale !== null) output.hint(STALE_HINT);
+    if (hasLeftScript(stale)) output.hint(STALE_HINT);
     if (violation !== null || (flags.strict && stale !== null)) return 1;
     return missing === null ? 0 : 2;
   },
