@@ -42,6 +42,11 @@ describe("the searches of bft sim explore together", () => {
     while (!portfolio.isOver) expect(portfolio.step()).to.equal(null);
     const { complete, randomRuns, viewByView } = portfolio.survey;
     expect([complete.views, randomRuns, viewByView?.views]).to.deep.equal([1, 0, 0]);
+    expect(portfolio.survey.used).to.include("restarts-after-promises");
+  });
+
+  it("name the flags to omit if a protocol allows no bound", () => {
+    expect(() => portfolioOf("bullshark", { aloneMs: 1_000 }, 1).step()).to.throw(RangeError, /a DAG .*; omit --views/);
   });
 
   it("know before their first step that there is no complete search", () => {

@@ -10,7 +10,7 @@ import { running } from "../running/running.js";
 export default folderCommand({
   summary: "make the link between two replicas slow or unreliable",
   description: [
-    "The new faults replace earlier ones on this link. If bft partition has cut the link, it stays cut until bft heal or --off. Messages stay in order unless you use --reorder. A restart ends the faults of what that replica sends, but not of what it receives. A node (bft up --node) keeps both.",
+    "The new faults replace earlier ones on this link. If bft partition has cut the link, it stays cut until bft heal or --off. Messages stay in order unless you use --reorder. A restart ends the faults of what that replica sends, but not of what it receives. A node (bft up --node) keeps both. Links between nodes can have --delay and --jitter, but no other fault.",
     "With --json: {links: [{from, to}], impairment, told, notTold: [{replica, state}], done}. With --off, impairment is null.",
     "Exit codes: 0 if the link was changed; 1 if not, because a replica is down, paused or busy (with --json, done is false).",
   ],

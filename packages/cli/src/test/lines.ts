@@ -70,7 +70,7 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
   const replayRows = (word: string, textOf: (replay: Replay) => string, tone?: Tone) =>
     rows(word, replays.filter((each) => wordFor(each) === word).map(textOf), tone);
   const hasSearched = tried.views + tried.runs > 0;
-  const scope = shards === null ? "" : `, in ${shards.done.length} of ${counted(shards.of, "shard")}`;
+  const scope = shards === null ? "" : `, in ${shardsText(shards)}`;
   const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
   const related = findings.find(
     (entry) =>
@@ -123,6 +123,10 @@ function coveredTexts({ classic, processorMs, seeds }: Verdict, showsAttack: boo
 function entryText(entry: Entry): string {
   const seen = truthy([entry.transcript === null && "replayed", entry.runs > 0 && `found ${counted(entry.runs, "time")}`]);
   return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
+}
+
+function shardsText({ done, of }: NonNullable<Verdict["shards"]>): string {
+  return done.length === 1 ? `shard ${done[0]} of ${of}` : `${done.length} of ${counted(of, "shard")}`;
 }
 
 function wordFor({ outcome, reason }: Replay): string {

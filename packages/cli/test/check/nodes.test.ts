@@ -121,6 +121,12 @@ describe("the verdict on nodes", () => {
       expect(others.map(({ name, verdict }) => `${name} ${verdict}`).join()).to.equal(wanted);
     });
 
+  it("claims no blocks that a halted chain lacks", () => {
+    const textOf = (reading: Partial<NodesReading>) => nodesCheckLines(judge(reading), 100).map(lineText).join("\n");
+    expect(textOf({})).to.contain("new blocks up to height 12");
+    expect(textOf(seen([DOWN, DOWN, STUCK, STUCK]))).to.match(/^liveness +unknown +whether height 12 is reached/m);
+  });
+
   it("does not count a check that had nothing to judge", () => {
     expect(nodesCheckLines(judge({}), 100).map(lineText).join("\n"))
       .to.match(/^durability +not tested/m)

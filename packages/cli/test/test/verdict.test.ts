@@ -63,6 +63,10 @@ describe("the verdict of bft test", () => {
     expect(judged(replayedAs("passed"), `${ID}*`).absent[0]?.state).to.equal("gone");
   });
 
+  it("names the shard if it is about only one", () => {
+    expect(summaryLines(judged({ shard: { index: 2, of: 2 } }), 120).map(lineText)[0]).to.contain("in shard 2 of 2");
+  });
+
   it("doesn't pass where it hasn't looked", () => {
     for (const report of [{ tried: NOTHING }, { tried: NOTHING, ...replayedAs("stale") }, replayedAs("unreadable")])
       expect(judged(report).outcome).to.equal("incomplete");

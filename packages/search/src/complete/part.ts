@@ -4,6 +4,9 @@ import type { Survey } from "../driver/survey.js";
 import { NO_PROGRESS, type Progress } from "../driver/survey.js";
 import type { explore } from "./search.js";
 
+/** A replica can restart after each step, and so after each vote. */
+const RESTARTS = ["restarts", "restarts-after-promises"] as const;
+
 /** The complete search as a part of the portfolio. */
 export class CompleteSearch implements Search {
   readonly counts: Pick<Survey, "complete" | "whyNotComplete" | "used"> = {
@@ -35,11 +38,13 @@ export class CompleteSearch implements Search {
         return value && failing(value);
       }
       this.latest = value;
-      if (value.views > 0) counts.used = value.liars[0]?.length === 0 ? ["restarts"] : ["restarts", "liars"];
+      if (value.views > 0) counts.used = value.liars[0]?.length === 0 ? RESTARTS : [...RESTARTS, "liars"];
       counts.complete =
         value.views > counts.complete.views ? { ...value } : { ...counts.complete, unconfirmed: value.unconfirmed };
     } catch (error) {
-      if (!(error instanceof RangeError) || this.#isRequired) throw error;
+      if (!(error instanceof RangeError)) throw error;
+      if (this.#isRequired)
+        throw new RangeError(`${error.message}; omit --views and --timeouts to search by samples`, { cause: error });
       this.isOver = true;
       counts.whyNotComplete = error.message;
     }

@@ -21,8 +21,9 @@ export function liveness(reading: NodesReading, honest: readonly NodeView[], sys
   const { before, goal, withinMs } = progress;
   const together = mainGroup(view, system);
   const due = honest.filter(({ replica, hasHalted }) => together.includes(replica) || hasHalted);
-  const checked = line("liveness", `${probe?.isServed ? "a request, and " : ""}new blocks up to height ${goal}`);
   const late = due.filter(({ height }) => (height ?? 0) < goal);
+  const blocks = due.length > 0 && late.length === 0 ? `new blocks up to height ${goal}` : `whether height ${goal} is reached`;
+  const checked = line("liveness", `${probe?.isServed ? "a request, and " : ""}${blocks}`);
   const idles = view.quietMs === null;
   if (due.length === 0) return orUnknown(checked, "no honest replica is running with the others");
   if (late.length === 0) return idles ? checked : inclusion(checked, reading, due, system);
