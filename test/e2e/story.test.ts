@@ -102,9 +102,8 @@ const STALL = [
 function transcriptOf(liar: number, drop: number, lines: readonly string[], checker: string): string {
   const manual = readFileSync(inProject("docs/transcripts.md"), "utf8");
   const settings = (/^seed: 1.*?^script:/ms.exec(manual)?.[0] ?? "")
-    .replace("pbft", "./slots.js")
-    .replace("clients: 1", "clients: 2")
-    .replace("0 collude, 1 collude", `${liar} silent\nwithout: finality`)
+    .replace("./mine.ts", "./slots.js")
+    .replace("2 silent", `${liar} silent\nwithout: finality`)
     .replace("drop: 0", `drop: ${drop}`);
   const script = ['client 0 submits "set x a"', 'client 1 submits "set x b"', ...lines].map((line, at) => `  ${at} ms  ${line}`);
   return ["purpose: a test", settings, ...script, `expect: ${checker} violated\n`].join("\n");
@@ -152,6 +151,7 @@ describe("the story of a protocol with votes outside its phases @long", () => {
     expect(await told("sim", "replay", `${FINDINGS}/stall.txt`))
       .to.include('Each of 1 and 2 has sent notar for "set x a" in slot 0, and lacks a quorum: it has got those of 1 and 2')
       .and.include('Replica 3 has sent notar for "set x a" in slot 0, and lacks a quorum: it has got only its own')
+      .and.include("only its own, besides different ones from 1 and 2")
       .and.include("apart from repeating notar and copy")
       .and.not.match(/sent copy|hears 1,2,3|wait for each other/);
   });

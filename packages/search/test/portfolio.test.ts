@@ -42,6 +42,19 @@ describe("the searches of bft sim explore together", () => {
     while (!portfolio.isOver) expect(portfolio.step()).to.equal(null);
     const { complete, randomRuns, viewByView } = portfolio.survey;
     expect([complete.views, randomRuns, viewByView?.views]).to.deep.equal([1, 0, 0]);
+    expect(portfolio.survey.used).to.include("restarts-after-promises");
+  });
+
+  it("name the flags to omit if a protocol allows no bound", () => {
+    expect(() => portfolioOf("bullshark", { aloneMs: 1_000 }, 1).step()).to.throw(RangeError, /a DAG .*; omit --views/);
+  });
+
+  it("know before their first step that there is no complete search", () => {
+    const options = { seed: 1, bound: { views: 2, timeouts: 2 } };
+    const why = (pins: ConstructorParameters<typeof Portfolio>[0]) => new Portfolio(pins, options, () => 0).survey.whyNotComplete;
+    expect(why({ protocol: "raft", f: 1 })).to.contain("cannot be compared");
+    expect(why({ protocol: "mysticeti", f: 1 })).to.contain("a DAG");
+    for (const protocol of ["pbft", "tendermint"]) expect(why({ protocol, f: 1 })).to.equal(null);
   });
 
   it("go on without the complete search if a protocol allows none, but not if a bound is given @long", () => {
