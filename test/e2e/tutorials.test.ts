@@ -71,6 +71,8 @@ describe("the tutorials, with the installed package @long", function () {
 
   it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
     if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
-    expect(follow("tutorial-engine.md").at(-1)).to.match(/^bft test /);
+    // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
+    const page = readFileSync(inProject("docs", "tutorial-engine.md"), "utf8").replace(/--budget \d+s/g, "$& --seed 1");
+    expect(followTutorial(page, installation).at(-1)).to.match(/^bft test /);
   });
 });

@@ -22,7 +22,7 @@ const BUDGET_MS = 60_000;
 export default command({
   summary: "search a protocol, an engine or real nodes for bugs, and keep each finding",
   description: [
-    "The command replays the findings that are kept beside the protocol, in bft-test/<name>/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (docs/test.md).",
+    "The command replays the findings that are kept beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (docs/test.md).",
     "For a classic, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so. JSON then also has classic (docs/classics-search.md).",
     "A finding fails the test until you repair it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
     "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion}], notes, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null.",
