@@ -29,7 +29,7 @@ interface Benchmark {
 
 /** These run by default, and docs/performance.md shows them. */
 const USUAL: Readonly<Record<string, Benchmark>> = {
-  peers: { measure: peers, minutes: 4.5, question: "how do our protocols compare with etcd and CometBFT?" },
+  peers: { measure: peers, minutes: 5.5, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1.5, question: "what does each protocol cost?" },
   waits: { measure: waits, minutes: 0.6, question: "how long does a user wait for commands?" },
 };
