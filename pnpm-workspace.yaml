@@ -3,8 +3,12 @@ packages:
 
 # One pnpm version for everybody: `packageManager` in package.json names it, and pnpm must not fetch another one by itself.
 managePackageManagerVersions: false
+# The same for pnpm 11 and later.
+pmOnFail: ignore
 # Without a terminal pnpm would stop and ask before it replaces node_modules.
 confirmModulesPurge: false
+# .npmrc switches this off for npm.
+save: true
 saveExact: true
 linkWorkspacePackages: true
 # Only these may run a script when they are installed. cbor-extract is an optional speed-up that cbor-x does without.

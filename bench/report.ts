@@ -5,7 +5,7 @@ export interface Row {
   readonly what: string;
   readonly value: number;
   readonly unit: string;
-  /** The value divided by the section's baseline. Null for the baseline itself, and in sections without one. */
+  /** How it compares with the section's baseline. Null for the baseline itself, and in sections without one. */
   readonly ratio: number | null;
   /** The baseline of the ratio, or a remark. */
   readonly note: string;

@@ -2,8 +2,9 @@
 // `npm run site` builds the website into build/site, and `npm run site -- dev` shows it. Further words go to VitePress.
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { buildProgram, installIn } from "./build.mjs";
+import { buildProgram } from "./build.mjs";
 import { run } from "./lib/child.mjs";
+import { installIn } from "./lib/install.mjs";
 import { inRoot } from "./lib/paths.mjs";
 import { runMain, UserError } from "./lib/say.mjs";
 import { sitePages } from "./site/pages.mjs";

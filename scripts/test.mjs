@@ -1,11 +1,12 @@
 // @ts-check
-import { buildProgram, buildTests, requireNode } from "./build.mjs";
+import { buildProgram, buildTests, keepThisBuild, requireNode } from "./build.mjs";
 import { runChecks } from "./check.mjs";
 import "./lib/leftovers.mjs";
 import { runMocha } from "./lib/mocha.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
 import { hasLongTests, select } from "./lib/selection.mjs";
 import { adviceFor, ensureTools, isRoot } from "./lib/tools.mjs";
+import { watch } from "./lib/watch.mjs";
 
 /**
  * Counts a failed check as a failed test. If something does not compile, no test runs.
@@ -18,16 +19,23 @@ async function test(selection) {
   await buildProgram();
   const checks = isWhole && kind !== "long" ? runChecks() : 0;
   await Promise.all([buildTests(), tools]);
+  keepThisBuild();
   const counts = await runMocha(selection);
   if (counts.skipped > 0) for (const advice of adviceFor(files)) say(advice);
   const withLong = kind === "quick" ? files.filter(hasLongTests).length : 0;
-  if (withLong > 0) say(`${withLong} of these files also have long tests, which did not run; run them with: npm run test:long`);
+  if (withLong > 0)
+    say(
+      `${withLong} of these files also have long tests, which did not run; run them with: ${isWhole ? "npm run test:long" : "--long"}`,
+    );
   return { ...counts, failed: counts.failed + (await checks) };
 }
 
 async function testAll() {
   requireNode();
-  return test(select(process.argv.slice(2)));
+  const args = process.argv.slice(1);
+  const once = args.filter((arg) => arg !== "--watch" && arg !== "-w");
+  const selection = select(once.slice(1));
+  return once.length < args.length ? watch(once) : test(selection);
 }
 
 /** @param {import("./lib/mocha.mjs").Counts} counts */

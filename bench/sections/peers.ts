@@ -4,7 +4,7 @@ import { cometCluster } from "../cometbft.js";
 import { Contender, type Load, type Turn } from "../contender.js";
 import { etcdCluster } from "../etcd.js";
 import { type Auth, ownCluster } from "../own-cluster.js";
-import { figure, type Row, row, type Section } from "../report.js";
+import { figure, type Row, type Section } from "../report.js";
 import { type Servers, versionOf } from "../servers.js";
 import type { Settings } from "../settings.js";
 import { changeText, inTurns, medianOf, type Schedule } from "../turns.js";
@@ -135,7 +135,7 @@ export function peersSection(measured: readonly Measured[]): Section {
   ];
   const missing = PEERS.filter((peer) => !current.some(({ name }) => name === peer.name));
   return {
-    title: "Beside etcd and CometBFT (ratio of Raft to etcd, and of the others to CometBFT)",
+    title: "Beside etcd and CometBFT (ratio of Raft to etcd, and of the others to CometBFT; above 1, bft is faster)",
     about: about.join("\n"),
     rows: current.map((each) => rowOf(each, current)),
     noteHeading: "processor time per write; a server's memory",
@@ -157,7 +157,9 @@ function rowOf(measured: Measured, all: readonly Measured[]): Row {
   const shown = (which: keyof Turn) => figure(medianOf(turns, which));
   const note = `each server ${shown("serverUs")} µs, clients ${shown("clientsUs")} µs; ${shown("serverMb")} MB`;
   const what = truthy([`${load.title}:`, name, version]).join(" ");
-  return row(what, figureOf(measured), load.unit, baseline === undefined ? null : figureOf(baseline), note);
+  const speedOf = (each: Measured) => (load.unit === "ms" ? 1 / figureOf(each) : figureOf(each));
+  const ratio = baseline === undefined ? null : speedOf(measured) / speedOf(baseline);
+  return { what, value: figureOf(measured), unit: load.unit, ratio, note };
 }
 
 function changeSince({ name, load, turns }: Measured, current: readonly Measured[]): string {

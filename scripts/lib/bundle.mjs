@@ -11,7 +11,7 @@ import { UserError } from "./say.mjs";
 
 const cli = inRoot("packages", "cli");
 /** The transcripts that `bft flaws` replays. */
-export const keptRuns = path.join(cli, "src", "flaws", "runs");
+const keptRuns = path.join(cli, "src", "flaws", "runs");
 
 /**
  * Native add-ons and esbuild find their binaries relative to their own path. The others are optional and never loaded in

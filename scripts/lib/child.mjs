@@ -13,7 +13,7 @@ import { inRoot, root } from "./paths.mjs";
  * @param {number | null} code
  * @param {NodeJS.Signals | null} signal
  */
-function exitCodeOf(code, signal) {
+export function exitCodeOf(code, signal) {
   return code ?? 128 + (signal === null ? 0 : constants.signals[signal]);
 }
 

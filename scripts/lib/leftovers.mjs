@@ -13,7 +13,7 @@ process.env[mark] = "1";
 
 // After this module is loaded, a signal ends this process and, on systems with /proc, every process that it started.
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"]))
-  process.once(signal, async () => {
+  process.on(signal, async () => {
     await endLeftovers();
     process.exit(128 + constants.signals[signal]);
   });

@@ -2,11 +2,14 @@
 import { spawn } from "node:child_process";
 import { statfsSync } from "node:fs";
 import { availableParallelism, constants, setPriority } from "node:os";
-import { inRoot, root } from "./paths.mjs";
+import { compiledPath, inRoot, root } from "./paths.mjs";
+import { Progress } from "./progress.mjs";
 import { say } from "./say.mjs";
 
 /** @typedef {{ passed: number, failed: number, skipped: number }} Counts */
 /** @typedef {Counts & { failures: string }} Report */
+/** @typedef {{ kind: "passed", file: string } | { kind: "failed", file: string, text: string }} Result */
+/** @typedef {Result | Report & { kind: "ended" }} News what the reporter sends */
 
 /**
  * These tests need no real clock, so they can wait. Among the long tests, they run with the lowest priority, and use the
@@ -50,14 +53,15 @@ function temporaryFolder() {
 /** The tests start about a thousand processes. From version 22 on, Node.js can reuse compiled code, which saves a quarter of each start. */
 const compileCache = { NODE_COMPILE_CACHE: inRoot("build", "compile-cache") };
 
-/** @param {string} file such as `packages/core/test/ids.test.ts` */
-const compiledPath = (file) => `build/test/${file.replace(/\.tsx?$/, ".js")}`;
-
 /**
  * @param {import("./selection.mjs").Selection} selection
  * @returns {Promise<Counts>}
  */
-export async function runMocha({ files, options, kind }) {
+export async function runMocha({ files, options, kind, showsTitles }) {
+  const progress = new Progress();
+  if (!showsTitles) progress.begin();
+  /** @type {(args: readonly string[], priority?: number) => Promise<Report>} */
+  const start = (args, priority) => startMocha(showsTitles ? ["--reporter-option=titles", ...args] : args, progress, priority);
   const processors = availableParallelism();
   const busy = Math.ceil(JOBS_PER_PROCESSOR * processors);
   /** @type {(jobs: number, some: readonly string[]) => string[]} */
@@ -65,12 +69,11 @@ export async function runMocha({ files, options, kind }) {
   const waiting = kind === "quick" ? [] : files.filter((file) => canWait.test(file));
   const others = files.filter((file) => !waiting.includes(file));
   const inParallel = () => [
-    ...(waiting.length === 0
-      ? []
-      : [startMocha(["--timeout=1h", ...parallel(processors, waiting)], constants.priority.PRIORITY_LOW)]),
-    ...(others.length === 0 ? [] : [startMocha(parallel(busy, others))]),
+    ...(waiting.length === 0 ? [] : [start(["--timeout=1h", ...parallel(processors, waiting)], constants.priority.PRIORITY_LOW)]),
+    ...(others.length === 0 ? [] : [start(parallel(busy, others))]),
   ];
-  const reports = await Promise.all(kind === "named" ? [startMocha([...options, ...files.map(compiledPath)])] : inParallel());
+  const reports = await Promise.all(kind === "named" ? [start([...options, ...files.map(compiledPath)])] : inParallel());
+  progress.end();
   for (const { failures } of reports) process.stdout.write(failures);
   const total = (/** @type {keyof Counts} */ count) => reports.reduce((sum, report) => sum + report[count], 0);
   return { passed: total("passed"), failed: total("failed"), skipped: total("skipped") };
@@ -78,10 +81,11 @@ export async function runMocha({ files, options, kind }) {
 
 /**
  * @param {readonly string[]} args
+ * @param {Progress} progress
  * @param {number} [priority] Mocha's workers inherit it
  * @returns {Promise<Report>}
  */
-function startMocha(args, priority) {
+function startMocha(args, progress, priority) {
   const ci = process.env.CI ? ["--forbid-only"] : [];
   const reporter = ["--reporter", inRoot("scripts", "lib", "counting-reporter.mjs")];
   const cli = inRoot("node_modules", "mocha", "bin", "mocha.js");
@@ -97,7 +101,9 @@ function startMocha(args, priority) {
     /** @type {NodeJS.Timeout | undefined} */
     let grace;
     child.on("message", (message) => {
-      report = /** @type {Report} */ (message);
+      const news = /** @type {News} */ (message);
+      if (news.kind !== "ended") return progress.add(news);
+      report = news;
       grace = setTimeout(() => {
         say(`Mocha is still running ${graceMs / 1000} s after the last test, because a test left something open; stopping it`);
         child.kill("SIGKILL");

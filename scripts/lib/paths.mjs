@@ -39,3 +39,14 @@ export function filesIn(dir) {
     return entry.isFile() ? [entry.name] : [];
   });
 }
+
+/** @param {string} file a test or a harness, such as `packages/core/test/ids.test.ts` */
+export function compiledPath(file) {
+  return inRoot("build", "test", path.relative(root, path.resolve(root, file)).replace(/\.tsx?$/, ".js"));
+}
+
+/** @param {string} file the absolute path of a compiled test */
+export function sourcePath(file) {
+  const stem = path.relative(inRoot("build", "test"), file).replace(/\.js$/, "");
+  return [`${stem}.ts`, `${stem}.tsx`].find((source) => existsSync(inRoot(source))) ?? file;
+}

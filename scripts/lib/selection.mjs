@@ -14,6 +14,7 @@ const LONG = "@long";
  * @property {readonly string[]} files in the order in which they start
  * @property {readonly string[]} options for Mocha
  * @property {boolean} isWhole false if files or folders were named
+ * @property {boolean} showsTitles false if only the progress and the failures are printed
  */
 
 /** Folders of quick tests, which start in this order, so that most mistakes show in the first seconds. All others follow. */
@@ -31,7 +32,7 @@ const QUICKEST = [
 
 /** Of the long tests, the longest start first, so that all processes are busy until the end. */
 const LONGEST =
-  /(?:mutants|solution|hunt|nodes\/cometbft|e2e\/(?:grade|hosts.*|own-protocol|play|scenario|upgrade)|experiment\/run)\.test/;
+  /(?:first-commands|mutants|solution|hunt|nodes\/cometbft|e2e\/(?:grade|hosts.*|own-protocol|play|scenario|upgrade)|experiment\/run)\.test/;
 
 const GREP = /^(?:-[fg]|--f?grep)$/;
 
@@ -43,25 +44,29 @@ function allFiles() {
 }
 
 /**
- * @param {readonly string[]} args `--long`, files, folders and Mocha's options
+ * In the folder of a package, paths are relative to that folder, and the default is the package's tests.
+ * @param {readonly string[]} args `--long`, `--verbose`, files, folders and Mocha's options
  * @returns {Selection}
  */
 export function select(args) {
   // Mocha's options and their values are no places, and neither is a compiled file.
   const isPlace = (/** @type {string} */ arg, /** @type {number} */ index) =>
-    !/^-|\.m?js$/.test(arg) && !GREP.test(args[index - 1] ?? "") && (arg.includes("/") || existsSync(inRoot(arg)));
-  const places = args.filter(isPlace).map((arg) => path.relative(root, path.resolve(root, arg)));
-  const options = args.filter((arg, index) => !isPlace(arg, index) && arg !== "--long");
+    !/^-|\.m?js$/.test(arg) && !GREP.test(args[index - 1] ?? "") && (arg.includes("/") || existsSync(arg));
+  const named = args.some(isPlace) ? args.filter(isPlace) : ["."];
+  const places = named.map((arg) => path.relative(root, path.resolve(arg))).filter((place) => place !== "");
+  const options = args.filter((arg, index) => !isPlace(arg, index) && !["--long", "--verbose", "--"].includes(arg));
+  const showsTitles = args.includes("--verbose");
   const isWhole = places.length === 0;
   const files = isWhole ? allFiles() : [...new Set(places.flatMap(filesAt))];
-  if (!isWhole && places.every(isTest)) return { kind: "named", files, options, isWhole };
-  if (options.some((option) => GREP.test(option.replace(/=.*/, "")))) return { kind: "matching", files, options, isWhole };
+  if (!isWhole && places.every(isTest)) return { kind: "named", files, options, isWhole, showsTitles: true };
+  if (options.some((option) => GREP.test(option.replace(/=.*/, ""))))
+    return { kind: "matching", files, options, isWhole, showsTitles: true };
   if (args.includes("--long")) {
     const longestFirst = files.toSorted((a, b) => Number(LONGEST.test(b)) - Number(LONGEST.test(a)));
-    return { kind: "long", files: longestFirst, options: [...options, "--fgrep", LONG], isWhole };
+    return { kind: "long", files: longestFirst, options: [...options, "--fgrep", LONG], isWhole, showsTitles };
   }
   const quickestFirst = files.toSorted((a, b) => rankOf(a) - rankOf(b));
-  return { kind: "quick", files: quickestFirst, options: [...options, "--fgrep", LONG, "--invert"], isWhole };
+  return { kind: "quick", files: quickestFirst, options: [...options, "--fgrep", LONG, "--invert"], isWhole, showsTitles };
 }
 
 /** @param {string} place a file or a folder */

@@ -29,9 +29,22 @@ describe("each direct dependency", () => {
     expect(dependenciesIn(inProject()).filter(([, version]) => version.includes(":"))).to.deep.equal([]);
   });
 
+  it("of the root is in npm's lockfile; to update that, run: npm install --package-lock-only --save", () => {
+    const locked = JSON.parse(readFileSync(inProject("package-lock.json"), "utf8")).packages[""];
+    const { version, dependencies, optionalDependencies, devDependencies } = manifestIn(inProject());
+    expect(locked).to.deep.include({ version, dependencies, optionalDependencies, devDependencies });
+  });
+
   it("is justified in docs/adr/0004-dependencies.md", () => {
     const reasons = readFileSync(inProject("docs", "adr", "0004-dependencies.md"), "utf8");
     expect(others.map(([name]) => name).filter((name) => !reasons.includes(`\`${name}\``))).to.deep.equal([]);
+  });
+});
+
+describe("each package", () => {
+  it("has the script that pnpm -r test runs", () => {
+    for (const folder of packages)
+      expect(manifestIn(folder), folder).to.have.nested.property("scripts.test", "exec node ../../scripts/test.mjs");
   });
 });
 

@@ -43,11 +43,12 @@ describe("a new clone", () => {
   it("builds itself at its first start, if npm has installed it without doing so", () => {
     write(
       "scripts/build.mjs",
-      'import { renameSync } from "node:fs"; console.log("built"); renameSync("made", "packages/cli/bundle");',
+      'import { cpSync } from "node:fs"; console.log("built"); cpSync("made", "packages/cli", { recursive: true });',
     );
-    write("made/start.js", 'console.log("runs");');
+    write("made/oclif.manifest.json", "");
+    write("made/bundle/start.js", 'console.log("runs");');
     expect(node(["packages/cli/bin/bft.js"])).to.include({ status: 0, stdout: "runs\n", stderr: "built\n" });
-    rmSync(path.join(clone, "scripts"), { recursive: true });
+    for (const part of ["scripts", "packages/cli/oclif.manifest.json"]) rmSync(path.join(clone, part), { recursive: true });
     expect(node(["packages/cli/bin/bft.js"]).stderr).to.match(/^error: this copy of bft was not built; .*npm run build.*\n$/);
   });
 

@@ -24,6 +24,15 @@ describe("the choice of tests", () => {
     expect(() => select("packages/nte")).to.throw("there are no tests in packages/nte");
   });
 
+  it("is the package's own in its folder, and the run prints no titles @long", () => {
+    const printed = execFileSync("npm", ["test", "--silent"], {
+      cwd: inProject("packages", "nodes"),
+      encoding: "utf8",
+      stdio: "pipe",
+    });
+    expect(printed).to.match(/^[1-9]\d{1,2} passed, 0 failed\n$/);
+  });
+
   it("leaves out no test of a named file, or with a matching title", () => {
     expect(select("test/e2e/upgrade.test.ts").options).to.deep.equal([]);
     expect(select("--grep", "test").options).to.deep.equal(["--grep", "test"]);

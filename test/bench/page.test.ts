@@ -33,9 +33,9 @@ describe("the comparison with etcd and CometBFT", () => {
   }
   const withEtcd = [...cluster("etcd", 2, 1, 6), ...cluster("Raft", 9, 4, 3), ...cluster("PBFT", 10, 10, 10)];
 
-  it("divides each figure by that of the peer for the same faults and load, and begins with those of PBFT", () => {
+  it("says how much faster each cluster is than the peer for the same faults and load, and begins with those of PBFT", () => {
     const text = page(ORIGIN, [peersSection([...withEtcd, ...cluster("CometBFT", 40, 40, 40)])]);
-    expect(text).to.contain("| a lone write: Raft | 4 ms | × 2 | each server 40 µs, clients 1 µs; 60 MB |");
+    expect(text).to.contain("| a lone write: Raft | 4 ms | × 0.5 | each server 40 µs, clients 1 µs; 60 MB |");
     expect(text).to.contain("| 200 open calls: PBFT | 100 writes/s | × 4 |");
     expect(text).to.contain("PBFT: 10 ms for a lone write, 100 writes/s for 200 open calls").and.not.contain("not found");
   });

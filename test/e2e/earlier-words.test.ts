@@ -73,6 +73,17 @@ describe("what people wrote for an earlier release @long", () => {
       expect((await lab.run(...test)).code, "without their marks").to.equal(1);
     });
 
+    it("so do those of release 0.8.0, also for a classic", async () => {
+      execFileSync("tar", ["xzf", "d4f8-modules.tgz"], { cwd: lab.dir });
+      for (const [ids, ...subject] of [
+        [["fork-85537999", "fork-d7c123d1"], "./mine.ts"],
+        [["agreement-20f9ee8f", "validity-62595818"], "./generals.ts"],
+      ] as const) {
+        const { findings } = JSON.parse(await lab.ok("test", ...subject, "--replay-only", "--json"));
+        expect(findings.map(({ id }: { id: string }) => id)).to.include.members([...ids]);
+      }
+    });
+
     for (const file of ["paxos.js", "mine.js", "chained.js"])
       it(`${file} still runs with fields that bft doesn't know, with a warning`, async () => {
         const own = `./own-${file}`;

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "chai";
 import { installPackage } from "../support/package.js";
@@ -57,8 +57,26 @@ describe("the npm package @long", () => {
 
   it("contains no source maps or tests", () => {
     const files = readdirSync(join(dir, "node_modules", "bft-cli"), { recursive: true }).map(String);
-    const ofTestCommand = /bundle\/(test-worker\.js|commands\/test(\/(index|merge)\.js)?)$/;
+    const ofTestCommand = /bundle\/(test-worker\.js|commands\/test(\/(index|merge)\.js)?)$|^docs\/.*\.md$/;
     expect(files.filter((file) => /\.map$|test/.test(file) && !ofTestCommand.test(file))).to.deep.equal([]);
+  });
+
+  it("contains the manual where --help says, with each page that the help names, and each file that a page links to", async () => {
+    const manual = (await bft("--help")).trimEnd().split("\n").at(-1)?.trim() ?? "";
+    expect(manual).to.match(/node_modules\/bft-cli\/docs$/);
+    expect(await bft("test", "--help")).to.contain(manual);
+    const help = readFileSync(join(manual, "../packages/cli/oclif.manifest.json"), "utf8");
+    const named = Array.from(help.matchAll(/docs\/([\w/-]+\.md)/g), ([, page = ""]) => join(manual, page));
+    const pages = readdirSync(manual, { recursive: true, encoding: "utf8" }).filter((file) =>
+      /^(?!adr|maintainers).*\.md$/.test(file),
+    );
+    const linked = [...pages, "../README.md"].flatMap((page) => {
+      const links = readFileSync(join(manual, page), "utf8").matchAll(/\]\(([\w./-]+)[#)]/g);
+      return Array.from(links, ([, target = ""]) => join(manual, dirname(page), target));
+    });
+    expect(named).to.include(join(manual, "test.md"));
+    expect(linked).to.include(join(manual, "examples/nodes/snapshot-app.mjs"));
+    expect([...named, ...linked].filter((file) => !existsSync(file))).to.deep.equal([]);
   });
 
   it("contains the licenses of all bundled libraries and of the page's font", () => {

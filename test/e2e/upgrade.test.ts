@@ -24,7 +24,7 @@ const FORMAT_2 = { "get key-1": "value-1", "get key-160": "value-160", "get grü
 /** In these clusters, a replica lost its disk and has joined again. */
 const JOINED = { "get k1": "v1", "get k20": "v20", "get late-8": "8", "incr n 1": "42" };
 
-/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, 74cc is 0.6.0, and f8cd is 0.7.0. */
+/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, 74cc is 0.6.0, f8cd is 0.7.0, and d4f8 is 0.8.0. */
 const KV = { "get grün": "ä€", ...numbered(200) };
 
 /**
@@ -154,6 +154,19 @@ describe("a cluster of an earlier release @long", () => {
     await lab.close();
   });
   after(() => replicas.close());
+
+  for (const [name, inputs, instance] of [
+    ["3/d4f8-phase-king", "1 1 1 1", 3],
+    ["3/d4f8-own-classic", "1", 2],
+  ] as const)
+    it(`goes on with the next instance of its classic (${name})`, async () => {
+      unpack(lab.dir, name);
+      await onFreePorts(join(lab.cluster, "cluster.json"));
+      await lab.ok("up", "--detach");
+      // On a busy machine, a message can miss its round, so the outputs can vary.
+      const { stdout } = await lab.run("submit", inputs, "--json");
+      expect(JSON.parse(stdout)).to.include({ instance });
+    });
 
   for (const [name, results] of Object.entries(CLUSTERS))
     it(`keeps its data and its clients' sessions (${name})`, async () => {

@@ -3,6 +3,7 @@ import { truthy } from "@bft/core";
 import type { Command } from "@oclif/core";
 import { asTyped, PROGRAM } from "../terminal/commands.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
+import { MANUAL } from "./bundled.js";
 
 type Row = readonly [name: string, text: string];
 type Commands = readonly Command.Loadable[];
@@ -32,6 +33,12 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
 
 const heading = (text: string): Line => [span(text, "strong")];
 
+/** The path has a line of its own, so that people can copy it. */
+const MANUAL_LINES: readonly Line[] = [
+  [span("The manual and its examples are in this folder; begin with README.md:")],
+  [span(`  ${MANUAL}`)],
+];
+
 /** A longer name gets a line of its own. */
 const NAME_WIDTH_MAX = 30;
 
@@ -57,6 +64,7 @@ export function overviewLines(columns: number): readonly Line[] {
     ...table(groups, columns),
     [],
     [span(`Each command has --help. To see what all of them do: ${PROGRAM} help --all`)],
+    ...MANUAL_LINES,
   ];
 }
 
@@ -70,6 +78,7 @@ export function allCommandsLines(commands: Commands, columns: number): readonly 
   return [
     ...groups.flatMap(([purpose, names]) => [heading(purpose), ...commandTable(names.flatMap(named), columns), []]),
     ...paragraph(GENERAL, columns),
+    ...MANUAL_LINES,
   ];
 }
 
@@ -100,6 +109,7 @@ export function commandLines(command: Command.Loadable, subcommands: Commands, c
     ...[...flags.filter((flag) => !isGlobal(flag)), ...flags.filter(isGlobal)].map(flagRow),
   ];
   const prose = description.split("\n\n").flatMap((text) => [[], ...paragraph(text, columns, "plain", span("  "))]);
+  const namesPage = [description, ...rows.flat(), ...examples.flatMap(exampleRow)].some((text) => text.includes("docs/"));
   return [
     ...paragraph(summary, columns, "strong"),
     ...section("USAGE", [[span(`  ${[PROGRAM, nameOfCommand(command), ...words, "[flags]"].join(" ")}`)]]),
@@ -107,6 +117,7 @@ export function commandLines(command: Command.Loadable, subcommands: Commands, c
     ...section(args.length === 0 ? "FLAGS" : "ARGUMENTS AND FLAGS", table(rows, columns, columns / 4)),
     ...section("DESCRIPTION", prose.slice(1)),
     ...section("COMMANDS", commandTable(subcommands, columns)),
+    ...section("MANUAL", namesPage ? [[span(`  ${MANUAL}`)]] : []),
   ];
 }
 

@@ -1,0 +1,28 @@
+// @ts-check
+import { accessSync, constants } from "node:fs";
+import { inRoot, root } from "./paths.mjs";
+import { isBuiltFrom, isThere, isUntouched, program, stampOf } from "./sources.mjs";
+
+/**
+ * Builds the program of a clone if its sources have changed. `packages/cli/bin/bft.js` calls this.
+ * @returns {Promise<boolean>} whether the program can run
+ */
+export async function buildIfChanged() {
+  if (isUntouched(program)) return true;
+  if (isThere(program) && !canBuild()) {
+    if (!isBuiltFrom(program, stampOf(program)))
+      process.stderr.write(`warning: this bft is older than its source; let the owner of ${root} run npm run build there\n`);
+    return true;
+  }
+  const { spawnSync } = await import("node:child_process");
+  return spawnSync(process.execPath, [inRoot("scripts", "build.mjs"), "program"], { stdio: ["ignore", 2, 2] }).status === 0;
+}
+
+function canBuild() {
+  try {
+    accessSync(inRoot("packages", "cli", "bundle"), constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,91 @@
+// @ts-check
+// Installs the dependencies with the pnpm that package.json names (docs/adr/0001-pnpm-monorepo-and-build.md).
+import { existsSync, readFileSync, rmSync } from "node:fs";
+import path from "node:path";
+import { run } from "./child.mjs";
+import { inRoot, packageNames, root } from "./paths.mjs";
+import { say, UserError } from "./say.mjs";
+
+/** After an installation, pnpm keeps a copy of the lockfile in node_modules. */
+const installedByPnpm = inRoot("node_modules", ".pnpm", "lock.yaml");
+/** npm writes this file when it has installed everything in a folder. */
+const markOfNpm = (/** @type {string} */ folder) => path.join(folder, "node_modules", ".package-lock.json");
+const moduleFolders = [root, ...packageNames.map((name) => inRoot("packages", name))].map((folder) =>
+  path.join(folder, "node_modules"),
+);
+
+export async function installIfNeeded() {
+  // `npm install` knows only the dependencies of the root, and deletes some of the packages' own ones.
+  if (existsSync(markOfNpm(root))) for (const folder of moduleFolders) rmSync(folder, { recursive: true, force: true });
+  const isThere = [installedByPnpm, ...moduleFolders].every((each) => existsSync(each));
+  if (!isThere || !readFileSync(installedByPnpm).equals(readFileSync(inRoot("pnpm-lock.yaml")))) await installIn(root);
+}
+
+/**
+ * @param {string} folder
+ * @param {readonly string[]} options for pnpm
+ */
+export async function installIn(folder, options = []) {
+  say("installing the dependencies ...");
+  // Without --ignore-scripts, pnpm would start the build again, because package.json names it as `prepare`.
+  const flags = ["--frozen-lockfile", "--prod=false", "--ignore-scripts", "--reporter=append-only"];
+  await runInstaller("the dependencies", process.execPath, [await fetchPnpm(), "install", ...flags, ...options], folder);
+}
+
+/** Returns the path of pnpm's program. It lives in the clone, so a broken entry in the cache of npx does no harm. */
+async function fetchPnpm() {
+  /** @type {{ packageManager: string }} */
+  const { packageManager } = JSON.parse(readFileSync(inRoot("package.json"), "utf8"));
+  const folder = inRoot("build", packageManager);
+  if (!existsSync(markOfNpm(folder))) {
+    rmSync(folder, { recursive: true, force: true });
+    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
+    await runInstaller(packageManager, "npm", ["install", "--prefix", folder, ...flags, packageManager], root);
+  }
+  return path.join(folder, "node_modules", "pnpm", "bin", "pnpm.cjs");
+}
+
+/** The settings of npm that say where packages come from, and where they are cached. */
+const ABOUT_DOWNLOADS =
+  /registry|proxy|auth|offline|^\/\/|^fetch|^(?:ca|cafile|cert|key|strict.ssl|local.address|maxsockets|cache|store.dir|(?:user|global)config)$/i;
+
+/** npm passes its flags on as variables. With --global or --dry-run, our installers would leave the clone empty. */
+function installerEnvironment() {
+  const kept = Object.entries(process.env).filter(([name]) => {
+    const setting = /^npm_config_(.*)/i.exec(name)?.[1];
+    return setting === undefined || ABOUT_DOWNLOADS.test(setting);
+  });
+  return { npm_config_fetch_retry_mintimeout: "1000", npm_config_fetch_retry_maxtimeout: "5000", ...Object.fromEntries(kept) };
+}
+
+/** @type {readonly (readonly [RegExp, string])[]} The first one that matches counts. */
+const CAUSES = [
+  [/ENOSPC|EDQUOT/, "the disk is full"],
+  [/EACCES|EPERM|EROFS/, "you cannot write to the folder that is named above"],
+  [/ERR_PNPM_OUTDATED_LOCKFILE/, "a package.json does not match pnpm-lock.yaml; undo that change, or run: npx pnpm@10 install"],
+  [/ERR_PNPM_(?:BROKEN|NO)_LOCKFILE/, "pnpm-lock.yaml is missing or damaged"],
+  [/_CERT|CERT_|certificate/, "Node.js does not trust the registry's certificate; name its issuer in NODE_EXTRA_CA_CERTS"],
+  [/(?:\bE|FETCH_)40[13]\b/, "the registry refuses you; check your .npmrc"],
+  [/(?:\bE|FETCH_)404\b|ETARGET/, "the registry lacks a package; check your .npmrc"],
+  [/ENOTCACHED|NO_OFFLINE/, "npm is set to stay offline"],
+  [/ENOTFOUND|EAI_AGAIN|ECONN|ETIMEDOUT|UNREACH|SOCKET_TIMEOUT/, "the registry cannot be reached; check the network"],
+];
+
+/**
+ * @param {string} what
+ * @param {string} command
+ * @param {readonly string[]} args
+ * @param {string} cwd
+ */
+async function runInstaller(what, command, args, cwd) {
+  const { code, output } = await run(command, args, { capture: true, env: installerEnvironment(), cwd }).catch(() => {
+    throw new UserError(`bft needs ${command} to install its dependencies, but cannot start it; see https://nodejs.org`);
+  });
+  if (code === 0) return;
+  say(output.trimEnd());
+  // A warning can be about a download that succeeded later.
+  const errors = output.replace(/^.*\bwarn\b.*$/gim, "");
+  const cause = CAUSES.find(([pattern]) => pattern.test(errors))?.[1];
+  const reason = cause === undefined ? `; the installer ended with code ${code}, after the lines above` : `, because ${cause}`;
+  throw new UserError(`${what} could not be installed${reason}`);
+}

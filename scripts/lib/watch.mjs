@@ -1,0 +1,30 @@
+// @ts-check
+import { setTimeout } from "node:timers/promises";
+import { run } from "./child.mjs";
+import { say } from "./say.mjs";
+import { marksOf, tests } from "./sources.mjs";
+
+const POLL_MS = 500;
+
+/** Null if a folder has vanished meanwhile, as during a checkout. */
+function marks() {
+  try {
+    return marksOf(tests);
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Runs Node.js now, and again after each change of a source or a test, until a signal ends this process.
+ * @param {readonly string[]} args
+ * @returns {Promise<never>}
+ */
+export async function watch(args) {
+  for (;;) {
+    const before = marks();
+    await run(process.execPath, args, { cwd: process.cwd() });
+    say("waiting for a change; Ctrl+C ends this");
+    while (marks() === before) await setTimeout(POLL_MS);
+  }
+}

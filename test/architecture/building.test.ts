@@ -1,0 +1,83 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { expect } from "chai";
+import { plainEnvironment } from "../support/environment.js";
+import { inProject } from "../support/project.js";
+
+describe("a clone", () => {
+  let clone: string;
+  beforeEach(() => {
+    clone = realpathSync(mkdtempSync(path.join(tmpdir(), "bft-clone-")));
+    for (const part of ["scripts", "package.json", "packages/cli/bin"])
+      cpSync(inProject(part), path.join(clone, part), { recursive: true });
+  });
+  afterEach(() => rmSync(clone, { recursive: true }));
+
+  const write = (file: string, text: string) => {
+    mkdirSync(path.dirname(path.join(clone, file)), { recursive: true });
+    writeFileSync(path.join(clone, file), text, { mode: 0o755 });
+  };
+  const node = (args: readonly string[], env = plainEnvironment()) =>
+    spawnSync(process.execPath, args, { cwd: clone, env, encoding: "utf8" });
+
+  describe("that was built", () => {
+    const SOURCE = "packages/core/src/a.ts";
+    const withSources = (code: string) =>
+      node(["--input-type=module", "--eval", `import * as s from "./scripts/lib/sources.mjs"; ${code}`]).stdout.trim();
+    const state = () =>
+      withSources("console.log([s.isUntouched(s.program), s.isBuiltFrom(s.program, s.stampOf(s.program))].join())");
+    const writeAt = (seconds: number, text: string) => {
+      write(SOURCE, text);
+      utimesSync(path.join(clone, SOURCE), seconds, seconds);
+    };
+    beforeEach(() => {
+      for (const file of ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.js", "node_modules/esbuild"])
+        write(file, "");
+      writeAt(1_000, "one");
+      withSources("s.saveStamp(s.program, s.stampOf(s.program))");
+    });
+
+    it("notices a change that keeps the file's size and time", () => {
+      expect(state()).to.equal("true,true");
+      writeAt(1_000, "two");
+      expect(state()).to.equal("false,false");
+    });
+
+    it("needs no build for a file whose time is in the future, but needs one after a deletion", () => {
+      writeAt(4e9, "one");
+      expect(state()).to.equal("false,true");
+      rmSync(path.join(clone, SOURCE));
+      expect(state()).to.equal("false,false");
+    });
+  });
+
+  describe("whose install fails", () => {
+    /** Only a stand-in for npm is on the PATH. */
+    function install(printed: string, variables = {}) {
+      write("bin/npm", `#!/bin/sh\n/usr/bin/env > variables\nprintf '${printed}'\nexit 7`);
+      return node(["scripts/build.mjs"], { PATH: path.join(clone, "bin"), ...variables })
+        .stderr.trimEnd()
+        .split("\n")
+        .at(-1);
+    }
+
+    it("names the cause, and guesses none", () => {
+      expect(install("npm error code ENOSPC")).to.match(/^error: pnpm@\S+ could not be installed, because the disk is full$/);
+      expect(install("npm error code ENOTFOUND")).to.match(/cannot be reached; check the network$/);
+      expect(install("npm warn ECONNRESET, trying again\\nnpm error odd")).to.match(/ended with code 7, after the lines above$/);
+    });
+
+    it("has passed on npm's cache, but not --global or --dry-run", () => {
+      install("", {
+        npm_config_global: "true",
+        NPM_CONFIG_DRY_RUN: "true",
+        npm_config_location: "global",
+        npm_config_cache: "c",
+      });
+      const settings = readFileSync(path.join(clone, "variables"), "utf8").match(/^npm_config_(?!fetch).*/gim);
+      expect(settings).to.deep.equal(["npm_config_cache=c"]);
+    });
+  });
+});
