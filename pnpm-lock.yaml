@@ -125,6 +125,9 @@ importers:
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
+      '@bft/runner':
+        specifier: workspace:*
+        version: link:../runner
       '@bft/search':
         specifier: workspace:*
         version: link:../search
@@ -382,6 +385,15 @@ importers:
       valibot:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
+
+  packages/runner:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/sim':
+        specifier: workspace:*
+        version: link:../sim
 
   packages/search:
     dependencies:

@@ -20,6 +20,7 @@ export const packageNames = [
   "lies",
   "sim",
   "search",
+  "runner",
   "cluster",
   "play",
   "gateway",

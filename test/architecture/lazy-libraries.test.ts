@@ -61,6 +61,6 @@ describe("the simulator and the search", () => {
     });
 
   it("are loaded by the threads of bft sim explore", () => {
-    expect(sourcesIn("explore-worker.js").join()).to.include("/sim/src/").and.include("/search/src/");
+    expect(sourcesIn("search-worker.js").join()).to.include("/sim/src/").and.include("/search/src/");
   });
 });

@@ -5,7 +5,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { FLAWED as PUBLISHED } from "@bft/core/flaws";
 import type { CustomProtocol } from "@bft/core/protocols";
-import type { SearchOptions } from "@bft/search";
+import { isLead } from "@bft/observe";
+import { stopwatch } from "@bft/runner";
+import type { Finding, Found, SearchOptions } from "@bft/search";
 import type { Pins } from "@bft/sim";
 import type { Program } from "@bft/sim/program";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
@@ -14,32 +16,45 @@ import type { Simulator } from "../mutants/modules.js";
 import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
 import type { Result, Trial } from "./table.js";
 
-const { subject, contender, seed, limitMs, untilHarm } = JSON.parse(process.argv[2] as string) as Trial;
+const { subject, contender, seed, limitMs, untilHarm, explores } = JSON.parse(process.argv[2] as string) as Trial;
 
 function load<Module>(file: string): Promise<Module> {
   return import(pathToFileURL(join(contender.checkout, file)).href);
 }
 
-/** With this clock, the searches share their time in the same way on a busy machine. */
-function processorMs(): number {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
-}
+/** Releases before 0.9.0 have no runner, and step their search in a plain loop. */
+const RUNNER = "packages/runner/dist/index.js";
+const runner = existsSync(join(contender.checkout, RUNNER)) ? await load<typeof import("@bft/runner")>(RUNNER) : null;
 
-/** As `bft sim explore --jobs 1` does it. */
-function search({ Portfolio, HarmSearch }: Simulator, pins: Pins, limits: Partial<SearchOptions>): Result {
-  const beganMs = processorMs();
-  const usedMs = () => processorMs() - beganMs;
+/**
+ * As `bft test --jobs 1` does it, or `bft sim explore --jobs 1`. With a budget of processor time, the searches share
+ * their time in the same way on a busy machine.
+ */
+function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>): Result {
+  const usedMs = stopwatch("processor");
+  const loop = runner && new runner.Loop({ unit: "processor", ms: limitMs });
   const options = { seed, bound: { views: 2, timeouts: 2 }, withoutIdeas: contender.without, ...limits };
-  const running = new (untilHarm ? HarmSearch : Portfolio)({ f: 1, ...pins }, options, usedMs);
-  let leadMs: number | undefined;
-  while (usedMs() < limitMs) {
-    const found = running.step();
-    const ms = usedMs();
-    if (found !== null && ms < limitMs) return { ms, found: `${found.violation.checker}, ${found.by}`, leadMs };
-    if ("lead" in running && running.lead !== null) leadMs ??= ms;
+  let result: Result = { ms: limitMs, found: null };
+  const isOver = () => result.found !== null || usedMs() >= limitMs;
+
+  function onFinding({ violation: { checker }, by }: Finding & Partial<Pick<Found, "by">>): void {
+    if (isOver()) return;
+    if (untilHarm && isLead(checker)) result = { leadMs: usedMs(), ...result };
+    else result = { ...result, ms: usedMs(), found: `${checker}, ${by}` };
   }
-  return { ms: limitMs, found: null, leadMs };
+
+  const subjectPins = { f: 1, ...pins };
+  const now = loop?.now ?? usedMs;
+  const running = explores
+    ? new simulator.HarmSearch(subjectPins, options, now)
+    : new simulator.Campaign(subjectPins, { ...options, leads: [] }, [], now);
+  function step(): void {
+    const harm = running.step(onFinding);
+    if (harm) onFinding(harm);
+  }
+  if (loop === null) while (!isOver()) step();
+  else Array.from(loop.slices({ step, isOver, news: () => running.survey }));
+  return result;
 }
 
 async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchOptions>): Promise<Result> {
@@ -49,10 +64,7 @@ async function searchModule(module: unknown, pins: Pins, limits: Partial<SearchO
   return search(await loadSearch(), { protocol, ...pins }, limits);
 }
 
-/** Up to release 0.6.0, the search is a part of `sim`. */
-function loadSearch(): Promise<Simulator> {
-  return load(`packages/${existsSync(join(contender.checkout, "packages/search")) ? "search" : "sim"}/dist/index.js`);
-}
+const loadSearch = () => load<Simulator>("packages/search/dist/index.js");
 
 /** These engines have no gossip, so they can stall without any mistake. */
 async function searchProgram(): Promise<Result> {

@@ -1,4 +1,4 @@
-// `npm run bench:search` measures the search of `bft sim explore` (docs/maintainers/search-benchmark.md).
+// `npm run bench:search` measures the search of `bft test` (docs/maintainers/search-benchmark.md).
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
@@ -27,6 +27,7 @@ const { values, positionals } = parseArgs({
     limit: { type: "string" },
     jobs: { type: "string" },
     harm: { type: "boolean" },
+    explore: { type: "boolean" },
     tuning: { type: "boolean" },
     against: { type: "string" },
     without: { type: "string" },
@@ -98,6 +99,7 @@ const form = values.quick === true ? QUICK : FULL;
 const [seeds, limitMs] = [range(whole("seeds", form.seeds), whole("seed", 1)), 1_000 * whole("limit", form.limitSeconds)];
 const [cases, contenders] = [chosenCases(), chosenContenders()];
 const untilHarm = values.harm === true;
+const explores = values.explore === true;
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
 print(`Found, and the processor time (geometric mean). A miss counts as ${limitMs / 1_000} s.`);
@@ -108,7 +110,7 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
   for (const subject of group) {
     // The contenders take turns, so a busy moment of the machine hits all of them.
     const results = await resultsOf(
-      seeds.flatMap((seed) => contenders.map((contender) => ({ subject, contender, seed, limitMs, untilHarm }))),
+      seeds.flatMap((seed) => contenders.map((contender) => ({ subject, contender, seed, limitMs, untilHarm, explores }))),
     );
     const columns = contenders.map((_, i) => results.filter((_, index) => index % contenders.length === i));
     for (const [i, column] of columns.entries()) totals[i]?.push(...column);

@@ -6,7 +6,14 @@ import type { Case } from "./cases.js";
 /** One of the searches that are compared: that of a built checkout, without some of its ideas. */
 export type Contender = Readonly<{ title: string; checkout: string; without: readonly Idea[] }>;
 
-export type Trial = Readonly<{ subject: Case; contender: Contender; seed: number; limitMs: number; untilHarm: boolean }>;
+export type Trial = Readonly<{
+  subject: Case;
+  contender: Contender;
+  seed: number;
+  limitMs: number;
+  untilHarm: boolean;
+  explores?: boolean;
+}>;
 
 /**
  * `found` names the broken rule and the search. A miss has null there, and the whole limit as its processor time.

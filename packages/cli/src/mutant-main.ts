@@ -1,27 +1,34 @@
-import { once } from "node:events";
+import { on } from "node:events";
 import { CliError, reasonOf } from "@bft/cluster/base/errors";
 import { acceptSupervisor } from "./command-line/supervised.js";
 import type { Fate } from "./mutants/report.js";
 import { Trial, type TrialNews, type TrialOrder } from "./mutants/trial.js";
 import { compileLess } from "./sim/engine.js";
 
-/** A process of `bft test --mutants`. It searches one copy, and the command then ends it (mutants/process.ts). */
-const [order] = (await once(process, "message")) as [TrialOrder];
+/** A process of `bft test --mutants`. It searches one copy after the other, until the command ends it. */
 acceptSupervisor();
+process.channel?.ref();
 compileLess();
-const tell = (news: TrialNews) => process.send?.(news, () => undefined);
-const trial = new Trial(order, tell);
+for await (const [order] of on(process, "message")) await carryOut(order);
 
-function finish(fate: Fate): void {
-  tell({ kind: "fate", fate });
-  tell({ kind: "finished" });
+function tell(news: TrialNews): void {
+  process.send?.(news, () => undefined);
 }
 
-// The watch over a user's code reports a loop in this way, too.
-process.on("uncaughtException", (error) => {
-  const isLoop = error instanceof CliError && /has not returned|more and more memory/.test(error.message);
-  finish({ ...trial.fate, state: isLoop ? "hangs" : "throws", reason: reasonOf(error) });
-  process.exit();
-});
-await trial.run();
-finish(trial.fate);
+async function carryOut(order: TrialOrder): Promise<void> {
+  const trial = new Trial(order, tell);
+
+  function finish(fate: Fate, isSpoiled: boolean): void {
+    tell({ kind: "fate", fate });
+    tell({ kind: "finished", isSpoiled });
+  }
+
+  // The watch over a user's code reports a loop in this way, too.
+  process.removeAllListeners("uncaughtException").on("uncaughtException", (error) => {
+    const isLoop = error instanceof CliError && /has not returned|more and more memory/.test(error.message);
+    finish({ ...trial.fate, state: isLoop ? "hangs" : "throws", reason: reasonOf(error) }, true);
+    process.exit();
+  });
+  await trial.run();
+  finish(trial.fate, false);
+}

@@ -2,6 +2,7 @@ import path from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { shellWord } from "@bft/modules";
 import { usableCores } from "@bft/replica";
+import { clockBudget } from "@bft/runner";
 import { changeablePlan, storyOf } from "@bft/sim";
 import { command } from "../command-line/command.js";
 import { durationFlag, fileFlag, numberFlag, optionalArg, switchFlag } from "../command-line/flags.js";
@@ -90,7 +91,7 @@ export default command({
         ],
       ]);
       const line = new ProgressLine();
-      const order = { ...limitsOf(flaw, file, isRepaired), budgetMs, seed, jobs, stopped };
+      const order = { ...limitsOf(flaw, file, isRepaired), budget: clockBudget(budgetMs), seed, jobs, stopped };
       const result = await searchProtocol({ ...order, onProgress: (text) => line.update(text) }).finally(() => line.clear());
       const transcript = result.found && folder.write(`${name}.txt`, result.found.transcript);
       const story = result.found && storyFor(changeablePlan(result.found.plan, result.found.violation));

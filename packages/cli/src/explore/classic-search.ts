@@ -1,20 +1,19 @@
-import { setImmediate } from "node:timers/promises";
 import { misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { type Attack, isMisuse, judge } from "@bft/core/classics";
+import type { Budget, Search, UnconfirmedRun } from "@bft/runner";
 import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
-import { planOfAttack, simulate } from "@bft/sim";
+import { countWork, planOfAttack, simulate } from "@bft/sim";
 import { withinBudget } from "../command-line/supervised.js";
-import { compileLess } from "../sim/engine.js";
 import { ProgressLine } from "../sim/lines.js";
 import type { ClassicOrder } from "./classic-order.js";
 import type { Effort } from "./effort.js";
-import type { UnconfirmedRun } from "./unconfirmed.js";
+import { deadlineFor, runSearch } from "./running.js";
 
 /** How long to search, and who follows. */
 export interface ClassicHunt {
-  readonly budgetMs: number;
+  readonly budget: Budget;
   readonly seed: number;
   stopped(): boolean;
   /** Gets each finding as soon as the simulator has confirmed it. */
@@ -29,12 +28,11 @@ export interface ClassicSearched {
 
 export const UNCONFIRMED_ATTACK = "the simulator has not confirmed an attack that the search has found";
 
-/** Signals wait at most this long. */
-const SLICE_MS = 20;
+/** Looking for new findings costs as much as several steps. */
+const STEPS_AT_ONCE = 100;
 
 /** Searches in this thread, until all is tried or the time is up. @throws CliError for a misuse of the interface */
 export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promise<ClassicSearched> {
-  compileLess();
   const search = new ClassicSearch(order.classic, { ...order, seed: hunt.seed });
   const work = search.work();
   const line = new ProgressLine(true);
@@ -52,20 +50,23 @@ export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promi
     }
   }
 
-  async function searchInSlices(): Promise<void> {
-    const endMs = performance.now() + hunt.budgetMs;
-    let isDone = false;
-    while (!isDone && performance.now() < endMs && !hunt.stopped()) {
-      const pauseMs = performance.now() + SLICE_MS;
-      while (!isDone && performance.now() < pauseMs) isDone = work.next().done === true;
+  let isDone = false;
+  const stepped: Search<null> = {
+    step() {
+      for (let steps = 0; steps < STEPS_AT_ONCE && !isDone; steps++) {
+        countWork("step of a classic", order.replicas ** 2);
+        isDone = work.next().done === true;
+      }
       if (!search.isShrinking) confirmNews();
-      line.update(() => progressText(search.result));
-      await setImmediate();
-    }
-  }
+    },
+    news: () => null,
+    isOver: () => isDone || hunt.stopped(),
+  };
 
   try {
-    await withinBudget(hunt.budgetMs, searchInSlices);
+    const onNews = () => line.update(() => progressText(search.result));
+    const options = { budget: hunt.budget, until: "budget", stopped: hunt.stopped, onNews } as const;
+    await withinBudget(deadlineFor(hunt.budget), () => runSearch(() => stepped, [order], options));
     confirmNews();
     return { coverage: search.result.coverage, unconfirmed };
   } catch (error) {

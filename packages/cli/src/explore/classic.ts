@@ -1,4 +1,5 @@
 import { shellWord } from "@bft/modules";
+import type { Budget } from "@bft/runner";
 import type { Finding } from "@bft/search";
 import { keptTranscript, writeTranscript } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
@@ -50,7 +51,7 @@ export function exitCodeOf({ found, interrupted, coverage, unconfirmed }: FirstA
   return coverage.isComplete && unconfirmed.length === 0 ? 0 : 2;
 }
 
-type Flags = Readonly<{ budget: number; seed: number; out: string }>;
+type Flags = Readonly<{ budget: Budget; seed: number; out: string }>;
 
 /** `bft sim explore` for a classic. Returns the exit code. */
 export async function exploreClassic(
@@ -59,7 +60,7 @@ export async function exploreClassic(
   { output, signals }: Pick<Context, "output" | "signals">,
 ): Promise<number> {
   output.warn(tooFewText(order));
-  const result = await firstAttack(order, { budgetMs: budget, seed, stopped: signals().stopped });
+  const result = await firstAttack(order, { budget, seed, stopped: signals().stopped });
   const { found } = result;
   const width = outputWidth(120);
   const file = found && new ResultsFolder(out).write("attack.txt", transcriptOf(found));

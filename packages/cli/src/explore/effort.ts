@@ -1,5 +1,7 @@
 import { exact } from "@bft/cluster/base/text";
+import type { Budget } from "@bft/runner";
 import type { Survey } from "@bft/search";
+import { flagOf } from "./budget.js";
 
 /**
  * A search below these counts is too short to mean anything. More is no proof, so they only mark what is surely thin.
@@ -39,6 +41,6 @@ export function shortfallOf(effort: Effort): Shortfall | null {
 
 export const TOO_SHORT = "the search was too short to mean anything";
 
-export function shortfallText({ unit, count, needed }: Shortfall): string {
-  return `it has tried ${count} of at least ${exact(needed)} ${unit}; raise --budget`;
+export function shortfallText({ unit, count, needed }: Shortfall, budgetUnit?: Budget["unit"]): string {
+  return `it has tried ${count} of at least ${exact(needed)} ${unit}; raise ${flagOf(budgetUnit)}`;
 }

@@ -3,12 +3,14 @@ import { listed, truthy, without } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { harmOf, invariantIn } from "@bft/observe";
+import type { Budget } from "@bft/runner";
 import { type Finding, FREEDOMS, type Freedom, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
 import { invariantsOf, type Plan } from "@bft/sim";
 import { outputWidth } from "../command-line/output.js";
 import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { isProgram, programNamed } from "../user-code/custom-code.js";
+import { flagOf } from "./budget.js";
 import { effortOf, type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "./effort.js";
 import { type NeverRan, neverRanText } from "./never-ran.js";
 
@@ -17,6 +19,7 @@ export interface Searched {
   readonly survey: Survey;
   readonly plan: Plan;
   readonly options: SearchOptions;
+  readonly unit?: Budget["unit"];
   /** Null unless the protocol is a user's file. */
   readonly neverRan: NeverRan | null;
   /** Everything within the bound has been tried. */
@@ -63,7 +66,8 @@ export function harmFields(found: Harmful | null) {
 /** How long the search has taken. If it has only a lead, this says why it has ended. */
 export function foundText(searched: Searched, { violation, lead }: Harmful): string {
   if (lead?.checker !== violation.checker) return `found after ${timeText(searched)}`;
-  const next = searched.options.aloneMs === undefined ? "raise --budget" : "search without --views and --timeouts";
+  const next =
+    searched.options.aloneMs === undefined ? `raise ${flagOf(searched.unit)}` : "search without --views and --timeouts";
   return `no harm found in ${timeText(searched)}${searched.isInterrupted ? "" : `; to look further, ${next}`}`;
 }
 
@@ -96,7 +100,7 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
       span(` in ${timeText(searched)}`),
       shortfall && span(`; ${TOO_SHORT}`, "warn"),
     ]),
-    ...(shortfall === null ? [] : row("too short", shortfallText(shortfall), "warn")),
+    ...(shortfall === null ? [] : row("too short", shortfallText(shortfall, searched.unit), "warn")),
     ...(tried.length === 0 ? [] : [...row("tried", tried.join("; ")), ...row("depth", depthText(searched))]),
     ...(invariants.length === 0 || tried.length === 0
       ? []
@@ -163,7 +167,7 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
     const gaps = [...gapsIn(program, survey.program), ...(searched.plan.without ?? []).map((name) => `what ${name} would find`)];
     const unused = notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]);
     return truthy([
-      "a larger --budget or another --seed samples more",
+      `a larger ${flagOf(searched.unit)} or another --seed samples more`,
       unused.length > 0 && `not tried here: ${unused.join(", ")}`,
       gaps.length > 0 && `not tested: ${gaps.join("; ")}`,
     ]);
@@ -171,12 +175,12 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   const { views = 0 } = options.bound ?? {};
   const unseen = hasTried ? unseenTexts(searched) : [];
   const deeper = `--views ${views + 1} tries everything within ${counted(views + 1, "view")}`;
-  const longer = `a larger --budget samples more, and can finish the complete search of ${counted(views, "view")}`;
+  const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the complete search of ${counted(views, "view")}`;
   const isEmpty = survey.complete.views === views && survey.complete.states === 0;
   return truthy([
     isEmpty && `the replicas are beyond ${counted(views, "view")} after their first step, so raise --views or omit it`,
     survey.whyNotComplete !== null &&
-      `a larger --budget samples more; there is no complete search, because ${survey.whyNotComplete}`,
+      `a larger ${flagOf(searched.unit)} samples more; there is no complete search, because ${survey.whyNotComplete}`,
     !isEmpty && survey.whyNotComplete === null && (isComplete ? deeper : longer),
     unseen.length > 0 && `not tried here: ${unseen.join(", ")}`,
   ]);

@@ -1,32 +1,12 @@
 import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
 import { sha256 } from "@bft/lies";
-import { type Plan, writeTranscript } from "@bft/sim";
+import { UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/runner";
+import { writeTranscript } from "@bft/sim";
 import { ResultsFolder } from "../sim/results.js";
 
-/** One cause usually gives many such runs, so a command saves only the first ones. */
-export const UNCONFIRMED_MAX = 10;
-
-/** A run that looked wrong to a search, but in which the simulator has seen no violation. */
-export type UnconfirmedRun = Readonly<{ plan: Plan; suspicion: string }>;
-
-/** The same as a transcript, with a name for its file. */
+/** An unconfirmed run as a transcript, with a name for its file. */
 export type UnconfirmedFile = Readonly<{ file: string; suspicion: string; transcript: string }>;
-
-/** Collects the first unconfirmed runs of one thread. */
-export class UnconfirmedRuns {
-  readonly #waiting: UnconfirmedRun[] = [];
-  #count = 0;
-
-  readonly add = (plan: Plan, suspicion: string): void => {
-    if (this.#count++ < UNCONFIRMED_MAX) this.#waiting.push({ plan, suspicion });
-  };
-
-  /** Those that were added since the last call. */
-  take(): readonly UnconfirmedRun[] {
-    return this.#waiting.splice(0);
-  }
-}
 
 export function unconfirmedFile({ plan, suspicion }: UnconfirmedRun): UnconfirmedFile {
   const purpose = `unconfirmed: this run looked wrong (${suspicion}), but the simulator has seen no violation in it`;
@@ -39,6 +19,7 @@ export function saveUnconfirmedIn(out: string, runs: readonly UnconfirmedRun[]):
   if (runs.length === 0) return [];
   const folder = new ResultsFolder(path.join(out, "unconfirmed"));
   return runs
+    .slice(0, UNCONFIRMED_MAX)
     .map(unconfirmedFile)
     .map(({ file, transcript, suspicion }) => ({ file: folder.write(file, transcript), suspicion }));
 }

@@ -2,6 +2,7 @@ import path from "node:path";
 import { invariant, without } from "@bft/core";
 import { type Attack, CLASSICS, promisesOf } from "@bft/core/classics";
 import { shellWord } from "@bft/modules";
+import { clockBudget } from "@bft/runner";
 import type { Finding } from "@bft/search";
 import { lookalikeOf } from "@bft/search/classics";
 import { planOfAttack, simulate } from "@bft/sim";
@@ -39,7 +40,7 @@ export async function teachMistake(mistake: Mistake, order: LessonOrder, output:
   const flawed = await orderFor(folder.write(`${name}.ts`, templateOf(name, "ts")), others);
   const repairedFile = folder.write(`${name}-repaired.ts`, templateOf(protocol, "ts"));
 
-  const searched = await firstAttack(flawed, order);
+  const searched = await firstAttack(flawed, { ...order, budget: clockBudget(order.budgetMs) });
   const attack = repairBudgetMs === null ? textbook : undefined;
   const found = attack === undefined ? searched.found : simulated(flawed, attack);
   const transcript = found && folder.write(`${name}.txt`, transcriptOf(found));
@@ -56,7 +57,7 @@ export async function teachMistake(mistake: Mistake, order: LessonOrder, output:
 
   output.lines([[], [span("Searching the repaired protocol", "strong"), span(`, ${repairedFile}`, "dim")]]);
   const repaired = await orderFor(repairedFile, []);
-  const result = await firstAttack(repaired, { ...order, budgetMs: repairBudgetMs });
+  const result = await firstAttack(repaired, { ...order, budget: clockBudget(repairBudgetMs) });
   const lines = result.found ? attackLines(repaired.classic, result.found, width) : nothingFoundLines(repaired, result, width);
   output.answer({ ...fields, repaired: { file: repairedFile, ...attackFields(repaired, result, null) } }, lines);
   return exitCodeOf(result);

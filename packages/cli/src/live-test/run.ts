@@ -1,4 +1,3 @@
-import { randomInt } from "node:crypto";
 import { reasonOf, whyUnreadable } from "@bft/cluster/base/errors";
 import { counted, timeSpan } from "@bft/cluster/base/text";
 import { whyNever } from "@bft/cluster/loop/choices";
@@ -7,10 +6,11 @@ import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { clamp, range, truthy } from "@bft/core";
 import { sha256 } from "@bft/lies";
+import { drawSeed, stopwatch, UNCONFIRMED_MAX } from "@bft/runner";
 import { seedFor } from "@bft/search";
 import type { Context } from "../command-line/command.js";
 import { processorMs } from "../explore/processor-time.js";
-import { UNCONFIRMED_MAX, type UnconfirmedFile } from "../explore/unconfirmed.js";
+import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 import { ProgressLine } from "../sim/lines.js";
 import { isAboutToStop } from "../sim/signalled.js";
 import { codeOf } from "../test/code.js";
@@ -18,7 +18,7 @@ import { prepareFolder, saveUnconfirmed, whyGitIgnores } from "../test/folder.js
 import { keptFilesIn, readKept } from "../test/kept.js";
 import { whyKnown } from "../test/known.js";
 import type { Replay, Report } from "../test/report.js";
-import { SEED_MAX, type TestOrder } from "../test/run.js";
+import type { TestOrder } from "../test/run.js";
 import { Coverage, whyNoTest } from "./coverage.js";
 import { type Attempt, LiveFindings } from "./findings.js";
 import { saveLogs } from "./logs.js";
@@ -27,7 +27,8 @@ import { readScenario, scenarioText } from "./scenario-file.js";
 import { liesOf, nameOfSystem, notTestedIn, type Subject, scenarioFlagsOf } from "./subject.js";
 
 /** What the user asks of a test on real processes. */
-export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "faults"> {
+export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "faults" | "budget"> {
+  readonly budgetMs: number;
   readonly subject: Subject;
   readonly faults: readonly FaultName[];
 }
@@ -36,8 +37,6 @@ export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "fault
 const EXAMINING = { share: 0.5, msMin: 60_000, msMax: 600_000 };
 const REPLAYS_MAX = 3;
 const TICK_MS = 250;
-/** A longer gap between two ticks means that the job was suspended. */
-const TICK_MS_MAX = 30_000;
 
 /** One `bft test` on real processes: it replays the kept findings, searches, and examines what is new. */
 export class LiveTest {
@@ -51,7 +50,7 @@ export class LiveTest {
   readonly #unjudged: UnconfirmedFile[] = [];
   readonly #obstacles: string[] = [];
   readonly #stopping = new AbortController();
-  #elapsedMs = 0;
+  readonly #elapsedMs = stopwatch("clock");
   #doing = () => "starting";
 
   /** @param onFinding gets a report with the findings so far, because the process can be killed at any time */
@@ -62,7 +61,7 @@ export class LiveTest {
     this.#order = order;
     this.#context = context;
     this.#test = { protocol, title: protocol, budgetMs, code: codeOf(protocol), release: context.version, options, seed };
-    this.#seed = seed ?? 1 + randomInt(SEED_MAX);
+    this.#seed = seed ?? drawSeed();
     this.#findings = new LiveFindings(folder, subject, () => onFinding?.(this.#report(true)));
   }
 
@@ -83,12 +82,7 @@ export class LiveTest {
 
   #ticking(): Disposable {
     const line = new ProgressLine(true);
-    let lastMs = performance.now();
-    const timer = setInterval(() => {
-      this.#elapsedMs += Math.min(performance.now() - lastMs, TICK_MS_MAX);
-      lastMs = performance.now();
-      line.update(this.#doing);
-    }, TICK_MS);
+    const timer = setInterval(() => line.update(this.#doing), TICK_MS);
     return {
       [Symbol.dispose]() {
         clearInterval(timer);
@@ -134,13 +128,13 @@ export class LiveTest {
 
   async #search(): Promise<void> {
     const { budgetMs, jobs, known, shard } = this.#order;
-    const beganMs = this.#elapsedMs;
-    const isOver = () => this.#elapsedMs - beganMs >= budgetMs || this.#obstacles.length > 0;
+    const beganMs = this.#elapsedMs();
+    const isOver = () => this.#elapsedMs() - beganMs >= budgetMs || this.#obstacles.length > 0;
     this.#doing = () => {
       const { entries } = this.#findings;
       const fresh = entries.filter((entry) => whyKnown(entry, known) === null).length;
       const { episodes, requests } = this.#coverage.covered;
-      const time = `${timeSpan(this.#elapsedMs - beganMs)} of ${timeSpan(budgetMs)}`;
+      const time = `${timeSpan(this.#elapsedMs() - beganMs)} of ${timeSpan(budgetMs)}`;
       const ending = isOver() ? " · finishing the last episode" : "";
       return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}${ending}`;
     };
@@ -198,9 +192,9 @@ export class LiveTest {
   async #examine(): Promise<void> {
     const { budgetMs, known } = this.#order;
     const fresh = this.#findings.entries.filter((entry) => entry.transcript !== null && whyKnown(entry, known) === null);
-    const endMs = this.#elapsedMs + clamp(EXAMINING.share * budgetMs, EXAMINING.msMin, EXAMINING.msMax);
+    const endMs = this.#elapsedMs() + clamp(EXAMINING.share * budgetMs, EXAMINING.msMin, EXAMINING.msMax);
     for (const [index, { id }] of fresh.toSorted((a, b) => b.runs - a.runs).entries())
-      await this.#findings.examine(id, (endMs - this.#elapsedMs) / (fresh.length - index), this.#attempt);
+      await this.#findings.examine(id, (endMs - this.#elapsedMs()) / (fresh.length - index), this.#attempt);
   }
 
   readonly #attempt: Attempt = (plan, doing, limit) => {

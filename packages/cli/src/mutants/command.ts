@@ -1,11 +1,11 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { shellWord } from "@bft/modules";
-import { usableCores } from "@bft/replica";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, writeRows } from "../command-line/output.js";
 import { type Shard, shardOf } from "../experiment/shard.js";
+import { budgetIn, jobsIn } from "../explore/budget.js";
 import { clusterFlags, testedCluster } from "../explore/flags.js";
 import { forgetReport, saveReport } from "../test/shards.js";
 import { type Audience, announceMutants } from "./announce.js";
@@ -31,14 +31,14 @@ export const mutantFlags = {
 };
 
 type Flags = Omit<Interfaces.InferredFlags<typeof mutantFlags & typeof clusterFlags>, "json"> &
-  Readonly<Record<"budget" | "jobs" | "seed", number | undefined>> &
+  Readonly<Record<"budget" | "work" | "jobs" | "seed", number | undefined>> &
   Readonly<{ folder: string | undefined; shard: Shard | undefined }> &
   Audience["flags"];
 
 /** `bft test --mutants`. Returns the exit code. */
 export async function testMutants(protocol: string, folder: string, flags: Flags, context: Context): Promise<number> {
   const { output } = context;
-  const { jobs = usableCores(), seed = null, shard = null, budget = null } = flags;
+  const { seed = null, shard = null } = flags;
   if (flags.show !== undefined) return show(await originalOf(protocol), flags.show, output);
   if (flags.list) return list(await originalOf(protocol), flags, output);
   return announceMutants({ subject: protocol, folder, flags, output }, async () => {
@@ -48,7 +48,17 @@ export async function testMutants(protocol: string, folder: string, flags: Flags
     const original = await originalOf(protocol);
     const chosen = chosenIn(original, flags.only);
     const cluster = await testedCluster({ ...flags, protocol });
-    const order = { original, chosen, folder, ...cluster, budgetMs: budget, jobs, seed, shard, flags: flagsToKeep(flags) };
+    const order = {
+      original,
+      chosen,
+      folder,
+      ...cluster,
+      budget: budgetIn(flags),
+      jobs: jobsIn(flags),
+      seed,
+      shard,
+      flags: flagsToKeep(flags),
+    };
     const report = await runMutants(order, context);
     if (shard !== null && !report.isInterrupted) saveReport(resultsIn(folder), shard, report);
     return { report, seeds: [report.seed], missing: [] };

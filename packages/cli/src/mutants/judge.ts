@@ -1,8 +1,17 @@
 import { withoutFiller } from "@bft/cluster/base/text";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
-import { changeablePlan, type Plan, possibleNeeds, simulate } from "@bft/sim";
-import { sightingOf } from "../test/hunt.js";
+import {
+  changeablePlan,
+  isSteered,
+  keptTranscript,
+  type Plan,
+  possibleNeeds,
+  replayOf,
+  type SimulationReport,
+  simulate,
+} from "@bft/sim";
 import { ANY_FAULTS, idOf } from "../test/known.js";
+import { sightingOf } from "../test/sighting.js";
 import type { Fate } from "./report.js";
 
 /** A run in which the simulator has seen a rule break. */
@@ -25,9 +34,24 @@ export function mightBeKnown(failure: Failure, known: ReadonlySet<string>): bool
 
 /** The same run with another protocol, if it breaks the same rule there. */
 export function sameFailureOf(protocol: string, failure: Failure): Failure | null {
-  const plan = { ...changeablePlan(failure.plan, failure.violation), protocol };
-  const { violation } = simulate(plan);
+  const { plan, violation } = runWith(protocol, failure);
   return violation?.checker === failure.violation.checker ? { plan, violation } : null;
+}
+
+/** Only the transcript of a livelock tells whether another protocol leaves its script, and so deserves more time. */
+function runWith(protocol: string, { plan, violation }: Failure): SimulationReport {
+  if (!isSteered(plan)) return simulate({ ...changeablePlan(plan, violation), protocol });
+  const kept = keptTranscript("", plan, violation);
+  return replayOf({ ...kept, plan: { ...kept.plan, protocol } }).report;
+}
+
+/**
+ * The run in a form that is fair to other copies, or null. The time limit of a livelock suits only its own copy, and a
+ * lie in bytes can contain votes that another copy never casts.
+ */
+export function planToShare({ plan, violation }: Failure): Plan | null {
+  const worded = isSteered(plan) ? null : changeablePlan(plan, violation);
+  return worded?.actions.some((action) => action.kind === "tell" && "payload" in action) ? null : worded;
 }
 
 /** Any run that reaches an exception shows it, so that says nothing about the search. */

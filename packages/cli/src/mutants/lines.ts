@@ -3,6 +3,8 @@ import { compact, counted, prefixed, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { riskOf } from "@bft/observe";
+import type { Budget } from "@bft/runner";
+import { budgetText, flagOf } from "../explore/budget.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import type { Mutant, Recipe } from "./mutant.js";
 import { type Fate, isSurvivor, type Result, type Searched, type State, totalOf } from "./report.js";
@@ -27,13 +29,19 @@ const FEW = 5;
 const MEANING = "either the protocol doesn't need that code, or the search never put it to the test; bft can't tell which";
 
 const copiesText = (count: number) => counted(count, "weakened copy", "weakened copies");
-const roughly = (ms: number) => timeSpan(ms).replace(/ 0 (s|min)$/, "");
 
-export function openingText(protocol: string, copies: number, jobs: number, { budgetMs, expectedMs }: Schedule): string {
+export function openingText(
+  protocol: string,
+  copies: number,
+  jobs: number,
+  { budgetMs, expectedMs }: Schedule,
+  unit: Budget["unit"],
+): string {
+  const roughly = (ms: number) => budgetText({ unit, ms }).replace(/ 0 (s|min)$/, "");
   if (copies === 0) return `no copy of ${protocol} is left to search`;
   const what = `searching ${copiesText(copies)} of ${protocol} with ${counted(jobs, "job")}`;
   if (expectedMs === budgetMs) return `${what}, for about ${roughly(budgetMs)}`;
-  return `${what}; --budget is for all of them together and too short, so this takes ${roughly(expectedMs)} or more`;
+  return `${what}; ${flagOf(unit)} is for all of them together and too short, so this takes ${roughly(expectedMs)} or more`;
 }
 
 export function placeOf(protocol: string, { location: { start } }: Mutant): string {
@@ -51,6 +59,7 @@ export function fateText(fate: Fate): string {
   const { excused, unconfirmed, unfinished } = fate.searched;
   return truthy([
     `${words} ${searchedText(fate.searched)}`,
+    fate.actsDifferently === true && "a replica acted differently",
     excused > 0 && `${excused} might show a known finding`,
     unfinished > 0 && `${unfinished} did not end in time`,
     unconfirmed > 0 && `${unconfirmed} looked wrong, but did not repeat`,
@@ -72,10 +81,13 @@ export function verdictLines(verdict: Verdict, around: Surroundings): readonly L
   if (baseline.findings.length > 0) return flawLines(verdict, around);
   // With few copies, people want to see the fate of each.
   const shown = mutants.filter((each) => isSurvivor(each) || each.state === "hangs" || mutants.length <= FEW);
-  const entries = shown.flatMap((mutant) => [
-    ...paragraph(mutant.change, around.width, "strong", span(`${placeOf(protocol, mutant)}  `)),
-    ...paragraph(fateText(mutant), around.width, "dim", span(`  ${mutant.id} `, "dim")),
-  ]);
+  const rankOf = (each: Result) => (isSurvivor(each) && each.actsDifferently === true ? 0 : 1);
+  const entries = shown
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .flatMap((mutant) => [
+      ...paragraph(mutant.change, around.width, "strong", span(`${placeOf(protocol, mutant)}  `)),
+      ...paragraph(fateText(mutant), around.width, "dim", span(`  ${mutant.id} `, "dim")),
+    ]);
   return [...entries, ...(entries.length > 0 ? [[]] : []), headlineOf(verdict), ...summaryLines(verdict, around)];
 }
 
@@ -114,7 +126,7 @@ function summaryLines(verdict: Verdict, { flags, page, width }: Surroundings): r
   const apart = APART.filter((state) => counts[state] > 0).map((state) => counted(counts[state], ...WORDS[state]));
   const subject = `${shellWord(protocol)} --mutants`;
   const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
-  const tooShort = `${counted(brief, "survivor")} had too little time to mean much; raise --budget`;
+  const tooShort = `${counted(brief, "survivor")} had too little time to mean much; raise ${flagOf(verdict.unit)}`;
   return [
     ...rows("problem", [...verdict.failures, ...verdict.obstacles], "warn"),
     ...rows("caught by", [catchesText(mutants)]),

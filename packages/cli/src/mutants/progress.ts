@@ -1,4 +1,6 @@
-import { asciiOf, counted, glyphs, timeSpan } from "@bft/cluster/base/text";
+import { asciiOf, counted, glyphs } from "@bft/cluster/base/text";
+import type { Budget } from "@bft/runner";
+import { budgetText } from "../explore/budget.js";
 import { ProgressLine } from "../sim/lines.js";
 import { wantsAscii } from "../terminal/rows.js";
 import type { Candidate, Passes } from "./passes.js";
@@ -10,14 +12,14 @@ const DRAW_EVERY_MS = 250;
 /** The state of the passes at one moment. `leftMs` is what remains of the budget. */
 export type Moment = Readonly<{ pass: number; fates: readonly Fate[]; elapsedMs: number; leftMs: number }>;
 
-export function progressText({ pass, fates, elapsedMs, leftMs: ofBudgetMs }: Moment): string {
+export function progressText({ pass, fates, elapsedMs, leftMs: ofBudgetMs }: Moment, unit: Budget["unit"] = "clock"): string {
   const waiting = fates.filter(({ state }) => state === "untested").length;
   const tried = fates.length - waiting;
   // The first pass is finished even after the budget. The unchanged file counts as one more copy.
   const leftMs = Math.max(ofBudgetMs, ofBudgetMs > 0 && tried < waiting / 4 ? 0 : (waiting * elapsedMs) / (tried + 1));
   const done = Math.floor((BAR_COLUMNS * elapsedMs) / (elapsedMs + leftMs + 1));
   const bar = glyphs.done.repeat(done) + glyphs.off.repeat(BAR_COLUMNS - done);
-  const time = leftMs < 1_000 ? "finishing" : `${timeSpan(Math.round(leftMs / 1_000) * 1_000)} left`;
+  const time = leftMs < 1_000 ? "finishing" : `${budgetText({ unit, ms: Math.round(leftMs / 1_000) * 1_000 })} left`;
   if (pass === 0) return `${bar} ${time} · searching the unchanged file`;
   const caught = fates.filter(({ state }) => state === "caught").length;
   const survivors = counted(fates.filter(isSurvivor).length, "survivor");
@@ -25,11 +27,10 @@ export function progressText({ pass, fates, elapsedMs, leftMs: ofBudgetMs }: Mom
 }
 
 /** Draws a bar in a terminal. A file or a pipe gets a line now and then. */
-export function showProgress(passes: Passes, copies: readonly Candidate[]): Disposable {
-  const beganMs = performance.now();
+export function showProgress(passes: Passes, copies: readonly Candidate[], unit: Budget["unit"]): Disposable {
   function text(): string {
     const fates = copies.map(({ fate }) => fate);
-    const whole = progressText({ pass: passes.number, fates, elapsedMs: performance.now() - beganMs, leftMs: passes.leftMs });
+    const whole = progressText({ pass: passes.number, fates, elapsedMs: passes.usedMs, leftMs: passes.leftMs }, unit);
     return wantsAscii(process.env) ? asciiOf(whole) : whole;
   }
   const line = new ProgressLine(true);

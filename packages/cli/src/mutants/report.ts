@@ -1,4 +1,4 @@
-import { objectOf, sum } from "@bft/core";
+import { distinct, objectOf, sum } from "@bft/core";
 import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../experiment/shard.js";
@@ -12,6 +12,8 @@ const SEARCHED = v.object({
   views: natural,
   runs: natural,
   processorMs: natural,
+  /** Only with a budget of work. */
+  workMs: v.optional(natural),
   unconfirmed: natural,
   excused: natural,
   unfinished: natural,
@@ -23,6 +25,8 @@ const RESULT = v.object({
   /** For a finding: its harm, or else its checker. */
   by: v.nullable(v.string()),
   reason: v.nullable(v.string()),
+  /** Whether a short comparison with the unchanged file has seen a difference. Missing without a comparison. */
+  actsDifferently: v.optional(v.boolean()),
   searched: SEARCHED,
 });
 
@@ -32,7 +36,15 @@ export const REPORT = v.object({
   protocol: v.string(),
   source: v.string(),
   /** Shards belong together only if all of this is the same. `seed` is null if each has drawn its own. */
-  test: v.object({ code: v.string(), release: v.string(), options: v.string(), seed: v.nullable(natural) }),
+  test: v.object({
+    code: v.string(),
+    release: v.string(),
+    options: v.string(),
+    known: v.optional(v.string()),
+    seed: v.nullable(natural),
+    budgetMs: v.optional(v.number()),
+    workMs: v.optional(v.number()),
+  }),
   /** The flags that a further search of the same cluster needs. */
   flags: v.string(),
   isSelection: v.boolean(),
@@ -54,7 +66,7 @@ export type Searched = v.InferOutput<typeof SEARCHED>;
 /** A mutant, and what has become of it. */
 export type Result = v.InferOutput<typeof RESULT>;
 /** What one or several searches have shown about a copy. */
-export type Fate = Pick<Result, "state" | "by" | "reason" | "searched">;
+export type Fate = Pick<Result, "state" | "by" | "reason" | "actsDifferently" | "searched">;
 /** What one command has seen. A merge needs nothing else. */
 export type Report = v.InferOutput<typeof REPORT>;
 
@@ -76,9 +88,11 @@ export function isSurvivor({ state }: Fate): boolean {
 export function combined(earlier: Fate, later: Fate): Fate {
   const rankOf = (fate: Fate) => (isOpen(fate) ? OPEN.indexOf(fate.state) : OPEN.length);
   const { state, by, reason } = rankOf(later) > rankOf(earlier) ? later : earlier;
-  return { state, by, reason, searched: totalOf([earlier, later]) };
+  const actsDifferently = earlier.actsDifferently ?? later.actsDifferently;
+  return { state, by, reason, ...(actsDifferently !== undefined && { actsDifferently }), searched: totalOf([earlier, later]) };
 }
 
 export function totalOf(all: readonly Pick<Fate, "searched">[]): Searched {
-  return objectOf(Object.keys(NOTHING), (name) => sum(all, ({ searched }) => searched[name as keyof Searched])) as Searched;
+  const names = distinct([NOTHING, ...all.map(({ searched }) => searched)].flatMap(Object.keys));
+  return objectOf(names, (name) => sum(all, ({ searched }) => searched[name as keyof Searched] ?? 0)) as Searched;
 }

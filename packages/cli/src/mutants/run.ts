@@ -1,6 +1,6 @@
-import { randomInt } from "node:crypto";
 import path from "node:path";
 import { bundleWith } from "@bft/modules";
+import { type Budget, budgetFields, drawSeed } from "@bft/runner";
 import type { SearchOptions } from "@bft/search";
 import type { Context } from "../command-line/command.js";
 import { type Shard, shardOf } from "../experiment/shard.js";
@@ -23,35 +23,44 @@ export interface MutantsOrder extends Pick<Report, "flags"> {
   readonly folder: string;
   readonly texts: PinTexts;
   readonly faults: Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
-  readonly budgetMs: number | null;
+  readonly budget: Budget | null;
   readonly jobs: number;
   readonly seed: number | null;
   readonly shard: Shard | null;
 }
 
-const SEED_MAX = 1_000_000;
-
 /** Builds the copies in memory, and searches them. */
 export async function runMutants(order: MutantsOrder, { output, signals, version }: Context): Promise<Report> {
-  const { chosen, folder, texts, faults, jobs, shard, flags } = order;
+  const { chosen, folder, texts, faults, jobs, shard, flags, budget } = order;
+  const unit = budget?.unit ?? "clock";
   const { protocol, source, recipes, notChanged } = order.original;
   const known = new Set(knownIn(folder).keys());
   const kept = keptRunsIn(folder, protocol, texts["without"]?.split(",") ?? []);
-  const options = JSON.stringify([{ ...texts, protocol: null }, faults, chosen.map(({ mutant }) => mutant.id), [...known]]);
-  const test = { code: codeOf(protocol) ?? "", release: version, options, seed: order.seed };
+  const options = JSON.stringify([{ ...texts, protocol: null }, faults, chosen.map(({ mutant }) => mutant.id)]);
+  const test = {
+    code: codeOf(protocol) ?? "",
+    release: version,
+    options,
+    known: [...known].sort().join(),
+    seed: order.seed,
+    ...(budget && budgetFields(budget)),
+  };
   prepareResults(folder);
 
   const wanted = chosen.filter(({ skipped }) => skipped === null);
   const own = shardOf(wanted, shard);
-  const schedule = scheduleFor(own.length, jobs, order.budgetMs);
+  const schedule = scheduleFor(own.length, jobs, budget?.ms ?? null);
   const { stopped } = signals();
-  output.note(openingText(protocol, own.length, jobs, schedule));
+  output.note(openingText(protocol, own.length, jobs, schedule, unit));
   const original = { name: protocol, bundle: await bundleWith(protocol, source) };
-  const seed = order.seed ?? 1 + randomInt(SEED_MAX);
-  const passes = new Passes({ original, texts, options: { ...faults, seed, bound: null }, known, kept, jobs, schedule }, stopped);
+  const seed = order.seed ?? drawSeed();
+  const passes = new Passes(
+    { original, texts, options: { ...faults, seed, bound: null }, known, kept, jobs, schedule, unit },
+    stopped,
+  );
   // All are built now, because the user might edit an imported file during the search.
   const copies = await Promise.all(own.map((recipe) => candidateFor(recipe, order.original)));
-  using _progress = showProgress(passes, copies);
+  using _progress = showProgress(passes, copies, unit);
   if (copies.length > 0) await passes.run(copies);
 
   const fateOf = (recipe: Recipe): Fate =>
@@ -81,7 +90,10 @@ async function candidateFor({ mutant, edit }: Recipe, { protocol, source }: Orig
   // No file has this name. It is beside the user's file, so that `require` finds the same modules.
   const name = `${protocol}.${mutant.id}${path.extname(protocol)}`;
   try {
-    return { copy: { name, bundle: await bundleWith(protocol, edited(source, withProbe(edit))) }, fate: UNTESTED };
+    return {
+      copy: { id: mutant.id, kind: mutant.kind, name, bundle: await bundleWith(protocol, edited(source, withProbe(edit))) },
+      fate: UNTESTED,
+    };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     return { copy: null, fate: { ...UNTESTED, state: "throws", reason: error.message } };

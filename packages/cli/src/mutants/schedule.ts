@@ -3,34 +3,35 @@ import { clamp } from "@bft/core";
 /** Without `--budget`, each copy adds this much time of one job. Caught copies leave most of it to the survivors. */
 const USUAL_SHARE_MS = 20_000;
 const MINUTE_MS = 60_000;
-/** A copy is searched at least this long, however small the budget is. */
-export const SEARCH_MS_MIN = 1_000;
-/** About the time of such a search, with the start of its process and its runs without faults. */
-const TRIAL_MS_MIN = 3_000;
-/** The first pass gets this part of each copy's share, which is enough for the plain mistakes. */
-const FIRST_PASS = { part: 0.2, msMin: 5_000 };
+/** About the time of the shortest search of a copy, with its runs without faults. */
+const TRIAL_MS_MIN = 1_500;
+/** A later search must be worth its start. */
+const LATER_MS_MIN = 3_000;
+/** Most mistakes fall at once, and most others soon. So the second pass gets only this part of each copy's share. */
+const SECOND_PASS = 0.2;
 /** The unchanged file needs little, because each finding of a copy is also tried on it. */
-const BASELINE = { part: 0.05, msMax: 30_000 };
+const BASELINE = { part: 0.01, msMax: 30_000 };
 
-/** How the time on the clock is shared. `expectedMs` exceeds a budget that is too short for a first pass. */
-export type Schedule = Readonly<Record<"budgetMs" | "expectedMs" | "baselineMs" | "firstPassMs", number>>;
+/** How the budget is shared. `expectedMs` exceeds a budget that is too short for a first pass. */
+export type Schedule = Readonly<Record<"budgetMs" | "expectedMs" | "baselineMs", number> & { briefPassesMs: readonly number[] }>;
 
 export function scheduleFor(copies: number, jobs: number, givenMs: number | null): Schedule {
   const turns = Math.max(1, Math.ceil(copies / jobs));
   const budgetMs = givenMs ?? Math.ceil((turns * USUAL_SHARE_MS) / MINUTE_MS) * MINUTE_MS;
   const shareMs = budgetMs / (turns + 1);
-  const leastMs = Math.min(shareMs, TRIAL_MS_MIN);
+  const leastMs = Math.min(shareMs, LATER_MS_MIN);
+  const secondMs = SECOND_PASS * shareMs;
   return {
     budgetMs,
     expectedMs: Math.max(budgetMs, (turns + 1) * TRIAL_MS_MIN),
     baselineMs: clamp(BASELINE.part * budgetMs, leastMs, BASELINE.msMax),
-    firstPassMs: Math.max(Math.min(shareMs, FIRST_PASS.msMin), FIRST_PASS.part * shareMs),
+    briefPassesMs: secondMs < LATER_MS_MIN ? [TRIAL_MS_MIN] : [TRIAL_MS_MIN, secondMs],
   };
 }
 
 /** The time for the next of so many searches. Null if too little is left. */
 export function laterPassMs(leftMs: number, waiting: number, jobs: number): number | null {
-  return leftMs < TRIAL_MS_MIN ? null : Math.max(TRIAL_MS_MIN, leftMs / Math.ceil(waiting / jobs));
+  return leftMs < LATER_MS_MIN ? null : Math.max(LATER_MS_MIN, leftMs / Math.ceil(waiting / jobs));
 }
 
 /** Repeats some copies, so that no job is idle in the last turn. Each search has its own seed. */

@@ -1,5 +1,6 @@
 import { CliError } from "@bft/cluster/base/errors";
-import { distinct, range, truthy } from "@bft/core";
+import { distinct } from "@bft/core";
+import { matchShards } from "@bft/runner";
 import { codeOf } from "../test/code.js";
 import { reportsIn } from "../test/shards.js";
 import { resultsIn } from "./files.js";
@@ -18,14 +19,7 @@ export function gatherMutants(folders: readonly string[], warn: (text: string) =
   if ((codeOf(protocol) ?? newest.test.code) !== newest.test.code)
     throw new CliError("old-shards", `${protocol} has changed since the shards have tested it; run them again`, 2);
 
-  const { of } = newest.shard;
-  const latest = range(of, 1).map((index) => all.find(({ shard }) => shard?.index === index && shard.of === of));
-  const fits = (report: Report) => JSON.stringify(report.test) === JSON.stringify(newest.test);
-  const missing = latest.flatMap((report, before) => {
-    if (report !== undefined && fits(report)) return [];
-    return { shard: before + 1, why: report ? "tested with other code, flags, known findings or release" : "no report" };
-  });
-  const reports = truthy(latest).filter(fits);
+  const { belonging: reports, missing } = matchShards(all, newest);
   return { report: joined({ ...newest, protocol }, reports), seeds: distinct(reports.map(({ seed }) => seed)), missing };
 }
 

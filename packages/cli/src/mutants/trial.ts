@@ -1,53 +1,70 @@
-import { setImmediate } from "node:timers/promises";
 import type { Bundle } from "@bft/modules";
-import { Campaign, merged, type SearchOptions } from "@bft/search";
+import { type Budget, stopwatch, type Thread, UNFINISHED_STALL } from "@bft/runner";
+import type { Finding, SearchOptions } from "@bft/search";
 import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
+import { runSearch } from "../explore/running.js";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
-import { sightingOf } from "../test/hunt.js";
+import { type HuntNews, huntOf } from "../test/hunt.js";
 import { triedIn } from "../test/run.js";
+import { sightingOf } from "../test/sighting.js";
 import { allowBundle, allowService } from "../user-code/custom-code.js";
+import { Comparison } from "./comparison.js";
 import { faultlessPlans } from "./faultless.js";
-import { endingOf, type Failure, mightBeKnown, sameFailureOf } from "./judge.js";
-import { PROBE } from "./mutant.js";
+import { endingOf, type Failure, mightBeKnown, planToShare, sameFailureOf } from "./judge.js";
+import { type Mutant, PROBE } from "./mutant.js";
 import type { Fate } from "./report.js";
-import { SEARCH_MS_MIN } from "./schedule.js";
 
 /** A module that is ready to run under this name. */
 export type Built = Readonly<{ name: string; bundle: Bundle }>;
 
-/** What the process of one search is told. */
+/** What a process is told about one search. */
 export interface TrialOrder {
   readonly original: Built;
   /** Null for the search of the unchanged file. */
-  readonly copy: Built | null;
+  readonly copy: (Built & Pick<Mutant, "id" | "kind">) | null;
   readonly texts: PinTexts;
   readonly options: SearchOptions;
   readonly known: ReadonlySet<string>;
-  /** The runs of the user's kept findings. */
-  readonly kept: readonly Plan[];
-  /** False if an earlier search has had the kept runs, and those without faults. */
+  /** The runs of kept findings, and those that have caught other copies, unless an earlier search has had them. */
+  readonly plans: readonly Plan[];
+  /** False if an earlier search has had the runs without faults. */
   readonly isFirst: boolean;
-  /** From the start of the process. */
-  readonly ms: number;
+  /** Whether to find out if the copy acts differently. */
+  readonly compares: boolean;
+  /** For all of that, and the search. */
+  readonly budget: Budget;
 }
 
 /** A finding of the unchanged file that is not known. */
 export type Flaw = Readonly<{ id: string; what: string; transcript: string }>;
 
 /** What that process says. Each fate replaces the one before. */
-export type TrialNews = Readonly<{ kind: "fate"; fate: Fate } | { kind: "flaw"; flaw: Flaw } | { kind: "finished" }>;
+export type TrialNews = Readonly<
+  | { kind: "fate"; fate: Fate }
+  | { kind: "flaw"; flaw: Flaw }
+  | { kind: "catch"; plan: Plan }
+  | { kind: "finished"; isSpoiled: boolean }
+>;
 
-const NEWS_EVERY_MS = 250;
+/** A copy is searched at least this long, however small the budget is. */
+const SEARCH_MS_MIN = 1_000;
+
+/** All trials of a process are about one file. */
+let comparison: Comparison | undefined;
 
 /** One search of one copy, until its first finding that counts. */
 export class Trial {
   readonly #order: TrialOrder;
   readonly #tell: (news: TrialNews) => void;
-  #campaign: Campaign | null = null;
+  readonly #processorMs = stopwatch("processor");
+  readonly #workMs = stopwatch("work");
+  #news: readonly HuntNews[] = [];
   #ending: Omit<Fate, "searched"> | null = null;
   #hasFlaw = false;
   #isReached = false;
+  #differs: boolean | undefined;
   #excused = 0;
+  #unfinished = 0;
 
   constructor(order: TrialOrder, tell: (news: TrialNews) => void) {
     this.#order = order;
@@ -59,19 +76,13 @@ export class Trial {
   }
 
   get fate(): Fate {
-    const survey = this.#campaign?.survey ?? merged([]);
-    const { views, runs, unconfirmed } = triedIn([{ survey, unused: null, skipped: 0 }]);
-    const { user, system } = process.cpuUsage();
-    const searched = {
-      views,
-      runs,
-      unconfirmed,
-      excused: this.#excused,
-      unfinished: 0,
-      processorMs: Math.round((user + system) / 1_000),
-    };
+    const { views, runs, unconfirmed } = triedIn(this.#news);
+    const processorMs = Math.round(this.#processorMs());
+    const work = this.#order.budget.unit === "work" && { workMs: Math.round(this.#workMs()) };
+    const searched = { views, runs, unconfirmed, excused: this.#excused, unfinished: this.#unfinished, processorMs, ...work };
     const survival = this.#isReached ? "survived" : "never-ran";
-    return { state: views + runs === 0 ? "untested" : survival, by: null, reason: null, searched, ...this.#ending };
+    const state = views + runs === 0 ? "untested" : survival;
+    return { state, by: null, reason: null, actsDifferently: this.#differs, searched, ...this.#ending };
   }
 
   get #isOver(): boolean {
@@ -80,17 +91,22 @@ export class Trial {
 
   /** @throws RangeError if the copy can't be loaded */
   async run(): Promise<void> {
-    const { original, copy, texts, kept, isFirst } = this.#order;
+    const { original, copy, texts, options, plans, isFirst, compares, budget } = this.#order;
+    const usedMs = stopwatch(budget.unit);
     const { name: protocol, bundle } = copy ?? original;
     allowBundle(protocol, bundle);
     allowBundle(original.name, original.bundle);
     const pins = { ...(await pinsOf(texts)), protocol };
     for (const plan of isFirst ? faultlessPlans(pins) : []) this.#simulate(plan, false);
-    for (const plan of isFirst ? kept : []) {
+    for (const plan of plans) {
       await allowService(plan.service);
       this.#simulate({ ...plan, protocol }, true);
     }
-    if (!this.#isOver) await this.#search(pins);
+    comparison ??= new Comparison({ ...pins, protocol: original.name }, options);
+    if (compares && copy !== null && !this.#isOver) this.#differs = comparison.differs(protocol, copy.kind);
+    // On a busy machine, a short search can end before its first run.
+    for (let ms = Math.max(SEARCH_MS_MIN, budget.ms - usedMs()); !this.#hasFlaw && this.fate.state === "untested"; ms *= 2)
+      await this.#search(pins, { ...budget, ms });
   }
 
   #simulate(plan: Plan, hasFaults: boolean): void {
@@ -98,19 +114,26 @@ export class Trial {
     if (violation !== null) this.#judge({ plan, violation }, hasFaults);
   }
 
-  async #search(pins: Pins): Promise<void> {
-    const campaign = new Campaign(pins, { ...this.#order.options, leads: [] }, [], () => performance.now());
-    this.#campaign = campaign;
-    const endMs = Math.max(this.#order.ms, performance.now() + SEARCH_MS_MIN);
-    let toldMs = 0;
-    do {
-      campaign.step((finding) => this.#judge(finding, true));
-      if (performance.now() - toldMs < NEWS_EVERY_MS) continue;
-      toldMs = performance.now();
-      this.#tell({ kind: "fate", fate: this.fate });
-      // Lets the process end if the command has been killed.
-      await setImmediate();
-    } while (!this.#isOver && (performance.now() < endMs || this.fate.state === "untested"));
+  async #search(pins: Pins, budget: Budget): Promise<void> {
+    const start = (options: SearchOptions, thread: Thread<Finding>) => huntOf(pins, options, [], thread);
+    const { news } = await runSearch(start, [this.#order.options], {
+      budget,
+      until: "budget",
+      stopped: () => this.#isOver,
+      onFound: (finding) => {
+        this.#judge(finding, true);
+        const plan = this.#ending?.state === "caught" ? planToShare(finding) : null;
+        if (plan !== null) this.#tell({ kind: "catch", plan });
+      },
+      onUnconfirmed: ({ suspicion }) => {
+        if (suspicion === UNFINISHED_STALL) this.#unfinished += 1;
+      },
+      onNews: (latest) => {
+        this.#news = latest;
+        this.#tell({ kind: "fate", fate: this.fate });
+      },
+    });
+    this.#news = news;
   }
 
   #judge(failure: Failure, hasFaults: boolean): void {

@@ -16,6 +16,8 @@ export interface Verdict
   extends Pick<Report, "protocol" | "shard" | "baseline" | "notChanged">,
     Pick<Gathered, "seeds" | "missing"> {
   readonly outcome: "measured" | "failed" | "incomplete" | "interrupted";
+  /** Set if the budget was one of work. */
+  readonly unit?: "work";
   readonly caught: number;
   /** The caught copies and the survivors. */
   readonly of: number;
@@ -31,8 +33,8 @@ export interface Verdict
 /** A shorter search has hardly begun its whole runs, with disks and many requests. */
 const BRIEF_MS = 15_000;
 
-function isBrief({ searched: { views, processorMs } }: Result): boolean {
-  return processorMs < BRIEF_MS || shortfallOf({ unit: "views", count: views }) !== null;
+function isBrief({ searched: { views, processorMs, workMs = processorMs } }: Result): boolean {
+  return workMs < BRIEF_MS || shortfallOf({ unit: "views", count: views }) !== null;
 }
 
 /** @param minCaught in percent */
@@ -60,6 +62,7 @@ export function verdictOf({ report, seeds, missing }: Gathered, minCaught: numbe
   return {
     outcome,
     protocol,
+    ...(report.test.workMs !== undefined && { unit: "work" }),
     caught,
     of,
     counts,

@@ -10,11 +10,12 @@ import { checkedPromises, notTestedOf, tooFewText } from "../explore/classic-lin
 import type { ClassicOrder } from "../explore/classic-order.js";
 import { type ClassicSearched, effortOfClassic, huntClassic, UNCONFIRMED_ATTACK } from "../explore/classic-search.js";
 import { processorMs } from "../explore/processor-time.js";
+import { GRACE_MS } from "../explore/running.js";
 import { unusedIn } from "../user-code/custom-code.js";
 import { Findings } from "./findings.js";
-import { sightingOf } from "./hunt.js";
 import type { Report } from "./report.js";
-import { beginTest, GRACE_MS, relativeTo, type TestOrder } from "./run.js";
+import { beginTest, relativeTo, type TestOrder } from "./run.js";
+import { sightingOf } from "./sighting.js";
 
 /**
  * Replays the kept findings of a classic, and searches it.
@@ -26,7 +27,7 @@ export async function testClassic(
   context: Context,
   onFinding?: (report: Report) => void,
 ): Promise<Report> {
-  const { protocol, folder, budgetMs, shard, known } = order;
+  const { protocol, folder, budget, shard, known } = order;
   const { classic: _, protocol: _path, ...options } = subject;
   const { stopped } = context.signals();
   const head = beginTest(order, options, context);
@@ -37,10 +38,10 @@ export async function testClassic(
 
   const seed = seedFor(head.seed, `${shard?.index ?? 1}`);
   const searched =
-    budgetMs === 0
+    budget.ms === 0
       ? null
       : await huntClassic(subject, {
-          budgetMs,
+          budget,
           seed,
           stopped,
           onFinding: (found) => findings.add(sightingOf(found), tellFindings),

@@ -4,20 +4,22 @@ import { whyUnreadable } from "@bft/cluster/base/errors";
 import { distinct, truthy } from "@bft/core";
 import { natural, orNull, readJson } from "@bft/modules";
 import { harmOf, isLead, riskOf } from "@bft/observe";
+import { type Budget, stopwatch, UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/runner";
 import { DOES_NOT_REPEAT, hasRandomNetwork, keptTranscript, type Plan, simulate, symptomOf, writeTranscript } from "@bft/sim";
 import * as v from "valibot";
 import { violationLines } from "../explore/finding-lines.js";
-import { UNCONFIRMED_MAX, type UnconfirmedFile, type UnconfirmedRun, unconfirmedFile } from "../explore/unconfirmed.js";
+import { type UnconfirmedFile, unconfirmedFile } from "../explore/unconfirmed.js";
 import { outcomeOf, replayed } from "../sim/outcome.js";
 import { nameInTranscript, placesShortener } from "../sim/places.js";
 import { shrunk } from "../sim/shrinking.js";
 import { isAboutToStop } from "../sim/signalled.js";
 import { allowService, latestCrashIn, programNamed, renewPrograms } from "../user-code/custom-code.js";
 import { pathsIn, saveUnconfirmed, writeWhole } from "./folder.js";
-import { type Sighting, type StaleFinding, sightingOf } from "./hunt.js";
+import type { StaleFinding } from "./hunt.js";
 import { fileNameFor, formerIdsOf, keptFilesIn, parseKept, readKept, SYMPTOM_MARK } from "./kept.js";
 import { whyKnown } from "./known.js";
 import type { Entry, Replay } from "./report.js";
+import { type Sighting, sightingOf } from "./sighting.js";
 
 const SHRINK_RUNS = 500;
 /** A comment in a transcript. */
@@ -171,14 +173,14 @@ export class Findings {
   }
 
   /** Shrinks the findings of the search. They share the time. */
-  async shrink(ms: number, stopped: () => boolean, onId = (_: string) => {}): Promise<void> {
+  async shrink({ unit, ms }: Budget, stopped: () => boolean, onId = (_: string) => {}): Promise<void> {
     const groups = this.#listed.filter(({ isKept }) => !isKept);
     for (const group of groups) {
       const { id, plan, violation, symptom, route } = group.sighting;
       if (stopped()) return;
       onId(id);
-      const endMs = performance.now() + ms / groups.length;
-      const signals = { stopped: () => stopped() || performance.now() > endMs };
+      const usedMs = stopwatch(unit);
+      const signals = { stopped: () => stopped() || usedMs() > ms / groups.length };
       const { delivered } = simulate(plan).stats;
       const small = await shrunk(plan, violation, SHRINK_RUNS, signals, (candidate) => {
         const other = orNull(() => symptomOf(candidate, latestCrashIn, delivered));

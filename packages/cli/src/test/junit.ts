@@ -35,10 +35,10 @@ function casesOf(verdict: Verdict): readonly Case[] {
   return [...findings, ...absent, ...replays, { name: "the search has finished", ...resultOfSearch(verdict) }];
 }
 
-function resultOfSearch({ isInterrupted, obstacles, tried, tooShort }: Verdict): Omit<Case, "name"> {
+function resultOfSearch({ isInterrupted, obstacles, tried, tooShort, unit }: Verdict): Omit<Case, "name"> {
   if (isInterrupted) return { result: "error", message: "interrupted" };
   if (obstacles.length > 0) return { result: "error", message: obstacles.join("; ") };
-  if (tooShort !== null) return { result: "skipped", message: `${TOO_SHORT}: ${shortfallText(tooShort)}` };
+  if (tooShort !== null) return { result: "skipped", message: `${TOO_SHORT}: ${shortfallText(tooShort, unit)}` };
   return tried.views + tried.runs === 0 ? { result: "skipped", message: "nothing was searched" } : {};
 }
 

@@ -4,8 +4,8 @@ import { distinct } from "@bft/core";
 import { orNull } from "@bft/modules";
 import { parseTranscript, type Transcript, withoutDetails } from "@bft/sim";
 import { pathsIn, readBounded } from "./folder.js";
-import type { Sighting } from "./hunt.js";
 import { idOf } from "./known.js";
+import type { Sighting } from "./sighting.js";
 
 const TRANSCRIPT_BYTES_MAX = 64 << 20;
 /** Files of editors and operating systems, and those that bft is still writing. */

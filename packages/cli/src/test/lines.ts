@@ -98,7 +98,7 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
     ...rows("holds", [listed(verdict.classic?.holds ?? [])], "good"),
     ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
     ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
-    ...rows("too short", [tooShort !== null && shortfallText(tooShort)], "warn"),
+    ...rows("too short", [tooShort !== null && shortfallText(tooShort, verdict.unit)], "warn"),
     ...rows("unconfirmed", live ? unjudgedTexts(verdict) : unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
     ...rows("unexamined", [tried.unexamined > 0 && `${counted(tried.unexamined, "more run")} looked like these findings`]),
     ...rows("never ran", [

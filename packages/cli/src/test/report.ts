@@ -68,6 +68,7 @@ export const REPORT = v.object({
     protocol: text,
     title: v.optional(text),
     budgetMs: v.optional(v.number()),
+    workMs: v.optional(v.number()),
     code: v.nullable(text),
     release: text,
     options: text,

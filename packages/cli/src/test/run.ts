@@ -1,16 +1,17 @@
-import { randomInt } from "node:crypto";
 import path from "node:path";
-import { timeSpan } from "@bft/cluster/base/text";
 import { range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { type Budget, budgetFields, drawSeed, type Outcome } from "@bft/runner";
 import { FREEDOMS, merged, planFor, type SearchOptions, SLOW_RUNS, type Survey, seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
 import { withinBudget } from "../command-line/supervised.js";
 import type { Shard } from "../experiment/shard.js";
+import { usedText } from "../explore/budget.js";
 import { effortOf, wholeRunsIn } from "../explore/effort.js";
 import { notTriedIn } from "../explore/lines.js";
 import { processorMs } from "../explore/processor-time.js";
+import { GRACE_MS, runSearch, STUCK } from "../explore/running.js";
 import { USUAL_BOUND } from "../explore/searching.js";
 import { compileLess } from "../sim/engine.js";
 import { ProgressLine } from "../sim/lines.js";
@@ -23,11 +24,11 @@ import type { Unused } from "../user-code/simulated-module.js";
 import { codeOf } from "./code.js";
 import { Findings } from "./findings.js";
 import { prepareFolder, whyGitIgnores } from "./folder.js";
-import type { HuntNews, HuntOrder } from "./hunt.js";
+import { type HuntNews, type HuntOrder, startHunt } from "./hunt.js";
 import { keptFilesIn } from "./kept.js";
 import { triedText } from "./lines.js";
 import type { Report } from "./report.js";
-import { huntInThreads } from "./threads.js";
+import type { Sighting } from "./sighting.js";
 
 /** What the user asks of `bft test`. */
 export interface TestOrder {
@@ -35,16 +36,13 @@ export interface TestOrder {
   readonly folder: string;
   readonly texts: PinTexts;
   readonly faults: Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
-  readonly budgetMs: number;
+  readonly budget: Budget;
   readonly jobs: number;
   readonly seed: number | null;
   readonly shard: Shard | null;
   readonly known: ReadonlyMap<string, string>;
 }
 
-export const SEED_MAX = 1_000_000;
-/** The supervisor, which ends code that blocks, waits this much longer. On a busy machine, one stall takes minutes. */
-export const GRACE_MS = 300_000;
 /** Shrinking comes on top of the budget. */
 const SHRINKING = { share: 0.25, msMax: 60_000 };
 
@@ -54,7 +52,7 @@ const SHRINKING = { share: 0.25, msMax: 60_000 };
  */
 export async function runTest(order: TestOrder, context: Context, onFinding?: (report: Report) => void): Promise<Report> {
   compileLess();
-  const { protocol, folder, texts, faults, budgetMs } = order;
+  const { protocol, folder, texts, faults, budget } = order;
   const pins = await pinsOf(texts);
   const plan = explaining("the search", () => planFor(pins, []));
   const program = programNamed(protocol);
@@ -66,30 +64,30 @@ export async function runTest(order: TestOrder, context: Context, onFinding?: (r
   let told = "";
   function tellFindings(): void {
     const ids = findings.entries.map(({ id }) => id).join();
-    if (ids !== told) onFinding?.({ ...head, ...resultsOf(plan, findings, [], true) });
+    if (ids !== told) onFinding?.({ ...head, ...resultsOf(plan, findings, null, true) });
     told = ids;
   }
 
   const line = new ProgressLine(true);
   try {
-    const news = await withinBudget(GRACE_MS, async () => {
+    const outcome = await withinBudget(GRACE_MS, async () => {
       await findings.replayKept(stopped, (file) => {
         tellFindings();
         line.update(() => `replaying ${file}`);
       });
       tellFindings();
-      if (budgetMs === 0 || stopped()) return [];
-      return withinBudget(budgetMs + GRACE_MS, () => search({ ...order, seed }, findings, { line, stopped, tellFindings }));
+      if (budget.ms === 0 || stopped()) return null;
+      return withinBudget(budget.ms + GRACE_MS, () => search({ ...order, seed }, findings, { line, stopped, tellFindings }));
     });
     const isInterrupted = stopped();
-    const shrinkingMs = Math.min(SHRINKING.share * budgetMs, SHRINKING.msMax);
+    const shrinkingMs = Math.min(SHRINKING.share * budget.ms, SHRINKING.msMax);
     const entries = await withinBudget(shrinkingMs + GRACE_MS, async () => {
-      await findings.shrink(shrinkingMs, stopped, (id) => line.update(() => `shrinking ${id}`));
+      await findings.shrink({ ...budget, ms: shrinkingMs }, stopped, (id) => line.update(() => `shrinking ${id}`));
       // A CI service kills a job a few seconds after its signal. A person who has pressed Ctrl+C wants the stories.
       const hasTime = !stopped() || process.stdout.isTTY === true;
       return findings.finish(order.known, hasTime, (id) => line.update(() => `describing ${id}`));
     });
-    return { ...head, ...resultsOf(plan, findings, news, isInterrupted), findings: entries };
+    return { ...head, ...resultsOf(plan, findings, outcome, isInterrupted), findings: entries };
   } finally {
     line.clear();
   }
@@ -97,20 +95,29 @@ export async function runTest(order: TestOrder, context: Context, onFinding?: (r
 
 /** Prepares the folder, and returns what a report says about the test itself. */
 export function beginTest(order: Omit<TestOrder, "texts" | "faults">, options: object, { output, version }: Context) {
-  const { protocol, folder, budgetMs, seed, shard } = order;
+  const { protocol, folder, budget, seed, shard } = order;
   const code = codeOf(protocol);
   prepareFolder(folder);
   output.warn(whyGitIgnores(folder));
   return {
-    test: { protocol, title: titleOf(protocol), budgetMs, code, release: version, options: JSON.stringify(options), seed },
+    test: {
+      protocol,
+      title: titleOf(protocol),
+      ...budgetFields(budget),
+      code,
+      release: version,
+      options: JSON.stringify(options),
+      seed,
+    },
     shard,
     isProgram: programNamed(protocol) !== null,
-    seed: seed ?? 1 + randomInt(SEED_MAX),
+    seed: seed ?? drawSeed(),
     notReplayed: keptFilesIn(folder).others,
   };
 }
 
-function resultsOf(plan: Plan, findings: Findings, news: readonly HuntNews[], isInterrupted: boolean) {
+function resultsOf(plan: Plan, findings: Findings, outcome: Outcome<Sighting, HuntNews> | null, isInterrupted: boolean) {
+  const news: readonly HuntNews[] = outcome?.news ?? [];
   const survey = merged(news.map((each) => each.survey));
   const tried = triedIn(news);
   const { unrepeatedCrashes } = findings;
@@ -129,8 +136,7 @@ function resultsOf(plan: Plan, findings: Findings, news: readonly HuntNews[], is
     obstacles: truthy([
       // The signal might have reached the program, too.
       !isInterrupted && (crashes || survey.program?.different),
-      news.some(({ isStuck }) => isStuck) &&
-        "a run did not end, minutes after the budget; look for an endless loop in the protocol",
+      outcome?.isStuck === true && STUCK,
     ]),
     endedAt: Date.now(),
     processorMs: Math.round(processorMs()),
@@ -143,19 +149,21 @@ export function relativeTo(folder: string, { messages, stretches }: Unused): Unu
 
 type Audience = Readonly<{ line: ProgressLine; stopped: () => boolean; tellFindings: () => void }>;
 
-async function search(order: TestOrder & { seed: number }, findings: Findings, { line, stopped, tellFindings }: Audience) {
-  const { texts, faults, budgetMs, jobs, seed, known } = order;
+function search(order: TestOrder & { seed: number }, findings: Findings, { line, stopped, tellFindings }: Audience) {
+  const { texts, faults, budget, jobs, seed, known } = order;
   const shard = order.shard?.index ?? 1;
   const orderFor = (thread: number): HuntOrder => ({
+    kind: "test",
     texts,
-    budgetMs,
     stale: findings.stale,
     // The complete search would do the same everywhere.
     options: { ...faults, seed: seedFor(seed, `${shard} ${thread}`), bound: shard === 1 && thread === 0 ? USUAL_BOUND : null },
   });
-  const news = await huntInThreads(orderFor(0), range(jobs).slice(1).map(orderFor), {
+  return runSearch(startHunt, range(jobs).map(orderFor), {
+    budget,
+    until: "budget",
     stopped,
-    async onSighting(first) {
+    async onFound(first) {
       const sighting = await findings.confirmed(first, stopped);
       if (sighting !== null) findings.add(sighting, tellFindings);
     },
@@ -163,13 +171,12 @@ async function search(order: TestOrder & { seed: number }, findings: Findings, {
       // The signal might have spoiled the run.
       if (!(await isAboutToStop(stopped))) findings.addUnconfirmed(run);
     },
-    onNews(all, elapsedMs) {
+    onNews(all, usedMs) {
       const found = findings.count(known);
       const counts = `${found.new} new, ${found.known} known`;
-      line.update(() => `${timeSpan(elapsedMs)} of ${timeSpan(budgetMs)} · ${counts} · ${triedText(triedIn(all))}`);
+      line.update(() => `${usedText(usedMs, budget)} · ${counts} · ${triedText(triedIn(all))}`);
     },
   });
-  return news;
 }
 
 export function triedIn(news: readonly HuntNews[]): Report["tried"] {

@@ -1,15 +1,15 @@
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
+import { type Missing, UNCONFIRMED_MAX } from "@bft/runner";
 import { sampleSentences } from "@bft/search/classics";
 import { uncheckedIn } from "@bft/sim";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "../explore/effort.js";
 import { type NeverRan, neverRanIn } from "../explore/never-ran.js";
-import { UNCONFIRMED_MAX, type UnconfirmedFile } from "../explore/unconfirmed.js";
+import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 import { addedUp, type Live } from "./covered.js";
 import { pathsIn } from "./folder.js";
 import { ANY_FAULTS, marksOf, whyKnown } from "./known.js";
 import type { Entry, Replay, Report } from "./report.js";
-import type { Missing } from "./sorting.js";
 
 /** The reports that belong together, and why each other shard doesn't count. */
 export interface Gathered {
@@ -30,6 +30,8 @@ export interface Verdict
   readonly protocol: string;
   readonly folder: string;
   readonly seeds: readonly number[];
+  /** Set if the budget was one of work. */
+  readonly unit?: "work";
   readonly shards: Readonly<{ of: number; done: readonly number[]; missing: Gathered["missing"] }> | null;
   /** `known` is the user's reason. */
   readonly findings: readonly (Entry & { readonly known: string | null })[];
@@ -79,6 +81,7 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     isProgram,
     folder,
     seeds: distinct(reports.map(({ seed }) => seed)),
+    ...(test.workMs !== undefined && { unit: "work" }),
     shards: shard && { of: shard.of, done, missing },
     findings,
     absent: [...known].flatMap(([id, reason]) => (seen.has(id) ? [] : absentOf(id, reason, replays))),

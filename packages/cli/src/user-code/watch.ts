@@ -42,6 +42,7 @@ export class Watch {
   /** Throws a RangeError into `run` if it takes too many steps. */
   briefly<T>(run: () => T): T {
     this.#checksLeft = BRIEF_STEPS_MAX / STEPS_PER_CHECK;
+    this.fuel = STEPS_PER_CHECK;
     try {
       return run();
     } finally {
@@ -54,8 +55,9 @@ export class Watch {
     const nowMs = performance.now();
     const gapMs = nowMs - this.#checkedAtMs;
     this.#checkedAtMs = nowMs;
-    // Slow steps might allocate much.
-    this.fuel = gapMs > MEMORY_EVERY_MS ? 0 : STEPS_PER_CHECK;
+    // Slow steps might allocate much. But a brief call must end at the same step on a busy machine.
+    const isBrief = Number.isFinite(this.#checksLeft);
+    this.fuel = gapMs > MEMORY_EVERY_MS && !isBrief ? 0 : STEPS_PER_CHECK;
     if (this.#checked.call === this.#calls) this.#spend(Math.min(gapMs, GAP_MS_MAX));
     else this.#checked = { call: this.#calls, spentMs: 0, bytes: Number.POSITIVE_INFINITY };
     if (nowMs - this.#measuredAtMs < MEMORY_EVERY_MS) return;

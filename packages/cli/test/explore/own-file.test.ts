@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { clockBudget } from "@bft/runner";
 import type { Plan, Story } from "@bft/sim";
 import { expect } from "chai";
 import { foundText, harmFields } from "../../src/explore/lines.js";
@@ -61,7 +62,7 @@ describe("a search of a user's own file", () => {
     const protocol = path.join(folder, name);
     writeFileSync(protocol, source);
     const bound = { views: 1, timeouts: 0 };
-    return searchProtocol({ pins: { protocol, ...pins }, budgetMs: 3_600_000, bound, without: ["liveness"] });
+    return searchProtocol({ pins: { protocol, ...pins }, budget: clockBudget(3_600_000), bound, without: ["liveness"] });
   }
 
   const told = (plan: Plan | undefined) =>

@@ -1,4 +1,5 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import { clockBudget } from "@bft/runner";
 import { expect } from "chai";
 import { searchProtocol } from "../../src/explore/searching.js";
 
@@ -10,7 +11,11 @@ const textOf = ({ closing }: Awaited<ReturnType<typeof searchProtocol>>) =>
 
 describe("the closing lines of bft sim explore", () => {
   it("call only safety complete, and count the states from which liveness was checked", async () => {
-    const order = { pins: { protocol: "hotstuff", liars: "0" }, budgetMs: 3_600_000, bound: { views: 1, timeouts: 0 } };
+    const order = {
+      pins: { protocol: "hotstuff", liars: "0" },
+      budget: clockBudget(3_600_000),
+      bound: { views: 1, timeouts: 0 },
+    };
     const text = textOf(await searchProtocol(order));
     expect(text).to.match(/^no violation found in .* on the clock, .* of processor time\n/);
     expect(text).to.match(/\n +tried +\d+ states of the complete search, and liveness from \d+ of them\n/);
@@ -23,13 +28,17 @@ describe("the closing lines of bft sim explore", () => {
   });
 
   it("claim nothing if the search is interrupted at once", async () => {
-    const result = await searchProtocol({ pins: {}, budgetMs: 3_600_000, stopped: () => true });
+    const result = await searchProtocol({ pins: {}, budget: clockBudget(3_600_000), stopped: () => true });
     expect([result.isComplete, result.isInterrupted]).to.deep.equal([false, true]);
     expect(textOf(result)).to.match(/^interrupted: nothing was searched in .*\n +next [^\n]*$/);
   });
 
   it("name a checker that was left out", async () => {
-    const order = { pins: { protocol: "hotstuff", liars: "0" }, budgetMs: 3_600_000, bound: { views: 1, timeouts: 0 } };
+    const order = {
+      pins: { protocol: "hotstuff", liars: "0" },
+      budget: clockBudget(3_600_000),
+      bound: { views: 1, timeouts: 0 },
+    };
     expect(textOf(await searchProtocol({ ...order, without: ["liveness"] }))).to.include(
       "not tried here: what liveness would find",
     );
@@ -48,7 +57,7 @@ describe("the closing lines of bft sim explore", () => {
     addProtocol("./layers.js", { tolerates: "lies", clientsAsk: "all", certificates: {}, start });
     const result = await searchProtocol({
       pins: { protocol: "./layers.js" },
-      budgetMs: 3_600_000,
+      budget: clockBudget(3_600_000),
       bound: { views: 1, timeouts: 1 },
     });
     expect(result.isComplete).to.equal(false);

@@ -79,7 +79,7 @@ describe("the time for mutants", () => {
   it("grows with the copies, unless a budget is given", () => {
     expect(scheduleFor(48, 2, null).expectedMs).to.equal(480_000);
     expect(scheduleFor(48, 2, 600_000).expectedMs).to.equal(600_000);
-    expect(scheduleFor(48, 2, 1_000).expectedMs).to.equal(75_000);
+    expect(scheduleFor(48, 2, 1_000).expectedMs).to.equal(37_500);
   });
 
   it("goes to the survivors in equal parts, on all jobs", () => {

@@ -11,33 +11,15 @@ import { violationLines } from "../../src/explore/finding-lines.js";
 import { lineText } from "../../src/terminal/line.js";
 import { Findings } from "../../src/test/findings.js";
 import { prepareFolder } from "../../src/test/folder.js";
-import { Hunt, type HuntOrder, type Sighting, sightingOf } from "../../src/test/hunt.js";
-import { huntInThreads } from "../../src/test/threads.js";
-
-const orderFor = (protocol: string): HuntOrder => ({
-  texts: { protocol, f: "1" },
-  options: { seed: 1, bound: null },
-  budgetMs: 0,
-  stale: [],
-});
+import { huntOf } from "../../src/test/hunt.js";
+import { type Sighting, sightingOf } from "../../src/test/sighting.js";
 
 describe("the search of bft test", () => {
-  const listener = { stopped: () => false, onSighting() {}, onNews() {} };
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(path.join(tmpdir(), "bft-hunt-"));
   });
   afterEach(() => rmSync(folder, { recursive: true }));
-
-  it("waits for a thread that is still busy at the end of the budget", async () => {
-    const [, other] = await huntInThreads(orderFor("raft"), [orderFor("raft")], listener);
-    expect(other?.isStuck).to.equal(false);
-  });
-
-  it("reports a thread that has not finished in time", async () => {
-    const [, other] = await huntInThreads(orderFor("raft"), [orderFor("raft")], listener, 0);
-    expect(other?.isStuck).to.equal(true);
-  });
 
   it("gives a finding the id of its transcript, even if a lie quotes votes that only a restart has caused @long", async () => {
     const protocol = "./forgets-its-lock.js";
@@ -59,9 +41,13 @@ describe("the search of bft test", () => {
   it("gets the route of a kept finding whose script no longer applies", async () => {
     const protocol = "./routed.ts";
     addProtocol(protocol, FLAWED["dbft"]?.(false) as CustomProtocol);
-    const hunt = new Hunt({ protocol, f: 1, without: ["liveness"] }, orderFor(protocol));
     const routed: Sighting[] = [];
-    for (let i = 0; i < 10_000 && routed.length === 0; i++) hunt.work(0, (each) => each.route && routed.push(each));
+    const hunt = huntOf({ protocol, f: 1, without: ["liveness"] }, { seed: 1, bound: null }, [], {
+      now: () => 0,
+      onFound: (each) => each.route && routed.push(sightingOf(each)),
+      onUnconfirmed() {},
+    });
+    for (let i = 0; i < 10_000 && routed.length === 0; i++) hunt.step();
     const found = routed[0] ?? expect.fail("nothing was found");
     const { variant, moves } = found.route ?? expect.fail("no route");
     const sighting = { ...found, route: { variant, moves: moves.flatMap((move) => [move, { ...move, isForced: true }]) } };
@@ -72,7 +58,10 @@ describe("the search of bft test", () => {
     writeFileSync(file, readFileSync(file, "utf8").replaceAll("\n", "\r\n"));
 
     const later = new Findings(folder, "tendermint", []);
-    await later.replayKept(listener.stopped, () => {});
+    await later.replayKept(
+      () => false,
+      () => {},
+    );
     expect(later.stale.map(({ route }) => route)).to.deep.equal([sighting.route]);
   });
 });

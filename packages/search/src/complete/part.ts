@@ -1,3 +1,4 @@
+import { countWork } from "@bft/sim";
 import type { Search } from "../driver/contract.js";
 import { type Finding, failing } from "../driver/finding.js";
 import type { Survey } from "../driver/survey.js";
@@ -29,6 +30,7 @@ export class CompleteSearch implements Search {
 
   /** @throws RangeError if it is required, and the protocol allows no complete search */
   next(): Finding | null {
+    countWork("pause of the complete search");
     const { counts } = this;
     try {
       const { done, value } = this.#steps.next();

@@ -19,7 +19,7 @@ import {
 import { protocolNamed } from "@bft/core/protocols";
 import { isFrom, simPorts } from "@bft/lies";
 import { Checks, type Violation } from "@bft/observe";
-import { factsOf, type Plan, serviceOf, settingsOf, World } from "@bft/sim";
+import { countWork, factsOf, type Plan, serviceOf, settingsOf, World } from "@bft/sim";
 import { breakdownOf } from "@bft/sim/program";
 
 export type Cause = Input;
@@ -129,6 +129,7 @@ export function processesOf(plan: Plan): Processes {
 }
 
 export function run({ machine, records, timers }: Live, cause: Cause): Effects {
+  countWork("step of a replica");
   try {
     const effects = machine.step(cause);
     for (const effect of effects) if (effect.kind === "persist") records.push(effect.record);

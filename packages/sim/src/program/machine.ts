@@ -18,6 +18,7 @@ import {
   type View,
 } from "@bft/core";
 import { signAs } from "@bft/lies";
+import { countWork } from "../base/work.js";
 import type { Decision } from "./blocks.js";
 import type { Journal } from "./journal.js";
 import { codec, digestOf, idOf, type Json, type Line, lineOf, type ProgramMessage, requestLine, type Said } from "./lines.js";
@@ -121,6 +122,7 @@ export function programMachine(
     const time = uses.includes("time") ? `,"now":${Math.floor(now() * (plan.settings.clockRates[self] ?? 1) + 1e-6)}` : "";
     const waiting = uses.includes("pool") ? `,"pool":${JSON.stringify([...pool.values()])}` : "";
     const line = time === "" && waiting === "" ? text : `${text.slice(0, -1)}${time}${waiting}}`;
+    countWork("line for a program");
     return readActions(ask(line), line, replicas);
   }
 

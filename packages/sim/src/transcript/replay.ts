@@ -1,5 +1,6 @@
 import { clamp, messageIdOf } from "@bft/core";
 import { isSteered, type Plan } from "../plan/plan.js";
+import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import { type SimulationReport, simulate } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
 import { CourseWatcher } from "./course.js";
@@ -26,13 +27,35 @@ const DELAYS_MIN = 10;
 /** The longest status interval that replicas allow. */
 const HOUR_MS = 3_600_000;
 
+/** In a timely network, a correct protocol decides before each replica has led this often. */
+const FAILED_TURNS_MIN = 2;
+/** A timeout can have grown to the length of the script, and can double a few more times. */
+const RECOVERY_FACTOR = 64;
+
 /** @throws RangeError as `simulate` does */
 export function replayOf(transcript: Transcript): Replay {
-  const observed = observe(transcript.plan);
+  const first = observe(transcript.plan);
+  const observed = hasLeftLivelock(transcript, first) ? observe(withTimeToRecover(transcript.plan)) : first;
   const { report } = observed;
   const misfit = report.violation === null ? misfitIn(transcript, observed) : null;
   const outcome = (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
   return { ...outcome, ignored: ignoredFieldIn(observed) };
+}
+
+/**
+ * The time limit of a found livelock ends with its script, often before the first timeout. It says nothing about code
+ * that has left the script, unless its views fail as well. A transcript by hand has no course, and keeps its limit.
+ */
+function hasLeftLivelock(transcript: Transcript, observed: Observed): boolean {
+  const { plan, course } = transcript;
+  const { violation, fruitlessViews } = observed.report;
+  if (course === undefined || !isSteered(plan) || violation?.checker !== "liveness") return false;
+  return fruitlessViews < FAILED_TURNS_MIN * plan.replicas && misfitIn(transcript, observed) !== null;
+}
+
+function withTimeToRecover(plan: Plan): Plan {
+  const withinMs = HEALED_WITHIN_MS + RECOVERY_FACTOR * plan.heal.withinMs;
+  return { ...plan, heal: { ...plan.heal, withinMs } };
 }
 
 function observe(plan: Plan): Observed {

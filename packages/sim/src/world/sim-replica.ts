@@ -22,6 +22,7 @@ import {
   without,
 } from "@bft/core";
 import { type Behaviour, Random, simulatedLiar } from "@bft/lies";
+import { countWork } from "../base/work.js";
 import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";
 import { breakdownOf } from "../program/program.js";
@@ -293,6 +294,7 @@ export abstract class SimReplica {
     if (!this.up) return this.world.onStep?.({ process: this.process, replica: this.id, machine, input, honest: [] });
     if (this.world.detail) this.tell(this.world.protocol.core.telling.ofInput(input, this.id, cluster.replicas));
     if (this.isLying && input.kind === "message" && this.world.hasChanges) this.earlier.hear(input.signed);
+    countWork("step of a replica");
     const all = this.orBreak(() => machine.step(input));
     this.world.onStep?.({ process: this.process, replica: this.id, machine, input, honest: all ?? [] });
     if (all === null) return;

@@ -21,6 +21,7 @@ import { asReceived, falseCopy, type MacRule, Random, simPorts } from "@bft/lies
 import type { Violation } from "@bft/observe";
 import { faultText } from "../base/faults.js";
 import { finished, type Pausable } from "../base/pausable.js";
+import { countWork } from "../base/work.js";
 import { kill, powerCut, restart } from "../plan/actions.js";
 import {
   type Action,
@@ -107,6 +108,7 @@ export class World implements Environment {
 
   /** @throws RangeError if the plan names an unknown protocol, service or behaviour */
   constructor(plan: Plan, onEvent: (event: TraceEvent) => void, detail: boolean, onFlight?: (flight: Flight) => void) {
+    countWork("new world");
     this.plan = plan;
     this.protocol = simProtocolNamed(plan.protocol);
     if (plan.inputs === undefined) requireLog(plan.protocol);

@@ -1,16 +1,18 @@
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
-import { usableCores } from "@bft/replica";
+import { clockBudget } from "@bft/runner";
 import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag } from "../../command-line/flags.js";
 import { withinBudget } from "../../command-line/supervised.js";
+import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { violationLines } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
 import { foundText, harmFields, hasSearched, nextSteps, notTriedIn, shortfallIn, subjectText } from "../../explore/lines.js";
+import { deadlineFor } from "../../explore/running.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";
 import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
@@ -19,6 +21,8 @@ import { notTestedField, phaseFields, phaseLines } from "../../sim/program-lines
 import { ResultsFolder } from "../../sim/results.js";
 import { type Line, span } from "../../terminal/line.js";
 import { programNamed } from "../../user-code/custom-code.js";
+
+const BUDGET_MS = 300_000;
 
 const FILES = {
   complete: "shortest.txt",
@@ -52,8 +56,9 @@ export default command({
     timeouts: numberFlag("within the bound, let timers fire only in this many views (default: in all)", 0, 10),
     // Scripts for earlier versions use this flag, which has no effect.
     restarts: Flags.integer({ hidden: true }),
-    budget: durationFlag("stop after this time on the clock; each thread uses at most as much processor time", "5m"),
-    jobs: numberFlag("number of threads (default: one per core)", 1, 256),
+    budget: durationFlag("stop after this time on the clock; each thread uses at most as much processor time (default: 5m)"),
+    work: workFlag,
+    jobs: numberFlag("number of threads (default: one per core; with --work, 1)", 1, 256),
     seed: numberFlag("seed of the searches that sample", 1, 1_000_000, { default: 1 }),
     protocol: pinFlags.protocol,
     ...clusterFlags,
@@ -62,10 +67,11 @@ export default command({
     out: outFlag,
   },
   async run({ flags, output, signals }) {
+    const budget = budgetIn(flags) ?? clockBudget(BUDGET_MS);
     // This loads the user's code, which can block.
-    const classic = await withinBudget(flags.budget, () => classicOrderOf(flags));
-    if (classic !== null) return exploreClassic(classic, flags, { output, signals });
-    const { protocol, liars, crashes, views, timeouts, seed, jobs = usableCores() } = flags;
+    const classic = await withinBudget(deadlineFor(budget), () => classicOrderOf(flags));
+    if (classic !== null) return exploreClassic(classic, { ...flags, budget }, { output, signals });
+    const { protocol, liars, crashes, views, timeouts, seed } = flags;
     const { texts, mayGrow } = await searchedCluster(flags);
     const program = programNamed(protocol ?? DEFAULT_PROTOCOL);
     const hasPhases = program?.core.toleratesLies === true;
@@ -78,8 +84,8 @@ export default command({
     const line = new ProgressLine();
     const pins = { ...texts, ...Object.fromEntries(more) };
     const onProgress = (text: () => string) => line.update(text);
-    const search = () => searchProtocol({ pins, budgetMs: flags.budget, seed, jobs, bound, mayGrow, stopped, onProgress });
-    const result = await withinBudget(flags.budget, search).finally(() => {
+    const search = () => searchProtocol({ pins, budget, seed, jobs: jobsIn(flags), bound, mayGrow, stopped, onProgress });
+    const result = await withinBudget(deadlineFor(budget), search).finally(() => {
       line.clear();
       dispose();
     });

@@ -1,8 +1,9 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { usableCores } from "@bft/replica";
+import { clockBudget } from "@bft/runner";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";
+import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { clusterFlags, failIfShortFlag, testedCluster } from "../../explore/flags.js";
 import { testLive } from "../../live-test/command.js";
@@ -32,6 +33,7 @@ export default command({
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",
+    "bft test ./mine.ts --work 60 --seed 7 # the same findings on every machine, however busy it is",
     "bft test ./replica --budget 10m --junit report.xml # test an engine in CI",
     "bft test --node cometbft --app ./my-app --budget 10m # random faults on real nodes, under load",
     "bft test raft --live # the same on bft's own replicas",
@@ -50,8 +52,13 @@ export default command({
     budget: durationFlag(
       "search for this time on the clock; replays and shrinking come on top (default: 1m; with --mutants, it is for all copies, and by default 20s for each copy of a job)",
     ),
+    work: workFlag,
     "replay-only": switchFlag("replay the kept findings, and search for no new ones"),
-    jobs: numberFlag("number of threads (default: one per core), or of real clusters at a time (default: 1)", 1, 256),
+    jobs: numberFlag(
+      "number of threads (default: one per core; with --work, 1), or of real clusters at a time (default: 1)",
+      1,
+      256,
+    ),
     seed: numberFlag(
       "seed of the search, such as the number of the build (default: a new one each time)",
       0,
@@ -69,19 +76,21 @@ export default command({
   run(context) {
     const { args, flags, output } = context;
     const system = systemIn(flags, args.protocol);
+    if (system !== null)
+      refuseFlags(flags, ["work"], "is for the simulator, because real processes never repeat a run; use --budget");
     if (system !== null) return testLive(system, flags, context);
     if (args.protocol === undefined) throw misuse("name what to test, as in: bft test ./mine.ts, or: bft test --node cometbft");
     refuseFlags(flags, Object.keys(liveFlags), "needs real processes; add --live, or use --node");
     const protocol = protocolFromHere(args.protocol);
     const folder = nearby(flags.folder ?? folderFor(args.protocol));
     if (flags.mutants) return testMutants(protocol, folder, flags, context);
-    const { jobs = usableCores(), seed = null, shard = null } = flags;
-    const budgetMs = flags["replay-only"] ? 0 : (flags.budget ?? BUDGET_MS);
+    const { seed = null, shard = null } = flags;
+    const budget = flags["replay-only"] ? clockBudget(0) : (budgetIn(flags) ?? clockBudget(BUDGET_MS));
     return announce(protocol, flags.junit, output, async () => {
       if (shard !== null) forgetReport(folder, shard);
       const known = knownIn(folder);
       const save = shard === null ? undefined : (report: Report) => saveReport(folder, shard, report);
-      const order = { protocol, folder, budgetMs, jobs, seed, shard, known };
+      const order = { protocol, folder, budget, jobs: jobsIn(flags), seed, shard, known };
       const classic = await classicOrderOf({ ...flags, protocol });
       const report =
         classic === null

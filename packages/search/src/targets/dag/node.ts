@@ -16,6 +16,7 @@ import {
   totalStake,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
+import { countWork } from "@bft/sim";
 import { areEqual, type Fields, type Message, type Replica } from "../plain/envelopes.js";
 import type { Round, Timer } from "../plain/node-state.js";
 import type { DagSetting } from "./setting.js";
@@ -89,6 +90,7 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
 
   constructor(setting: DagSetting, { id, state, dag }: NodeSnapshot) {
     super(setting.kinds);
+    countWork("new node");
     const { plan } = setting;
     this.id = id;
     this.replicas = plan.replicas;
@@ -141,6 +143,7 @@ export class DagNode extends Interpreter<Pick<Sent, "from" | "message">> {
    * Runs the rules for one event. Its blocks must be in the DAG. Returns what they have sent. @throws what they throw
    */
   react(news: readonly Pick<Sent, "from" | "message">[], now: number): readonly Sent[] {
+    countWork("step of a DAG");
     this.#now = now;
     this.inbox = [...news];
     this.runRules(null);

@@ -10,6 +10,7 @@ import {
   totalStake,
 } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
+import { countWork } from "@bft/sim";
 import {
   areEqual,
   Certificate,
@@ -91,6 +92,7 @@ export class PlainNode
 
   constructor(setting: Setting, id: number, index: number, state: Readonly<NodeState>) {
     super(setting.kinds);
+    countWork("new node");
     this.id = id;
     this.index = index;
     this.replicas = setting.plan.replicas;
@@ -211,6 +213,7 @@ export class PlainNode
 
   /** Runs the rules for one event. Returns what they have sent. @throws whatever they throw */
   react(news: Envelope | null, now: number): readonly Post[] {
+    countWork("step of a node");
     const { state } = this;
     this.#now = now;
     const { timers } = state;
