@@ -150,7 +150,7 @@ export const REWRITES = {
   "a helper for certificates": (node, { text, name }) => {
     if (node.type !== "Program") return null;
     const calls = text(node).replace(/\{ of: ("[\w-]+"), same: (\[[^\]]*\]) \}/g, `${name}($1, $2)`);
-    return `const ${name} = (of, same) => ({ of, same });\n${calls}`;
+    return calls === text(node) ? null : `const ${name} = (of, same) => ({ of, same });\n${calls}`;
   },
   parentheses: (node, { text }) => (/^(Binary|Logical|Call)Expression$/.test(node.type) ? `(${text(node)})` : null),
   comments: (node, { text }) => (node.type === "MemberExpression" ? `${text(node)} /* see the paper */` : null),

@@ -46,6 +46,7 @@ export async function testMutants(protocol: string, folder: string, flags: Flags
       throw misuse("a shard has only some of the copies; give --min-caught to bft test merge instead");
     if (shard !== null) forgetReport(resultsIn(folder), shard);
     const original = await originalOf(protocol);
+    output.warn(...original.warnings);
     const chosen = chosenIn(original, flags.only);
     const cluster = await testedCluster({ ...flags, protocol });
     const order = { original, chosen, folder, ...cluster, budgetMs: budget, jobs, seed, shard, flags: flagsToKeep(flags) };
@@ -61,7 +62,7 @@ function list(original: Original, { only, shard }: Flags, output: Output): numbe
   const recipes = shard === undefined ? chosen : shardOf(wanted, shard);
   for (const { mutant, skipped } of recipes) output.object({ ...mutant, skipped });
   output.lines(listLines(original.protocol, recipes, outputWidth(Number.POSITIVE_INFINITY)));
-  output.warn(...original.notChanged.map((part) => `not changed: ${part}`));
+  output.warn(...original.notChanged.map((part) => `not changed: ${part}`), ...original.warnings);
   return 0;
 }
 

@@ -5,7 +5,7 @@ import { protocolNamed } from "@bft/core/protocols";
 import { bundleOf, shellWord } from "@bft/modules";
 import { isProgram, loadOwnProtocol } from "../user-code/custom-code.js";
 import type { Recipes } from "./changes/recipes.js";
-import { KINDS, type Mutant, type Recipe } from "./mutant.js";
+import { KINDS, type Recipe } from "./mutant.js";
 
 /** The user's file, as it was when the command began. Its `source` has no byte order mark. */
 export type Original = Recipes & Readonly<{ protocol: string; source: string }>;
@@ -20,11 +20,17 @@ export async function originalOf(protocol: string): Promise<Original> {
   if (protocolNamed(protocol).classic !== undefined)
     throw misuse(`--mutants measures the search for protocols with a log, but ${protocol} is a classic; omit --mutants`);
   const source = new TextDecoder().decode(readFileSync(protocol));
-  const { recipes, notChanged } = await recipesIn(protocol, source);
+  const { recipes, notChanged, warnings } = await recipesIn(protocol, source);
   if (recipes.length === 0)
     throw misuse(`${protocol} has no check, threshold, memory or message to weaken; --mutants needs the file with the rules`);
   const imported = bundleOf(protocol).files.filter(({ path }) => realpathSync(path) !== realpathSync(protocol));
-  return { protocol, source, recipes, notChanged: [...imported.map(({ path }) => `the imported file ${path}`), ...notChanged] };
+  return {
+    protocol,
+    source,
+    recipes,
+    warnings,
+    notChanged: [...imported.map(({ path }) => `the imported file ${path}`), ...notChanged],
+  };
 }
 
 async function recipesIn(protocol: string, source: string): Promise<Recipes> {
@@ -48,14 +54,14 @@ export function isTypeScript(protocol: string): boolean {
 export function chosenIn({ protocol, recipes }: Original, only: string | undefined): readonly Recipe[] {
   if (only === undefined) return recipes;
   const words = only.split(",").map((word) => word.trim().toLowerCase());
-  const unused = words.find((word) => !recipes.some(({ mutant }) => isNamedBy(word, mutant)));
-  if (unused === undefined) return recipes.filter(({ mutant }) => words.some((word) => isNamedBy(word, mutant)));
+  const unused = words.find((word) => !recipes.some((recipe) => isNamedBy(word, recipe)));
+  if (unused === undefined) return recipes.filter((recipe) => words.some((word) => isNamedBy(word, recipe)));
   const list = `bft test ${shellWord(protocol)} --mutants --list`;
   throw misuse(`"${unused}" is not the id, line or kind (${KINDS.join(", ")}) of any copy; to see them all: ${list}`);
 }
 
-function isNamedBy(word: string, { id, kind, location }: Mutant): boolean {
+function isNamedBy(word: string, { mutant: { id, kind, location }, aliases }: Recipe): boolean {
   const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(word) ?? [];
-  if (from === undefined) return word === id || word === kind;
+  if (from === undefined) return word === id || word === kind || aliases.includes(word);
   return location.start.line <= Number(to) && location.end.line >= Number(from);
 }

@@ -25,7 +25,8 @@ export function strykerReportOf({ protocol, source, mutants, test }: Report): ob
       mutatorName: mutant.kind,
       description: `${mutant.id}: ${mutant.change}`,
       location: mutant.location,
-      replacement: mutant.replacement,
+      // A forgotten field is not changed at its own location, but in the call of `remember`.
+      ...(mutant.kind !== "memory" && { replacement: mutant.replacement }),
       status: STATUSES[mutant.state],
       statusReason: fateText(mutant),
       duration: mutant.searched.processorMs,

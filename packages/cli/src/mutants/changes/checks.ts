@@ -1,156 +1,153 @@
-import type { BinaryExpression, LogicalExpression, Node } from "@babel/types";
-import { bare, type Change, descendantsOf, isCall, isFunction, nameIn, rangeOf, type Syntax } from "./syntax.js";
+import type { Node } from "@babel/types";
+import { distinct, getOrCreate, groupBy, truthy } from "@bft/core";
+import { Atoms } from "./atoms.js";
+import { type Atom, type Condition, conditionOf, stepsOf } from "./course.js";
+import { hasOnly, weakerValuesOf } from "./direction.js";
+import { isFormula, Reader } from "./reader.js";
+import type { Roles } from "./roles.js";
+import type { Sizes } from "./sizes.js";
+import { bare, type Change, type Gap, isCall, isComparison, isFunction, isWithin, lineOf, nameIn } from "./syntax.js";
+import type { Values } from "./values.js";
 
-/** Names that stand for true or false. */
-const QUESTION = /^((is|are|has|may|can|must|should)([A-Z_]|$)|(some|every|includes)$)/;
-/** These only say when a replica acts. Without them, it never rests, or never waits. */
-const PACING = ["isBusy", "waited"];
-/** The callbacks of these calls are checks. */
-const CHECKING = ["every", "filter", "certificate"];
+/** An expression that a copy replaces by true or false. */
+type Removal = { readonly node: Node; readonly value: boolean; alsoAt: readonly Node[] };
+
+/** The removal that settles a condition, if there is one, and those that only take a part out of it. */
+type Removals = Readonly<{ whole: Removal | null; parts: readonly Removal[] }>;
+
+const allOf = ({ whole, parts }: Removals) => truthy([whole, ...parts]);
 
 /** Takes each condition out of its check: `a && b` becomes `true && b`, and `if (a) return` becomes `if (false)`. */
-export function checksIn(syntax: Syntax): readonly Change[] {
-  return syntax.nodes.flatMap((node): Change[] => {
-    const value = valueInsteadOf(node, syntax);
-    if (value === null) return [];
-    return [{ kind: "check", node, replacement: String(value), change: `${syntax.textOf(node)} → ${value}` }];
+export function checksIn(roles: Roles, sizes: Sizes): readonly (Change | Gap)[] {
+  const { values } = roles;
+  const { syntax } = values;
+  const atoms = new Atoms(roles, sizes);
+  const checks = [...groupBy(removalsIn(roles, atoms), ({ node }) => node)].flatMap(([node, removals]) => {
+    const wanted = [true, false].filter((value) => removals.some((each) => each.value === value));
+    return wanted.map((value, index): Change => {
+      const alsoAt = removals.filter((each) => each.value === value).flatMap((each) => each.alsoAt);
+      const change = `${syntax.textOf(node)} → ${value}`;
+      return { kind: "check", node, replacement: String(value), change, alsoAt, variant: index === 0 ? "" : "false" };
+    });
+  });
+  const switches = syntax.nodes.filter((node) => node.type === "SwitchStatement" && !atoms.isKind(node.discriminant));
+  const gaps = switches.map((node) => ({ node, what: `the choice of a case in line ${lineOf(node)}` }));
+  return [...checks, ...syntax.nodes.flatMap((node) => ignoredBatch(node, values)), ...gaps];
+}
+
+function removalsIn(roles: Roles, atoms: Atoms): readonly Removal[] {
+  const { values } = roles;
+  const reader = new Reader(roles);
+  const remover = new Remover(atoms);
+  const isHandedOn = (node: Node) =>
+    isCall(node) &&
+    roles.isBoolean(node) &&
+    /^(ArrayExpression|ObjectProperty|CallExpression)$/.test(values.syntax.parentOf(node)?.type ?? "");
+  const starts = values.syntax.nodes.filter(
+    (node) => node.type === "Program" || isFunction(node) || isFormula(node) || isHandedOn(node),
+  );
+  const courses = new Map(starts.filter((node) => !isAside(node, roles)).map((node) => [node, reader.courseOf(node)]));
+  return [...courses].flatMap(([node, course]) => {
+    const takers = isFunction(node) ? values.takersOf(node).filter((call) => !values.calls(call, "every", "some")) : [];
+    const isCalledFromOutside = takers.length > 0 || (isFunction(node) && roles.isAccepts(node));
+    if (reader.embedded.has(node) && !isCalledFromOutside) return [];
+    const condition = conditionOf(course);
+    const isFinding = takers.length > 0 && takers.every((call) => nameIn(call).startsWith("find"));
+    if (isFinding && hasOnly(condition, true, (each) => atoms.isLookup(each))) return remover.of(condition, true).parts;
+    // The operands of `(a < b) === isLate` are taken out together.
+    if (roles.isBoolean(node) && isComparison(values.syntax.parentOf(node) ?? node)) return [];
+    // Nothing shows what a boolean means that is only sent or handed on.
+    const results = roles.isBoolean(node) ? [true, false] : [true];
+    return results.flatMap((result) => allOf(remover.of(condition, result)));
   });
 }
 
-/** Null if the node is no condition, or must stay. */
-function valueInsteadOf(node: Node, syntax: Syntax): boolean | null {
-  const parent = syntax.parentOf(node);
-  if (parent === undefined) return null;
-  const value = isChain(parent) ? neutralIn(parent) : passingValueOf(node, syntax);
-  if (value === null || !(isTested(node, syntax) || isBoolean(node, syntax))) return null;
-  if (!canWeaken(node, value, syntax)) return null;
-  // In `qc === null || isValid(qc)`, the change of the whole is the one that takes `isValid` out.
-  if (isChain(parent) && isOnlyCheckIn(parent, node, syntax) && valueInsteadOf(parent, syntax) !== null) return null;
-  return canBecome(node, value, syntax) ? value : null;
+/** The conditions of loops check nothing, and neither do those in texts, timers and orders. */
+function isAside(node: Node, roles: Roles): boolean {
+  return roles.values.syntax.ancestorsOf(node).some((outer) => {
+    if (isCall(outer))
+      return !isWithin(node, outer.callee) && (roles.isLog(outer) || roles.values.calls(outer, "waited", "sort", "toSorted"));
+    const isLoop = outer.type === "ForStatement" || outer.type === "WhileStatement" || outer.type === "DoWhileStatement";
+    return isLoop ? !isWithin(node, outer.body) : outer.type === "TemplateLiteral";
+  });
 }
 
-/** Only an `if` shows which value is the weaker one: a function can be `mayVote` or `hasVoted`. Loops check nothing. */
-function canWeaken(node: Node, value: boolean, syntax: Syntax): boolean {
-  const parent = syntax.parentOf(node);
-  if (parent === undefined || /^(For|While|DoWhile)Statement$/.test(parent.type)) return false;
-  if (isChain(parent)) return canWeaken(parent, value, syntax);
-  if (negatedIn(parent) !== null) return canWeaken(parent, !value, syntax);
-  return parent.type !== "IfStatement" || value === passingValueOf(node, syntax);
+/** Most `??` only give a default. But `locked ?? replica.take()` checks that a leader is free to propose. */
+function ignoredBatch(node: Node, values: Values): readonly Change[] {
+  if (node.type !== "LogicalExpression" || node.operator === "&&") return [];
+  if (!values.trailOf(node.right).some((each) => values.calls(each, "take"))) return [];
+  const left = bare(node.left);
+  if (left.type === "BinaryExpression" || left.type === "UnaryExpression") return [];
+  return [{ kind: "check", node: left, replacement: "null", change: `${values.syntax.textOf(left)} → null`, variant: "null" }];
 }
 
-function isChain(node: Node): node is LogicalExpression & { operator: "&&" | "||" } {
-  return node.type === "LogicalExpression" && node.operator !== "??";
-}
+/** Finds the different ways to bring a condition closer to a value, with one single condition in each. */
+class Remover {
+  readonly #atoms: Atoms;
+  readonly #towardsTrue = new Map<Condition, Removals>();
+  readonly #towardsFalse = new Map<Condition, Removals>();
 
-function neutralIn({ operator }: LogicalExpression): boolean {
-  return operator === "&&";
-}
-
-function isOnlyCheckIn(chain: LogicalExpression, node: Node, syntax: Syntax): boolean {
-  return node === chain.right && !isChain(chain.left) && !canBecome(chain.left, neutralIn(chain), syntax);
-}
-
-/** The value with which a whole condition lets everything pass. */
-function passingValueOf(node: Node, syntax: Syntax): boolean | null {
-  const parent = syntax.parentOf(node);
-  if (parent === undefined) return null;
-  if (parent.type === "IfStatement" && parent.test === node) return !refuses(parent.consequent);
-  if (parent.type === "ConditionalExpression") {
-    if (parent.test !== node) return passingValueOf(parent, syntax);
-    if (isNothing(parent.consequent)) return false;
-    return isNothing(parent.alternate) ? true : null;
+  constructor(atoms: Atoms) {
+    this.#atoms = atoms;
   }
-  const isResult = parent.type === "ReturnStatement" || (parent.type === "ArrowFunctionExpression" && parent.body === node);
-  if (!isResult) return null;
-  const owner = syntax.ancestorsOf(node).find(isFunction) ?? node;
-  const call = syntax.parentOf(owner);
-  if (isCall(call)) return CHECKING.includes(nameIn(call)) || (nameIn(call).startsWith("find") && isRule(node)) ? true : null;
-  // A helper with a single result is taken out where it is called.
-  const isHelper = () => syntax.nodes.some((each) => isCall(each) && syntax.definitionOf(each.callee) === owner);
-  return isBoolean(node, syntax) && !(syntax.resultsOf(owner).length === 1 && isHelper()) ? true : null;
+
+  of(condition: Condition, value: boolean): Removals {
+    return getOrCreate(value ? this.#towardsTrue : this.#towardsFalse, condition, () => {
+      switch (condition.kind) {
+        case "atom":
+          return this.#ofAtom(condition, value);
+        case "not":
+          return this.of(condition.inner, !value);
+        case "code":
+          return movedTo(condition.node, value, this.of(condition.inner, value));
+        case "both": {
+          const each = condition.parts.map((part) => this.of(part, value));
+          return value ? apart(each) : merged(each);
+        }
+        case "course": {
+          const branches = stepsOf(condition.course).filter((step) => step.kind === "branch");
+          return apart(
+            branches.flatMap((step) => weakerValuesOf(step, value, this.#atoms).map((weaker) => this.of(step.condition, weaker))),
+          );
+        }
+      }
+    });
+  }
+
+  /** A shared definition is taken out at each of its uses, and its parts where they stand. */
+  #ofAtom({ node, shared, stored = [] }: Atom, value: boolean): Removals {
+    const whole = this.#atoms.canBecome(node, value) ? { node, value, alsoAt: [] } : null;
+    if (shared === undefined) return { ...apart(stored.map((each) => this.of(each, value))), whole };
+    const inner = this.of(shared, value);
+    // `every` passes if each item does, so this is the same as a loop with a check in it.
+    if (nameIn(node) === (value ? "every" : "some") && allOf(inner).length > 0) return movedTo(node, value, inner);
+    const isCheck = whole !== null && (allOf(inner).length > 0 || ["every", "some"].includes(nameIn(node)));
+    return { whole: isCheck ? { ...whole, alsoAt: placesOf(inner.whole) } : null, parts: inner.parts };
+  }
 }
 
-/** Unlike `block.id === id`, a comparison such as `child.view === view + 1` does more than to look something up. */
-function isRule(node: Node): boolean {
-  return (
-    isComparison(node) && (/[<>]/.test(node.operator) || [node.left, node.right].some(({ type }) => type === "BinaryExpression"))
-  );
+function placesOf(removal: Removal | null): Node[] {
+  return removal === null ? [] : distinct([removal.node, ...removal.alsoAt]);
 }
 
-function refuses(statement: Node): boolean {
-  if (statement.type === "ReturnStatement") return !statement.argument || isNothing(statement.argument);
-  if (statement.type !== "BlockStatement") return /^(Continue|Break|Throw)Statement$/.test(statement.type);
-  const isLog = (each: Node) => each.type === "ExpressionStatement" && /^(log|warn|error|debug)$/.test(nameIn(each.expression));
-  return statement.body.every((each) => isLog(each) || refuses(each));
+function apart(each: readonly Removals[]): Removals {
+  return { whole: null, parts: distinct(each.flatMap(allOf)) };
 }
 
-function isNull(node: Node): boolean {
-  return node.type === "NullLiteral" || (node.type === "Identifier" && node.name === "undefined");
+/** Each part of `a || b` makes the whole true, so they share one copy. */
+function merged(each: readonly Removals[]): Removals {
+  const [first, ...others] = truthy(each.map(({ whole }) => whole));
+  const whole = first === undefined ? null : { ...first, alsoAt: [...first.alsoAt, ...others.flatMap(placesOf)] };
+  return { whole, parts: distinct(each.flatMap(({ parts }) => parts)) };
 }
 
-function isNothing(node: Node): boolean {
-  if (node.type === "ArrayExpression") return node.elements.length === 0;
-  return node.type === "BooleanLiteral" ? !node.value : isNull(node);
-}
-
-function negatedIn(node: Node): Node | null {
-  return node.type === "UnaryExpression" && node.operator === "!" ? node.argument : null;
-}
-
-export function isComparison(node: Node): node is BinaryExpression & { left: Node } {
-  return node.type === "BinaryExpression" && /^([<>]=?|[=!]==?)$/.test(node.operator);
-}
-
-/** Whether only the truth of this value counts, unlike in `batch || replica.nothing`. */
-function isTested(node: Node, syntax: Syntax): boolean {
-  const parent = syntax.parentOf(node);
-  if (parent === undefined) return false;
-  if (isChain(parent)) return isTested(parent, syntax) || isBoolean(parent, syntax);
-  return negatedIn(parent) !== null || ("test" in parent && parent.test === node);
-}
-
-/** A guess, because JavaScript has no types. `seen` has the definitions that have led here. */
-function isBoolean(typed: Node, syntax: Syntax, seen: readonly Node[] = []): boolean {
-  const node = bare(typed);
-  if (seen.includes(node)) return false;
-  const follow = (other: Node | null) => other !== null && isBoolean(other, syntax, [...seen, node]);
-  if (isChain(node)) return follow(node.right) || (node.operator === "||" && follow(node.left));
-  if (node.type === "BooleanLiteral" || isComparison(node) || negatedIn(node) !== null) return true;
-  if (node.type !== "StringLiteral" && QUESTION.test(nameIn(node))) return true;
-  return isCall(node) ? syntax.resultsOf(syntax.definitionOf(node.callee)).some(follow) : follow(syntax.definitionOf(node));
-}
-
-/** False if the change is no weaker check, but would only give the code a value of the wrong type. */
-function canBecome(typed: Node, value: boolean, syntax: Syntax): boolean {
-  const node = bare(typed);
-  const negated = negatedIn(node);
-  if (negated !== null) return canBecome(negated, !value, syntax);
-  // Each part of `a && b` becomes true in a copy of its own.
-  if (isChain(node)) return value !== neutralIn(node) && leavesOf(node).some((leaf) => canBecome(leaf, value, syntax));
-  if (node.type.endsWith("Literal") || isPacing(node, syntax) || testsType(node)) return false;
-  if (!isComparison(node)) return !value || isBoolean(node, syntax) || !isUsedLater(node, syntax);
-  const { left, right, operator } = node;
-  const letsNullPass = (isNull(left) || isNull(right)) && value === operator.startsWith("!");
-  return !letsNullPass || !isUsedLater(isNull(left) ? right : left, syntax);
-}
-
-function isPacing(node: Node, syntax: Syntax): boolean {
-  const results = isCall(node) ? syntax.resultsOf(syntax.definitionOf(node.callee)) : [];
-  return [node, ...results].some((each) => PACING.includes(nameIn(each)));
-}
-
-function leavesOf(node: Node): readonly Node[] {
-  return isChain(node) ? [node.left, node.right].flatMap(leavesOf) : [node];
-}
-
-function testsType(node: Node): boolean {
-  if (node.type !== "BinaryExpression") return false;
-  const isType = (side: Node) => nameIn(side) === "kind" || (side.type === "UnaryExpression" && side.operator === "typeof");
-  return node.operator === "in" || node.operator === "instanceof" || isType(node.left) || isType(node.right);
-}
-
-function isUsedLater(node: Node, syntax: Syntax): boolean {
-  const scope = syntax.ancestorsOf(node).find(isFunction) ?? node;
-  const later = descendantsOf(scope).filter((each) => rangeOf(each).start >= rangeOf(node).end);
-  return later.some((each) => syntax.textOf(each) === syntax.textOf(node));
+/** A copy replaces the largest expression that its change settles. */
+function movedTo(node: Node, value: boolean, { whole, parts }: Removals): Removals {
+  const operands: readonly Node[] = node.type === "LogicalExpression" ? [node.left, node.right] : [];
+  // Release 0.8.0 gave the operands of such a chain the opposite value, so their ids must not skip these copies.
+  const isKept = (place: Node) => !operands.includes(place);
+  if (whole !== null) return { whole: { node, value, alsoAt: placesOf(whole).filter(isKept) }, parts };
+  const isConjunction = node.type === "LogicalExpression" && value === (node.operator === "&&");
+  for (const part of isConjunction ? [] : parts) part.alsoAt = [...part.alsoAt.filter(isKept), node];
+  return { whole, parts };
 }

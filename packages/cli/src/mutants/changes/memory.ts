@@ -1,15 +1,20 @@
 import type { Node } from "@babel/types";
-import { bare, type Change, isCall, nameIn, rangeOf, type Syntax } from "./syntax.js";
+import { bare, type Change, type Gap, isCall, lineOf, nameIn, rangeOf } from "./syntax.js";
+import type { Values } from "./values.js";
 
 /**
  * Gives each remembered field its first value again whenever the replica starts. The field stays in its object, so
  * invariants still see it, and `advance` still runs again when it changes.
  */
-export function memoryIn(syntax: Syntax): readonly Change[] {
-  return callsIn(syntax).flatMap(({ call, initial, parts }) => {
+export function memoryIn(values: Values): readonly (Change | Gap)[] {
+  const { syntax } = values;
+  return syntax.nodes.filter(isCall).flatMap((call) => {
+    const [initial] = call.arguments;
+    if (initial === undefined || !values.calls(call, "remember", "rememberEach")) return [];
+    const parts = fieldsIn(initial, values);
     const fields = new Map(parts.filter(isField).map((field) => [nameIn(field), field]));
-    const forgetting = nameIn(call) === "remember" ? forgettingOnce : forgettingEach;
-    return [...fields].map(([name, node]): Change => {
+    const forgetting = values.calls(call, "remember") ? forgettingOnce : forgettingEach;
+    const changes = [...fields].map(([name, node]): Change => {
       const wrapper = forgetting(syntax.textOf(call.callee), JSON.stringify(name));
       return {
         kind: "memory",
@@ -19,12 +24,12 @@ export function memoryIn(syntax: Syntax): readonly Change[] {
         edit: { ...rangeOf(call), text: `(${wrapper})(${syntax.textOf(initial)})` },
       };
     });
+    const hidden = parts.filter((part) => !isField(part));
+    return [
+      ...changes,
+      ...hidden.map((node) => ({ node, what: `the remembered fields that line ${lineOf(node)} doesn't list` })),
+    ];
   });
-}
-
-/** The parts of the memory whose fields this file doesn't show, such as an imported object. */
-export function hiddenMemoryIn(syntax: Syntax): readonly Node[] {
-  return callsIn(syntax).flatMap(({ parts }) => parts.filter((part) => !isField(part)));
 }
 
 function forgettingOnce(remember: string, key: string): string {
@@ -36,26 +41,17 @@ function forgettingEach(rememberEach: string, key: string): string {
   return `(bftFirst, bftLog = ${rememberEach}(bftFirst), bftSeen = new Set()) => ${slot}`;
 }
 
-function callsIn(syntax: Syntax) {
-  return syntax.nodes.filter(isCall).flatMap((call) => {
-    const [initial] = call.arguments;
-    const isMemory = /^remember(Each)?$/.test(nameIn(call)) && syntax.definitionOf(call.callee) === null;
-    return isMemory && initial !== undefined ? { call, initial, parts: partsOf(initial, syntax) } : [];
-  });
-}
-
 function isField(node: Node): boolean {
   return node.type === "ObjectProperty" && !node.computed && nameIn(node) !== "";
 }
 
 /** The fields of an object, also through variables, functions and `...`. What can't be followed is returned itself. */
-function partsOf(typed: Node, syntax: Syntax, seen: readonly Node[] = []): readonly Node[] {
+function fieldsIn(typed: Node, values: Values, seen: readonly Node[] = []): readonly Node[] {
   const node = bare(typed);
-  const follow = (other: Node) => partsOf(other, syntax, [...seen, node]);
+  const follow = (other: Node) => fieldsIn(other, values, [...seen, node]);
   if (seen.includes(node)) return [];
   if (node.type === "ObjectExpression")
     return node.properties.flatMap((each) => (each.type === "SpreadElement" ? follow(each.argument) : each));
-  if (isCall(node) && /^(freeze|assign|structuredClone)$/.test(nameIn(node))) return node.arguments.flatMap(follow);
-  const [definition] = isCall(node) ? syntax.resultsOf(syntax.definitionOf(node.callee)) : [syntax.definitionOf(node)];
-  return definition ? follow(definition) : [node];
+  const sources = values.sourcesOf(node);
+  return sources.length > 0 ? sources.flatMap(follow) : [node];
 }

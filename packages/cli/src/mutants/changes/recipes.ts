@@ -1,79 +1,92 @@
 import type { Node } from "@babel/types";
-import { sha256 } from "@bft/lies";
-import { KINDS, type Mutant, type Recipe } from "../mutant.js";
+import { distinct, groupBy } from "@bft/core";
+import type { Mutant, Recipe } from "../mutant.js";
+import { certificatesIn } from "./certificates.js";
 import { checksIn } from "./checks.js";
-import { hiddenMemoryIn, memoryIn } from "./memory.js";
-import { type Change, fieldOf, isCall, nameIn, rangeOf, Syntax } from "./syntax.js";
+import { formerIds, freeId } from "./ids.js";
+import { memoryIn } from "./memory.js";
+import { messagesIn } from "./messages.js";
+import { Roles } from "./roles.js";
+import { Sizes } from "./sizes.js";
+import { type Named, skipsIn } from "./skips.js";
+import { type Change, childrenOf, fieldOf, isFunction, isWithin, rangeOf, Syntax } from "./syntax.js";
 import { thresholdsIn } from "./thresholds.js";
+import { reachedFrom, Values } from "./values.js";
 
-/** All copies of a file, in the order of their lines, and what has none. */
-export type Recipes = Readonly<{ recipes: readonly Recipe[]; notChanged: readonly string[] }>;
-
-const ID_DIGITS = 4;
-const SKIP = /^[\s*]*bft-mutants:? skip\b(.*)$/s;
-const IDS = new RegExp(`\\b(${KINDS.join("|")})-[\\da-f]{${ID_DIGITS}}\\b`, "g");
+/** All copies of a file, in the order of their lines; what has none; and what is wrong with its skip comments. */
+export type Recipes = Readonly<{ recipes: readonly Recipe[]; notChanged: readonly string[]; warnings: readonly string[] }>;
 
 /** @param source without a byte order mark. @throws SyntaxError */
 export function recipesFor(source: string, traits: Readonly<{ isTypeScript: boolean; hasStakes: boolean }>): Recipes {
   const syntax = new Syntax(source, traits.isTypeScript);
-  const changes = [...checksIn(syntax), ...thresholdsIn(syntax, traits.hasStakes), ...memoryIn(syntax), ...messagesIn(syntax)];
-  const invariants = invariantsIn(syntax);
-  const inRules = changes.filter(({ node }) => !syntax.ancestorsOf(node).some((each) => invariants.includes(each)));
-  const skips = skipsIn(syntax, source);
-  const ids = new Set<string>();
-  const recipes = inRules
-    .sort((a, b) => rangeOf(a.node).start - rangeOf(b.node).start)
-    .map(({ kind, node, replacement, change, edit = { ...rangeOf(node), text: replacement } }): Recipe => {
-      const original = syntax.textOf(node);
-      const id = freeId(kind, [...syntax.ancestorsOf(node).map(nameIn), original].join("").replace(/\s/g, ""), ids);
-      ids.add(id);
-      const location = locationOf(node);
-      const skip = skips.find(({ line, only }) => line === location.start.line && (only?.includes(id) ?? true));
-      const mutant = { id, kind, location, original, replacement, change: change.replace(/\s+/g, " ") };
-      return { mutant, edit, skipped: skip?.reason ?? null };
-    });
-  const hidden = hiddenMemoryIn(syntax).map(
-    (node) => `the remembered fields that line ${locationOf(node).start.line} doesn't list`,
+  const values = new Values(syntax);
+  const roles = new Roles(values);
+  const sizes = new Sizes(roles);
+  const invariants = invariantsIn(values);
+  const found = [
+    checksIn(roles, sizes),
+    thresholdsIn(syntax, sizes),
+    certificatesIn(values, traits.hasStakes),
+    memoryIn(values),
+    messagesIn(roles),
+  ]
+    .flat()
+    .filter(({ node }) => !invariants.some((invariant) => isWithin(node, invariant)))
+    .sort((a, b) => rangeOf(a.node).start - rangeOf(b.node).start || rangeOf(b.node).end - rangeOf(a.node).end);
+  const changes = named(
+    found.filter((each) => "kind" in each),
+    syntax,
   );
-  return { recipes, notChanged: hidden };
+  const { reasons, warnings } = skipsIn(syntax, source, changes);
+  const recipes = changes.map((each): Recipe => {
+    const { id, kind, node, replacement, change } = each;
+    const mutant = {
+      id,
+      kind,
+      location: locationOf(node),
+      original: syntax.textOf(node),
+      replacement,
+      change: inOneLine(change),
+    };
+    const former = [node, ...(each.alsoAt ?? [])].flatMap((place) => formerIds(kind, place, syntax, 1));
+    const aliases = former.filter((alias) => !changes.some((other) => other.id === alias));
+    return { mutant, edit: editOf(each), skipped: reasons.get(each) ?? null, aliases };
+  });
+  return { recipes, notChanged: distinct(found.flatMap((each) => ("what" in each ? inOneLine(each.what) : []))), warnings };
 }
 
-/** Leaves out each call that sends. Modules without certificates have `send` and `broadcast` instead of `tell`. */
-function messagesIn(syntax: Syntax): readonly Change[] {
-  const calls = syntax.nodes
-    .filter(isCall)
-    .filter((call) => /^(tell|send|broadcast)$/.test(nameIn(call)) && syntax.definitionOf(call.callee) === null);
-  return calls.map((node) => {
-    const [kind] = node.arguments.flatMap((each) => (each.type === "ObjectExpression" && fieldOf(each, "kind")) || []);
-    const change = kind?.type === "StringLiteral" ? `"${kind.value}" is not sent` : `${syntax.textOf(node)} sends nothing`;
-    return { kind: "message", node, replacement: "undefined", change };
+function editOf({ node, replacement, edit }: Change): Recipe["edit"] {
+  return edit ?? { ...rangeOf(node), text: replacement };
+}
+
+/** Gives each different change an id. */
+function named(changes: readonly Change[], syntax: Syntax): readonly Named[] {
+  const ids = new Set<string>();
+  return [...groupBy(changes, (change) => JSON.stringify(editOf(change))).values()].map(([change]) => {
+    const id = freeId(change, syntax, ids);
+    ids.add(id);
+    return { ...change, id };
   });
 }
 
-/** Invariants are part of the test, so they stay as they are. */
-function invariantsIn(syntax: Syntax): readonly Node[] {
-  const tables = syntax.nodes.flatMap((node) => (node.type === "ObjectExpression" && fieldOf(node, "invariants")) || []);
-  return tables
-    .map((table) => syntax.definitionOf(table) ?? table)
-    .flatMap((table) => (table.type === "ObjectExpression" ? table.properties : []))
-    .map((field) => (field.type === "ObjectProperty" && syntax.definitionOf(field.value)) || field);
+/** Invariants are part of the test, so they stay as they are. So do the helpers that only they use. */
+function invariantsIn(values: Values): readonly Node[] {
+  const { nodes } = values.syntax;
+  const tables = nodes.flatMap((node) => (node.type === "ObjectExpression" && fieldOf(node, "invariants")) || []);
+  const inside = (node: Node) => (/^Object(Expression|Property)$/.test(node.type) ? childrenOf(node) : []);
+  const reached = tables.flatMap((table) => reachedFrom(table, (node) => [...values.sourcesOf(node), ...inside(node)]));
+  const invariants = new Set<Node>(reached.filter(isFunction));
+  for (const invariant of invariants)
+    for (const helper of nodes.filter(isFunction)) {
+      const uses = [...values.callersOf(helper), ...values.takersOf(helper)].filter((use) => !isWithin(use, helper));
+      const isInTest = (use: Node) => [...invariants].some((each) => isWithin(use, each));
+      if (uses.some((use) => isWithin(use, invariant)) && uses.every(isInTest)) invariants.add(helper);
+    }
+  return [...invariants];
 }
 
-/** A comment on a line of its own is about the next line. */
-function skipsIn({ comments }: Syntax, source: string) {
-  return comments.flatMap(({ value, loc, start = 0, end = 0 }) => {
-    const [, text] = SKIP.exec(value) ?? [];
-    if (text === undefined || loc === undefined) return [];
-    const isAlone = source.slice(start - loc.start.column, start).trim() === "" && /^[ \t]*[\r\n]/.test(source.slice(end));
-    const reason = text.replace(IDS, "").replace(/^[\s,:]+|\s+$/g, "");
-    return { line: isAlone ? loc.end.line + 1 : loc.start.line, only: text.match(IDS), reason: reason || "no reason given" };
-  });
-}
-
-function freeId(kind: Mutant["kind"], code: string, taken: ReadonlySet<string>): string {
-  const hash = sha256(code);
-  const id = `${kind}-${hash.slice(0, ID_DIGITS)}`;
-  return taken.has(id) ? freeId(kind, hash, taken) : id;
+function inOneLine(text: string): string {
+  return text.replace(/\s+/g, " ");
 }
 
 function locationOf({ loc }: Node): Mutant["location"] {

@@ -1,20 +1,31 @@
 import { type ParserPlugin, parse } from "@babel/parser";
-import type { Comment, Node, ObjectExpression } from "@babel/types";
+import type { BinaryExpression, Comment, Function as FunctionNode, Node, ObjectExpression } from "@babel/types";
+import { getOrCreate } from "@bft/core";
 import type { Edit, Mutant } from "../mutant.js";
 
 /** One way to weaken a protocol. Without an `edit`, the copy has the `replacement` instead of the `node`. */
 export interface Change extends Pick<Mutant, "kind" | "replacement" | "change"> {
   readonly node: Node;
   readonly edit?: Edit;
+  /** Other places of the same change, such as the definition of a named condition. A comment there can skip it. */
+  readonly alsoAt?: readonly Node[];
+  /** Tells several changes of one node apart. */
+  readonly variant?: string;
 }
 
-/** The user's file as a tree. The types of TypeScript are still in it, so all positions are those of the file. */
+/** Code that might deserve a copy, but has none. `what` completes "not changed: ". */
+export type Gap = Readonly<{ node: Node; what: string }>;
+
+type Equality = "==" | "===" | "!=" | "!==";
+
+/** The user's file as a tree. It is not compiled first, so all positions are those of the file. */
 export class Syntax {
   /** Each node comes before its parts. */
   readonly nodes: Node[] = [];
   readonly comments: readonly Comment[];
   readonly #source: string;
   readonly #parents = new Map<Node, Node>();
+  readonly #results = new Map<Node, readonly Node[]>();
 
   /** @throws SyntaxError */
   constructor(source: string, isTypeScript: boolean) {
@@ -50,50 +61,54 @@ export class Syntax {
 
   /** The nearest one first. */
   ancestorsOf(node: Node): readonly Node[] {
-    const parent = this.parentOf(node);
-    return parent === undefined ? [] : [parent, ...this.ancestorsOf(parent)];
+    const ancestors: Node[] = [];
+    for (let each = this.parentOf(node); each !== undefined; each = this.parentOf(each)) ancestors.push(each);
+    return ancestors;
   }
 
-  /** The first value of a variable, or the function of that name. Null for a parameter or an import. */
-  definitionOf(node: Node): Node | null {
-    if (node.type !== "Identifier") return null;
-    for (const scope of this.ancestorsOf(node)) {
-      if ("params" in scope && scope.params.some((each) => nameIn(each) === node.name)) return null;
-      const found = childrenOf(scope)
-        .flatMap(declarationsIn)
-        .find((each) => nameIn(each) === node.name);
-      if (found?.type === "VariableDeclarator") return found.init ? bare(found.init) : null;
-      if (found !== undefined) return found;
-    }
-    return null;
+  /** The node with the `as`, `satisfies` and `!` around it. */
+  typedOf(node: Node): Node {
+    const parent = this.parentOf(node);
+    return parent !== undefined && bare(parent) !== parent ? this.typedOf(parent) : node;
+  }
+
+  functionAround(node: Node): Node | undefined {
+    return this.ancestorsOf(node).find(isFunction);
   }
 
   /** What a function returns. */
-  resultsOf(node: Node | null): readonly Node[] {
-    if (node === null || !isFunction(node)) return [];
-    if (node.type === "ArrowFunctionExpression" && node.body.type !== "BlockStatement") return [node.body];
-    const returns = descendantsOf(node).filter((each) => each.type === "ReturnStatement");
-    return returns.filter((each) => this.ancestorsOf(each).find(isFunction) === node).flatMap(({ argument }) => argument ?? []);
+  resultsOf(node: Node): readonly Node[] {
+    if (!isFunction(node)) return [];
+    if (node.body.type !== "BlockStatement") return [node.body];
+    return getOrCreate(this.#results, node, () => {
+      const returns = descendantsOf(node).filter((each) => each.type === "ReturnStatement");
+      return returns.filter((each) => this.functionAround(each) === node).flatMap(({ argument }) => argument ?? []);
+    });
   }
 }
 
-function childrenOf(node: Node): readonly Node[] {
+/** In the order of the text, and with types. */
+export function partsOf(node: Node): readonly Node[] {
   return Object.values(node)
     .flat()
-    .filter((value) => typeof value?.type === "string");
+    .filter((value) => typeof value?.type === "string")
+    .sort((a, b) => a.start - b.start);
+}
+
+export function isType({ type }: Node): boolean {
+  return /^TS(Type(Annotation|Parameter|Alias)|Interface|Declare)/.test(type);
+}
+
+export function childrenOf(node: Node): readonly Node[] {
+  const isTyped = bare(node) !== node && "expression" in node;
+  return isTyped ? [node.expression as Node] : partsOf(node).filter((part) => !isType(part));
 }
 
 export function descendantsOf(node: Node): readonly Node[] {
   return childrenOf(node).flatMap((child) => [child, ...descendantsOf(child)]);
 }
 
-function declarationsIn(node: Node): readonly Node[] {
-  if (node.type === "ExportNamedDeclaration" && node.declaration) return declarationsIn(node.declaration);
-  if (node.type === "VariableDeclaration") return node.declarations;
-  return node.type === "FunctionDeclaration" ? [node] : [];
-}
-
-export function rangeOf({ start, end }: Node): Omit<Edit, "text"> {
+export function rangeOf({ start, end }: Node | Comment): Omit<Edit, "text"> {
   return { start: start ?? 0, end: end ?? 0 };
 }
 
@@ -103,8 +118,38 @@ export function bare(node: Node): Node {
   return isTyped && "expression" in node ? bare(node.expression as Node) : node;
 }
 
-export function isFunction({ type }: Node): boolean {
-  return /^(Function|ArrowFunction|(Object|Class|ClassPrivate)Method)/.test(type);
+export function isFunction(node: Node): node is FunctionNode {
+  return /^(Function|ArrowFunction|(Object|Class|ClassPrivate)Method)/.test(node.type);
+}
+
+export function isMember(node: Node | undefined) {
+  return node?.type === "MemberExpression" || node?.type === "OptionalMemberExpression";
+}
+
+export function isComparison(node: Node): node is BinaryExpression & { operator: "<" | "<=" | ">" | ">=" | Equality } {
+  return node.type === "BinaryExpression" && /^([<>]=?|[=!]==?)$/.test(node.operator);
+}
+
+export function isNull(node: Node): boolean {
+  return node.type === "NullLiteral" || (node.type === "Identifier" && node.name === "undefined");
+}
+
+export function isText(node: Node): boolean {
+  return node.type === "TemplateLiteral" || (node.type === "StringLiteral" && node.value !== "");
+}
+
+export function isWithin(node: Node, outer: Node): boolean {
+  return rangeOf(outer).start <= rangeOf(node).start && rangeOf(node).end <= rangeOf(outer).end;
+}
+
+/** The object at the beginning of `my.lock.round`. */
+export function rootOf(typed: Node): Node {
+  const node = bare(typed);
+  return isMember(node) ? rootOf(node.object) : node;
+}
+
+export function lineOf({ loc }: Node | Comment): number {
+  return loc?.start.line ?? 1;
 }
 
 export function isCall(node: Node | undefined) {

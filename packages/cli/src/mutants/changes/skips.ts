@@ -1,0 +1,105 @@
+import type { Comment, Node } from "@babel/types";
+import { KINDS } from "../mutant.js";
+import { formerIds, ID_DIGITS } from "./ids.js";
+import { type Change, isWithin, lineOf, rangeOf, type Syntax } from "./syntax.js";
+
+/** A change with its id. */
+export type Named = Change & Readonly<{ id: string }>;
+
+/** The reason for each skipped change, and a sentence for each comment that has no effect. */
+export type Skips = Readonly<{ reasons: ReadonlyMap<Named, string>; warnings: readonly string[] }>;
+
+/** Whether a comment is about the code that begins here. */
+type Scope = (node: Node) => boolean;
+
+const MARK = /^[\s*/]*bft[- ]?mutants?\b/im;
+const SKIP = /^[\s*/]*bft-mutants:?\s+skip\b(.*)/ms;
+const KIND = `(?:${KINDS.join("|")})`;
+const IDS = new RegExp(`\\b${KIND}-[\\da-f]{${ID_DIGITS}}\\b`, "g");
+/** Kinds count only before the colon, because a reason can have these words too. */
+const HEAD = new RegExp(`^(?:[\\s,]+${KIND}(?:s|-\\w+)?)+\\s*(?=:|$)`);
+const STATEMENT = /(Statement|Declaration|Property)$/;
+/** How often the same code can stand in one function, for its former ids to be known. */
+const REPEATS_MAX = 16;
+
+export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[]): Skips {
+  const reasons = new Map<Named, string>();
+  const warnings: string[] = [];
+  for (const comment of syntax.comments.filter(({ value }) => MARK.test(value))) {
+    const subject = `the comment in line ${lineOf(comment)}`;
+    const [, text] = SKIP.exec(comment.value) ?? [];
+    if (text === undefined) {
+      warnings.push(`${subject} skips nothing; write it as: // bft-mutants skip: the reason`);
+      continue;
+    }
+    const words = new Set([...(HEAD.exec(text)?.[0].match(/[\w-]+/g) ?? []), ...(text.match(IDS) ?? [])]);
+    const reason = text
+      .replace(HEAD, "")
+      .replace(IDS, "")
+      .replace(/\s*\n[\s*]*/g, " ")
+      .replace(/^[\s,:]+|\s+$/g, "");
+    const scopes = scopesOf(comment, syntax, source);
+    for (const word of words.size > 0 ? words : [null]) {
+      const skipped = word?.includes("-") ? withId(word, changes, scopes, syntax) : ofKind(word, changes, scopes);
+      for (const change of skipped) if (!reasons.has(change)) reasons.set(change, reason || "no reason given");
+      if (skipped.length === 0)
+        warnings.push(`${subject} skips ${word === null ? "nothing" : `no ${word}`}: there is no such copy of its code`);
+    }
+  }
+  return { reasons, warnings };
+}
+
+function ofKind(word: string | null, changes: readonly Named[], scopes: readonly Scope[]): readonly Named[] {
+  const candidates = changes.filter(({ kind }) => word?.startsWith(kind) ?? true);
+  return firstFound([
+    ...scopes.map((isMeant) => candidates.filter(({ node }) => isMeant(node))),
+    ...scopes.map((isMeant) => candidates.filter(({ alsoAt = [] }) => alsoAt.some(isMeant))),
+  ]);
+}
+
+function withId(id: string, changes: readonly Named[], scopes: readonly Scope[], syntax: Syntax): readonly Named[] {
+  const isMeant = (node: Node) => scopes.some((scope) => scope(node));
+  const hadId = (kind: string, node: Node) => isMeant(node) && formerIds(kind, node, syntax, REPEATS_MAX).includes(id);
+  const current = changes.filter((change) => change.id === id);
+  return firstFound([
+    current.filter(({ node }) => isMeant(node)),
+    changes.filter(({ kind, node }) => hadId(kind, node)),
+    changes.filter(({ kind, alsoAt = [] }) => alsoAt.some((node) => hadId(kind, node))),
+    // A formatter can move a comment away from its code.
+    current,
+  ]);
+}
+
+function firstFound(lists: readonly (readonly Named[])[]): readonly Named[] {
+  return lists.find(({ length }) => length > 0) ?? [];
+}
+
+/** What a comment can be about. A later scope counts only if the one before has no copy. */
+function scopesOf(comment: Comment, syntax: Syntax, source: string): readonly Scope[] {
+  const { start, end } = rangeOf(comment);
+  const isAlone =
+    source.slice(start - (comment.loc?.start.column ?? 0), start).trim() === "" && /^[ \t]*[\r\n]/.test(source.slice(end));
+  const around = syntax.nodes.filter((node) => rangeOf(node).start <= start && end <= rangeOf(node).end);
+  if (isAlone) {
+    const next = syntax.nodes.find((node) => rangeOf(node).start >= end && node.type !== "EmptyStatement");
+    if (next === undefined || !around.every((outer) => isWithin(next, outer))) return [];
+    const isStatement = STATEMENT.test(next.type);
+    return [(node) => lineOf(node) === lineOf(next) || (isStatement && isPartOf(next, node, syntax))];
+  }
+  const line = lineOf(comment);
+  const touches = (node: Node) => lineOf(node) === line || node.loc?.end.line === line;
+  const statements = syntax.nodes.filter((node) => STATEMENT.test(node.type) && [node, ...blocksOf(node)].some(touches));
+  return [(node) => lineOf(node) === line, (node) => statements.some((statement) => isPartOf(statement, node, syntax))];
+}
+
+function blocksOf(node: Node): readonly Node[] {
+  return node.type === "IfStatement" ? [node.consequent] : [];
+}
+
+/** Whether a formatter could put the node into the first line of the statement, unlike a block or an `else`. */
+function isPartOf(statement: Node, node: Node, syntax: Syntax): boolean {
+  if (!isWithin(node, statement)) return false;
+  const between = syntax.ancestorsOf(node).filter((each) => isWithin(each, statement));
+  const isInElse = (each: Node) => each.type === "IfStatement" && each.alternate && isWithin(node, each.alternate);
+  return !between.some((each) => /^(BlockStatement|SwitchCase|ClassBody)$/.test(each.type) || isInElse(each));
+}
