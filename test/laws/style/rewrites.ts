@@ -99,7 +99,8 @@ export const REWRITES = {
       : null,
   "De Morgan": (node, { text, parent }) => {
     if (node.type !== "LogicalExpression" || node.operator === "??") return null;
-    const isBoolean = parent?.type === "IfStatement" || [node.left, node.right].every(({ type }) => type === "BinaryExpression");
+    const isBoolean =
+      parent?.type === "IfStatement" || [node.left, node.right].every((each) => "operator" in each && each.operator in MIRRORED);
     return isBoolean ? `!(!(${text(node.left)}) ${node.operator === "&&" ? "||" : "&&"} !(${text(node.right)}))` : null;
   },
   "flipped comparisons": (node, { text }) =>

@@ -42,7 +42,9 @@ async function recipesIn(protocol: string, source: string): Promise<Recipes> {
       hasStakes: protocolNamed(protocol).acceptsStakes === true,
     });
   } catch (error) {
-    throw error instanceof SyntaxError ? misuse(`--mutants cannot read the syntax of ${protocol}: ${reasonOf(error)}`) : error;
+    // The stack overflows if code is nested thousands of levels deep.
+    const isUnreadable = error instanceof SyntaxError || error instanceof RangeError;
+    throw isUnreadable ? misuse(`--mutants cannot read the syntax of ${protocol}: ${reasonOf(error)}`) : error;
   }
 }
 

@@ -20,8 +20,27 @@ const CASES: Readonly<Record<Mutant["kind"], Readonly<Record<string, readonly st
     "for (let i = 0; i < n && i < m; i++) blocks.find((each) => each.id === id);": [],
     "blocks.findLast((each) => each.view === view + 1);": ["each.view === view + 1 → true"],
     "const holds = (a) => a.x > 0 && a.y > 0; return { invariants: { holds, other: (a) => a.x > 1 } };": [],
+    "const holds = (a) => a.x > 0 && a.y > 0; return { invariants: { all: (list) => list.every(holds) } };": [],
+    "if (a > b) { complain(); return; } vote();": ["a > b → true", "a > b → false"],
+    "for (const each of all) if (each > b) return complain(); vote();": ["each > b → true", "each > b → false"],
+    "if (a > b) vote(null); else vote(digest);": ["a > b → false"],
+    "if (votes.size < quorum) return ask(); decide();": ["votes.size < quorum → false"],
+    "if (a > b) { if (c > d) return; } if (e > f) return; vote();": ["a > b → false", "e > f → false"],
+    "let ok = true; if (a > b) ok = false; if (ok) vote();": ["a > b → true", "a > b → false", "ok → true"],
+    'const why = () => { if (a > b) return "late"; }; return { accepts: () => !why() };': ["!why() → true"],
+    "return { accepts: (m) => (m.qc ? proves(m.qc) : m.view === 0) };": [
+      "m.qc → false",
+      "proves(m.qc) → true",
+      "m.view === 0 → true",
+    ],
+    "const reaches = (a) => a === b || reaches(a.parent); if (reaches(c)) vote();": ["reaches(c) → true"],
+    "propose(my.locked ?? replica.take(), qc?.view ?? 0);": ["my.locked → null"],
   },
   threshold: {
+    "return votes.size / replicas > 2 / 3;": ["votes.size → (votes.size + 1) in votes.size / replicas > 2 / 3"],
+    "const missing = quorum - votes.size; return missing <= 0;": ["votes.size → (votes.size + 1) in missing <= 0"],
+    "const tally = { yes: 0 }; tally[vote]++; return tally.yes > faults;": ["faults → faults - 1 in tally.yes > faults"],
+    "class A { constructor(private q) {} has(n) { return n >= this.q; } } new A(quorum);": ["this.q → this.q - 1 in n >= this.q"],
     "return votes.size >= replica.quorum;": ["replica.quorum → replica.quorum - 1 in votes.size >= replica.quorum"],
     "const { faults: f } = replica; const M = 2 * f + 1; return M <= votes;": ["M → M - 1 in M <= votes"],
     "return 3 * votes > 2 * replicas;": ["2 * replicas → 2 * replicas - 3 in 3 * votes > 2 * replicas"],
@@ -37,6 +56,11 @@ const CASES: Readonly<Record<Mutant["kind"], Readonly<Record<string, readonly st
     ],
   },
   message: {
+    'const say = replica.tell; say({ kind: "vote" });': ['"vote" is not sent'],
+    'function send(m) { my.last = m; replica.tell(m); } send({ kind: "a" }); send({ kind: "b" });': [
+      '"a" is not sent',
+      '"b" is not sent',
+    ],
     'const send = (m) => replica.tell(m); send(x); tell({ kind: "vote" }, 1);': [
       "replica.tell(m) sends nothing",
       '"vote" is not sent',
@@ -88,6 +112,23 @@ describe("the weakened copies", () => {
     expect(seenBy("const all = replica.remember({ a: 0, b: 1 }), my = () => all")).to.deep.equal(["0,6,9", "5,1,9"]);
     expect(seenBy("const log = replica.rememberEach({ a: 0, b: 1 }), my = () => log(7)")).to.deep.equal(["0,6,9", "5,1,9"]);
   });
+
+  it("keep all lines of a certificate with its own size", () => {
+    expect(copiesOf('({ of: "v", same,\nvotes })', true).join().split("\n")).to.have.length(2);
+  });
+
+  for (const [code, gap] of Object.entries({
+    "if (votes.size >= imported.limit) vote();": "what might be a threshold in line 1: votes.size >= imported.limit",
+    "enter(views[faults]);": "what might be a threshold in line 1: views[faults]",
+    'limits.set("q", replica.quorum);': 'what might be a threshold in line 1: limits.set("q", replica.quorum)',
+    "let left = quorum; left--; if (left <= 0) vote();": "what might be a threshold in line 1: left <= 0",
+    'switch (my.step) { case "a": vote(); }': "the choice of a case in line 1",
+    "outbox.forEach(replica.tell);": "the messages that line 1 sends without a call of tell",
+    "({ messages, certificates: imported });": "each single certificate that line 1 doesn't list",
+  }))
+    it(`name what they can't follow in: ${code}`, () => {
+      expect(read(code).notChanged).to.deep.equal([gap]);
+    });
 
   it("name the memory that the file doesn't show", () => {
     expect(read("\nreplica.remember({ ...imported })").notChanged).to.deep.equal([

@@ -3,7 +3,7 @@ import { type Roles, remembering } from "./roles.js";
 import type { Sizes } from "./sizes.js";
 import { spellingOf } from "./spelling.js";
 import { bare, descendantsOf, isCall, isComparison, isNull, nameIn, rangeOf } from "./syntax.js";
-import type { Values } from "./values.js";
+import { reachedFrom, type Values } from "./values.js";
 import { isWritten } from "./variables.js";
 
 /** What a single condition means, if it has a given value. */
@@ -71,6 +71,21 @@ export class Atoms {
     return value === node.operator.startsWith("!") ? comparedWithNull(node) : null;
   }
 
+  /** A helper with one caller counts as if it stood there. */
+  #canFollow(use: Node, test: Node): boolean {
+    const { syntax } = this.#values;
+    const soleCallerOf = (node: Node) => {
+      const callers = this.#values.callersOf(syntax.functionAround(node) ?? node);
+      return callers.length === 1 ? callers : [];
+    };
+    const uses = reachedFrom(use, soleCallerOf);
+    for (const place of reachedFrom(test, soleCallerOf)) {
+      const beside = uses.find((each) => syntax.functionAround(each) === syntax.functionAround(place));
+      if (beside !== undefined) return rangeOf(beside).start >= rangeOf(place).end;
+    }
+    return true;
+  }
+
   readonly #isUsedLater: (node: Node) => boolean = remembering((node) => {
     const values = this.#values;
     const { syntax } = values;
@@ -79,15 +94,14 @@ export class Atoms {
     const variables = variablesIn(node);
     const isSame = (other: Node) =>
       spelling(other) === spelling(node) && variablesIn(other).every((each) => variables.includes(each));
-    const isLater = (other: Node) =>
-      rangeOf(other).start >= rangeOf(node).end || syntax.functionAround(other) !== syntax.functionAround(node);
+
     const isUse = (other: Node) =>
       !isWritten(other, syntax) && !this.#roles.isTested(other) && comparedWithNull(syntax.parentOf(other) ?? other) === null;
     const mentions = (variables[0]?.reads ?? []).flatMap((read) => [read, ...syntax.ancestorsOf(read)]);
     const others = mentions.filter(
       (other) => other !== node && nameIn(other) === nameIn(node) && /Expression$|^Identifier/.test(other.type),
     );
-    if (others.some((other) => isLater(other) && isUse(other) && isSame(other))) return true;
+    if (others.some((other) => isUse(other) && isSame(other) && this.#canFollow(other, node))) return true;
     // After `if (exists(block))`, the code goes on with the argument.
     const given = values.variableOf(node)?.writes.flatMap((write) => values.sourcesOf(write)) ?? [];
     return given.some((each) => isCall(syntax.parentOf(each)) && this.#isUsedLater(each));

@@ -62,11 +62,12 @@ function removalsIn(roles: Roles, atoms: Atoms): readonly Removal[] {
   });
 }
 
-/** The conditions of loops check nothing, and neither do those in texts, timers and orders. */
+/** The conditions of loops check nothing, and neither do those that choose a text, a pace or an order. */
 function isAside(node: Node, roles: Roles): boolean {
   return roles.values.syntax.ancestorsOf(node).some((outer) => {
     if (isCall(outer))
       return !isWithin(node, outer.callee) && (roles.isLog(outer) || roles.values.calls(outer, "waited", "sort", "toSorted"));
+    if (outer.type === "ObjectProperty") return nameIn(outer) === "orEmpty";
     const isLoop = outer.type === "ForStatement" || outer.type === "WhileStatement" || outer.type === "DoWhileStatement";
     return isLoop ? !isWithin(node, outer.body) : outer.type === "TemplateLiteral";
   });

@@ -11,8 +11,8 @@ export type Course = End | Act | Branch | Fork;
 export type End = Readonly<{ kind: "yes" | "no" | "empty" | "error" }>;
 /** An effect, or a result that is more than yes or no. */
 export type Act = Readonly<{ kind: "act"; node: Node; spelling: string; next: Course }>;
-/** A choice that a condition makes. */
-export type Branch = Readonly<{ kind: "branch"; condition: Condition; yes: Course; no: Course }>;
+/** A choice that a condition makes. `unjoined` is the same choice, before the next branch became a part of it. */
+export type Branch = Readonly<{ kind: "branch"; condition: Condition; yes: Course; no: Course; unjoined: Branch | null }>;
 /** A choice that no copy changes: a loop, a `switch` or a `try`. */
 export type Fork = Readonly<{ kind: "fork"; ways: readonly Course[] }>;
 
@@ -45,15 +45,16 @@ const not = (inner: Condition): Condition => ({ kind: "not", inner });
 const both = (...parts: readonly Condition[]): Condition => ({ kind: "both", parts });
 
 /** Joins branches that share a side: `if (a) if (b) vote()` becomes `if (a && b) vote()`. */
-export function branch(condition: Condition, yes: Course, no: Course): Course {
+export function branch(condition: Condition, yes: Course, no: Course, unjoined: Branch | null = null): Course {
   if (yes === no) return yes;
-  return joined(condition, yes, no) ?? joined(not(condition), no, yes) ?? { kind: "branch", condition, yes, no };
-}
-
-function joined(condition: Condition, inner: Course, otherwise: Course): Course | null {
-  if (inner.kind !== "branch") return null;
-  if (isSame(inner.no, otherwise)) return branch(both(condition, inner.condition), inner.yes, inner.no);
-  return isSame(inner.yes, otherwise) ? branch(both(condition, not(inner.condition)), inner.no, inner.yes) : null;
+  const plain: Branch = { kind: "branch", condition, yes, no, unjoined };
+  function joined(outer: Condition, inner: Course | null, otherwise: Course): Course | null {
+    if (inner?.kind !== "branch") return null;
+    if (isSame(inner.no, otherwise)) return branch(both(outer, inner.condition), inner.yes, inner.no, plain);
+    if (isSame(inner.yes, otherwise)) return branch(both(outer, not(inner.condition)), inner.no, inner.yes, plain);
+    return joined(outer, inner.unjoined, otherwise);
+  }
+  return joined(condition, yes, no) ?? joined(not(condition), no, yes) ?? plain;
 }
 
 function isSame(a: Course, b: Course): boolean {

@@ -1,4 +1,5 @@
 import type { Node } from "@babel/types";
+import { getOrCreate } from "@bft/core";
 import type { Atoms } from "./atoms.js";
 import { type Branch, type Condition, type Course, EMPTY, ERROR, hasActs, NO, stepsOf, YES } from "./course.js";
 import { bare, childrenOf, isCall, isNull, isText, nameIn } from "./syntax.js";
@@ -62,20 +63,24 @@ function isNilFor(nil: Node, full: Node): boolean {
 }
 
 /** Whether the condition can have this value only with enough votes, or after a timer. */
-function needsTrigger(condition: Condition, value: boolean, atoms: Atoms): boolean {
-  const needs = (part: Condition) => needsTrigger(part, value, atoms);
-  switch (condition.kind) {
-    case "atom":
-      return condition.shared === undefined ? atoms.isTrigger(condition.node, value) : needs(condition.shared);
-    case "not":
-      return needsTrigger(condition.inner, !value, atoms);
-    case "code":
-      return needs(condition.inner);
-    case "both":
-      return value ? condition.parts.some(needs) : condition.parts.every(needs);
-    case "course":
-      return false;
-  }
+function needsTrigger(whole: Condition, wanted: boolean, atoms: Atoms): boolean {
+  const [ifTrue, ifFalse] = [new Map<Condition, boolean>(), new Map<Condition, boolean>()];
+  const needs = (condition: Condition, value: boolean): boolean =>
+    getOrCreate(value ? ifTrue : ifFalse, condition, () => {
+      switch (condition.kind) {
+        case "atom":
+          return condition.shared === undefined ? atoms.isTrigger(condition.node, value) : needs(condition.shared, value);
+        case "not":
+          return needs(condition.inner, !value);
+        case "code":
+          return needs(condition.inner, value);
+        case "both":
+          return value ? condition.parts.some((part) => needs(part, true)) : condition.parts.every((part) => needs(part, false));
+        case "course":
+          return false;
+      }
+    });
+  return needs(whole, wanted);
 }
 
 /** Whether each single condition fits, with the value that helps the whole to this one. */

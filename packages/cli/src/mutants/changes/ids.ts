@@ -1,9 +1,12 @@
 import type { Node } from "@babel/types";
+import { distinct } from "@bft/core";
 import { sha256 } from "@bft/lies";
 import { spellingOf } from "./spelling.js";
 import { bare, type Change, nameIn, type Syntax } from "./syntax.js";
 
 export const ID_DIGITS = 4;
+/** How often the same code can stand in one function, for its former ids to be known. */
+const REPEATS_MAX = 8;
 
 /** Equal code within the same functions takes these ids one after the other. */
 function* idsFor(kind: string, owners: readonly Node[], code: string): Generator<string, never> {
@@ -20,9 +23,9 @@ export function freeId({ kind, node, variant = "" }: Change, syntax: Syntax, tak
 }
 
 /** The first ids that release 0.8.0 had for a change of this node. It hashed the text as it was written. */
-export function formerIds(kind: string, node: Node, syntax: Syntax, count: number): readonly string[] {
-  return [node, syntax.typedOf(node)].flatMap((each) => {
+export function formerIds(kind: string, node: Node, syntax: Syntax): readonly string[] {
+  return distinct([syntax.typedOf(node), node]).flatMap((each) => {
     const ids = idsFor(kind, syntax.ancestorsOf(each), syntax.textOf(each));
-    return Array.from({ length: count }, () => ids.next().value);
+    return Array.from({ length: REPEATS_MAX }, () => ids.next().value);
   });
 }

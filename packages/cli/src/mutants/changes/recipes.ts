@@ -38,6 +38,7 @@ export function recipesFor(source: string, traits: Readonly<{ isTypeScript: bool
     syntax,
   );
   const { reasons, warnings } = skipsIn(syntax, source, changes);
+  const taken = new Set(changes.map(({ id }) => id));
   const recipes = changes.map((each): Recipe => {
     const { id, kind, node, replacement, change } = each;
     const mutant = {
@@ -48,8 +49,10 @@ export function recipesFor(source: string, traits: Readonly<{ isTypeScript: bool
       replacement,
       change: inOneLine(change),
     };
-    const former = [node, ...(each.alsoAt ?? [])].flatMap((place) => formerIds(kind, place, syntax, 1));
-    const aliases = former.filter((alias) => !changes.some((other) => other.id === alias));
+    const former = formerIds(kind, node, syntax).find((alias) => alias === id || !taken.has(alias)) ?? id;
+    taken.add(former);
+    const moved = (each.alsoAt ?? []).flatMap((place) => formerIds(kind, place, syntax).slice(0, 1));
+    const aliases = [former, ...moved.filter((alias) => !taken.has(alias))];
     return { mutant, edit: editOf(each), skipped: reasons.get(each) ?? null, aliases };
   });
   return { recipes, notChanged: distinct(found.flatMap((each) => ("what" in each ? inOneLine(each.what) : []))), warnings };

@@ -19,8 +19,6 @@ const IDS = new RegExp(`\\b${KIND}-[\\da-f]{${ID_DIGITS}}\\b`, "g");
 /** Kinds count only before the colon, because a reason can have these words too. */
 const HEAD = new RegExp(`^(?:[\\s,]+${KIND}(?:s|-\\w+)?)+\\s*(?=:|$)`);
 const STATEMENT = /(Statement|Declaration|Property)$/;
-/** How often the same code can stand in one function, for its former ids to be known. */
-const REPEATS_MAX = 16;
 
 export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[]): Skips {
   const reasons = new Map<Named, string>();
@@ -43,7 +41,9 @@ export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[
       const skipped = word?.includes("-") ? withId(word, changes, scopes, syntax) : ofKind(word, changes, scopes);
       for (const change of skipped) if (!reasons.has(change)) reasons.set(change, reason || "no reason given");
       if (skipped.length === 0)
-        warnings.push(`${subject} skips ${word === null ? "nothing" : `no ${word}`}: there is no such copy of its code`);
+        warnings.push(
+          `${subject} ${word === null ? "skips nothing: its code has no copy" : `skips no ${word}: its code has no such copy`}`,
+        );
     }
   }
   return { reasons, warnings };
@@ -59,7 +59,7 @@ function ofKind(word: string | null, changes: readonly Named[], scopes: readonly
 
 function withId(id: string, changes: readonly Named[], scopes: readonly Scope[], syntax: Syntax): readonly Named[] {
   const isMeant = (node: Node) => scopes.some((scope) => scope(node));
-  const hadId = (kind: string, node: Node) => isMeant(node) && formerIds(kind, node, syntax, REPEATS_MAX).includes(id);
+  const hadId = (kind: string, node: Node) => isMeant(node) && formerIds(kind, node, syntax).includes(id);
   const current = changes.filter((change) => change.id === id);
   return firstFound([
     current.filter(({ node }) => isMeant(node)),

@@ -1,0 +1,18 @@
+import { expect } from "chai";
+import { recipesFor } from "../../src/mutants/changes/recipes.js";
+import { type Report, UNTESTED } from "../../src/mutants/report.js";
+import { strykerReportOf } from "../../src/mutants/stryker.js";
+
+describe("the report in Stryker's format", () => {
+  it("has a replacement only if that gives the copy", () => {
+    const source = "replica.remember({ view: 0 }); replica.tell(vote);";
+    const { recipes } = recipesFor(source, { isTypeScript: false, hasStakes: false });
+    const mutants = recipes.map(({ mutant }) => ({ ...mutant, ...UNTESTED }));
+    const report = strykerReportOf({ protocol: "mine", source, mutants, test: { release: "" } } as Report);
+    expect(report).to.nested.include({
+      "files.mine.mutants[0].mutatorName": "memory",
+      "files.mine.mutants[1].replacement": "undefined",
+    });
+    expect(report).not.to.have.nested.property("files.mine.mutants[0].replacement");
+  });
+});
