@@ -80,7 +80,10 @@ export async function run<Order, Found, News>(
     new Worker(workerFile, { workerData: { order, budget, beganMs: wakingMs() } satisfies Assignment<Order> })
       .on("message", (slice: Slice<Found, News>) => receive(index + 1, slice))
       .on("error", (error) => failures.push(error))
-      .on("exit", () => working.has(index + 1) && failures.push(new Error("a thread of the search has ended early"))),
+      .on(
+        "exit",
+        () => working.has(index + 1) && mayGoOn() && failures.push(new Error("a thread of the search has ended early")),
+      ),
   );
   try {
     for (const slice of mayGoOn() ? loop.slices(search) : []) {

@@ -137,6 +137,8 @@ function* plainerHeal(best: Best): Pass {
 function* shorterTime(best: Best): Pass {
   const { actions, heal } = best.plan;
   const last = actions.at(-1)?.at ?? 0;
+  // After the faults, the times of a script must fit the timers and the time limit.
+  if (last > heal.at) return;
   const earlierHeals = [0, 0.125, 0.25, 0.5].map((part) => {
     const at = Math.min(heal.at, last + Math.ceil((heal.at - last) * part));
     return { heal: { ...heal, at } };

@@ -98,14 +98,17 @@ function* reduce(start: Shrunk, runsMax: number, probes?: Probes, limitFor = (_b
   const seen = new Set([keyOf(start.plan)]);
   // A violation with more than f faulty replicas proves nothing, unless the original plan already has that many.
   const isAllowed = isWithinFaults(start.plan) ? isWithinFaults : () => true;
+  const isLivelock = isSteered(start.plan) && start.violation.checker === "liveness";
   // In a livelock, timeouts grow until one view can outlast the time limit. So the views must go on failing.
-  const viewsMin = isSteered(start.plan) ? (start.violation.fruitlessViews ?? 0) : 0;
+  const viewsMin = isLivelock ? (start.violation.fruitlessViews ?? 0) : 0;
   for (;;) {
     const before = best.plan;
     for (const change of allPasses(best, best.violation, probes?.viewStarts)) {
       const candidate = { ...best.plan, ...change };
       const key = keyOf(candidate);
       if (seen.has(key) || !isAllowed(candidate)) continue;
+      // Without its script, nothing would explain a livelock's short time limit, and a repaired protocol would miss it.
+      if (isLivelock && !isSteered(candidate)) continue;
       if (runs >= limitFor(best.plan)) return { ...best, runs, minimal: false };
       seen.add(key);
       const found = yield { candidate, best: best.plan, runs };

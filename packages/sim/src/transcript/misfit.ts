@@ -53,7 +53,7 @@ function linesWith({ plan }: SimulationReport, reasonFor: (action: UntimedAction
 }
 
 /** The lines that name a message, a timer or a lie that this run doesn't have. */
-function missedLines({ report, watcher }: Observed): readonly Misfit[] {
+export function missedLines({ report, watcher }: Observed): readonly Misfit[] {
   const { scripted, gates } = watcher.world as World;
   return linesWith(report, (action) => {
     if (action.kind === "arrive" || action.kind === "miss")

@@ -3,8 +3,8 @@ import { isSteered, type Plan } from "../plan/plan.js";
 import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import { type SimulationReport, simulate } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
-import { CourseWatcher } from "./course.js";
-import { ignoredFieldIn, type Misfit, misfitIn, type Observed } from "./misfit.js";
+import { CourseWatcher, endOfScript } from "./course.js";
+import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
 import type { Transcript } from "./transcript.js";
 
 /** What a transcript shows about today's code. It has passed if there is neither a violation nor a misfit. */
@@ -34,9 +34,8 @@ const RECOVERY_FACTOR = 64;
 
 /** @throws RangeError as `simulate` does */
 export function replayOf(transcript: Transcript): Replay {
-  const first = observe(transcript.plan);
-  const observed = hasLeftLivelock(transcript, first) ? observe(withTimeToRecover(transcript.plan)) : first;
-  const { report } = observed;
+  const observed = observe(transcript.plan);
+  const report = hasLeftLivelock(transcript, observed) ? simulate(withTimeToRecover(transcript.plan)) : observed.report;
   const misfit = report.violation === null ? misfitIn(transcript, observed) : null;
   const outcome = (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
   return { ...outcome, ignored: ignoredFieldIn(observed) };
@@ -47,15 +46,20 @@ export function replayOf(transcript: Transcript): Replay {
  * that has left the script, unless its views fail as well. A transcript by hand has no course, and keeps its limit.
  */
 function hasLeftLivelock(transcript: Transcript, observed: Observed): boolean {
-  const { plan, course } = transcript;
-  const { violation, fruitlessViews } = observed.report;
-  if (course === undefined || !isSteered(plan) || violation?.checker !== "liveness") return false;
-  return fruitlessViews < FAILED_TURNS_MIN * plan.replicas && misfitIn(transcript, observed) !== null;
+  return transcript.course !== undefined && isOnlyLate(observed.report) && misfitIn(transcript, observed) !== null;
 }
 
-function withTimeToRecover(plan: Plan): Plan {
-  const withinMs = HEALED_WITHIN_MS + RECOVERY_FACTOR * plan.heal.withinMs;
-  return { ...plan, heal: { ...plan.heal, withinMs } };
+function isOnlyLate({ plan, violation, fruitlessViews }: SimulationReport): boolean {
+  const isSteering = endOfScript(plan) > plan.heal.at;
+  return isSteering && violation?.checker === "liveness" && fruitlessViews < FAILED_TURNS_MIN * plan.replicas;
+}
+
+/** A livelock can also have switched off the repetition of lost messages, because its script needs none. */
+function withTimeToRecover({ settings, heal, ...plan }: Plan): Plan {
+  const withinMs = HEALED_WITHIN_MS + RECOVERY_FACTOR * heal.withinMs;
+  const statusIntervalMs = Math.min(settings.statusIntervalMs, settings.viewChangeTimeoutMs);
+  const clientRetryMs = Math.min(settings.clientRetryMs, settings.viewChangeTimeoutMs);
+  return { ...plan, settings: { ...settings, statusIntervalMs, clientRetryMs }, heal: { ...heal, withinMs } };
 }
 
 function observe(plan: Plan): Observed {
@@ -82,8 +86,9 @@ function withChangedTimeout({ plan, course, violated }: Transcript, { watcher }:
     const adapted = `a timer of ${beforeMs} ms now takes ${nowMs} ms, so this run multiplies ${what} by ${Number(factor.toFixed(3))}`;
     return { report, misfit: null, adapted };
   };
-  const stretched = simulate(withLaterScript(plan, factor));
-  if (stretched.violation?.checker === violated) return found(stretched, "the times of the script");
+  const stretched = observe(withLaterScript(plan, factor));
+  const hasLeft = isOnlyLate(stretched.report) && missedLines(stretched).length > 0;
+  if (stretched.report.violation?.checker === violated && !hasLeft) return found(stretched.report, "the times of the script");
   const hurried = observe(withFasterClocks(plan, factor));
   if (hurried.report.violation?.checker !== violated) return null;
   // Safety must hold with any clocks. But a stall only counts if it is that of the finding.

@@ -195,7 +195,9 @@ function readScript(
     );
     const [, time, text = ""] = /^\s*(\S+) ms +(.*)$/s.exec(line) ?? [];
     if (time === undefined) refuse("an action must begin with its time, such as 1200 ms", line.trim());
-    const at = readNumber(time, "the time of an action");
+    // Release 0.8.0 could shrink a livelock until its faults ended before 0 ms. The simulator then ended them at 0 ms.
+    const isBeforeStart = /^-\d+(?:\.\d+)?$/.test(time) && text.startsWith("end of faults");
+    const at = isBeforeStart ? 0 : readNumber(time, "the time of an action");
     const before = actions.at(-1)?.at ?? 0;
     const heal = readHeal(at, text);
     // The end of faults is always the last line. In a livelock, the script goes on ordering messages and timers.

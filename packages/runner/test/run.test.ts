@@ -1,0 +1,73 @@
+import { expect } from "chai";
+import { type RunOptions, run, UNFINISHED_STALL } from "../src/index.js";
+import { startToy, type ToyOrder } from "./toy.js";
+
+const ENDLESS = { unit: "clock", ms: Number.POSITIVE_INFINITY } as const;
+
+async function search(orders: readonly ToyOrder[], options: Partial<RunOptions<number, number>> = {}) {
+  const found: number[] = [];
+  const unconfirmed: string[] = [];
+  const outcome = await run(
+    { start: startToy, orders, workerFile: new URL("toy.js", import.meta.url) },
+    {
+      budget: { unit: "work", ms: 60_000 },
+      until: "budget",
+      onFound: (each) => found.push(each),
+      onUnconfirmed: ({ suspicion }) => unconfirmed.push(suspicion),
+      ...options,
+    },
+  );
+  return { ...outcome, found, unconfirmed, failures: outcome.failures.map(String) };
+}
+
+describe("the runner", () => {
+  for (const [place, before] of Object.entries({ "in its own thread": [], "in a worker": [{ endsAt: 1 }] }))
+    describe(place, () => {
+      const toy = async (order: ToyOrder, options?: Parameters<typeof search>[1]) => {
+        const outcome = await search([...before, order], options);
+        return { ...outcome, steps: outcome.news.at(-1) };
+      };
+
+      it("goes on after a finding until the budget of work is used up, and not a step longer", async () => {
+        expect(await toy({ findsAt: 3 })).to.deep.include({ steps: 60, found: [3], isStuck: false, failures: [] });
+      });
+
+      it("can end at the first finding, and ends when the search is over", async () => {
+        expect(await toy({ findsAt: 3 }, { budget: ENDLESS, until: "first-finding" })).to.include({ first: 3, isStuck: false });
+        expect(await toy({ endsAt: 5 }, { budget: ENDLESS })).to.include({ steps: 5 });
+      });
+
+      it("finishes a paused stall after the budget", async () => {
+        expect(await toy({ stallsUntil: 70, findsAt: 70 })).to.deep.include({ steps: 70, found: [70], unconfirmed: [] });
+      });
+
+      it("reports a paused stall that outlasts a further quarter of the budget", async () => {
+        expect(await toy({ stallsUntil: 1_000 })).to.deep.include({ steps: 75, unconfirmed: [UNFINISHED_STALL] });
+      });
+
+      it("ends when it is stopped", async () => {
+        let isStopped = false;
+        const options = { budget: ENDLESS, stopped: () => isStopped, onFound: () => (isStopped = true) };
+        expect(await toy({ findsAt: 3 }, options)).to.deep.include({ first: 3, isStuck: false, failures: [] });
+      });
+
+      it("keeps what was found before a failure", async () => {
+        const outcome = await toy({ findsAt: 3, throwsAt: 4 }, { budget: ENDLESS });
+        expect(outcome).to.deep.include({ found: [3], failures: ["Error: the toy is broken"] });
+      });
+    });
+
+  it("waits for a worker that is still busy at the end of the budget", async () => {
+    expect(await search([{}, {}], { budget: { unit: "clock", ms: 0 } })).to.deep.include({ news: [1, 1], isStuck: false });
+  });
+
+  it("reports a worker that blocks, or that ends without a word", async () => {
+    expect(await search([{}, { blocksAt: 1 }], { silenceMs: 0 })).to.include({ isStuck: true });
+    const { failures } = await search([{}, { exitsAt: 1 }], { budget: ENDLESS });
+    expect(failures).to.deep.equal(["Error: a thread of the search has ended early"]);
+  });
+
+  it("takes no step if it is stopped from the start", async () => {
+    expect((await search([{}], { stopped: () => true })).news).to.deep.equal([0]);
+  });
+});

@@ -1,0 +1,27 @@
+import { isMainThread } from "node:worker_threads";
+import { countWork, type Plan } from "@bft/sim";
+import { type Search, serve, type Thread } from "../src/index.js";
+
+/** Each step of this search is one second of work. The fields say at which step something happens. */
+export type ToyOrder = Partial<Record<"findsAt" | "stallsUntil" | "throwsAt" | "blocksAt" | "exitsAt" | "endsAt", number>>;
+
+export function startToy(order: ToyOrder, thread: Thread<number>): Search<number> {
+  const paused = { seed: 1 } as Plan;
+  let steps = 0;
+  return {
+    step() {
+      steps += 1;
+      countWork("step of a classic", 1_000_000);
+      if (steps === order.findsAt) thread.onFound(steps);
+      if (steps === order.throwsAt) throw new Error("the toy is broken");
+      if (steps === order.blocksAt) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+      if (steps === order.exitsAt) process.exit();
+    },
+    news: () => steps,
+    isOver: () => steps === order.endsAt,
+    // A run that begins to stall during the overtime must not prolong it.
+    stalling: () => (steps < (order.stallsUntil ?? 0) ? [paused] : [{ ...paused }]),
+  };
+}
+
+if (!isMainThread) await serve(startToy);
