@@ -24,15 +24,6 @@ describe("the test of a tutorial", () => {
     expect(endingWith("text", "one\nth…")()).to.deep.equal(["cat file"]);
   });
 
-  it("repeats a command if the page says so, but not for ever", () => {
-    const comment = "# exits with 1; if it passes, run it again";
-    expect(endingWith("sh", `mkdir only-once ${comment}`)).not.to.throw();
-    expect(endingWith("sh", `true ${comment}`)).to.throw("to be one of");
-    expect(
-      endingWith("sh", "! mkdir twice && echo A fork at 1 # exits with 0; if it shows no fork, run it again"),
-    ).not.to.throw();
-  });
-
   it("fails at a wrong output, exit code, picture or change", () => {
     expect(endingWith("text", "three\none")).to.throw("to match");
     expect(endingWith("sh", "true # exits with 1")).to.throw("to be one of");
@@ -72,7 +63,7 @@ describe("the tutorials, with the installed package @long", function () {
   it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
     if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
     // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
-    const page = readFileSync(inProject("docs", "tutorial-engine.md"), "utf8").replace(/--budget \d+s/g, "$& --seed 1");
+    const page = readFileSync(inProject("docs", "tutorial-engine.md"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
     expect(followTutorial(page, installation).at(-1)).to.match(/^bft test /);
   });
 });

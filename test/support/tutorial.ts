@@ -1,4 +1,4 @@
-import { type SpawnSyncReturns, spawnSync } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
@@ -13,14 +13,10 @@ const PICTURE = /replica \d +(?:replica|liar) \d.*^(?:view|round) \d.*EXECUTES \
 /** Longer than the default budget of a search. */
 const COMMAND_MS = 400_000;
 
-/** A budget is time on the clock, so a busy machine can need several short searches. */
-const SEARCHES_MAX = 10;
-
 /**
  * Does what a tutorial tells its reader to do, and returns the commands. The language of a block says what it is:
  *
  * - `sh`: one command per line. It must succeed, unless its comment names other codes, as in "exits with 0 or 2".
- *   The comment can go on with "; if it passes, run it again", or "; if it shows no fork, run it again".
  * - `text`: lines that the last command has printed, in this order. `…` stands for any text.
  * - none: an example of the picture that the last command has printed.
  * - `diff`: changes to the named file, with empty lines between them.
@@ -37,10 +33,7 @@ export function followTutorial(page: string, { dir, env }: Installation): readon
       cwd = join(cwd, line.slice(3));
       return;
     }
-    const run = () => spawnSync(line, { shell: true, cwd, env, encoding: "utf8", timeout: COMMAND_MS });
-    let result = run();
-    for (let tries = 1; tries < SEARCHES_MAX && mustRepeat(line, result); tries++) result = run();
-    const { status, stdout, stderr } = result;
+    const { status, stdout, stderr } = spawnSync(line, { shell: true, cwd, env, encoding: "utf8", timeout: COMMAND_MS });
     const codes = /# exits with ([^;]*)/.exec(line)?.[1] ?? "0";
     expect(status, `${line}\n${stdout}${stderr}`).to.be.oneOf(codes.split(" or ").map(Number));
     printed = stdout;
@@ -55,12 +48,6 @@ export function followTutorial(page: string, { dir, env }: Installation): readon
     else writeFileSync(file, `${text}\n`);
   }
   return commands;
-}
-
-function mustRepeat(line: string, { status, stdout }: SpawnSyncReturns<string>): boolean {
-  if (line.endsWith("; if it passes, run it again")) return status === 0;
-  const harm = /; if it shows no (\w+), run it again$/.exec(line)?.[1];
-  return harm !== undefined && status !== 2 && !stdout.includes(`A ${harm} at `);
 }
 
 function patternOf(output: string): RegExp {
