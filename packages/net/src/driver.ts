@@ -70,6 +70,8 @@ interface DriverOptions<M extends MessageBase> extends EndpointOptions<M>, Serve
 export interface DriverStats extends EndpointStats {
   readonly clientsConnected: number;
   readonly liesTold: number;
+  /** How many of them came before the present behaviour. */
+  readonly earlierLies: number;
   readonly timers: readonly RunningTimer[];
 }
 
@@ -84,6 +86,7 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
   readonly #told = new WeakSet<FramedSocket>();
   #behaviour: Behaviour<M> | null = null;
   #liesTold = 0;
+  #earlierLies = 0;
   #turnEnd: NodeJS.Immediate | null = null;
   #timekeeper: Timekeeper | null = null;
 
@@ -160,6 +163,7 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
 
   setBehaviour(behaviour: Behaviour<M> | null): void {
     this.#behaviour = behaviour;
+    this.#earlierLies = this.#liesTold;
   }
 
   override stats(): DriverStats {
@@ -167,6 +171,7 @@ export class Driver<M extends MessageBase> extends Endpoint<M, DriverOptions<M>>
       ...super.stats(),
       clientsConnected: this.#server.clientsConnected,
       liesTold: this.#liesTold,
+      earlierLies: this.#earlierLies,
       timers: this.timers.running(),
     };
   }

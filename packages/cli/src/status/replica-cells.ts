@@ -4,6 +4,7 @@ import {
   type ClusterModel,
   type Convictions,
   convictionsOf,
+  liesOfBehaviour,
   type Observation,
   rateOf,
   type ShownState,
@@ -140,5 +141,6 @@ function refusedCell({ status, answers }: Observation): Span {
 
 function behaviourCell({ status }: Observation): Span {
   if (!status?.behaviour) return span("");
-  return span(`${status.behaviour} (${compact(status.liesTold)} ${status.liesTold === 1 ? "lie" : "lies"})`, "lying");
+  const lies = liesOfBehaviour(status);
+  return span(`${status.behaviour} (${compact(lies)} ${lies === 1 ? "lie" : "lies"})`, "lying");
 }

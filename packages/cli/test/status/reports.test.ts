@@ -156,6 +156,11 @@ describe("the output of bft status", () => {
     expect(statusLines(quiet, 160).map(lineText).join("\n")).to.contain("silent-primary (0 lies)");
   });
 
+  it("does not count the lies of an earlier behaviour", () => {
+    const changed = seen([...allUp(), reported(status(1, 4, { behaviour: "collude", liesTold: 4, earlierLies: 3 }))]);
+    expect(statusLines(changed, 160).map(lineText).join("\n")).to.contain("collude (1 lie)");
+  });
+
   it("shows that a replica is changing views", () => {
     const changing = seen(allUp(1, (id, n) => status(id, n, { machine: { view: 1, viewChange: { view: 1, votes: [id] } } })));
     const [title, , ...rows] = statusLines(changing, 160).map(lineText);

@@ -141,6 +141,10 @@ export function isLying(replica: Observation): replica is Reporter {
   return replica.answers && replica.status !== null && replica.status.behaviour !== null;
 }
 
+export function liesOfBehaviour({ liesTold, earlierLies = 0 }: ReplicaStatus): number {
+  return liesTold - earlierLies;
+}
+
 export type Machine = MachineStatus & { readonly id: number };
 
 export function machinesOf(replicas: readonly Reporter[]): Machine[] {

@@ -2,7 +2,7 @@ import { compact, counted, countsText, prefixed, replicasNamed, replicasThat, ti
 import { timerEffect } from "@bft/cluster/explain/upcoming";
 import { tallyText } from "@bft/cluster/folder/stakes";
 import { absenceDetail, whyAbsent } from "@bft/cluster/model/absence";
-import { type ClusterModel, convictionsOf, LOST_DISK, type Observation, rateOf } from "@bft/cluster/model/model";
+import { type ClusterModel, convictionsOf, LOST_DISK, liesOfBehaviour, type Observation, rateOf } from "@bft/cluster/model/model";
 import { checkpointOf } from "@bft/cluster/model/slots";
 import { clamp, type MachineStatus, requestText, stakeOf, truthy, viewName } from "@bft/core";
 import { trustsLeader, wordsOf } from "@bft/core/protocols";
@@ -140,7 +140,7 @@ function otherLines(replica: Observation, status: ReplicaStatus, width: number):
   const share = uptimeMs > 0 ? ` (${Math.round((cpuMs / uptimeMs) * 100)}% of a core)` : "";
   const signed = `${compact(signatures.made)} signatures made, ${compact(signatures.checked)} checked`;
   const proofs = convicted.length === 0 ? "none" : `against ${replicasNamed(convicted)}; see them with: bft evidence`;
-  const told = behaviour === null ? "honest" : `${behaviour}, ${counted(status.liesTold, "lie")} so far`;
+  const told = behaviour === null ? "honest" : `${behaviour}, ${counted(liesOfBehaviour(status), "lie")} so far`;
   const used = `${compact(memory.residentBytes)}B, including ${compact(memory.heapUsedBytes)}B of objects`;
   return [
     ...linkLines(status.links).map((line, index) => fieldLine(index === 0 ? "links" : "", ...line)),
