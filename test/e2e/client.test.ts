@@ -8,6 +8,7 @@ import type { ClientEffect, ClientInput } from "@bft/core";
 import { ClusterClient, mightTakeEffect } from "@bft/replica";
 import { type Cluster, ClusterError, connect, type ExecutedRequest } from "bft-cli/client";
 import { expect } from "chai";
+import { prepareCluster } from "../../packages/cli/src/up/up.js";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
 
 const program = fileURLToPath(new URL("../support/client-program.js", import.meta.url));
@@ -66,6 +67,15 @@ describe("the client library @long", () => {
     }
     expect(await cluster.submit("get x", { timeoutMs: Number.POSITIVE_INFINITY })).to.equal("1");
   });
+
+  for (const when of ["import", "connect", "submit"])
+    it(`works if a test fakes all timers before ${when}`, async () => {
+      const faking = fileURLToPath(new URL("../support/fake-timers-program.js", import.meta.url));
+      const idle = join(lab.dir, `idle-${when}`);
+      await prepareCluster({ dir: idle, fresh: false });
+      const { code, stdout } = await lab.node(faking, when, lab.cluster, idle);
+      expect({ code, stdout }).to.deep.equal({ code: 0, stdout: "ok no-quorum no-quorum closed ok" });
+    });
 
   it("handles 100 concurrent calls", async () => {
     const keys = Array.from({ length: 100 }, (_, i) => `many-${i}`);

@@ -1,6 +1,7 @@
 import { accessSync, constants, lstatSync, statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
+import { types } from "node:util";
 
 export type ClusterErrorCode =
   | "no-cluster"
@@ -49,7 +50,8 @@ export function reasonOf(error: unknown): string {
 }
 
 export function systemCode(error: unknown): string | null {
-  if (!(error instanceof Error)) return null;
+  // In Jest's sandbox, the errors of Node.js are no instances of Error.
+  if (!(error instanceof Error || types.isNativeError(error))) return null;
   const { code = null, syscall, path } = error as NodeJS.ErrnoException;
   return code === "ENOENT" && syscall === "mkdir" && path !== undefined ? (whyNoFolder(path) ?? code) : code;
 }

@@ -1,3 +1,5 @@
+import { setRealImmediate } from "./real-time.js";
+
 const due: (() => void)[] = [];
 
 function runDue(): void {
@@ -10,5 +12,5 @@ function runDue(): void {
  * signed, and then all written. Each of these steps stays in the processor's caches, and the receiver wakes up once.
  */
 export function afterAllReads(work: () => void): void {
-  if (due.push(work) === 1) setImmediate(runDue);
+  if (due.push(work) === 1) setRealImmediate(runDue);
 }

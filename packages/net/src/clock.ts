@@ -1,5 +1,6 @@
 import { uptime } from "node:os";
-import { clamp } from "@bft/core";
+import { performance } from "node:perf_hooks";
+import { setRealTimer } from "./real-time.js";
 import { TimeOfDay } from "./time-of-day.js";
 
 export interface Clock {
@@ -12,16 +13,7 @@ export interface Clock {
 /** The time of this process, corrected towards that of the other replicas. */
 export const timeOfDay = new TimeOfDay({ wallMs: () => Date.now(), steadyMs: () => uptime() * 1000 });
 
-/** With a longer delay, setTimeout would fire immediately. */
-const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-
-export const systemClock: Clock = {
-  now: () => performance.now(),
-  setTimer(fn, ms) {
-    const timeout = setTimeout(fn, clamp(ms, 0, TIMEOUT_MS_MAX));
-    return () => clearTimeout(timeout);
-  },
-};
+export const systemClock: Clock = { now: () => performance.now(), setTimer: setRealTimer };
 
 const LATE_MS = 100;
 const GRACE_MS = 100;

@@ -15,6 +15,7 @@ import {
   type ToldByPeer,
   VERSION_WITH_TIME,
 } from "./handshake.js";
+import { realNextTick, setRealImmediate } from "./real-time.js";
 import { CLOSE_MS } from "./time-of-day.js";
 
 export type CloseReason =
@@ -244,7 +245,7 @@ export class FramedSocket {
   flushSoon(): void {
     if (this.#flushing || this.#full || this.isClosed || !this.#open) return;
     this.#flushing = true;
-    process.nextTick(() => this.#flush());
+    realNextTick(() => this.#flush());
   }
 
   hold(): void {
@@ -352,8 +353,7 @@ export class FramedSocket {
 
   #handleSoon(): void {
     if (this.isClosed) return;
-    const immediate = setImmediate(() => this.#handle());
-    this.#sleep(() => clearImmediate(immediate));
+    this.#sleep(setRealImmediate(() => this.#handle()));
   }
 
   /** Pauses the socket until a timer calls `#handle`. `cancel` stops that timer. */

@@ -13,6 +13,7 @@ export { type CloseReason, isRefusal } from "./framed-socket.js";
 export { askWhetherNew, dialAsOperator, type LinkStatus, type PeerAddress, type TimeAhead } from "./link.js";
 export * from "./link-faults.js";
 export { afterwards, type DurableLog, type Work } from "./outbox.js";
+export { type Cancel, realHrtime, realNextTick, setDeadline, setRealTimer } from "./real-time.js";
 export type { ReceiveRefusal } from "./receive.js";
 export { type EndedCluster, ListenError } from "./server.js";
 export { watchForSleep } from "./time-of-day.js";

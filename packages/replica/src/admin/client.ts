@@ -112,7 +112,7 @@ export class AdminClient {
   #send(command: object, listener: (answer: Line | null) => void): number {
     const request = this.#count++;
     this.#requests.set(request, listener);
-    if (this.#socket.closed) queueMicrotask(() => listener(null));
+    if (this.#socket.closed) void Promise.resolve(null).then(listener);
     else writeJsonLine(this.#socket, { request, ...command });
     return request;
   }

@@ -1,5 +1,6 @@
 import { CallQueue, type CallRequest, getOrCreate, type OperationResult, readMulti } from "@bft/core";
 import { ClusterError } from "@bft/modules";
+import { type Cancel, realNextTick, setDeadline } from "@bft/net";
 import type { ClusterClient } from "./cluster-client.js";
 import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.js";
 
@@ -46,7 +47,7 @@ interface OpenCall {
   readonly operations: readonly string[];
   readonly options: CallOptions;
   readonly queue: CallQueue<OpenCall>;
-  readonly timer: NodeJS.Timeout;
+  readonly cancelTimer: Cancel;
   /** True if a whole window of other calls was open when this one was made. */
   readonly isBacklog: boolean;
   /** That of the call's latest request. */
@@ -90,9 +91,9 @@ export class Calls {
       client.check(operations);
       signal?.addEventListener("abort", this.#onAbort);
       const queue = readOnly && client.config.reads === "fast" ? this.#fastReads : this.#ordered;
-      const timer = setTimeout(() => this.#onTimeout(call), timeoutMs);
+      const cancelTimer = setDeadline(() => this.#onTimeout(call), timeoutMs);
       const isBacklog = this.#open.size >= client.window;
-      const call: OpenCall = { operations, options, queue, timer, isBacklog, timestamp: 0, resolve, reject };
+      const call: OpenCall = { operations, options, queue, cancelTimer, isBacklog, timestamp: 0, resolve, reject };
       this.#open.add(call);
       if (signal) getOrCreate(this.#bySignal, signal, () => new Set<OpenCall>()).add(call);
       queue.add(call);
@@ -121,7 +122,7 @@ export class Calls {
   #sendSoon(): void {
     if (this.#isSending || (this.#ordered.isEmpty && this.#fastReads.isEmpty)) return;
     this.#isSending = true;
-    process.nextTick(() => void this.#sendDue());
+    realNextTick(() => void this.#sendDue());
   }
 
   async #sendDue(): Promise<void> {
@@ -201,7 +202,7 @@ export class Calls {
   }
 
   #end(call: OpenCall): void {
-    clearTimeout(call.timer);
+    call.cancelTimer();
     this.#open.delete(call);
     const { signal } = call.options;
     if (!signal) return;

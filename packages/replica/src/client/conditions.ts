@@ -1,3 +1,5 @@
+import { setRealTimer } from "@bft/net";
+
 /** The conditions for which the calls of a client wait. */
 export class Conditions {
   readonly #checks = new Set<() => void>();
@@ -7,7 +9,8 @@ export class Conditions {
   checkSoon(): void {
     if (this.#isQueued || this.#checks.size === 0) return;
     this.#isQueued = true;
-    queueMicrotask(this.#checkAll);
+    // Tests can fake `queueMicrotask`.
+    void Promise.resolve().then(this.#checkAll);
   }
 
   readonly #checkAll = (): void => {
@@ -19,14 +22,14 @@ export class Conditions {
     return new Promise((resolve) => {
       if (holds()) return resolve();
       const end = () => {
-        clearTimeout(timer);
+        cancelTimer();
         this.#checks.delete(check);
         resolve();
       };
       const check = () => {
         if (holds()) end();
       };
-      const timer = setTimeout(end, ms);
+      const cancelTimer = setRealTimer(end, ms);
       this.#checks.add(check);
     });
   }

@@ -1,13 +1,14 @@
 import { addAbortListener, EventEmitter, once } from "node:events";
-import { setTimeout } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { getOrCreate, itemAtStake, type Staked, stakeIn, stakeOf } from "@bft/core";
 import { ClusterError, dirFlag } from "@bft/modules";
+import { setDeadline, setRealTimer } from "@bft/net";
 import { AdminClient } from "../admin/client.js";
 import type { Answer } from "../admin/protocol.js";
 import type { ExecutedBatch } from "../admin/status.js";
 import { type ClusterConfig, rulesForClients } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
+import { withResolvers } from "../promises.js";
 
 const RECONNECT_MS = 250;
 /** At most this many batches of each replica wait for a slow reader. Later batches are lost. */
@@ -27,9 +28,9 @@ export async function followExecuted(
   const nextReport = (end: AbortSignal) => once(order, "report", { signal: end }).catch(() => undefined);
   feed(order, dir, config, ended);
   // Inside `AbortSignal.any`, Node.js can collect an `AbortSignal.timeout` before it fires.
-  const timer = globalThis.setTimeout(() => ending.abort(), timeoutMs);
+  const cancelTimer = setDeadline(() => ending.abort(), timeoutMs);
   while (!order.hasBegun && !ended.aborted) await nextReport(ended);
-  clearTimeout(timer);
+  cancelTimer();
   if (!order.hasBegun) {
     ending.abort();
     const what = `${config.stakes ? "no quorum" : `fewer than ${quorum} replicas`} answered within ${timeoutMs / 1000} s`;
@@ -45,7 +46,7 @@ export async function followExecuted(
         else if (!order.hasGap) await nextReport(ended);
         else {
           // The missing reports might still be on their way.
-          await setTimeout(RECONNECT_MS, null, { signal: ended }).catch(() => undefined);
+          await sleep(RECONNECT_MS, ended);
           if (order.hasGap && !ended.aborted)
             throw new ClusterError("missed", "missed some executed operations; read the state, then follow the cluster again");
         }
@@ -54,6 +55,14 @@ export async function followExecuted(
       ending.abort();
     }
   })();
+}
+
+async function sleep(ms: number, ended: AbortSignal): Promise<void> {
+  const { promise, resolve } = withResolvers<void>();
+  const cancelTimer = setRealTimer(resolve, ms);
+  using _ = addAbortListener(ended, () => resolve());
+  await promise;
+  cancelTimer();
 }
 
 /** Tells `order` what the replicas execute, even after the members change. */
@@ -99,7 +108,7 @@ function feed(order: AgreedOrder, dir: string, first: ClusterConfig, ended: Abor
         await new Promise<void>((resolve) => admin.stream("follow", { since }, onAnswer, resolve));
         order.ends(id);
       }
-      await setTimeout(RECONNECT_MS, null, { signal: ended }).catch(() => undefined);
+      await sleep(RECONNECT_MS, ended);
     }
   }
 }

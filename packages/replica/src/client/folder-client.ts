@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { ClusterError } from "@bft/modules";
-import type { TimeAhead } from "@bft/net";
+import { type Cancel, setRealTimer, type TimeAhead } from "@bft/net";
 import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
@@ -51,7 +51,7 @@ export class FolderClient {
   /** Set if the cluster was replaced while no call was open. */
   #untold: ReplacedError | null = null;
   #isClosed = false;
-  readonly #looking: NodeJS.Timeout;
+  #cancelLook: Cancel;
 
   static async open(dir: string): Promise<FolderClient> {
     const version = configVersion(new ClusterPaths(dir));
@@ -63,10 +63,16 @@ export class FolderClient {
     this.#paths = new ClusterPaths(dir);
     this.#client = client;
     this.#version = version;
-    this.#looking = setInterval(() => {
+    this.#cancelLook = this.#lookLater();
+  }
+
+  #lookLater(): Cancel {
+    const look = () => {
+      this.#cancelLook = this.#lookLater();
       // If this fails, the next call reports why.
       this.#follow()?.catch(() => undefined);
-    }, LOOK_EVERY_MS).unref();
+    };
+    return setRealTimer(look, LOOK_EVERY_MS, { ref: false });
   }
 
   get config(): ClusterConfig {
@@ -119,7 +125,7 @@ export class FolderClient {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    clearInterval(this.#looking);
+    this.#cancelLook();
     await this.#following?.catch(() => undefined);
     await this.#client.close();
   }

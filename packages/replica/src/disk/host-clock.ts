@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { orNull } from "@bft/modules";
+import { realHrtime } from "@bft/net";
 
 let boot: string | null = null;
 
@@ -16,5 +17,5 @@ export function bootId(): string | null {
 
 /** Milliseconds on CLOCK_MONOTONIC, which all processes on the machine share. */
 export function traceNow(): number {
-  return Math.round(Number(process.hrtime.bigint()) / 1000) / 1000;
+  return Math.round(Number(realHrtime()) / 1000) / 1000;
 }

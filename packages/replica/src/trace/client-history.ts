@@ -2,6 +2,7 @@ import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, re
 import { join } from "node:path";
 import type { OperationResult, UntimedClientEvent } from "@bft/core";
 import { orNull } from "@bft/modules";
+import { setRealTimer } from "@bft/net";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
@@ -95,7 +96,7 @@ export class ClientHistory {
     this.#put({ at: traceNow(), kind: "answered", client: this.#header.client, timestamp, seq, results });
     if (this.#fd === null || this.#isFlushDue) return;
     this.#isFlushDue = true;
-    if (ClientHistory.#due.push(this) === 1) setTimeout(ClientHistory.#flushDue, FLUSH_MS).unref();
+    if (ClientHistory.#due.push(this) === 1) setRealTimer(ClientHistory.#flushDue, FLUSH_MS, { ref: false });
   }
 
   /** All histories of a process share one timer. In a busy client, the next request has usually written the answer. */
