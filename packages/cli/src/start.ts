@@ -1,3 +1,4 @@
+import { isUnderNohup, NOHUP } from "./command-line/nohup.js";
 import { acceptSupervisor, SUPERVISED } from "./command-line/supervised.js";
 import { needsSupervisor, supervise } from "./command-line/supervisor.js";
 
@@ -7,5 +8,7 @@ const argv = process.argv.slice(2);
 delete process.env["ESBUILD_BINARY_PATH"];
 const isSupervised = process.env[SUPERVISED] !== undefined && process.send !== undefined;
 if (isSupervised) acceptSupervisor();
-if (!isSupervised && needsSupervisor(argv)) await supervise(argv.includes("--json"));
+const duties = { watchesCode: needsSupervisor(argv), ignoresHangUp: isUnderNohup() };
+delete process.env[NOHUP];
+if (!isSupervised && (duties.watchesCode || duties.ignoresHangUp)) await supervise(duties, argv.includes("--json"));
 else await import("./main.js");

@@ -15,6 +15,9 @@ const NATIVE_CHARACTERS_MAX = 1 << 16;
 
 type Failure = Readonly<{ code: string; message: string; exitCode: number }>;
 
+/** The reasons why a command has a supervisor. */
+type Duties = Readonly<{ watchesCode: boolean; ignoresHangUp: boolean }>;
+
 /** True if the command might simulate a user's module. Killing one with real replicas would leave those running. */
 export function needsSupervisor(argv: readonly string[]): boolean {
   const [command, subcommand] = argv;
@@ -32,10 +35,12 @@ export function needsSupervisor(argv: readonly string[]): boolean {
  * Runs this command line in a child process, and ends as that does.
  * A process can't help itself if a user's code blocks in a system call or a regular expression, or crashes Node.js.
  */
-export async function supervise(wantsJson: boolean): Promise<void> {
+export async function supervise({ watchesCode, ignoresHangUp }: Duties, wantsJson: boolean): Promise<void> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: [0, 1, "pipe", 2, "ipc"],
     env: { ...process.env, [SUPERVISED]: "1" },
+    // A shell hangs up on a job's whole process group, which would include the programs that the command starts.
+    detached: ignoresHangUp,
   });
   const modules = new Set<string>();
   const code = () => `the code of ${[...modules].join(" or ")}`;
@@ -69,6 +74,7 @@ export async function supervise(wantsJson: boolean): Promise<void> {
   }
 
   child.on("message", (news: News) => {
+    if (!watchesCode) return;
     if (news.kind === "runs") modules.add(news.name);
     else if (news.kind === "budget") watchBudget(news.ms);
     else onProgress();
@@ -76,6 +82,7 @@ export async function supervise(wantsJson: boolean): Promise<void> {
   child.stderr?.on("data", (chunk: Buffer) => (native = (native + chunk).slice(0, NATIVE_CHARACTERS_MAX)));
   for (const signal of SIGNALS)
     process.on(signal, () => {
+      if (signal === "SIGHUP" && ignoresHangUp) return;
       child.kill(signal);
       const message = () => `interrupted without a result, because ${code()} blocks or is very slow`;
       const why = () => ({ code: "interrupted", message: message(), exitCode: 130 });
