@@ -73,6 +73,12 @@ describe("classics on real processes @long", () => {
     expect(await lab.ok("trace", "--seq", "1")).to.contain("needs 4 replicas for f = 1, not 3");
   });
 
+  it("takes the generals' words as inputs", async () => {
+    await up("oral-messages", "--replicas", "3");
+    expect(await json("submit", "attack")).to.deep.include({ outputs: [1, 1, 1] });
+    expect(await json("submit", "Retreat")).to.deep.include({ outputs: [0, 0, 0] });
+  });
+
   it("gives a signature of an earlier instance no weight, and keeps a killed replica out of its instance", async () => {
     await up("dolev-strong");
     await lab.ok("byzantine", "2", "old-signatures");

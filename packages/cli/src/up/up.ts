@@ -3,6 +3,7 @@ import { existsSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { sizeWarning } from "@bft/cluster/classic/size";
 import { type AnyCluster, isNodes, refuseIfEnded } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
@@ -123,6 +124,7 @@ function announce({ cluster, created, output }: Start): void {
   say(titleOf(config.protocol), `, ${classic?.problem ?? service}`);
   const tooFew = classic && tooFewText(config.protocol, config.replicas.length, config.faults);
   output.warn(tooFew && `${tooFew}, so its promises can break`);
+  output.warn(classic && sizeWarning(classic, { replicas: config.replicas.length, faults: config.faults }, "run"));
   noteUnauthenticated(output, config);
   // A new cluster has just copied its protocol, so skip the slow comparison.
   output.warn(sourceChanged(dir, config), created ? null : protocolChanged(dir, config));

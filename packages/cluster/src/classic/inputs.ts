@@ -6,6 +6,8 @@ import type { Cluster } from "../folder/cluster.js";
 import { submitToTry } from "../folder/examples.js";
 
 const WORD_SHOWN = 20;
+/** The generals' words for 0 and 1. */
+const ORDERS = ["retreat", "attack"];
 
 /**
  * Reads a text such as `1 0 1 0`. A broadcast needs only the first value, which is the sender's.
@@ -17,6 +19,8 @@ export function inputsIn(text: string, cluster: Cluster, { problem, values }: Cl
   const given = truthy(text.split(/[\s,]+/)).map((word) => {
     const value = values.find((each) => String(each) === word);
     if (value !== undefined) return value;
+    const order = ORDERS.indexOf(word.toLowerCase());
+    if (order >= 0 && values.includes(order)) return order;
     throw refusal(`an input of ${protocol} must be ${values.join(" or ")}, not ${quoted(cut(word, WORD_SHOWN))}`);
   });
   const ids = range(replicas.length);

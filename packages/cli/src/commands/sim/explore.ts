@@ -1,3 +1,4 @@
+import { sizeWarning } from "@bft/cluster/classic/size";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
@@ -64,6 +65,7 @@ export default command({
   async run({ flags, output, signals }) {
     // This loads the user's code, which can block.
     const classic = await withinBudget(flags.budget, () => classicOrderOf(flags));
+    output.warn(classic && sizeWarning(classic.classic, classic, "search"));
     if (classic !== null) return exploreClassic(classic, flags, { output, signals });
     const { protocol, liars, crashes, views, timeouts, seed, jobs = usableCores() } = flags;
     const { texts, mayGrow } = await searchedCluster(flags);

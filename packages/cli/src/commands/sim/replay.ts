@@ -1,5 +1,6 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
+import { sizeWarning } from "@bft/cluster/classic/size";
 import { classicNamed, tellsViews } from "@bft/core/protocols";
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
@@ -56,6 +57,8 @@ export default command({
       return replayFolder(args.transcript, flags, output);
     }
     const { name, plan: written, transcript, scriptLines, pins } = await subjectOf(args.transcript, flags);
+    const classic = classicNamed(written.protocol);
+    output.warn(classic && sizeWarning(classic, written, "run"));
     const first = transcript && replayed(name, transcript, scriptLines);
     const plan = first?.report.plan ?? written;
     const { out, trace, page } = flags;
@@ -73,7 +76,6 @@ export default command({
     const report = run.report.violation === null && first !== null ? first.report : run.report;
     const { violation, undecided, stats } = report;
     const stale = violation === null ? (first?.stale ?? null) : null;
-    const classic = classicNamed(plan.protocol);
     const { instance } = report;
     if (page !== undefined) {
       if (classic && instance) saveFile(page, "--page", roundsPage(classic, [instance]));

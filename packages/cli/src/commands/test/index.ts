@@ -1,4 +1,5 @@
 import { misuse } from "@bft/cluster/base/errors";
+import { sizeWarning } from "@bft/cluster/classic/size";
 import { usableCores } from "@bft/replica";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
@@ -83,6 +84,7 @@ export default command({
       const save = shard === null ? undefined : (report: Report) => saveReport(folder, shard, report);
       const order = { protocol, folder, budgetMs, jobs, seed, shard, known };
       const classic = await classicOrderOf({ ...flags, protocol });
+      if (budgetMs > 0) output.warn(classic && sizeWarning(classic.classic, classic, "search"));
       const report =
         classic === null
           ? await runTest({ ...order, ...(await testedCluster({ ...flags, protocol })) }, context, save)

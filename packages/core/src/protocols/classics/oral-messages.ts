@@ -22,9 +22,9 @@ export default {
     const ordersOf = (round: number) => my.orders.filter(({ via }) => via.length === round);
 
     // Step 3: the majority of an order, and of what the other lieutenants have made of it.
-    function majority(via: number[]): Value {
-      const direct = my.orders.find((order) => order.via.join() === via.join())?.value;
-      const relayed = via.length < replica.rounds ? othersThan(via).map((id) => majority([...via, id])) : [];
+    function majority(via: number[], orders: Map<string, Value>): Value {
+      const direct = orders.get(via.join());
+      const relayed = via.length < replica.rounds ? othersThan(via).map((id) => majority([...via, id], orders)) : [];
       const votes = [direct, ...relayed];
       return votes.find((value) => votes.filter((vote) => vote === value).length > votes.length / 2) ?? RETREAT;
     }
@@ -45,7 +45,9 @@ export default {
             my.orders.push({ value: heard.get(from)?.value ?? RETREAT, via: [...via, from] });
           }
         }
-        if (round === replica.rounds) replica.output(majority([0]));
+        if (round < replica.rounds) return;
+        const orders = new Map(my.orders.map(({ via, value }) => [via.join(), value]));
+        replica.output(majority([0], orders));
       },
     };
   },
