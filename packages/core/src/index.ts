@@ -38,7 +38,16 @@ export { CallQueue, type CallRequest } from "./runtime/replication/call-queue.js
 export { Client } from "./runtime/replication/client.js";
 export type * from "./runtime/replication/client-types.js";
 export { largestBatch, type ReplicaConfig, windowOf } from "./runtime/replication/config.js";
-export { epochOf, joinerId, VIEWS_PER_EPOCH, viewInEpoch, viewName, viewNamed } from "./runtime/replication/epochs.js";
+export {
+  epochOf,
+  HUGE_VIEW,
+  joinerId,
+  VIEWS_PER_EPOCH,
+  viewInEpoch,
+  viewName,
+  viewNamed,
+  withViewNames,
+} from "./runtime/replication/epochs.js";
 export * from "./runtime/replication/explanations.js";
 export { HeldStates } from "./runtime/replication/held-states.js";
 export { memoryBound } from "./runtime/replication/memory-bounds.js";

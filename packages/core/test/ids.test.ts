@@ -12,6 +12,7 @@ import {
   toHex,
   viewName,
   viewNamed,
+  withViewNames,
 } from "@bft/core";
 import { expect } from "chai";
 import fc from "fast-check";
@@ -22,6 +23,15 @@ describe("IDs and bytes", () => {
     for (const [name, view] of Object.entries(names)) expect([viewName(view), viewNamed(name)]).to.deep.equal([name, view]);
     for (const name of ["", "x", "-1", "0:5", "1000000", "1:", ":1", "1:1000000", "1:2:3"])
       expect(viewNamed(name), name).to.equal(null);
+  });
+
+  it("a huge view is a plain number, and its name with an epoch is still understood", () => {
+    for (const view of [2 ** 32, 2 ** 53 - 1]) expect([viewName(view), viewNamed(`${view}`)]).to.deep.equal([`${view}`, view]);
+    expect(viewNamed("4294:967296")).to.equal(2 ** 32);
+  });
+
+  it("the reason for a view change names views like all other texts", () => {
+    expect(withViewNames("2 replicas ask for view 1000001 or later")).to.equal("2 replicas ask for view 1:1 or later");
   });
 
   const makers = { replicaId, clientId, seqNum };

@@ -13,6 +13,7 @@ import {
   untimedEventText,
   viewName,
   withoutIds,
+  withViewNames,
 } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { SOUND_LINK } from "@bft/net";
@@ -164,7 +165,7 @@ const MARKS: Marks = {
   "timer-fired": "timer",
   "view-change-started": ({ view, because }, words) => [
     "wants-view",
-    `wants ${words.view} ${viewName(view)}: ${withoutIds(because)}`,
+    `wants ${words.view} ${viewName(view)}: ${withViewNames(withoutIds(because))}`,
     { brief: `wants ${words.view} ${viewName(view)}` },
   ],
   "view-entered": ({ view }, words) => {

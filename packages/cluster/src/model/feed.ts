@@ -1,4 +1,4 @@
-import { ascending, operationText, untimedEventText, viewName, withoutIds } from "@bft/core";
+import { ascending, operationText, untimedEventText, viewName, withoutIds, withViewNames } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaEvent } from "@bft/replica";
 import { plural, prefixed, printable, replicasNamed } from "../base/text.js";
@@ -90,7 +90,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
     case "checkpoint-stable":
       return entry("dim", `${words.checkpoint} ${event.seq} ${words.checkpointDone}`);
     case "view-change-started":
-      return entry("warn", `change to ${words.view} ${viewName(event.view)}: ${withoutIds(event.because)}`);
+      return entry("warn", `change to ${words.view} ${viewName(event.view)}: ${withViewNames(withoutIds(event.because))}`);
     case "view-entered":
       return entry("plain", `entered ${words.view} ${viewName(event.view)} with ${words.primary} ${event.primary}`);
     case "evidence": {

@@ -1,4 +1,4 @@
-import { type ExecutedRequest, getOrCreate, listed, sameItems, sameResults, stakeOf, truthy } from "@bft/core";
+import { type ExecutedRequest, getOrCreate, listed, sameItems, sameResults, stakeOf, truthy, viewName } from "@bft/core";
 import { type Checker, checkerOf, type Executed, type Finding, list, named, outcomes, setOf, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 import { signersSeenBy } from "./votes.js";
@@ -18,7 +18,7 @@ function compare(knowledge: Knowledge, first: Executed, event: Executed): Findin
   const { replica, seq, digest, requests } = event;
   const report = (what: string) => ({ what, replicas: [first.replica, replica], seq });
   if (first.digest !== digest) {
-    const text = (each: Executed, rival: Executed) => `${batchIn(each, rival)} (${knowledge.viewWord} ${each.view})`;
+    const text = (each: Executed, rival: Executed) => `${batchIn(each, rival)} (${knowledge.viewWord} ${viewName(each.view)})`;
     const [one, other] = [text(event, first), text(first, event)];
     const conflict = explainConflict(knowledge, first, event);
     return report(
@@ -38,7 +38,7 @@ function compare(knowledge: Knowledge, first: Executed, event: Executed): Findin
 
 /** Names a batch by its operations. If its rival has the same ones, its requests or its digest tell them apart. */
 function batchIn(executed: Executed, rival: Executed): string {
-  const operations = ({ requests }: Executed) => list(requests.flatMap((request) => request.operations)) || "nothing";
+  const operations = ({ requests }: Executed) => list(requests.flatMap((request) => request.operations)) || "an empty batch";
   const senders = ({ requests }: Executed) => listed(requests.map(({ client, timestamp }) => `${client}/${timestamp}`));
   const name = operations(executed);
   if (name !== operations(rival)) return name;
@@ -62,7 +62,7 @@ function explainConflict(knowledge: Knowledge, one: Executed, other: Executed): 
   const first = committersFor(knowledge, one);
   const second = committersFor(knowledge, other);
   if (first.length === 0 || second.length === 0) return "";
-  const views = one.view === other.view ? "" : ` (commits of views ${one.view} and ${other.view})`;
+  const views = one.view === other.view ? "" : ` (commits of views ${viewName(one.view)} and ${viewName(other.view)})`;
   return `The quorums ${setOf(first)} and ${setOf(second)}${views} ${intersection(knowledge, first, second)}`;
 }
 

@@ -1,4 +1,4 @@
-import { distinct, getOrCreate, LatestMap } from "@bft/core";
+import { distinct, getOrCreate, LatestMap, viewName } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
@@ -9,7 +9,7 @@ export function oneLeader({ viewWord }: Knowledge): Checker {
     "view-entered"({ replica, view, primary }) {
       const first = getOrCreate(leaders, view, () => ({ replica, leader: primary }));
       if (first.leader === primary) return null;
-      const what = `followed leader ${primary} in ${viewWord} ${view}, but replica ${first.replica} had followed leader ${first.leader}`;
+      const what = `followed leader ${primary} in ${viewWord} ${viewName(view)}, but replica ${first.replica} had followed leader ${first.leader}`;
       return { ...finding(replica, what), replicas: distinct([first.replica, replica]) };
     },
   });
@@ -24,10 +24,13 @@ export function promises(knowledge: Knowledge): Checker {
   function judge(replica: number, did: string, view: number, candidate: number | null): Finding | null {
     const before = promised.get(replica);
     if (before !== undefined && view < before.view)
-      return finding(replica, `${did} in ${viewWord} ${view} after it had promised ${viewWord} ${before.view}`);
+      return finding(
+        replica,
+        `${did} in ${viewWord} ${viewName(view)} after it had promised ${viewWord} ${viewName(before.view)}`,
+      );
     const other = before?.view === view ? before.candidate : null;
     if (other !== null && candidate !== null && other !== candidate)
-      return finding(replica, `voted for both replica ${other} and replica ${candidate} in ${viewWord} ${view}`);
+      return finding(replica, `voted for both replica ${other} and replica ${candidate} in ${viewWord} ${viewName(view)}`);
     if (candidate !== null || before?.view !== view) promised.set(replica, { view, candidate });
     return null;
   }
@@ -59,7 +62,7 @@ export function oneValue(knowledge: Knowledge): Checker {
         const proposals = knowledge.votes.ballots("pre-prepare", statement.view, seq);
         const other = proposals.find((each) => each.digest !== digest && each.signers.includes(replica));
         if (other === undefined) return null;
-        const did = `proposed ${short(digest)} at sequence number ${seq} in ${knowledge.viewWord} ${statement.view}, but it had proposed ${short(other.digest)} before`;
+        const did = `proposed ${short(digest)} at sequence number ${seq} in ${knowledge.viewWord} ${viewName(statement.view)}, but it had proposed ${short(other.digest)} before`;
         return finding(replica, did, seq);
       });
     },
@@ -76,7 +79,7 @@ export function logMatching(knowledge: Knowledge): Checker {
       const [first] = proposed;
       // A Raft leader doesn't always send the entries that it inherited, so the trace might not contain the proposal.
       if (first === undefined || proposed.some((proposal) => proposal.digest === digest)) return null;
-      const did = `accepted ${short(digest)} at sequence number ${seq} in ${knowledge.viewWord} ${view}, but leader ${first.signers[0]} had proposed ${short(first.digest)}`;
+      const did = `accepted ${short(digest)} at sequence number ${seq} in ${knowledge.viewWord} ${viewName(view)}, but leader ${first.signers[0]} had proposed ${short(first.digest)}`;
       return finding(replica, did, seq);
     },
   });
@@ -94,7 +97,7 @@ export function leaderCompleteness(knowledge: Knowledge): Checker {
       return statement.values.map(({ seq, digest }) => {
         const chosen = knowledge.acceptances.chosenBefore(seq, statement.view, knowledge.clusterAt(seq));
         if (chosen === null || chosen.digest === digest) return null;
-        const did = `proposed ${short(digest)} at sequence number ${seq} in ${viewWord} ${statement.view}, but ${short(chosen.digest)} had been chosen in ${viewWord} ${chosen.view}`;
+        const did = `proposed ${short(digest)} at sequence number ${seq} in ${viewWord} ${viewName(statement.view)}, but ${short(chosen.digest)} had been chosen in ${viewWord} ${viewName(chosen.view)}`;
         return { ...finding(replica, did, seq), rivals: [chosen.digest, digest] as const };
       });
     },

@@ -1,4 +1,4 @@
-import { type Statement, truthy, WIRE_LIMITS } from "@bft/core";
+import { type Statement, truthy, viewName, WIRE_LIMITS } from "@bft/core";
 import { type Deposition, EvidenceBook, type Rule } from "@bft/core/evidence";
 import { type Checker, checkerOf, type Finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
@@ -28,7 +28,7 @@ export function evidence(knowledge: Knowledge): Checker {
     const found = contradiction({ signer, statement, reply, payload: text.encode(id), tag: reply ? "reply" : statement.kind });
     if (found === null || (knowledge.tooManyLiars && REST_ON_AGREEMENT.has(found.rule))) return null;
     const { rule, view, seq, first, second } = found;
-    const place = truthy([seq !== null && `sequence number ${seq}`, view !== null && `view ${view}`]).join(", ");
+    const place = truthy([seq !== null && `sequence number ${seq}`, view !== null && `view ${viewName(view)}`]).join(", ");
     const what = `the rule ${rule} would convict the correct replica ${signer} because of two messages (${first}, ${second}) at ${place}.`;
     return { what, replicas: [signer], seq };
   }

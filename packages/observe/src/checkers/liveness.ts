@@ -1,4 +1,4 @@
-import { ascending, getOrCreate, stakeOf } from "@bft/core";
+import { ascending, getOrCreate, stakeOf, viewName } from "@bft/core";
 import { tellsViews } from "@bft/core/protocols";
 import { type Checker, checkerOf, type EventOf, type Finding, list } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
@@ -61,7 +61,7 @@ export function liveness(knowledge: Knowledge): Checker {
   function describe(id: number): string {
     const { up, view, executed, abstaining } = stateOf(id);
     if (!up) return `replica ${id} is down`;
-    const where = tellsViews(knowledge.facts.protocol) ? ` in ${knowledge.viewWord} ${view}` : "";
+    const where = tellsViews(knowledge.facts.protocol) ? ` in ${knowledge.viewWord} ${viewName(view)}` : "";
     return `replica ${id} has executed up to ${executed}${where}${abstaining ? " and abstains" : ""}`;
   }
 

@@ -1,4 +1,4 @@
-import { epochOf, type Statement } from "@bft/core";
+import { epochOf, type Statement, viewName } from "@bft/core";
 import { type Checker, checkerOf, finding } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
@@ -37,7 +37,7 @@ export function lostDisk(knowledge: Knowledge): Checker {
       const before = lost.get(replica);
       const view = viewOf(statement);
       if (before === undefined || view === null || epochOf(view) > before || knowledge.lies(replica)) return null;
-      const did = `sent a ${statement.kind} in ${knowledge.viewWord} ${view}, although it had lost its disk in the same epoch or later`;
+      const did = `sent a ${statement.kind} in ${knowledge.viewWord} ${viewName(view)}, although it had lost its disk in the same epoch or later`;
       return finding(replica, did, "seq" in statement ? statement.seq : null);
     },
   });

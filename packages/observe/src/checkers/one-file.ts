@@ -1,4 +1,4 @@
-import { ascending, epochOf, getOrCreate, LatestMap, type QuorumSystem, type Statement, stakeOf } from "@bft/core";
+import { ascending, epochOf, getOrCreate, LatestMap, type QuorumSystem, type Statement, stakeOf, viewName } from "@bft/core";
 import { type Checker, checkerOf, type Finding, finding, named, setOf, short, slotMap } from "./checker.js";
 import { deferred, type Knowledge } from "./knowledge.js";
 import { isEarlier, votesIn } from "./votes.js";
@@ -32,7 +32,7 @@ function is<K extends Statement["kind"]>(statement: Statement, ...kinds: K[]): s
 }
 
 function voteText({ viewWord }: Knowledge, { view, seq, digest }: Vote): string {
-  return `${short(digest)} in ${viewWord} ${view} at sequence number ${seq}`;
+  return `${short(digest)} in ${viewWord} ${viewName(view)} at sequence number ${seq}`;
 }
 
 /** In each phase, a correct replica proposes or votes for only one batch per view and number, even after a restart. */
@@ -75,7 +75,7 @@ export function finality(knowledge: Knowledge): Checker {
       const overruled = decisions.find(({ view, digest }) => digest !== ballot.digest && isEarlier(view, ballot.view));
       if (overruled === undefined) continue;
       const replicas = ascending(ballot.signers);
-      const before = `${short(overruled.digest)} had been decided by ${knowledge.viewWord} ${overruled.view}`;
+      const before = `${short(overruled.digest)} had been decided by ${knowledge.viewWord} ${viewName(overruled.view)}`;
       const what = `${named("replica", replicas)} voted for ${voteText(knowledge, ballot)}, although ${before}.`;
       return { what, replicas, seq, rivals: [overruled.digest, ballot.digest] };
     }
@@ -144,7 +144,7 @@ export function decisions(knowledge: Knowledge, fastVotes: (cluster: Cluster) =>
         if (other.digest === digest || stakeOf(knowledge.facts, other.signers) < quorum || epochOf(other.view) !== epochOf(view))
           continue;
         const [one, two] = [other, ballot].map(
-          (each) => `${short(each.digest)} in ${viewWord} ${each.view} with the votes of ${setOf([...each.signers])}`,
+          (each) => `${short(each.digest)} in ${viewWord} ${viewName(each.view)} with the votes of ${setOf([...each.signers])}`,
         );
         const replicas = [...ballot.signers].filter((id) => other.signers.has(id) && !knowledge.lies(id));
         const what = `Two batches were decided at sequence number ${seq}: ${one}, and ${two}.`;
@@ -172,7 +172,7 @@ export function agreements(knowledge: Knowledge): Checker {
       const { view, seq, digest, signers } = supporters.add(statement, replica);
       const more = missing(knowledge, view, stakeOf(knowledge.facts, signers));
       if (statement.kind !== "commit" || more <= 0) return null;
-      const did = `voted for ${short(digest)} in the last phase of ${knowledge.viewWord} ${view} at sequence number ${seq}`;
+      const did = `voted for ${short(digest)} in the last phase of ${knowledge.viewWord} ${viewName(view)} at sequence number ${seq}`;
       return finding(
         replica,
         `${did}: even if all liars have agreed to it, ${more} more ${knowledge.facts.stakes ? "stake " : ""}would be needed`,
@@ -205,7 +205,7 @@ export function locks(knowledge: Knowledge): Checker {
       const since = prevotes.at(seq).filter((each) => each.digest === digest && each.view >= lock.view && each.view < view);
       if (missing(knowledge, view, Math.max(0, ...since.map(({ signers }) => stakeOf(knowledge.facts, signers)))) <= 0)
         return null;
-      const locked = `it had precommitted ${short(lock.digest)} in ${knowledge.viewWord} ${lock.view}`;
+      const locked = `it had precommitted ${short(lock.digest)} in ${knowledge.viewWord} ${viewName(lock.view)}`;
       const found = finding(replica, `prevoted ${voteText(knowledge, statement)}, although ${locked}`, seq);
       return { ...found, rivals: [lock.digest, digest] };
     },

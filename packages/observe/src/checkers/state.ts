@@ -1,4 +1,4 @@
-import { distinct, getOrCreate, isFailureOfCode, type Retained, replicaIn } from "@bft/core";
+import { distinct, getOrCreate, isFailureOfCode, type Retained, replicaIn, viewName } from "@bft/core";
 import { type Checker, type ClusterFacts, checkerOf, type Finding, finding, short, slotMap } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
@@ -32,8 +32,9 @@ export function monotone(knowledge: Knowledge): Checker {
   function raise(replica: number, mark: keyof Marks, value: number): Finding | null {
     const marks = marksOf(replica);
     const before = marks[mark];
+    const text = mark === "view" ? viewName : String;
     if (value < before)
-      return finding(replica, `went back from ${names[mark]} ${before} to ${value}`, mark === "view" ? null : value);
+      return finding(replica, `went back from ${names[mark]} ${text(before)} to ${text(value)}`, mark === "view" ? null : value);
     marks[mark] = value;
     return null;
   }

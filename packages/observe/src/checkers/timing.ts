@@ -1,4 +1,4 @@
-import { getOrCreate, range } from "@bft/core";
+import { getOrCreate, range, viewName, withViewNames } from "@bft/core";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, list, type Timing } from "./checker.js";
 import type { Knowledge } from "./knowledge.js";
 
@@ -90,7 +90,7 @@ export function needlessViewChange(knowledge: Knowledge): Checker {
       const left = views.get(replica) ?? 0;
       views.set(replica, view);
       if (crashed || !settled || (!facts.calm && liarHasLed(left))) return null;
-      return finding(replica, `asked for ${viewWord} ${view} although nothing was wrong: ${because}`);
+      return finding(replica, `asked for ${viewWord} ${viewName(view)} although nothing was wrong: ${withViewNames(because)}`);
     },
   });
 }

@@ -11,7 +11,7 @@ describe("the checker for lost disks", () => {
       /^lost-disk: replica 3 sent a prepare/,
     );
     const second = [begins(0, 1), lost, starts(3, { abstaining: true }), votes("prepare", 3, 1, "A", { view: 1_000_001 })];
-    expect(check(FACTS, ...second)).to.match(/^lost-disk: replica 3 sent a prepare in view 1000001/);
+    expect(check(FACTS, ...second)).to.match(/^lost-disk: replica 3 sent a prepare in view 1:1/);
   });
 
   it("lets it vote in a later epoch", () => {

@@ -43,9 +43,21 @@ function forkText(plot: Plot, names: Names): string {
   const isAmbiguous = distinct(sides.map(([digest]) => names.content(digest))).length < sides.length;
   const texts = sides.map(([digest, all]) => {
     const what = isAmbiguous ? `block ${names.letter(digest)} with ${names.content(digest)}` : names.content(digest);
-    return `${replicasText(all.map(({ replica }) => replica))} executed ${what}`;
+    return `${executorsText(plot, all)} executed ${what}`;
   });
   return `A fork at ${names.seq()}: ${texts.join(", but ")}.${isAmbiguous ? " These are different blocks." : ""}`;
+}
+
+/** A replica can be on both sides of a fork, if it forgets what it has executed. */
+function executorsText({ executions, events }: Plot, side: Plot["executions"]): string {
+  const whenOf = ({ replica, digest, tick }: Plot["executions"][number]) => {
+    const first = executions.find((each) => each.replica === replica);
+    if (first === undefined || first.digest === digest) return "";
+    const starts = events.filter((each) => each.kind === "started" && each.replica === replica);
+    return starts.some((start) => start.tick > first.tick && start.tick <= tick) ? "after a restart, " : "later, ";
+  };
+  const groups = [...groupBy(side, whenOf)].sort(([a], [b]) => a.length - b.length);
+  return groups.map(([when, some]) => when + replicasText(some.map(({ replica }) => replica))).join(" and, ");
 }
 
 function wrongAnswerText({ events, violation: { request, checker } }: Plot): string {

@@ -2,6 +2,7 @@ import {
   ascending,
   capital,
   distinct,
+  epochOf,
   getOrCreate,
   groupBy,
   idRanges,
@@ -154,7 +155,13 @@ export class Names {
   }
 
   view(view: number): string {
-    return `${this.#plot.protocol.words.view} ${viewName(view)}`;
+    return `${this.#plot.protocol.words.view} ${this.#viewNumber(view)}`;
+  }
+
+  /** A liar can name a view of an epoch that has never begun, and programs have no epochs. */
+  #viewNumber(view: number): string {
+    const hasEpoch = epochOf(view) <= this.#plot.lastEpoch;
+    return hasEpoch ? viewName(view) : `${view}`;
   }
 
   seq(seq = this.#plot.seq): string {
@@ -219,7 +226,7 @@ export class Names {
 
   /** Returns text such as `a@0`. */
   datedSign(about: Mention): string {
-    return `${this.sign(about)}${about.view === null ? "" : `@${viewName(about.view)}`}`;
+    return `${this.sign(about)}${about.view === null ? "" : `@${this.#viewNumber(about.view)}`}`;
   }
 
   /** Returns text such as `prepare for "set x 1"`. */

@@ -1,4 +1,4 @@
-import { distinct, getOrCreate, groupBy, type Protocol, range, stakeOf, votesNeeded, without } from "@bft/core";
+import { distinct, epochOf, getOrCreate, groupBy, type Protocol, range, stakeOf, votesNeeded, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { rulesOf } from "@bft/observe/account";
@@ -32,6 +32,8 @@ export class Plot {
   /** True if a leader casts no first vote, because its proposal counts as one. */
   readonly isProposalVote: boolean;
   readonly seq: number;
+  /** The highest epoch in which a correct replica has said or executed anything. */
+  readonly lastEpoch: number;
   /** With too many liars, a run goes on after most violations, but its story doesn't. */
   readonly endsAt: number;
   /** The last tick of the story. */
@@ -112,6 +114,10 @@ export class Plot {
     for (const { digest, requests } of executions)
       if (!this.reader.batches.has(digest)) this.reader.batches.set(digest, operationsOf(requests));
     for (const message of this.messages) this.#byLetter.set(message.signed, message);
+    const truths = [...this.sayings].flatMap(([{ from }, saying]) => (this.lies(from) ? [] : saying));
+    const executed = this.events.filter((each) => each.kind === "executed").filter(({ replica }) => !this.lies(replica));
+    const lastView = [...truths, ...executed].reduce((most, { view }) => Math.max(most, view ?? 0), 0);
+    this.lastEpoch = protocol.hasSecretViews === true ? 0 : epochOf(lastView);
     this.#sent = groupBy(this.messages, ({ from }) => from);
     this.#alike = groupBy(this.messages, (each) => this.ballotOf(each));
     this.isProposalVote = protocol.hasSecretViews === true ? this.#leadersSkipFirstVote() : proposalIsVote;

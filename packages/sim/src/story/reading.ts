@@ -4,6 +4,7 @@ import {
   type ClientId,
   clientPrincipal,
   EMPTY_DIGEST,
+  HUGE_VIEW,
   isObject,
   jsonIn,
   mapFields,
@@ -112,7 +113,7 @@ export class Reader {
     return {
       kind: own.name,
       phase,
-      view: view === null ? null : (own.epoch ?? 0) * VIEWS_PER_EPOCH + view,
+      view: view === null || view >= HUGE_VIEW ? view : (own.epoch ?? 0) * VIEWS_PER_EPOCH + view,
       seq,
       digest,
       details,

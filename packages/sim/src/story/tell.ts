@@ -1,4 +1,16 @@
-import { capital, distinct, getOrCreate, listed, range, runsOf, sum, truthy, viewName } from "@bft/core";
+import {
+  capital,
+  distinct,
+  epochOf,
+  getOrCreate,
+  listed,
+  range,
+  runsOf,
+  sum,
+  truthy,
+  VIEWS_PER_EPOCH,
+  viewName,
+} from "@bft/core";
 import { harmOf, type Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
@@ -179,11 +191,14 @@ function opening(
     names.hasLetters && isTold(digest, name) ? `${name} is ${names.content(digest)}` : [],
   );
   const fields = glossary(told);
+  const epoch = epochOf(plot.messages.findLast(({ from }) => !plot.lies(from))?.view ?? 0);
+  const notation = `${capital(names.view(epoch * VIEWS_PER_EPOCH))} is ${names.view(0)} of epoch ${epoch}.`;
   return truthy([
     draft(cluster, "plain", WEIGHTS.vital, 0),
     draft(liarsText(plot), plot.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
     down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
     legend.length > 0 && draft(`${capital(legend.join(", "))}.`, "plain", WEIGHTS.vital, 0),
+    notation.includes(":") && draft(notation, "plain", WEIGHTS.vital, 0),
     fields !== "" && draft(fields, "aside", WEIGHTS.vital, 0),
   ]);
 }

@@ -40,8 +40,20 @@ export function epochOf(view: number): number {
   return Math.floor(view / VIEWS_PER_EPOCH);
 }
 
-/** Names a view for people: `5` in epoch 0, and `1:5` for view 5 of epoch 1. */
+/** A view from here on is far more likely a liar's invention than one of the thousandth epoch. */
+export const HUGE_VIEW = 1_000 * VIEWS_PER_EPOCH;
+
+/** Names a view for people: `5` in epoch 0, and `1:5` for view 5 of epoch 1. A huge view stays a plain number. */
 export function viewName(view: number): string {
+  return view < HUGE_VIEW ? nameWithEpoch(view) : `${view}`;
+}
+
+/** A replica's reason for a view change has raw numbers, and can't change, because recordings have its checksum. */
+export function withViewNames(reason: string): string {
+  return reason.replace(/(?<=\b(?:view|ballot|term) )\d{7,9}\b/g, (view) => viewName(Number(view)));
+}
+
+function nameWithEpoch(view: number): string {
   return view < VIEWS_PER_EPOCH ? `${view}` : `${epochOf(view)}:${viewInEpoch(view)}`;
 }
 
@@ -50,9 +62,10 @@ export function viewInEpoch(view: number): number {
 }
 
 export function viewNamed(name: string): View | null {
-  const [, epoch = "0", rest = ""] = /^(?:(\d{1,9}):)?(\d{1,15})$/.exec(name) ?? [];
+  const [, epoch = "0", rest = ""] = /^(?:(\d{1,9}):)?(\d{1,16})$/.exec(name) ?? [];
   const view = Number(epoch) * VIEWS_PER_EPOCH + Number(rest);
-  return rest === "" || view > INTEGER_MAX || viewName(view) !== name ? null : (view as View);
+  const isItsName = name === viewName(view) || name === nameWithEpoch(view);
+  return isItsName && view <= INTEGER_MAX ? (view as View) : null;
 }
 
 export function beginsEpoch({ state }: { readonly state: { readonly epoch: Epoch } }, view: View, next: View): boolean {

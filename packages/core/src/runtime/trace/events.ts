@@ -2,7 +2,7 @@ import { isObject } from "../../base/collections.js";
 import type { ClientId, Digest, ReplicaId, SeqNum, Timestamp, View } from "../../base/ids.js";
 import { quoted } from "../../base/wire/text.js";
 import type { OperationResult } from "../../state/service.js";
-import { viewName } from "../replication/epochs.js";
+import { viewName, withViewNames } from "../replication/epochs.js";
 import { CLASSIC_REPORTS } from "./classic-events.js";
 import {
   boolean,
@@ -102,7 +102,10 @@ const REPORTS = {
     { seq, stateDigest: digest },
     ({ seq, stateDigest }) => `installs the state at ${seq}: ${shortDigest(stateDigest)}`,
   ),
-  "view-change-started": kind({ view, because: text }, ({ view, because }) => `wants view ${viewName(view)}: ${because}`),
+  "view-change-started": kind(
+    { view, because: text },
+    ({ view, because }) => `wants view ${viewName(view)}: ${withViewNames(because)}`,
+  ),
   "view-entered": kind(
     { view, primary: natural as Field<ReplicaId> },
     ({ view, primary }) => `enters view ${viewName(view)} with primary ${primary}`,

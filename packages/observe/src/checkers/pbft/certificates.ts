@@ -1,4 +1,4 @@
-import { epochOf, getOrCreate, LatestMap } from "@bft/core";
+import { epochOf, getOrCreate, LatestMap, viewName } from "@bft/core";
 import { intersection } from "../agreement.js";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, setOf, short } from "../checker.js";
 import { deferred, type Knowledge } from "../knowledge.js";
@@ -18,7 +18,7 @@ export function certificates(knowledge: Knowledge): Checker {
     const other = all.find((each) => each.digest !== digest && epochOf(each.view) === epochOf(view));
     if (own === undefined || other === undefined) return null;
     const [first, second] = [other, own].map(
-      (each) => `${short(each.digest)} with the votes of ${setOf(each.signers)} in view ${each.view}`,
+      (each) => `${short(each.digest)} with the votes of ${setOf(each.signers)} in view ${viewName(each.view)}`,
     );
     const meet = intersection(knowledge, other.signers, own.signers);
     const what = `Two digests ${phase} at sequence number ${seq}: ${first}, and ${second}. These quorums ${meet}`;
@@ -63,7 +63,7 @@ function contraryLaterVote(knowledge: Knowledge, certificate: Certificate, seq: 
 }
 
 function notKept({ digest, view, signers }: Certificate, vote: VoteStatement, replica: number): Finding {
-  const committed = `${short(digest)} had been committed in view ${view} by ${setOf(signers)}`;
+  const committed = `${short(digest)} had been committed in view ${viewName(view)} by ${setOf(signers)}`;
   return { ...sentBut(replica, vote, `${committed}: the new view did not carry it over`), rivals: [digest, vote.digest] };
 }
 
@@ -93,8 +93,8 @@ export function carryOverInViewChanges(knowledge: Knowledge): Checker {
         const entry = carried.get(seq);
         const isCarried = entry !== undefined && (entry.view > view || (entry.view === view && entry.digest === digest));
         if (isCarried || seq <= stableSeq || epochOf(view) !== epochOf(newView)) continue;
-        const instead = entry === undefined ? "nothing" : `${short(entry.digest)} of view ${entry.view}`;
-        const but = `its view-change for view ${newView}, with the stable checkpoint ${stableSeq}, carries ${instead} there`;
+        const instead = entry === undefined ? "nothing" : `${short(entry.digest)} of view ${viewName(entry.view)}`;
+        const but = `its view-change for view ${viewName(newView)}, with the stable checkpoint ${stableSeq}, carries ${instead} there`;
         return sentBut(replica, commit, but);
       }
       return null;
@@ -167,7 +167,7 @@ export function proof(knowledge: Knowledge): Checker {
       if (knowledge.hasEnded(view)) return null;
       const { cluster } = knowledge;
       if (isQuorum(signers, cluster, ({ lastExecuted }) => lastExecuted >= seq)) return null;
-      const did = `executed ${short(digest)} at sequence number ${seq}, but only ${setOf([...signers])} can have committed it in view ${view}, and a quorum is ${cluster.quorum}`;
+      const did = `executed ${short(digest)} at sequence number ${seq}, but only ${setOf([...signers])} can have committed it in view ${viewName(view)}, and a quorum is ${cluster.quorum}`;
       return finding(replica, did, seq);
     },
     "checkpoint-stable": onState,
@@ -196,5 +196,9 @@ function commitUnproven(knowledge: Knowledge, commit: VoteStatement, replica: nu
 }
 
 function sentBut(replica: number, { kind, view, seq, digest }: VoteStatement, but: string): Finding {
-  return finding(replica, `sent a ${kind} for ${short(digest)} in view ${view} at sequence number ${seq}, but ${but}`, seq);
+  return finding(
+    replica,
+    `sent a ${kind} for ${short(digest)} in view ${viewName(view)} at sequence number ${seq}, but ${but}`,
+    seq,
+  );
 }

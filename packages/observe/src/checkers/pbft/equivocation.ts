@@ -1,4 +1,4 @@
-import { getOrCreate, LatestMap, type Statement } from "@bft/core";
+import { getOrCreate, LatestMap, type Statement, viewName } from "@bft/core";
 import { type Checker, checkerOf, type EventOf, type Finding, finding, short } from "../checker.js";
 import type { Knowledge } from "../knowledge.js";
 import { votesIn } from "../votes.js";
@@ -29,10 +29,11 @@ export function equivocation(knowledge: Knowledge): Checker {
     // Only the primary of a view sends pre-prepares (§4.2) and the new-view (§4.4), and it sends no prepares.
     const isPrimary = knowledge.primaryOf(view) === replica;
     if (kind !== "commit" && kind !== "view-change" && isPrimary === (kind === "prepare"))
-      return found(`a ${kind} in view ${view}, although it ${isPrimary ? "is" : "is not"} the primary there`);
+      return found(`a ${kind} in view ${viewName(view)}, although it ${isPrimary ? "is" : "is not"} the primary there`);
 
     const highest = highestViews.get(replica) ?? 0;
-    if (view < highest) return found(`a ${kind} for view ${view} after it had sent messages for view ${highest}`);
+    if (view < highest)
+      return found(`a ${kind} for view ${viewName(view)} after it had sent messages for view ${viewName(highest)}`);
     highestViews.set(replica, view);
 
     if (kind === "view-change" || kind === "new-view") {
@@ -40,8 +41,8 @@ export function equivocation(knowledge: Knowledge): Checker {
       const before = getOrCreate(known, view, () => statement);
       const what =
         kind === "view-change" && before.kind === "view-change"
-          ? `two view-changes for view ${view}: one with the stable checkpoint ${before.stableSeq} and ${before.prepared.length} certificates, the other with ${statement.stableSeq} and ${statement.prepared.length}`
-          : `two different new-views for view ${view}`;
+          ? `two view-changes for view ${viewName(view)}: one with the stable checkpoint ${before.stableSeq} and ${before.prepared.length} certificates, the other with ${statement.stableSeq} and ${statement.prepared.length}`
+          : `two different new-views for view ${viewName(view)}`;
       if (!isSame(before, statement)) return found(what);
     }
 
@@ -50,7 +51,7 @@ export function equivocation(knowledge: Knowledge): Checker {
       const ballots = knowledge.votes.ballots(vote.kind, view, vote.seq);
       const other = ballots.find(({ digest, signers }) => digest !== vote.digest && signers.includes(replica));
       if (other === undefined) return null;
-      const what = `two ${vote.kind}s in view ${view} at sequence number ${vote.seq}: one for ${short(other.digest)} and one for ${short(vote.digest)}`;
+      const what = `two ${vote.kind}s in view ${viewName(view)} at sequence number ${vote.seq}: one for ${short(other.digest)} and one for ${short(vote.digest)}`;
       return found(what, vote.seq);
     });
   }
@@ -89,13 +90,13 @@ function describe(statement: Statement): string {
     case "pre-prepare":
     case "prepare":
     case "commit":
-      return `its ${statement.kind} for ${short(statement.digest)} in view ${statement.view} at sequence number ${statement.seq}`;
+      return `its ${statement.kind} for ${short(statement.digest)} in view ${viewName(statement.view)} at sequence number ${statement.seq}`;
     case "checkpoint":
       return `its checkpoint ${short(statement.stateDigest)} at sequence number ${statement.seq}`;
     case "view-change":
-      return `its view-change for view ${statement.newView}`;
+      return `its view-change for view ${viewName(statement.newView)}`;
     case "new-view":
-      return `its new-view for view ${statement.view}`;
+      return `its new-view for view ${viewName(statement.view)}`;
     default:
       return `its ${statement.kind === "other" ? statement.message : statement.kind}`;
   }

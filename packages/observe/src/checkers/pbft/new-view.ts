@@ -1,4 +1,4 @@
-import { epochOf, getOrCreate, LatestMap, range, type Statement, type ViewChangeClaim } from "@bft/core";
+import { epochOf, getOrCreate, LatestMap, range, type Statement, type ViewChangeClaim, viewName } from "@bft/core";
 import { type Checker, checkerOf, finding, short } from "../checker.js";
 import type { Knowledge } from "../knowledge.js";
 import { isSame } from "./equivocation.js";
@@ -40,7 +40,7 @@ export function newView(knowledge: Knowledge): Checker {
       const sent = verdicts.get(view);
       // Don't blame the replica if it might have used a valid new-view.
       if (!knowledge.knowsWhatCameBefore || sent === undefined || sent.includes(null) || unclear.has(primary)) return null;
-      return finding(replica, `entered view ${view} with a new-view from replica ${primary} ${sent[0]}`);
+      return finding(replica, `entered view ${viewName(view)} with a new-view from replica ${primary} ${sent[0]}`);
     },
     sent({ replica, statement }) {
       if (statement.kind === "view-change" && !knowledge.lies(replica))
@@ -52,7 +52,7 @@ export function newView(knowledge: Knowledge): Checker {
       const wrong = whyWrong(knowledge, statement, replica, viewChanges.get(view), start);
       if (replica === knowledge.primaryOf(view)) getOrCreate(verdicts, view, () => []).push(wrong);
       if (wrong === null || knowledge.lies(replica)) return null;
-      return finding(replica, `sent a new-view for view ${view} ${wrong}`);
+      return finding(replica, `sent a new-view for view ${viewName(view)} ${wrong}`);
     },
   });
 }
@@ -70,7 +70,7 @@ function whyWrong(
   if (signers.size !== viewChanges.length || signers.size < quorum)
     return `whose V contains ${viewChanges.length} view-changes from ${signers.size} replicas, but a quorum is ${quorum}`;
   for (const { replica, newView, stableSeq, prepared } of viewChanges) {
-    if (newView !== view) return `whose V contains a view-change from replica ${replica} for view ${newView}`;
+    if (newView !== view) return `whose V contains a view-change from replica ${replica} for view ${viewName(newView)}`;
     if (knowledge.lies(replica)) continue;
     const original = sent?.get(replica);
     // A crash might have kept the primary from sending its own view-change.

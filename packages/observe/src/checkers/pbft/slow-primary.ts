@@ -1,4 +1,4 @@
-import { range, requestText } from "@bft/core";
+import { range, requestText, viewName } from "@bft/core";
 import { type Checker, checkerOf, finding } from "../checker.js";
 import type { Knowledge } from "../knowledge.js";
 
@@ -46,7 +46,7 @@ export function slowPrimary(knowledge: Knowledge): Checker {
       largestBatch = Math.max(largestBatch, requests.length);
       // The limit includes `largestBatch`, because a backup judges only whole batches.
       if (late <= 2 * (REQUESTS_JUDGED * 2 ** Math.max(0, ...viewChanges.values()) + largestBatch)) return null;
-      const did = `is still the primary of view ${view}, although the last ${late} requests waited for it while it had nothing else to do`;
+      const did = `is still the primary of view ${viewName(view)}, although the last ${late} requests waited for it while it had nothing else to do`;
       return { ...finding(knowledge.primaryOf(view), did, seq), replicas: [] };
     },
   });
