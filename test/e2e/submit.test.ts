@@ -115,4 +115,16 @@ describe("bft submit", () => {
     await lab.restart(3);
     await until("it is executed", async () => (await lab.value("get p")) === "1");
   });
+
+  it("names all faults if a request fails", async () => {
+    await lab.lie(1, "equivocate");
+    await lab.ok("partition", "0");
+    await lab.kill(2);
+    await lab.pause(3);
+    const faults =
+      "replica 1 lies (equivocate); replica 2 is down; replica 3 is paused; links from replica 0 to replicas 1, 2 and 3 are cut";
+    // On a busy host, a replica might not report its faults in time.
+    await until("they are named", async () => (await lab.run("submit", "set q 1", "--timeout", "1s")).stderr.includes(faults));
+    await lab.resume(3);
+  });
 });

@@ -11,7 +11,7 @@ export default clusterCommand({
   summary: "explain the state of a request, and what it is waiting for",
   description: [
     "The output shows the progress at each replica, missing votes, refused messages, and what will happen next. For each rule, it cites the section of the protocol's paper. The command changes nothing. docs/explain.md describes the output.",
-    "With --json: {subject, kind, verdict: {text, section}, seq, requests, replicas: [{replica, phase, view, votes, ...}], causes: [{text, section}], refusals, next: [{replicas, inMs, text, section}], advice, chart, ...}.",
+    "With --json: {subject, kind, verdict: {text, section}, seq, requests, replicas: [{replica, phase, view, votes, ...}], causes: [{text, section}], faults, refusals, next: [{replicas, inMs, text, section}], advice, chart, ...}.",
     "Exit codes: 0 if the request could be explained, even if it is stuck; 1 if no replica or trace mentions the request.",
   ],
   examples: [
@@ -23,7 +23,7 @@ export default clusterCommand({
   ],
   args: {
     subject: optionalArg(
-      "a sequence number, such as 12, the id of a request from bft submit, such as 0:523411, or a reason from bft status (default: the request that has waited longest or, if none is waiting, the last sequence number)",
+      "a sequence number, such as 12, the id of a request from bft submit, such as 0:523411, or a reason from bft status (default: a fork, or else the request that has waited longest, or else the last sequence number)",
     ),
   },
   readsRecords: true,

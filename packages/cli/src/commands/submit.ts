@@ -2,12 +2,15 @@ import { misuse } from "@bft/cluster/base/errors";
 import { explainUnanswered } from "@bft/cluster/explain/explain";
 import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
+import { faultsText } from "@bft/cluster/model/fault-list";
 import { classicNamed } from "@bft/core/protocols";
 import { crowdingOf, isSpread, NoQuorumError, type SubmitOutcome } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, listArg, switchFlag } from "../command-line/flags.js";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { shortLines } from "../explain/lines.js";
+import { faultsNow } from "../faults/warning.js";
+import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
 import { insteadOf, refuseSlips } from "../submit/mistyped.js";
@@ -33,7 +36,7 @@ export default folderCommand({
     "With -, the operations come from standard input, one per line, and each line is a separate request. The requests are executed in order. If one of them is not answered in time, the command stops and reports how many were executed.",
     "In PBFT, a result is accepted as soon as f+1 replicas report it. Clients of Multi-Paxos and Raft trust the leader. If a replica lies, the command also says whom it deceived, and why the lie failed or worked.",
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
-    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, explanation}}, where explanation is the output of bft explain --json or null.",
+    "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
     "For a classic, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a promise is broken, and 2 without a verdict. docs/classic-clusters.md describes the JSON.",
   ],
@@ -125,11 +128,12 @@ function suggest(cluster: Cluster, { operations, results }: SubmitOutcome, outpu
 async function explainFailure(error: unknown, cluster: Cluster, output: Output): Promise<void> {
   if (!(error instanceof NoQuorumError)) throw error;
   const { code, what, request } = error;
-  const explanation = request === null ? null : await explainUnanswered(cluster, request);
+  const [explanation, faults] = await Promise.all([request && explainUnanswered(cluster, request), faultsNow(running(cluster))]);
   const message = explanation?.advice ? `${what}; try: ${explanation.advice}` : error.message;
-  output.object({ error: { code, message, explanation } });
+  output.object({ error: { code, message, faults, explanation } });
   if (!output.json) {
     output.note(`error: ${message}`);
     for (const line of explanation === null ? [] : shortLines(explanation)) output.note(`  ${line}`);
+    if (faults.some((fault) => !message.includes(fault))) output.note(`  ${faultsText(faults)}`);
   }
 }

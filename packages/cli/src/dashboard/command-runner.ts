@@ -6,12 +6,15 @@ import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
+import { faultsText } from "@bft/cluster/model/fault-list";
 import type { Tone } from "@bft/cluster/model/tone";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { classicNamed } from "@bft/core/protocols";
+import { ClusterError } from "@bft/modules";
 import type { Fault } from "@bft/sim/faults";
 import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
+import { faultsNow } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { receiptText } from "../submit/nodes.js";
 import { outcomeSentence } from "../submit/submit.js";
@@ -89,7 +92,12 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
         return command.isOn ? keepSubmitting(traffic.signal) : note("stopped submitting", "plain");
       }
       const doing = command.kind === "submit" ? submit(command.operation) : cause(command.replica, command.fault);
-      await doing.catch((error: unknown) => note(reasonOf(error), "bad"));
+      await doing.catch(async (error: unknown) => {
+        note(reasonOf(error), "bad");
+        const isUnanswered = command.kind === "submit" && error instanceof ClusterError && !closing.signal.aborted;
+        const faults = isUnanswered ? faultsText(await faultsNow(client)) : null;
+        if (faults !== null) note(faults, "warn");
+      });
     },
     close(): Promise<void> {
       traffic.abort();

@@ -3,6 +3,7 @@ import type { Explanation, ReplicaProgress } from "@bft/cluster/explain/explain"
 import { KINDS, type Point, type Refusal } from "@bft/cluster/explain/situation";
 import type { Upcoming } from "@bft/cluster/explain/upcoming";
 import { isDag } from "@bft/cluster/model/dag";
+import { faultsText } from "@bft/cluster/model/fault-list";
 import { groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
@@ -19,7 +20,8 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   const whole = (text: string, tone: Tone) => paragraph(text, width, tone, span(""), INDENT);
   const section = (title: string, rows: readonly Line[]): readonly Line[] =>
     rows.length === 0 ? [] : [[], [span(title, "strong")], ...rows];
-  const why = causes.slice(0, SHOWN_MAX).flatMap((cause) => indented(withSection(cause), "plain"));
+  const rest = causes.length > SHOWN_MAX && faultsText(explanation.faults);
+  const why = truthy([...causes.slice(0, SHOWN_MAX).map(withSection), rest]).flatMap((text) => indented(text, "plain"));
   const refused = refusalTexts(refusals).flatMap(({ text, tone }) => indented(text, tone));
   const steps = next.slice(0, SHOWN_MAX).flatMap((step) => indented(nextText(step), "plain"));
   return [
@@ -72,12 +74,13 @@ function withSection({ text, section }: Point): string {
   return section ? `${text} (${section})` : text;
 }
 
-function requestTexts({ requests, requestCount, batch }: Explanation): readonly string[] {
-  if (batch !== null) return [`it contains ${batch}`];
+function requestTexts({ requests, requestCount, batch, kind }: Explanation): readonly string[] {
+  const subject = kind === "diverged" ? "one batch" : "it";
+  if (batch !== null) return [`${subject} contains ${batch}`];
   if (requests.length === 0) return [];
   const named = requests.slice(0, REQUESTS_SHOWN).map(requestText);
   const more = requestCount - named.length;
-  return [`it contains ${counted(requestCount, "request")}: ${listed(more > 0 ? [...named, `${more} more`] : named)}`];
+  return [`${subject} contains ${counted(requestCount, "request")}: ${listed(more > 0 ? [...named, `${more} more`] : named)}`];
 }
 
 const PHASES = { unknown: "no answer", nothing: "does not have it", requested: "has the request", executed: "executed" };

@@ -3,10 +3,13 @@ import { submitInstance } from "@bft/cluster/classic/submit";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { hasFaultyLinks } from "@bft/cluster/model/classic";
+import { faultsText } from "@bft/cluster/model/fault-list";
 import { type Classic, DEFAULT_ROUND_MS, noLogText } from "@bft/core/classics";
 import { dirFlag } from "@bft/modules";
 import type { InstanceRun } from "@bft/observe";
 import { type Output, outputWidth } from "../command-line/output.js";
+import { faultsNow } from "../faults/warning.js";
+import { running } from "../running/running.js";
 import { instanceJson, instanceLines, outputsOf } from "../terminal/instance.js";
 
 /** Ben-Or can take hundreds of rounds. `bft trace` shows them all. */
@@ -38,6 +41,8 @@ export async function submitToClassic(
       ]);
     else if (!output.json) {
       output.lines([...(verdicts.length > 0 ? [[]] : []), ...instanceLines(protocol, classic, run, outputWidth(100), ROWS_MAX)]);
+      const hasNoVerdict = run.verdict.kind === "assumption-broken" || run.verdict.kind === "open";
+      if (hasNoVerdict) output.warn(faultsText(await faultsNow(running(cluster))));
       if (wasTooSlow(run)) output.hint(await remedyFor(cluster));
     }
     verdicts.push(run.verdict.kind);

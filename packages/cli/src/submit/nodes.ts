@@ -1,9 +1,11 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { printable, shorten, timeSpan } from "@bft/cluster/base/text";
+import { faultsText } from "@bft/cluster/model/fault-list";
 import { type NodeOutcome, submitToNode } from "@bft/cluster/running/nodes/submit";
+import { ClusterError } from "@bft/modules";
 import type { NodeCluster } from "@bft/nodes";
 import type { Output } from "../command-line/output.js";
-import { warnOfExcess } from "../faults/warning.js";
+import { faultsNow, warnOfExcess } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { span } from "../terminal/line.js";
 
@@ -32,6 +34,9 @@ export async function submitToNodes(cluster: NodeCluster, requests: Requests, op
         if (options.quiet) output.values([value ?? ""]);
         else output.lines([[span(receiptText(outcome), ok ? "plain" : "warn")]]);
       }
+  } catch (error) {
+    if (error instanceof ClusterError && error.code !== "not-running") output.warn(faultsText(await faultsNow(running(cluster))));
+    throw error;
   } finally {
     if (!options.quiet) await warnOfExcess(running(cluster), output);
   }

@@ -10,7 +10,9 @@ import { submitToTry } from "../folder/examples.js";
 import { unsignedKinds } from "../folder/unsigned.js";
 import { lookAt } from "../look/look.js";
 import { liesShownBy } from "../model/dag.js";
+import { faultList } from "../model/fault-list.js";
 import { isHonest, machinesOf, type Observation, type ShownState, stateOf } from "../model/model.js";
+import { divergence } from "../model/slots.js";
 import { adviceFor, faultsOf, refusalsOf } from "./faults.js";
 import { judgeAnswer, judgeByTraces, judgeExecuted, judgeInFlight } from "./judge-ordered.js";
 import { judgeEnded, judgeNumber, judgeRequest } from "./judge-unordered.js";
@@ -78,12 +80,17 @@ async function explainOne(cluster: Cluster, asked: Subject | null, onStep: (doin
 }
 
 export function subjectNow(replicas: readonly Observation[]): Subject | null {
+  // After a fork, nothing that the cluster does later can be trusted.
+  const fork = divergence(replicas);
+  if (fork !== null) return { kind: "seq", seq: fork.seq };
   const machines = machinesOf(replicas.filter(isHonest));
   const [oldest] = machines.flatMap(({ waiting }) => waiting.slice(0, 1));
   if (oldest !== undefined) return { kind: "request", ...oldest };
   const slots = machines.flatMap((machine) => machine.slots);
   // Skip empty batches if possible, because in HotStuff an empty batch follows each request.
   const empty = new Set(slots.flatMap(({ seq, prePrepared, requests }) => (prePrepared && requests === 0 ? seq : [])));
+  // A liar can give some replicas an empty batch, and the others a request.
+  for (const { seq, requests } of slots) if (requests > 0) empty.delete(seq);
   const seqs = [...machines.map(({ lastExecuted }) => lastExecuted), ...slots.map((slot) => slot.seq)];
   const seq = Math.max(0, ...seqs.filter((each) => !empty.has(each))) || Math.max(0, ...seqs);
   return seq === 0 ? null : { kind: "seq", seq };
@@ -138,6 +145,8 @@ export interface Explanation {
   readonly replicas: readonly ReplicaProgress[];
   /** The likeliest cause comes first. */
   readonly causes: readonly Point[];
+  /** The faults of replicas and links, whether or not they are causes. */
+  readonly faults: readonly string[];
   readonly refusals: readonly Refusal[];
   readonly next: readonly Upcoming[];
   readonly advice: string | null;
@@ -168,6 +177,7 @@ export function explainSlot(s: Situation): Explanation {
     lies: trace.account === null ? [] : liesShownBy(trace.account).map(({ text }) => text),
     replicas: replicas.map((replica) => progressOf(s, replica)),
     causes: distinct(verdict, truthy(isFinal ? causes : [...causes, ...faultsOf(s)])),
+    faults: faultList(s),
     refusals: isFinal ? [] : refusalsOf(s),
     next: isFinal || kind === "diverged" ? [] : upcoming(s, kind),
     advice: isFinal ? null : adviceFor(s, kind),

@@ -5,7 +5,7 @@ import { heldBy } from "../folder/stakes.js";
 import { absences, being, both, whyAbsent, whyNotVoting } from "../model/absence.js";
 import { isCut } from "../model/links.js";
 import { isLying, lastExecutedBy, machinesOf, type Observation, type Reporter } from "../model/model.js";
-import { executedBatches } from "../model/slots.js";
+import { executedBatches, stateConflict } from "../model/slots.js";
 import { blockerOf, faultsOf, primaryProblem } from "./faults.js";
 import { batchOf, type Judgement, type Situation, slotOf, voteAwaited } from "./situation.js";
 
@@ -50,12 +50,20 @@ function divergenceIn(s: Situation, has: readonly Reporter[], seq: number): stri
 
 function judgeDivergence(s: Situation, has: readonly Reporter[], seq: number): Judgement | null {
   const what = divergenceIn(s, has, seq);
-  if (what === null) return null;
+  if (what === null) return judgeStates(s, has, seq);
   const why = s.toleratesLies
     ? `this can happen only with more than f = ${s.faults} ${s.stakes ? "of lying stake" : "liars"}`
     : "a single liar can cause this, because the replicas trust their leader";
   const section = s.sections.lies;
   return { kind: "diverged", text: `was executed differently: ${what}`, section, causes: [{ text: why, section }] };
+}
+
+/** Once the replicas have forgotten the batches of a fork, their checkpoints still show it. */
+function judgeStates({ sections }: Situation, has: readonly Reporter[], seq: number): Judgement | null {
+  const conflict = stateConflict(machinesOf(has));
+  if (conflict?.seq !== seq) return null;
+  const text = `has left ${replicasNamed(conflict.replicas)} with different states, so they diverged there or earlier`;
+  return { kind: "diverged", text, section: sections.checkpoint };
 }
 
 function judgeBehind(s: Situation, seq: number, has: readonly Reporter[], hasNot: readonly Observation[]): Judgement {

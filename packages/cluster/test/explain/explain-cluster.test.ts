@@ -95,6 +95,14 @@ describe("bft explain without arguments", () => {
     expect(subjectNow(seen(allUp()).replicas)).to.equal(null);
   });
 
+  it("chooses a fork, even if one side is empty, later numbers follow, and requests wait", () => {
+    const empty = slot(4, 4, { digest: "other", requests: 0, operations: 0, contains: [] });
+    const reports = [slot(4), empty].map((forked, id) =>
+      reported(status(id, 4, { machine: { lastExecuted: 5, slots: [slot(3), forked, slot(5)], waiting } })),
+    );
+    expect(subjectNow(seen(reports).replicas)).to.deep.equal({ kind: "seq", seq: 4 });
+  });
+
   it("ignores empty batches, which follow each request in HotStuff", () => {
     const newest = (...slots: readonly SlotStatus[]) =>
       subjectNow(seen([reported(status(1, 4, { machine: { lastExecuted: 6, slots } }))]).replicas);

@@ -20,10 +20,15 @@ export function slowedBy({ dir }: Cluster, id: number, delayMs: number): readonl
   return slowDiskWords({ delayMs, trace, paths: [] });
 }
 
+/** @param pid of a replica or a node on this host */
+export function hasSlowDisk(pid: number): boolean {
+  return isTraced(textIfThere(`/proc/${pid}/status`) ?? "");
+}
+
 /** Null unless the replica runs with a slow disk. */
 export function diskTraceOf({ dir }: Cluster, id: number): string | null {
   const found = replicaProcess(dir, id);
-  return found !== null && isTraced(textIfThere(`/proc/${found.pid}/status`) ?? "") ? traceOf(dir, id) : null;
+  return found !== null && hasSlowDisk(found.pid) ? traceOf(dir, id) : null;
 }
 
 /** The cluster can hold real data, so a wipe needs proof that all but f replicas still have theirs. */
