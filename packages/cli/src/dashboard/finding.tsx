@@ -16,6 +16,7 @@ import { pressesOf, renderScreen, useJobControl } from "./run-dashboard.js";
 import { Keys } from "./screen.js";
 import { Fitting, Heading, Rows, Scrolled } from "./sections/parts.js";
 import type { Press, Size } from "./state.js";
+import { whileTerminalLasts } from "./terminal-end.js";
 
 // The dashboard for a simulated run that has gone wrong. Its first page is the replay that a live request gets.
 
@@ -142,7 +143,7 @@ export async function playFinding(plan: Plan, story: Story, until: Promise<unkno
   const state = findingState(plan, story, 0);
   const ink = renderScreen(<Player first={{ ...state, replay: { ...state.replay, sinceMs: Date.now() } }} />);
   try {
-    await Promise.race([until, ink.waitUntilExit()]);
+    await whileTerminalLasts(Promise.race([until, ink.waitUntilExit()]));
   } finally {
     ink.unmount();
   }

@@ -7,6 +7,7 @@ import { toneOf, verdictOf } from "@bft/cluster/model/verdict";
 import type { Output } from "../command-line/output.js";
 import { running } from "../running/running.js";
 import { span } from "../terminal/line.js";
+import { whileTerminalLasts } from "./terminal-end.js";
 
 /** Identical reports from several replicas within this time are printed as one line. */
 const GATHER_MS = 400;
@@ -42,7 +43,7 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
   const watcher = running(cluster).watch((action) => {
     model = observe(model, action);
   });
-  await until;
+  await whileTerminalLasts(until);
   clearInterval(timer);
   watcher.stop();
 }

@@ -14,6 +14,7 @@ import { type DashboardStore, dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
 import { Paint } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press } from "./state.js";
+import { whileTerminalLasts } from "./terminal-end.js";
 
 const SLOW_FRAME_MS = 20;
 
@@ -149,7 +150,7 @@ export async function runDashboard(cluster: AnyCluster, owned: boolean, until: P
   const crashed = () => ink.unmount();
   process.once("uncaughtExceptionMonitor", crashed);
   try {
-    await Promise.race([until, ink.waitUntilExit()]);
+    await whileTerminalLasts(Promise.race([until, ink.waitUntilExit()]));
   } finally {
     ink.unmount();
     process.off("uncaughtExceptionMonitor", crashed);

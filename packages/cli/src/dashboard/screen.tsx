@@ -1,4 +1,4 @@
-import { compact, glyphs, prefixed } from "@bft/cluster/base/text";
+import { compact, glyphs, prefixed, widthOf } from "@bft/cluster/base/text";
 import { heldBy, sizeText } from "@bft/cluster/folder/stakes";
 import { isDag } from "@bft/cluster/model/dag";
 import { excessOf, faultsOf } from "@bft/cluster/model/fault-count";
@@ -168,6 +168,9 @@ const Tabs = section(({ page, selected }) => {
 
 type Hints = Readonly<Record<string, string>>;
 
+/** A space before each half of the footer, and one between them. */
+const FOOTER_GAPS = 3;
+
 const Footer = section((state) => {
   const { mode, owned, size, cluster } = state;
   if (mode.kind === "typing") return <Texts of={typingLine(mode, size.columns, promptFor(cluster))} />;
@@ -176,11 +179,12 @@ const Footer = section((state) => {
     const Esc = mode.filter === "" ? "cancel" : "show all";
     return <Keys hints={{ "↑↓": "choose", "←→": "group", "a-z": "find", Enter: "switch on", Esc }} />;
   }
+  const always = { "?": "help", q: owned ? "stop all" : "quit" };
   return (
     <Box justifyContent="space-between" columnGap={1}>
-      <Keys hints={watchHints(state)} />
+      <Keys hints={fittingHints(watchHints(state), size.columns - widthOfHints(always) - FOOTER_GAPS)} />
       <Box flexShrink={0}>
-        <Keys hints={{ "?": "help", q: owned ? "stop all" : "quit" }} />
+        <Keys hints={always} />
       </Box>
     </Box>
   );
@@ -190,8 +194,25 @@ export function Keys({ hints }: { readonly hints: Hints }) {
   return <Fitting of={Object.entries(hints).map(([key, does]) => [span(key, "strong"), span(` ${does}`, "dim")])} />;
 }
 
-/** The most important keys come first, because the last ones might not fit. */
-function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTraffic, size }: DashboardState): Hints {
+function widthOfHints(hints: Hints): number {
+  return widthOf(
+    Object.entries(hints)
+      .map(([key, does]) => `${key} ${does}`)
+      .join("  "),
+  );
+}
+
+/** If the row is full, these keys make way in this order. Those that select, kill and make lie stay. */
+const SPARE_KEYS = ["Enter", "[]", "+-", "End", "P", "T", "X", "R", "c", "Esc", "space", "s", "←→"];
+
+function fittingHints(hints: Hints, columns: number): Hints {
+  const shown = { ...hints };
+  const endsFault = (key: string) => ["resume", "heal"].includes(hints[key] ?? "") || (key === "R" && !("K" in hints));
+  for (const key of SPARE_KEYS) if (widthOfHints(shown) > columns && !endsFault(key)) delete shown[key];
+  return shown;
+}
+
+function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTraffic }: DashboardState): Hints {
   const faults = faultHints(cluster, selected);
   const actOnSelected = { "↑↓": `replica ${selected}:`, ...faults };
   const back = { Esc: pageTitle(cameFrom) };
@@ -203,10 +224,19 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
       return { "←→": "leader", s: "submit", ...traffic, space: stillDag ? "go on" : "hold", ...actOnSelected };
     if (replay.account === null) return { s: "submit", ...actOnSelected, ...traffic, Enter: "details" };
     const playing = { space: replay.isPaused ? "play" : "pause", "←→": "step", "+-": "speed", "[]": "request" };
-    return { ...playing, s: "submit", ...traffic, ...(size.columns >= 120 && actOnSelected) };
+    return { ...playing, s: "submit", ...traffic, ...actOnSelected };
   }
   if (page === "slots") return { "←→": "sequence number", End: "newest", c: "chart", ...back, s: "submit", ...actOnSelected };
-  if (page === "chart") return { "←→": "sequence number", End: "newest", Enter: "redraw", ...back, s: "submit" };
+  if (page === "chart")
+    return {
+      "←→": "sequence number",
+      End: "newest",
+      Enter: "redraw",
+      ...back,
+      s: "submit",
+      "0-9": `replica ${selected}:`,
+      ...faults,
+    };
   return { "↑↓": "replica", ...back, ...faults };
 }
 

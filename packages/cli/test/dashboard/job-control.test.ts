@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { expect } from "chai";
+import { isAlive, until } from "../../../../test/support/lab.js";
 import { inProject } from "../../../../test/support/project.js";
 import { prepareCluster } from "../../src/up/up.js";
 
@@ -50,6 +51,26 @@ function openShell() {
 }
 
 describe("the dashboard in a shell", () => {
+  it("ends with its terminal, even if it gets no SIGHUP @long", async function () {
+    if (process.platform !== "linux") return this.skip();
+    const dir = await mkdtemp(path.join(tmpdir(), "bft-shell-"));
+    const shell = openShell();
+    let pid = 0;
+    try {
+      await prepareCluster({ dir, fresh: false });
+      const command = `'${process.execPath}' '${inProject("packages", "cli", "bin", "bft.js")}' dashboard --dir '${dir}'`;
+      const shown = await shell.type(`setsid --wait sh -c 'echo pid $$; exec "$@"' sh ${command}\r`, "STALLED");
+      pid = Number(/pid (\d+)/.exec(shown)?.[1]);
+      expect(isAlive(pid)).to.equal(true);
+      shell.close();
+      await until("the dashboard has ended", () => !isAlive(pid));
+    } finally {
+      shell.close();
+      if (pid > 0 && isAlive(pid)) process.kill(pid, "SIGKILL");
+      await rm(dir, { recursive: true, force: true });
+    }
+  });
+
   it("gives the terminal to the shell on Ctrl+Z and kill -STOP, and fg draws the whole screen @long", async function () {
     if (process.platform !== "linux") return this.skip();
     const dir = await mkdtemp(path.join(tmpdir(), "bft-shell-"));

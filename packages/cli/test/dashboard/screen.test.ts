@@ -62,6 +62,14 @@ describe("a dashboard frame", () => {
     expect(screen.at(-1)).to.equal(" s submit  ↑↓ replica 0:  K kill  R restart  L lie  X cut     ? help  q stop all");
   });
 
+  it("keeps the keys for kill and lie in sight, also while it replays a request", () => {
+    for (const columns of [80, 100, 120])
+      for (const page of pages) {
+        const state = showing(dashboard(allUp(), { columns, rows: 24 }), ["set x 1"]);
+        expect(screenOf({ ...state, page }).at(-1)).to.match(/ replica.* K kill .*L lie .*\? help/);
+      }
+  });
+
   it("shortens operations that repeat a letter many times, but keeps repeated digits", () => {
     for (const [first, shown] of [
       [`set y ${"v".repeat(30)}`, /set y vvv…/],
