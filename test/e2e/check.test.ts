@@ -174,7 +174,7 @@ describe("bft check", () => {
       expect(named(checked, "linearizability").looked).to.equal("6 requests from 1 client");
       const lines = text.trim().split("\n");
       expect(lines[0]).to.equal(checked.summary);
-      expect(lines).to.include("not judged, because of earlier lies: replica 2").and.have.length.below(12);
+      expect(lines).to.include("not judged, because set to lie in this run: replica 2").and.have.length.below(12);
     });
 
     it("names the replicas whose traces are incomplete", async () => {

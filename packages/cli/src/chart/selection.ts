@@ -62,7 +62,9 @@ export function findScope(selection: Selection, replay: Replay): { readonly know
     [first, last] = [Math.min(first, seq), Math.max(last, seq)];
     if (selection.kind === "view" || (selection.kind === "seq" && selection.seq !== seq)) return;
     const slot = getOrCreate(slots, seq, () => ({ drawn: [], count: 0, isEmpty: true }));
-    if (requests !== undefined) Object.assign(slot, { drawn: requests.slice(0, REQUESTS_DRAWN), count: requests.length });
+    // In a fork, an empty batch must not hide the requests of its rival.
+    if (requests !== undefined && requests.length > 0)
+      Object.assign(slot, { drawn: requests.slice(0, REQUESTS_DRAWN), count: requests.length });
     if (digest !== EMPTY_DIGEST) slot.isEmpty = false;
     if (selection.kind !== "last" || slots.size <= 2 * selection.count + 16) return;
     for (const old of ascending(slots.keys()).slice(0, -selection.count - EMPTY_MAX)) slots.delete(old);

@@ -60,6 +60,7 @@ function drawnLines(chart: Chart, width: number, columns: number): Line[] {
       return cells;
     });
   let last: Partial<Row> = {};
+  let isNamed = false;
   for (const item of textItems(chart)) {
     const { phase = "", seq = null } = chart.rows[item.row] ?? {};
     const begins = phase !== last.phase || seq !== last.seq;
@@ -68,7 +69,10 @@ function drawnLines(chart: Chart, width: number, columns: number): Line[] {
     last = { phase, seq };
     const cells = cellsAt(item.row);
     draw(item, cells, width);
-    const line = [label(item, phase, begins), ...merged(cells)];
+    if (begins || isStray(item, phase)) isNamed = false;
+    const namesPhase: boolean = item.kind === "marks" ? begins : !isNamed && !isStray(item, phase);
+    isNamed ||= namesPhase;
+    const line = [label(item, phase, namesPhase), ...merged(cells)];
     const room = columns - lineWidth(line) - 1;
     const { text, tone } = item.kind === "marks" ? markNote(item.group[0], room) : messagesNote(item.group, room);
     lines.push(room < 4 || text === "" ? line : [...line, span(" "), span(shorten(text, room), tone)]);
@@ -80,13 +84,15 @@ function centreOf(lane: number, width: number): number {
   return lane * width + Math.floor((width - 1) / 2);
 }
 
-/**
- * The first line of a phase shows the phase's name.
- * Later lines name only a message from another phase, such as a late vote.
- */
-function label(item: TextItem, phase: string, begins: boolean): Span {
-  if (begins) return span(phase.padEnd(MARGIN), "strong");
-  const other = item.kind === "messages" && item.group[0].label !== phase ? item.group[0].label : "";
+/** True for a message from another phase, such as a late vote. */
+function isStray(item: TextItem, phase: string): boolean {
+  return item.kind === "messages" && item.group[0].label !== phase;
+}
+
+/** A phase's name stands beside its first line, and again after a stray message, which has its own name. */
+function label(item: TextItem, phase: string, namesPhase: boolean): Span {
+  if (namesPhase) return span(phase.padEnd(MARGIN), "strong");
+  const other = item.kind === "messages" && isStray(item, phase) ? item.group[0].label : "";
   return span(` ${other}`.padEnd(MARGIN), "dim");
 }
 
@@ -163,7 +169,8 @@ function messagesNote(messages: Group<ChartMessage>, room: number): Span {
 function listLines(chart: Chart, columns: number): Line[] {
   let last = "";
   return textItems(chart).map((item) => {
-    const { seq = null, phase = "" } = chart.rows[item.row] ?? {};
+    const { seq = null, phase: ofRow = "" } = chart.rows[item.row] ?? {};
+    const phase = item.kind === "messages" ? item.group[0].label : ofRow;
     const label = seq === null ? phase : `${seq} ${phase}`;
     const head = label === last ? "" : label;
     last = label;

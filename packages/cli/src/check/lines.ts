@@ -24,7 +24,7 @@ export function checkLines(report: CheckReport, width: number): readonly Line[] 
 /** What the verdict doesn't cover. */
 export function limitLines({ liars, since, before }: CheckReport, width: number): readonly Line[] {
   return [
-    ...(liars.length === 0 ? [] : [[span(`not judged, because of earlier lies: ${replicasNamed(liars)}`, "dim")]]),
+    ...(liars.length === 0 ? [] : [[span(`not judged, because set to lie in this run: ${replicasNamed(liars)}`, "dim")]]),
     ...(since === null ? [] : paragraph(sinceText(since), width, "dim")),
     ...(before === null ? [] : paragraph(beforeText(before, "check"), width, "dim")),
   ];

@@ -7,6 +7,7 @@ import { chartMermaid } from "../../src/chart/mermaid.js";
 import { chartSvg, PAGE_COLOURS } from "../../src/chart/svg.js";
 import { chartLines } from "../../src/chart/text.js";
 import { chartPage } from "../../src/play/page.js";
+import { lineText } from "../../src/terminal/line.js";
 import { RENDERERS } from "../../src/trace/trace-output.js";
 import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
 import { chartIn, simRun, without } from "./support.js";
@@ -221,5 +222,15 @@ describe("a chart as a web page", () => {
   it("cannot be created for an impossible cluster size or an unknown protocol", () => {
     expect(() => page({ ...hostile, replicas: 2, faults: 1 })).to.throw(CliError, /cannot show this cluster: n must be/);
     expect(() => page({ ...hostile, protocol: "gossip" })).to.throw(CliError, /unknown protocol "gossip"/);
+  });
+});
+
+describe("the margin of a chart in the terminal", () => {
+  it("never puts a phase's name beside a message of another kind", () => {
+    const messages = normal.messages.map((each) => (each.phase === "commit" ? { ...each, label: "stray", detail: "odd" } : each));
+    const rows = chartLines({ ...normal, messages }, 100).map(lineText);
+    const strays = rows.filter((row) => row.endsWith("odd"));
+    expect(strays).to.have.length(4);
+    for (const row of strays) expect(row).to.match(/^ stray /);
   });
 });

@@ -30,7 +30,7 @@ describe("the report from bft check", () => {
       "                     where 6 was due.",
       "liveness   unknown   2 of 4 replicas take part",
       "                     3 are needed",
-      "not judged, because of earlier lies: replica 3",
+      "not judged, because set to lie in this run: replica 3",
       "violated: order",
     ]);
   });
