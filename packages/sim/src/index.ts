@@ -11,6 +11,7 @@ export {
   isSteered,
   lyingReplicas,
   MOMENTS,
+  outlastsFaults,
   PARTS,
   type Plan,
   type UntimedAction,

@@ -2,8 +2,8 @@ import { withoutFiller } from "@bft/cluster/base/text";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
 import {
   changeablePlan,
-  isSteered,
   keptTranscript,
+  outlastsFaults,
   type Plan,
   possibleNeeds,
   replayOf,
@@ -40,7 +40,7 @@ export function sameFailureOf(protocol: string, failure: Failure): Failure | nul
 
 /** Only the transcript of a livelock tells whether another protocol leaves its script, and so deserves more time. */
 function runWith(protocol: string, { plan, violation }: Failure): SimulationReport {
-  if (!isSteered(plan)) return simulate({ ...changeablePlan(plan, violation), protocol });
+  if (!outlastsFaults(plan)) return simulate({ ...changeablePlan(plan, violation), protocol });
   const kept = keptTranscript("", plan, violation);
   return replayOf({ ...kept, plan: { ...kept.plan, protocol } }).report;
 }
@@ -50,7 +50,7 @@ function runWith(protocol: string, { plan, violation }: Failure): SimulationRepo
  * lie in bytes can contain votes that another copy never casts.
  */
 export function planToShare({ plan, violation }: Failure): Plan | null {
-  const worded = isSteered(plan) ? null : changeablePlan(plan, violation);
+  const worded = outlastsFaults(plan) ? null : changeablePlan(plan, violation);
   return worded?.actions.some((action) => action.kind === "tell" && "payload" in action) ? null : worded;
 }
 

@@ -1,6 +1,6 @@
 import { distinct } from "@bft/core";
 import { Random } from "@bft/lies";
-import { type Action, isSteered, type Plan } from "@bft/sim";
+import { type Action, outlastsFaults, type Plan } from "@bft/sim";
 import { findingIn } from "../driver/finding.js";
 import { TUNING } from "../tuning/table.js";
 import { type Run, Sampler } from "./sampler.js";
@@ -36,7 +36,7 @@ export class NearbyPlans extends Sampler {
       actions: plan.actions.filter(({ kind }) => !(OPTIONAL.includes(kind) && random.chance(rate))),
       network: { ...plan.network, drop: plan.network.drop * random.pick(lost) },
       // The time limit of a livelock ends with its script, so it proves nothing about another run.
-      ...(isSteered(plan) && { without: distinct([...(plan.without ?? []), "liveness"]) }),
+      ...(outlastsFaults(plan) && { without: distinct([...(plan.without ?? []), "liveness"]) }),
     });
     this.#runs += 1;
     return found;

@@ -253,6 +253,11 @@ export function isSteered({ actions, heal }: Plan): boolean {
   return actions.some(({ at, kind }) => kind === "deliver" && at > heal.at);
 }
 
+/** Also true if only lies or timers are left of such a script. */
+export function outlastsFaults({ actions, heal }: Plan): boolean {
+  return actions.some(({ at }) => at > heal.at);
+}
+
 /** A fault of the links that lasts for at most this share of the timeout must not depose a leader. */
 export const HICCUP_SHARE = 0.1;
 

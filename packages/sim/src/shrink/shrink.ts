@@ -1,6 +1,6 @@
 import { sha256 } from "@bft/lies";
 import type { Violation } from "@bft/observe";
-import { isSteered, type Plan } from "../plan/plan.js";
+import { outlastsFaults, type Plan } from "../plan/plan.js";
 import { allPasses, isWithinFaults } from "./passes.js";
 import { hasRandomNetwork, isCarry, scriptedPlans } from "./scripted.js";
 import { viewStartsOf } from "./views.js";
@@ -49,7 +49,7 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, 
   const whole = { plan, violation, runs: 0, minimal: false };
   if (probes === undefined) return yield* reduce(whole, runsMax);
   // The time limit of a livelock ends with its script, so a shorter one would prove nothing.
-  if (violation.checker !== "liveness" || isSteered(plan)) return yield* reduceAndScript(whole, runsMax, probes);
+  if (violation.checker !== "liveness" || outlastsFaults(plan)) return yield* reduceAndScript(whole, runsMax, probes);
   // Each plan that is still stuck runs until its time is up. So search with a shorter limit, and then try the real one.
   const { withinMs } = plan.heal;
   const within = (each: Plan, ms: number) => ({ ...each, heal: { ...each.heal, withinMs: ms } });
@@ -98,7 +98,7 @@ function* reduce(start: Shrunk, runsMax: number, probes?: Probes, limitFor = (_b
   const seen = new Set([keyOf(start.plan)]);
   // A violation with more than f faulty replicas proves nothing, unless the original plan already has that many.
   const isAllowed = isWithinFaults(start.plan) ? isWithinFaults : () => true;
-  const isLivelock = isSteered(start.plan) && start.violation.checker === "liveness";
+  const isLivelock = outlastsFaults(start.plan) && start.violation.checker === "liveness";
   // In a livelock, timeouts grow until one view can outlast the time limit. So the views must go on failing.
   const viewsMin = isLivelock ? (start.violation.fruitlessViews ?? 0) : 0;
   for (;;) {
@@ -108,7 +108,7 @@ function* reduce(start: Shrunk, runsMax: number, probes?: Probes, limitFor = (_b
       const key = keyOf(candidate);
       if (seen.has(key) || !isAllowed(candidate)) continue;
       // Without its script, nothing would explain a livelock's short time limit, and a repaired protocol would miss it.
-      if (isLivelock && !isSteered(candidate)) continue;
+      if (isLivelock && !outlastsFaults(candidate)) continue;
       if (runs >= limitFor(best.plan)) return { ...best, runs, minimal: false };
       seen.add(key);
       const found = yield { candidate, best: best.plan, runs };

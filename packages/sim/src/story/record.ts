@@ -1,4 +1,5 @@
 import { getOrCreate, messageIdOf, type Signed, type TraceEvent } from "@bft/core";
+import type { Action } from "../plan/plan.js";
 import type { Watcher } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
 import type { Flight, World } from "../world/world.js";
@@ -44,6 +45,11 @@ export class Recording implements Watcher {
 
   get #now(): Moment {
     return { tick: this.#tick, at: this.#world?.scheduler.now ?? 0 };
+  }
+
+  /** Whether a line of the script has named no message, lie or timer of this run. */
+  hasMissed(action: Action): boolean {
+    return this.#world?.scripted.missed.has(action) === true;
   }
 
   readonly onWorld = (world: World): void => {

@@ -111,7 +111,7 @@ export function symptomOf(plan: Plan, latestCrash?: LatestCrash, original = Numb
 
 function symptomIn(plan: Plan, recording: Recording, violation: Violation, latestCrash?: LatestCrash): Symptom {
   const harm = harmOf(violation.checker);
-  if (harm === "stall") return { violation, ...stallIn(new Plot(plan, recording, violation)) };
+  if (harm === "stall") return { violation, ...stallIn(new Plot(plan, recording, violation), recording) };
   if (harm === "fork" && plan.inputs === undefined) return { violation, ...forkIn(new Plot(plan, recording, violation)) };
   if (harm === "crash") return crashIn(violation, recording, latestCrash?.(plan.protocol) ?? null);
   return { violation, symptom: `${violation.checker} is violated` };
@@ -171,7 +171,7 @@ export function isStillActive(plot: Plot, sent: readonly Message[]): boolean {
   return sent.some(({ at }) => at > lateAt);
 }
 
-function stallIn(plot: Plot): Omit<Symptom, "violation"> {
+function stallIn(plot: Plot, recording: Recording): Omit<Symptom, "violation"> {
   const correct = plot.violation.replicas.filter((id) => !plot.lies(id));
   const core = without(correct, ...plot.executions.map(({ replica }) => replica));
   const sent = plot.messages.filter(({ from }) => core.includes(from));
@@ -180,9 +180,11 @@ function stallIn(plot: Plot): Omit<Symptom, "violation"> {
   const isTurning = views.length > 2 && isStillActive(plot, sent);
   const lastTurn = views.slice(1).slice(-plot.replicas - 1);
   const latest = sent.filter(({ view }) => lastTurn.includes(view));
+  // A transcript leaves out the lines that have no effect, and must keep its id.
+  const actions = plot.plan.actions.filter((action) => !recording.hasMissed(action));
   const circumstances = truthy([
     plot.executions.length > 0 && "while others have decided",
-    isSteered(plot.plan) && "while an adversary orders timely messages",
+    isSteered({ ...plot.plan, actions }) && "while an adversary orders timely messages",
   ]);
   return {
     symptom: [isTurning ? turningText(latest) : waitingText(plot, core), ...circumstances].join(", "),

@@ -1,9 +1,9 @@
 import { clamp, messageIdOf } from "@bft/core";
-import { isSteered, type Plan } from "../plan/plan.js";
+import { isSteered, outlastsFaults, type Plan } from "../plan/plan.js";
 import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import { type SimulationReport, simulate } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
-import { CourseWatcher, endOfScript } from "./course.js";
+import { CourseWatcher } from "./course.js";
 import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
 import type { Transcript } from "./transcript.js";
 
@@ -50,8 +50,7 @@ function hasLeftLivelock(transcript: Transcript, observed: Observed): boolean {
 }
 
 function isOnlyLate({ plan, violation, fruitlessViews }: SimulationReport): boolean {
-  const isSteering = endOfScript(plan) > plan.heal.at;
-  return isSteering && violation?.checker === "liveness" && fruitlessViews < FAILED_TURNS_MIN * plan.replicas;
+  return outlastsFaults(plan) && violation?.checker === "liveness" && fruitlessViews < FAILED_TURNS_MIN * plan.replicas;
 }
 
 /** A livelock can also have switched off the repetition of lost messages, because its script needs none. */

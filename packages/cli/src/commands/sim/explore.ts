@@ -1,3 +1,4 @@
+import { sizeWarning } from "@bft/cluster/classic/size";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
@@ -70,6 +71,7 @@ export default command({
     const budget = budgetIn(flags) ?? clockBudget(BUDGET_MS);
     // This loads the user's code, which can block.
     const classic = await withinBudget(deadlineFor(budget), () => classicOrderOf(flags));
+    output.warn(classic && sizeWarning(classic.classic, classic, "search"));
     if (classic !== null) return exploreClassic(classic, { ...flags, budget }, { output, signals });
     const { protocol, liars, crashes, views, timeouts, seed } = flags;
     const { texts, mayGrow } = await searchedCluster(flags);
