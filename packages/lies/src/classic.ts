@@ -3,10 +3,13 @@ import {
   type Classic,
   type ClassicMessage,
   hasSignatures,
+  holdsSignatures,
   INSTANCES_KEPT,
   inPackets,
   type Packet,
+  possibleStatements,
   readMessage,
+  statementIn,
   timingOf,
   type Value,
   type ValueProof,
@@ -106,14 +109,19 @@ function withValues(
   const types = classic.messages[message.kind] ?? {};
   const isValue = (name: string) => types[name] === "value" || types[name] === "value | null";
   const changed = mapFields(message, (content, name) => (isValue(name) ? choose(content as Value) : content));
-  const value = changed["value"] as Value;
-  if (value === message["value"]) return changed as ClassicMessage;
-  const signatures = () => range(config.replicas).flatMap((from) => (proofs.proofOf({ from, value }) ? { from, value } : []));
-  return mapFields(changed, (content, name) => (types[name] === "signatures" ? signatures() : content)) as ClassicMessage;
+  return mapFields(changed, (content, name) => {
+    const type = types[name];
+    if (!holdsSignatures(type)) return content;
+    const statement = statementIn(changed, type);
+    if (JSON.stringify(statement) === JSON.stringify(statementIn(message, type))) return content;
+    const signatures = range(config.replicas).map((from) => ({ from, ...statement }));
+    return signatures.filter((signature) => proofs.proofOf(signature) !== null);
+  }) as ClassicMessage;
 }
 
 function withOldSignatures(liar: Liar, classic: Classic): Behaviour {
-  const old = new LatestMap<string, ValueProof>(liar.config.replicas * classic.values.length);
+  const { replicas } = liar.config;
+  const old = new LatestMap<string, ValueProof>(replicas * possibleStatements(classic, replicas).length);
   const lie = rewriting(liar, classic, (message, { proofs }) => {
     proofs.add([...old.values()]);
     return [withValues(liar, classic, message, proofs, (truth) => liar.random.pick(without(classic.values, truth)))];

@@ -18,6 +18,7 @@ export { orderFrom } from "./checkers/pbft/new-view.js";
 export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.js";
 export { type VoteStatement, votesIn } from "./checkers/votes.js";
 export { type InstanceRun, Instances } from "./instances/instances.js";
+export { pitfallsIn } from "./instances/pitfalls.js";
 export { correctIn } from "./instances/run.js";
 export type { InstanceBreach } from "./instances/verdict.js";
 export type { Watch } from "./linearizability/budget.js";

@@ -121,3 +121,12 @@ describe("the machine of a classic", () => {
     expect(reasonsIn(take(SELF, begin(1)))).to.deep.equal(["old-instance"]);
   });
 });
+
+describe("the proof of a signature", () => {
+  it("differs for each scope", () => {
+    const proofs = new ValueProofs(1, (id) => simPorts(principal(id)));
+    const scopes = [{}, { scope: [0] }, { scope: [1] }, { scope: [true] }, { scope: ["true"] }, { scope: ["echo", 1] }];
+    const all = scopes.map((scope) => proofs.proofOf({ from: 0, value: 1, ...scope })?.bytes.join());
+    expect(new Set(all).size).to.equal(scopes.length);
+  });
+});

@@ -57,7 +57,7 @@ function randomAttack(classic: Classic, replicas: number, random: Random): Attac
   };
   for (const round of rounds) {
     const overheard = play(classic, attack).told.filter((told) => told.round <= round);
-    const signatures = signaturesOfLiars(classic, [from], overheard);
+    const signatures = signaturesOfLiars(classic, attack, overheard);
     const possible = Object.keys(classic.messages).flatMap((kind) => [
       ...possibleMessages(classic, replicas, signatures, { kind }),
     ]);

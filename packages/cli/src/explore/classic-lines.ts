@@ -1,8 +1,10 @@
+import { counted } from "@bft/cluster/base/text";
 import { listed, truthy, without } from "@bft/core";
 import { type Classic, promisesOf, replicasFor } from "@bft/core/classics";
 import type { Finding } from "@bft/search";
 import { type Coverage, coverageSentences, gapsOf } from "@bft/search/classics";
 import { simulate } from "@bft/sim";
+import { pitfallLines } from "../terminal/instance.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { runLines } from "../terminal/rounds.js";
 import type { ClassicOrder } from "./classic-order.js";
@@ -19,12 +21,28 @@ export function attackLines(
   const { instance } = simulate(plan);
   const { checker, what } = violation;
   const verdict = paragraph(checker === "broke" ? what : `${checker} is violated: ${what}`, width, "bad");
-  return [...(instance === undefined ? [] : runLines(classic, instance, width, { rows: rows - verdict.length })), ...verdict];
+  if (instance === undefined) return verdict;
+  const below = [...verdict, ...pitfallLines(classic, instance, width)];
+  return [...runLines(classic, instance, width, { rows: rows - below.length }), ...below];
 }
 
 /** The promises that a search can show to hold. */
-export function checkedPromises({ classic, without: leftOut }: ClassicOrder, { phases }: Coverage): readonly string[] {
+function wantedPromises({ classic, without: leftOut }: ClassicOrder, { phases }: Coverage): readonly string[] {
   return without<string>(promisesOf(classic.problem), ...leftOut, ...(phases === null ? [] : ["termination"]));
+}
+
+/** Those of them that some run has put to the test. */
+export function checkedPromises(order: ClassicOrder, coverage: Coverage): readonly string[] {
+  return without(wantedPromises(order, coverage), ...coverage.untested);
+}
+
+/** Why a search without findings is no pass. Null if it has tested each promise, or was too short anyway. */
+export function untestedText(order: ClassicOrder, coverage: Coverage): string | null {
+  const untested = wantedPromises(order, coverage).filter((promise) => coverage.untested.includes(promise));
+  const effort = effortOfClassic(coverage);
+  if (untested.length === 0 || (effort !== undefined && shortfallOf(effort) !== null)) return null;
+  const bound = coverage.phases === null ? "" : ` within ${counted(coverage.phases, "phase")}; raise --phases`;
+  return `no run has put ${listed(untested)} to the test, because too few replicas output${bound}`;
 }
 
 export function notTestedOf(order: ClassicOrder, coverage: Coverage): readonly string[] {
@@ -44,6 +62,7 @@ export function nothingFoundLines(order: ClassicOrder, searched: ClassicSearched
     truthy(texts).flatMap((text) => paragraph(text, width, "plain", span(`  ${name.padEnd(12)}`, "dim")));
   return [
     headline(order, searched),
+    ...rows("problem", [untestedText(order, coverage)]),
     ...rows("searched", coverageSentences(order.classic, order, coverage)),
     ...rows("not tested", notTestedOf(order, coverage)),
   ];
@@ -51,8 +70,11 @@ export function nothingFoundLines(order: ClassicOrder, searched: ClassicSearched
 
 function headline(order: ClassicOrder, { coverage, unconfirmed }: ClassicSearched): Line {
   if (unconfirmed.length > 0) return [span("unknown", "warn"), span(`: ${UNCONFIRMED_ATTACK}`)];
+  if (untestedText(order, coverage) !== null) return [span("unknown", "warn"), span(": not each promise was tested")];
   const effort = effortOfClassic(coverage);
-  if (effort === undefined) return [span("holds", "good"), span(`: ${listed(checkedPromises(order, coverage))}`)];
+  const holds = checkedPromises(order, coverage);
+  if (effort === undefined && holds.length === 0) return [span("nothing found", "warn"), span(", but no promise was tested")];
+  if (effort === undefined) return [span("holds", "good"), span(`: ${listed(holds)}`)];
   return [
     span("nothing found", "warn"),
     span(shortfallOf(effort) === null ? ", but not everything was tried" : `; ${TOO_SHORT}`),

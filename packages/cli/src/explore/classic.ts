@@ -5,7 +5,7 @@ import { keptTranscript, writeTranscript } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
 import { ResultsFolder } from "../sim/results.js";
-import { attackLines, nothingFoundLines, tooFewText } from "./classic-lines.js";
+import { attackLines, nothingFoundLines, tooFewText, untestedText } from "./classic-lines.js";
 import type { ClassicOrder } from "./classic-order.js";
 import { type ClassicHunt, type ClassicSearched, huntClassic } from "./classic-search.js";
 import { nextSteps } from "./lines.js";
@@ -39,16 +39,16 @@ export function transcriptOf({ plan, violation }: Finding): string {
 }
 
 /** The fields in JSON. */
-export function attackFields({ replicas, faults }: ClassicOrder, result: FirstAttack, transcript: string | null) {
+export function attackFields(order: ClassicOrder, result: FirstAttack, transcript: string | null) {
   const { found, coverage, unconfirmed: _, ...times } = result;
-  const classic = { replicas, faults, ...coverage };
-  return { complete: exitCodeOf(result) === 0, violation: found?.violation ?? null, transcript, classic, ...times };
+  const classic = { replicas: order.replicas, faults: order.faults, ...coverage };
+  return { complete: exitCodeOf(order, result) === 0, violation: found?.violation ?? null, transcript, classic, ...times };
 }
 
-export function exitCodeOf({ found, interrupted, coverage, unconfirmed }: FirstAttack): number {
+export function exitCodeOf(order: ClassicOrder, { found, interrupted, coverage, unconfirmed }: FirstAttack): number {
   if (found !== null) return 1;
   if (interrupted) return 130;
-  return coverage.isComplete && unconfirmed.length === 0 ? 0 : 2;
+  return coverage.isComplete && unconfirmed.length === 0 && untestedText(order, coverage) === null ? 0 : 2;
 }
 
 type Flags = Readonly<{ budget: Budget; seed: number; out: string }>;
@@ -70,5 +70,5 @@ export async function exploreClassic(
       ? nothingFoundLines(order, result, width)
       : [...attackLines(order.classic, found, width), ...nextSteps(found.plan, shellWord(file))];
   output.answer({ ...attackFields(order, result, file), unconfirmedRuns }, [...lines, ...unconfirmedTexts(0, unconfirmedRuns)]);
-  return exitCodeOf(result);
+  return exitCodeOf(order, result);
 }

@@ -60,7 +60,7 @@ export async function teachMistake(mistake: Mistake, order: LessonOrder, output:
   const result = await firstAttack(repaired, { ...order, budget: clockBudget(repairBudgetMs) });
   const lines = result.found ? attackLines(repaired.classic, result.found, width) : nothingFoundLines(repaired, result, width);
   output.answer({ ...fields, repaired: { file: repairedFile, ...attackFields(repaired, result, null) } }, lines);
-  return exitCodeOf(result);
+  return exitCodeOf(repaired, result);
 }
 
 async function orderFor(protocol: string, leftOut: string[]): Promise<ClassicOrder> {

@@ -3,7 +3,7 @@ import { tooFewText } from "@bft/cluster/model/classic";
 import { range } from "@bft/core";
 import type { Classic, Value } from "@bft/core/classics";
 import { titleOf } from "@bft/core/protocols";
-import type { InstanceBreach, InstanceRun } from "@bft/observe";
+import { type InstanceBreach, type InstanceRun, pitfallsIn } from "@bft/observe";
 import { type Line, paragraph, span } from "./line.js";
 import { runLines } from "./rounds.js";
 
@@ -25,7 +25,13 @@ export function instanceLines(
     ...runLines(classic, run, columns, { rows }),
     ...paragraph(verdictText(run), columns, INSTANCE_TONES[verdict.kind]),
     ...(remark === null ? [] : paragraph(remark, columns, "dim")),
+    ...pitfallLines(classic, run, columns),
   ];
+}
+
+export function pitfallLines(classic: Classic, run: InstanceRun, columns: number): readonly Line[] {
+  const pitfalls = run.verdict.kind === "violated" ? pitfallsIn(classic, run) : [];
+  return pitfalls.flatMap((text) => paragraph(text, columns, "warn", span("hint: ", "dim")));
 }
 
 /** By replica. Undefined for a liar, and for a replica without an output. */

@@ -6,7 +6,7 @@ import { coverageSentences } from "@bft/search/classics";
 import type { Plan } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
 import { withinBudget } from "../command-line/supervised.js";
-import { checkedPromises, notTestedOf, tooFewText } from "../explore/classic-lines.js";
+import { checkedPromises, notTestedOf, tooFewText, untestedText } from "../explore/classic-lines.js";
 import type { ClassicOrder } from "../explore/classic-order.js";
 import { type ClassicSearched, effortOfClassic, huntClassic, UNCONFIRMED_ATTACK } from "../explore/classic-search.js";
 import { processorMs } from "../explore/processor-time.js";
@@ -85,11 +85,14 @@ function coverageOf(subject: ClassicOrder, { coverage, unconfirmed }: ClassicSea
   // The search doesn't follow a run beyond an error of the rules.
   const isProof = coverage.isComplete && unconfirmed.length === 0 && !broken.includes("broke");
   const holds = isProof ? without(checkedPromises(subject, coverage), ...broken) : [];
+  const untested = broken.includes("broke") ? null : untestedText(subject, coverage);
   const unused = unusedIn(protocol);
   return {
     tried: { views: coverage.states, runs: coverage.samples, unconfirmed: unconfirmed.length, unexamined: 0 },
     effort: effortOfClassic(coverage),
-    notTested: notTestedOf(subject, coverage),
+    // A finding, such as a replica that never outputs, is a verdict.
+    obstacles: truthy([unconfirmed.length > 0 && UNCONFIRMED_ATTACK, broken.length === 0 && untested]),
+    notTested: truthy([broken.length > 0 && untested, ...notTestedOf(subject, coverage)]),
     unused: unused === null ? [] : [relativeTo(path.dirname(protocol), unused)],
     classic: { replicas, faults, ...coverage, liars: mostLiars, holds, covered: coverageSentences(classic, subject, coverage) },
   };

@@ -56,6 +56,7 @@ const CLASSIC = v.object({
   hasAllInputs: v.boolean(),
   phases: v.nullable(natural),
   obstacle: v.nullable(text),
+  untested: v.optional(list(text), []),
   /** The promises that no attack breaks. Empty unless the search is complete. */
   holds: list(text),
   covered: list(text),

@@ -1,9 +1,10 @@
 import { createRequire } from "node:module";
-import type { Inspector, Instrumented, NamedFunction, Probed } from "@bft/modules";
+import type { Bundle, Exposed, Inspector, Instrumented, NamedFunction, Probed } from "@bft/modules";
 import { bundled } from "../command-line/bundled.js";
 
 interface Parser extends Inspector {
   instrumented(built: string): Instrumented;
+  exposed(bundle: Bundle): Exposed;
   probed(built: string): Probed;
   namedFunctions(built: string): readonly NamedFunction[];
 }

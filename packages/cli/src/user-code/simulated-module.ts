@@ -1,11 +1,13 @@
 import { reasonOf } from "@bft/cluster/base/errors";
+import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { type Bundle, bundleOf, type Instrumented, type NamedFunction, type Position, UserModule } from "@bft/modules";
+import { BuiltIns, type Bundle, bundleOf, type Instrumented, type NamedFunction, type Position, UserModule } from "@bft/modules";
 import type { Interruptible } from "@bft/search";
 import type { Crash } from "@bft/sim";
 import { tellSupervisor } from "../command-line/supervised.js";
 import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
+import { inspectable, type Outside } from "./inspectable.js";
 import { parser } from "./parser.js";
 import { abandon, type OnWarning, warn } from "./reports.js";
 import { Slicer } from "./slicer.js";
@@ -31,6 +33,8 @@ export class SimulatedModule {
   readonly #stretches: Instrumented["stretches"];
   /** The kinds of messages that replicas have sent. */
   readonly #told = new Set<unknown>();
+  /** Null unless the module is a classic. */
+  readonly #outside: Outside | null = null;
   #instead: CustomProtocol["start"] | null = null;
 
   /** @throws RangeError if the module can't be loaded */
@@ -57,17 +61,30 @@ export class SimulatedModule {
     });
     this.#watch = Object.assign(new Watch(placesOf, stretches.length), { probes });
     this.#watched = built;
-    this.#module = new UserModule(name, built, { watch: this.#watch, globals: globals?.create.bind(globals) ?? null });
+    const harness = { watch: this.#watch, globals: globals?.create.bind(globals) ?? null };
+    this.#module = new UserModule(name, built, harness);
     if (loaded.length === 0) process.on("unhandledRejection", onRejection);
     loaded.push(this.#module);
     tellSupervisor({ kind: "runs", name });
+    const builtIns = new BuiltIns();
     this.declared = this.#module.copy();
+    if (isClassic(this.declared)) {
+      const exposed = parser().exposed({ ...bundle, built });
+      this.#outside = { use: exposed.outside, builtIns };
+      this.#watched = exposed.built;
+      this.#module = new UserModule(name, exposed.built, harness);
+      loaded.splice(-1, 1, this.#module);
+      this.declared = this.#copy();
+    }
     warnOfDifferences(name, { report, bundle });
   }
 
   protocol(): CustomProtocol {
     const protocol = this.#module.asProtocol(this.declared, () => this.#copy());
     if (protocol === this.declared) return protocol;
+    // The registry of protocols takes both kinds under one type.
+    if (this.#outside !== null)
+      return inspectable(protocol as unknown as Classic, this.#watch, this.#outside) as unknown as CustomProtocol;
     const start: CustomProtocol["start"] = (replica) => {
       if (protocol.certificates !== undefined) this.#noteKinds(replica);
       return (this.#instead ?? protocol.start)(replica);

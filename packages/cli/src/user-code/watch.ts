@@ -1,5 +1,6 @@
 import { getHeapStatistics } from "node:v8";
 import { distinct } from "@bft/core";
+import type { Roots } from "@bft/modules";
 import { tellSupervisor } from "../command-line/supervised.js";
 import { abandon } from "./reports.js";
 
@@ -20,6 +21,8 @@ export class Watch {
   fuel = STEPS_PER_CHECK;
   /** The instrumented code sets an entry for each stretch of statements that has run. */
   readonly ran: Uint8Array;
+  /** While this is set, a classic adds its variables. */
+  roots: Roots | null = null;
   readonly #placesOf: (error: Error) => readonly string[];
   #calls = 0;
   #checksLeft = Number.POSITIVE_INFINITY;

@@ -24,6 +24,7 @@ const VALID = {
   start: () => IDLE,
 };
 const SIGNED = { vote: { value: "value", by: "signatures" } };
+const scoped = (scope: string) => ({ vote: { value: "value", origin: "replica", by: `signatures for ${scope}` } });
 
 type Act = (replica: ClassicReplica) => unknown;
 const inRule = (rule: string, act: Act) => ({ start: (replica: ClassicReplica) => ({ ...IDLE, [rule]: () => act(replica) }) });
@@ -60,6 +61,20 @@ describe("the interface of classics", () => {
       "replica 0 has no signature of replica 2 on 1",
       { messages: SIGNED, ...telling({ kind: "vote", value: 1, by: [{ from: 2, value: 1 }] }) },
     ],
+    ['messages.vote.by can\'t be for "orign"', { messages: scoped("orign") }],
+    ['messages.vote.by can\'t be for "by"', { messages: scoped("by") }],
+    ["can be for at most 3 fields and words", { messages: scoped("'a' 'b' 'c' origin") }],
+    [
+      'vote.by must be a list of signatures from sign(1, "echo", 2)',
+      {
+        messages: scoped("'echo' origin"),
+        ...inRule("send", ({ tell, sign }) => tell({ kind: "vote", value: 1, origin: 2, by: [sign(1, 2)] })),
+      },
+    ],
+    ["waitsForKind needs a number", { waitsForKind: () => "vote" }],
+    ["waitsForKind must be a function", { waitsFor: () => 2, waitsForKind: "vote" }],
+    ['waitsForKind returns "vot" for round 1; did you mean "vote"?', { waitsFor: () => 2, waitsForKind: () => "vot" }],
+    ["replica.heardAll: messages has no kind", inRule("receive", (replica) => replica.heardAll({ kind: "vot" }))],
     ["only send can tell", inRule("receive", (replica) => replica.tell({ kind: "vote" }))],
     ["only receive can ask what was heard", inRule("send", (replica) => replica.heard({ kind: "vote" }))],
     ["replica.heard: expected an object with a kind", inRule("receive", (replica) => replica.heard("vote" as never))],

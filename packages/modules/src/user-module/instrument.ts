@@ -6,6 +6,7 @@ import { isInLibrary, Places, splitOrigin, withOrigin } from "./origin.js";
 
 export { inspected, watchful } from "./differences/inspect.js";
 export { namedFunctions } from "./functions.js";
+export { exposed } from "./state/expose.js";
 export { probed } from "./statements.js";
 
 /** A built module that counts its steps, and what its code shows. */

@@ -8,6 +8,7 @@ import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { orNull } from "../errors.js";
 import { Places, type Position, splitOrigin } from "./origin.js";
+import type { Roots } from "./state/roots.js";
 
 /** What the simulator puts around a module, because all its replicas run in one process. */
 export interface Harness {
@@ -17,6 +18,8 @@ export interface Harness {
     enter(): void;
     /** An error with the stack of the latest `throw` of this value. */
     traceOf(thrown: unknown): unknown;
+    /** Collects the variables of a classic while it starts. */
+    readonly roots?: Roots | null;
   };
   /** Creates the global variables of one copy. Null if the module uses none that copies must not share. */
   readonly globals: ((require: NodeJS.Require) => object) | null;
@@ -74,12 +77,13 @@ export class UserModule {
     const names = isClassic(first) ? CLASSIC_RULES : RULES;
     const start: CustomProtocol["start"] = (replica) => {
       const rules = this.#atOnce("start", this.#method(next() as object, "start")(replica)) as Record<string, unknown>;
+      this.#harness?.watch.roots?.add("a field of the rules", () => rules);
       const located: Record<string, Call> = {};
       for (const name of names) if (typeof rules?.[name] === "function") located[name] = this.#method(rules, name);
       return Object.keys(located).length === 0 ? rules : located;
     };
     const { replicas, certificates, invariants } = first as CustomProtocol;
-    const { rounds, waitsFor } = first as Classic;
+    const { rounds, waitsFor, waitsForKind } = first as Classic;
     const counting = (rule: CertificateRule) => ({ ...rule, votes: this.#size(rule.votes) });
     const rules = () => mapFields(certificates ?? {}, (rule) => (typeof rule?.votes === "function" ? counting(rule) : rule));
     const checking = (each: unknown, name: string) => (typeof each === "function" ? this.#method({ [name]: each }, name) : each);
@@ -88,14 +92,15 @@ export class UserModule {
       ...(typeof replicas === "function" && { replicas: this.#size(replicas) }),
       ...(typeof rounds === "function" && { rounds: this.#size(rounds) }),
       ...(typeof waitsFor === "function" && { waitsFor: this.#size(waitsFor) }),
+      ...(typeof waitsForKind === "function" && { waitsForKind: this.#size(waitsForKind) }),
       ...(isObject(certificates) && { certificates: rules() }),
       ...(isObject(invariants) && { invariants: mapFields(invariants, checking) }),
     };
     return Object.create(first, { ...Object.getOwnPropertyDescriptors(first), ...Object.getOwnPropertyDescriptors(replaced) });
   }
 
-  /** For the functions that say how many replicas, votes or rounds a protocol needs. */
-  #size<Cluster>(size: ((cluster: Cluster) => number) | undefined) {
+  /** For the functions that say how many replicas, votes or rounds a protocol needs, and of which kind. */
+  #size<Cluster>(size: ((cluster: Cluster) => number | string) | undefined) {
     return (cluster: Cluster) => this.#loading(() => size?.(cluster));
   }
 

@@ -43,6 +43,7 @@ export function runOf(
   const told = [...record.heard.values(), ...unheard];
   if (timing !== "no rounds") told.sort((a, b) => a.round - b.round || a.from - b.from || a.to - b.to);
   const isAsynchronous = timing === "asynchronous rounds";
+  const findLoop = classic.waitsFor?.({ replicas, faults }) === 1 ? earliestLoopIn : loopIn;
   return {
     instance: record.number,
     problem: classic.problem,
@@ -59,7 +60,7 @@ export function runOf(
     outputs: outputs.filter(({ replica }) => !liars.includes(replica)),
     // Replicas that give up at the last round might have decided later.
     isOver: isAtRest(record, timing, correct) && !(isAsynchronous && round === MAX_ROUNDS),
-    loop: isAsynchronous && record.withoutOutput(correct).length > 0 ? loopIn(record, correct, round) : null,
+    loop: isAsynchronous && record.withoutOutput(correct).length > 0 ? findLoop(record, correct, round) : null,
   };
 }
 
@@ -93,11 +94,31 @@ function interrupted(record: InstanceRecord, timing: Timing, honest: readonly nu
 /** The rounds before `latest` after which all correct replicas are as before, although none has tossed a coin. */
 function loopIn(record: InstanceRecord, correct: readonly number[], latest: number): Loop | null {
   const awaited = record.awaited(correct);
-  const fingerprintsAt = (round: number) => correct.map((id) => record.participants.get(id)?.fingerprints.get(round)).join();
+  const fingerprintsAt = (round: number) => situationAt(record, correct, round);
   // A replica that is only slow would catch up, and might end the loop.
   if (awaited.some(({ round }) => round < latest) || correct.some((id) => record.isTraceBehind(id))) return null;
   const lastToss = Math.max(0, ...record.coins.flatMap(({ replica, round }) => (correct.includes(replica) ? round : [])));
   for (let first = latest - 1; first > lastToss; first--)
     if (fingerprintsAt(first) === fingerprintsAt(latest)) return { first, last: latest - 1 };
   return null;
+}
+
+/** A replica that waits only for itself runs ahead at once, so no script can end the run at its loop. */
+function earliestLoopIn(record: InstanceRecord, correct: readonly number[], latest: number): Loop | null {
+  if (correct.some((id) => record.isTraceBehind(id))) return null;
+  const reachedByAll = Math.min(latest, ...record.awaited(correct).map(({ round }) => round));
+  const tosses = new Set(record.coins.flatMap(({ replica, round }) => (correct.includes(replica) ? round : [])));
+  const firstRounds = new Map<string, number>();
+  for (let round = 1; round <= reachedByAll; round++) {
+    if (tosses.has(round - 1)) firstRounds.clear();
+    const situation = situationAt(record, correct, round);
+    const first = firstRounds.get(situation);
+    if (first !== undefined) return { first, last: round - 1 };
+    firstRounds.set(situation, round);
+  }
+  return null;
+}
+
+function situationAt({ participants }: InstanceRecord, correct: readonly number[], round: number): string {
+  return correct.map((id) => participants.get(id)?.fingerprints.get(round)).join();
 }

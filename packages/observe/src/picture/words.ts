@@ -1,5 +1,12 @@
 import { distinct, truthy } from "@bft/core";
-import type { Classic, ClassicFields, ClassicMessage, Signature, Value } from "@bft/core/classics";
+import {
+  type Classic,
+  type ClassicFields,
+  type ClassicMessage,
+  holdsSignatures,
+  type Signature,
+  type Value,
+} from "@bft/core/classics";
 import type { Names, Word } from "./model.js";
 
 /** The words for the values and messages of one protocol. */
@@ -53,7 +60,7 @@ export class Words {
   #details(message: ClassicMessage, hasSignatures: boolean): readonly string[] {
     const main = this.#mainField(message);
     const details = Object.entries(this.#typesOf(message)).map(([field, type]) => {
-      if (type === "signatures") return hasSignatures && this.#signed(message[field] as readonly Signature[]);
+      if (holdsSignatures(type)) return hasSignatures && this.#signed(message[field] as readonly Signature[]);
       const isEmpty = String(message[field]) === "";
       return field !== main && !isEmpty && `${field} ${this.#ofField(message, field).text}`;
     });

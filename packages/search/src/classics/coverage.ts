@@ -19,6 +19,8 @@ export interface Coverage {
   readonly samples: number;
   /** Why more time would not make the search complete. */
   readonly obstacle: string | null;
+  /** The promises that no run has put to the test, for example because no replica has an output. */
+  readonly untested: readonly string[];
 }
 
 const counted = (count: number, thing: string) => `${count.toLocaleString("en")} ${thing}${count === 1 ? "" : "s"}`;

@@ -86,7 +86,7 @@ export class DeliverySearch {
 
 function offersOf({ classic }: Task, { replicas, liars }: Opening, listeners: readonly Listener[], stages: readonly Stage[]) {
   const told = stages.flatMap((stage) => stage.told);
-  const vocabulary = new Vocabulary(classic, replicas, signaturesOfLiars(classic, liars, told));
+  const vocabulary = new Vocabulary(classic, replicas, signaturesOfLiars(classic, { replicas, liars }, told));
   // A vocabulary that is cut has far more messages than `bitsOf` takes.
   const lies = liars.flatMap((from) => vocabulary.all.map((message) => ({ from, message })));
   return listeners.map((listener, index): Offer => {

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { type Classic, type ClassicMessage, messageKey, possibleMessages, type Signature } from "@bft/core/classics";
+import { type Classic, type ClassicMessage, MAX_TOLD, messageKey, possibleMessages, type Signature } from "@bft/core/classics";
 import { LIMITS } from "./task.js";
 
 /** All that liars with certain signatures can say. Equal messages are the same object. */
@@ -48,6 +48,8 @@ export type PickLie = (open: readonly ClassicMessage[]) => ClassicMessage | unde
 export class Liar {
   readonly id: number;
   readonly told: ClassicMessage[] = [];
+  /** How many messages `answerAll` has decided about. */
+  singleChoices = 0;
   readonly #withheld = new Set<ClassicMessage>();
   readonly #vocabulary: Vocabulary;
   readonly #pick: PickLie;
@@ -72,10 +74,23 @@ export class Liar {
     return picked ?? certain;
   }
 
-  /** To count for `waitsFor`, a liar must tell something. False if its answers rule that out. */
-  speakUp(): boolean {
-    if (this.told.length > 0) return true;
-    const unasked = this.#vocabulary.all.find((message) => !this.#withheld.has(message));
+  /** All messages of the set that have these fields. One place in the packet stays free for `speakUp`. */
+  answerAll(pattern: ClassicMessage): readonly ClassicMessage[] {
+    const possible = this.#vocabulary.matching(pattern);
+    const certain = new Set(this.told);
+    for (const message of possible) {
+      if (certain.has(message) || this.#withheld.has(message)) continue;
+      this.singleChoices += 1;
+      if (this.told.length < MAX_TOLD - 1 && this.#pick([message]) !== undefined) this.told.push(message);
+      else this.#withheld.add(message);
+    }
+    return possible.filter((message) => !this.#withheld.has(message));
+  }
+
+  /** To count for `waitsFor`, a liar must tell something that is awaited. False if its answers rule that out. */
+  speakUp(isAwaited: (message: ClassicMessage) => boolean): boolean {
+    if (this.told.some(isAwaited)) return true;
+    const unasked = this.#vocabulary.all.find((message) => isAwaited(message) && !this.#withheld.has(message));
     if (unasked !== undefined) this.told.push(unasked);
     return unasked !== undefined;
   }

@@ -1,5 +1,5 @@
 import { getOrCreate } from "@bft/core";
-import { advance, type Heard, inboxOf, messageKey, newlyTold, type Seat, type Told } from "@bft/core/classics";
+import { type Heard, inboxOf, messageKey, newlyTold, type Seat, type Told } from "@bft/core/classics";
 import { type CorrectReplica, LIMITS, replicaAfter, type Task, TooLarge, type Work } from "./task.js";
 import { firstTurn } from "./turn.js";
 
@@ -44,7 +44,7 @@ export class Listener {
   constructor(task: Task, seat: Seat) {
     this.#task = task;
     this.#seat = seat;
-    this.first = this.#groupOf(this.#stageOf(firstTurn(seat, () => 0).after), [0]);
+    this.first = this.#groupOf(this.#stageOf(firstTurn(task, seat, () => 0).after), [0]);
   }
 
   /** @throws TooLarge */
@@ -91,7 +91,7 @@ export class Listener {
 
   *#step(stage: Stage, inbox: Bits): Work<Stage> {
     const heard = this.#messages.filter((_, index) => (inbox & (1 << index)) !== 0);
-    const after = replicaAfter(this.#seat, () => advance(this.#seat, stage.state, inboxOf(heard)));
+    const after = replicaAfter(this.#seat, () => this.#task.interpreter.advance(this.#seat, stage.state, inboxOf(heard)));
     const next = after.state === stage.state ? stage : this.#stageOf(after);
     stage.next.set(inbox, next);
     this.#keep(STEP_WEIGHT);

@@ -57,7 +57,10 @@ export class Outcomes {
     if (earlier !== null && !this.#hasSignatures) return earlier;
     const told = locals.flatMap(({ mail }) => mail.flatMap(({ heard }) => heard));
     const kept: readonly Signature[] = earlier?.vocabulary.signatures ?? [];
-    const signatures = distinctSignatures([...kept, ...signaturesOfLiars(classic, this.#liars, told)]);
+    const signatures = distinctSignatures([
+      ...kept,
+      ...signaturesOfLiars(classic, { replicas: this.#replicas, liars: this.#liars }, told),
+    ]);
     return getOrCreate(this.#knowledge, JSON.stringify(signatures), () => ({
       key: this.#knowledge.size,
       vocabulary: new Vocabulary(classic, this.#replicas, signatures),
@@ -65,7 +68,7 @@ export class Outcomes {
   }
 
   atStart(seat: Seat): Work<Options> {
-    return this.#collect(everyWay((choose) => firstTurn(seat, choose)));
+    return this.#collect(everyWay((choose) => firstTurn(this.#task, seat, choose)));
   }
 
   /** The options of each replica. @throws TooLarge */
@@ -102,8 +105,10 @@ export class Outcomes {
   #everyTurn(local: Local, truths: readonly Heard[], audible: readonly number[] | null, { vocabulary }: LiarKnowledge) {
     return everyWay((choose) => {
       const pick = <Lie>(open: readonly Lie[]) => [undefined, ...open][choose(open.length + 1)];
-      const turn = nextTurn(local, truths, audible, { liars: this.#liars, vocabulary, choose, pick });
+      const turn = nextTurn(this.#task, local, truths, audible, { liars: this.#liars, vocabulary, choose, pick });
       if (vocabulary.isCut) throw new TooLarge("a liar has too many messages to choose from");
+      if (turn !== null && turn.singleChoices > LIMITS.singleChoices)
+        throw new TooLarge("heardAll leaves the liars too many sets of messages; heard with more fields leaves fewer");
       return turn;
     });
   }

@@ -1,7 +1,6 @@
 import { getOrCreate } from "@bft/core";
 import {
   type Attack,
-  advance,
   type ClassicMessage,
   hasSignatures,
   inboxOf,
@@ -62,7 +61,7 @@ export class Sample {
   /** Reports what the run breaks, and returns its attack. */
   *run(): Work<Attack> {
     const task = this.#task;
-    const starts = seatsOf(task.classic, this.#opening).map((seat) => firstTurn(seat, this.#choose));
+    const starts = seatsOf(task.classic, this.#opening).map((seat) => firstTurn(task, seat, this.#choose));
     const { attack, all, isOver } = yield* timingOf(task.classic) === "no rounds"
       ? this.#deliver(starts)
       : this.#playRounds(starts);
@@ -88,8 +87,8 @@ export class Sample {
         const senderGroups = senderGroupsOf(replica, truths, liars);
         // The first group needs no liar to speak.
         const turn =
-          nextTurn(replica, truths, this.#random.pick(senderGroups), adversary) ??
-          nextTurn(replica, truths, senderGroups[0] ?? null, adversary);
+          nextTurn(this.#task, replica, truths, this.#random.pick(senderGroups), adversary) ??
+          nextTurn(this.#task, replica, truths, senderGroups[0] ?? null, adversary);
         turns.push(turn as Turn);
         yield;
       }
@@ -115,7 +114,9 @@ export class Sample {
       if (told === undefined || index < 0 || script.some((earlier) => isSameTold(earlier, told))) continue;
       script.push(told);
       const { seat, state } = all[index] as CorrectReplica;
-      const after = replicaAfter(seat, () => advance(seat, state, inboxOf(script.filter((each) => each.to === to))));
+      const after = replicaAfter(seat, () =>
+        this.#task.interpreter.advance(seat, state, inboxOf(script.filter((each) => each.to === to))),
+      );
       all[index] = after;
       waiting.push(...this.#overheard(newlyTold(seat, state, after.state)));
       yield;
@@ -127,7 +128,7 @@ export class Sample {
     const { classic } = this.#task;
     if (!hasSignatures(classic)) return told;
     this.#sent.push(...told);
-    const signatures = signaturesOfLiars(classic, this.#opening.liars, this.#sent);
+    const signatures = signaturesOfLiars(classic, this.#opening, this.#sent);
     if (signatures.length > this.#vocabulary.signatures.length)
       this.#vocabulary = new Vocabulary(classic, this.#opening.replicas, signatures);
     return told;

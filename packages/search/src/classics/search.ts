@@ -1,4 +1,4 @@
-import { range, sum } from "@bft/core";
+import { range, sum, without } from "@bft/core";
 import {
   type Attack,
   type Classic,
@@ -12,15 +12,17 @@ import {
   type Value,
 } from "@bft/core/classics";
 import { Random } from "@bft/lies";
+import { Audit } from "./audit.js";
 import { groupsOf, product } from "./choices.js";
 import type { Coverage } from "./coverage.js";
 import { DeliverySearch } from "./deliveries.js";
 import { type ClassicCrash, type ClassicFinding, findingOf, runOrError, shrink } from "./finding.js";
-import { refuseLostState, unrepeatable } from "./lost-state.js";
+import { refuseIgnoredScope } from "./ignored-scope.js";
+import { LostState, unrepeatable } from "./lost-state.js";
 import { Outcomes } from "./outcomes.js";
 import { RoundSearch } from "./rounds.js";
 import { Sample } from "./sample.js";
-import { type Task, TooLarge, type Work } from "./task.js";
+import { INTERPRETER, type Task, TooLarge, type Work } from "./task.js";
 
 /** What to search. The search lists all groups of liars, so it suits no more than about a dozen replicas. */
 export interface ClassicOptions extends ClassicSize {
@@ -58,6 +60,7 @@ const ERRORS_MAX = 5;
 export class ClassicSearch {
   readonly #options: ClassicOptions;
   readonly #task: Task;
+  readonly #lost: LostState;
   readonly #phases: number | null;
   readonly #liarGroups: readonly (readonly number[])[];
   readonly #found = new Map<string, ClassicFinding | ClassicCrash>();
@@ -73,10 +76,13 @@ export class ClassicSearch {
     this.#options = options;
     this.#liarGroups = liars ? [liars] : range(mostLiars + 1).flatMap((size) => groupsOf(range(replicas), size));
     this.#phases = timingOf(classic) === "asynchronous rounds" ? Math.min(phases, Math.floor((MAX_ROUNDS - 1) / rounds)) : null;
+    this.#lost = new LostState(classic);
     this.#task = {
       classic,
+      interpreter: INTERPRETER,
       lastRound: this.#phases === null ? null : this.#phases * rounds,
       counts: { states: 0, choices: 0 },
+      tested: new Set(),
       suspect: (harm, attack) => this.#suspect(harm, attack),
     };
   }
@@ -99,6 +105,7 @@ export class ClassicSearch {
         ...this.#task.counts,
         samples: this.#samples,
         obstacle: this.#obstacle,
+        untested: without(promisesOf(this.#task.classic.problem), ...this.#task.tested),
       },
     };
   }
@@ -127,34 +134,58 @@ export class ClassicSearch {
 
   *#lookForLostState(trials: number): Work {
     const random = new Random(0);
-    const task = { ...this.#task, suspect: () => undefined };
-    for (const _ of range(trials))
-      refuseLostState(task.classic, yield* new Sample(task, this.#drawOpening(random), random).run());
+    const task = { ...this.#task, classic: this.#lost.watched, suspect: () => undefined };
+    for (const _ of range(trials)) this.#lost.check(yield* new Sample(task, this.#drawOpening(random), random).run());
   }
 
+  /** Once a step has lost a variable, an opening is done only after its audit. Findings don't wait for that. */
   *#tryEverything(): Work {
-    const task = this.#task;
+    const lost = this.#lost;
+    const watched = { ...this.#task, classic: lost.watched };
+    const tooLarge = yield* this.#tryOpenings(
+      () => watched,
+      () => !lost.isSuspected,
+    );
+    this.#obstacle = lost.blindSpot() ?? tooLarge;
+    if (this.#obstacle !== null || !lost.isSuspected) return;
+    const audited = () => ({
+      ...this.#task,
+      interpreter: new Audit(lost),
+      counts: { states: 0, choices: 0 },
+      suspect: () => undefined,
+    });
+    const unfinished = yield* this.#tryOpenings(audited, () => true);
+    this.#obstacle = unfinished === null ? lost.blindSpot() : `the rules keep ${lost.variables} outside replica.remember`;
+  }
+
+  /** Searches the openings that are not done. Returns the limit that has stopped it, if any. */
+  *#tryOpenings(newTask: () => Task, isConclusive: () => boolean): Work<string | null> {
     const { replicas, faults } = this.#options;
+    let index = 0;
     try {
       for (const liars of this.#liarGroups) {
+        const task = newTask();
         const outcomes = new Outcomes(task, replicas, liars);
         const deliveries = timingOf(task.classic) === "no rounds" ? new DeliverySearch(task) : null;
         for (const inputs of product(this.#inputsWith(liars))) {
+          if (index++ < this.#openingsDone) continue;
           const opening = { replicas, faults, liars, inputs };
           yield* deliveries?.run(opening) ?? new RoundSearch(task, opening, outcomes).run();
-          this.#openingsDone += 1;
+          if (isConclusive() && this.#lost.blindSpot() === null) this.#openingsDone += 1;
         }
       }
+      return null;
     } catch (error) {
       if (!(error instanceof TooLarge)) throw error;
-      this.#obstacle = error.message;
+      return error.message;
     }
   }
 
   *#sampleForever(): Work {
     const random = new Random(this.#options.seed ?? 1);
     for (;;) {
-      yield* new Sample(this.#task, this.#drawOpening(random), random).run();
+      const attack = yield* new Sample(this.#task, this.#drawOpening(random), random).run();
+      if (this.#lost.isSuspected) this.#lost.check(attack);
       this.#samples += 1;
       yield;
     }
@@ -185,7 +216,9 @@ export class ClassicSearch {
     const isPromise = promisesOf(classic.problem).some((promise) => promise === harm);
     if (!isPromise && this.#found.size >= ERRORS_MAX) return;
     const attack = attackOf();
-    refuseLostState(classic, attack);
+    this.#lost.check(attack);
+    this.#lost.refuseSharedData();
+    refuseIgnoredScope(classic, attack);
     const found = findingOf(classic, attack, harm);
     if (found !== null) {
       this.#found.set(harm, found);

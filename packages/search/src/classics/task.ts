@@ -1,23 +1,36 @@
 import {
   type Attack,
+  advance,
+  begin,
   type Classic,
+  type ClassicPromise,
   type ClassicState,
+  endRound,
   halted,
   isMisuse,
   judge,
   type Opening,
   type Seat,
+  testedBy,
 } from "@bft/core/classics";
 
 /** Work that pauses after each few steps of the rules. */
 export type Work<Result = void> = Generator<void, Result, void>;
 
+export const INTERPRETER = { begin, endRound, advance };
+
+/** What takes the steps of the replicas. */
+export type Interpreter = typeof INTERPRETER;
+
 /** What the parts of one search share. */
 export interface Task {
   readonly classic: Classic;
+  readonly interpreter: Interpreter;
   /** The bound on asynchronous rounds. Null for other protocols. */
   readonly lastRound: number | null;
   readonly counts: { states: number; choices: number };
+  /** The promises that some run has put to the test. */
+  readonly tested: Set<ClassicPromise>;
   /** Reports a broken promise, or an error of the rules. The attack is worked out only if that is news. */
   suspect(harm: string, attack: () => Attack): void;
 }
@@ -26,6 +39,8 @@ export interface Task {
 export const LIMITS = {
   /** The messages that a liar has for one question of the rules. */
   lies: 4_096,
+  /** The messages of liars that `heardAll` asks for in one step. Each doubles the work. */
+  singleChoices: 16,
   /** The states of the cluster, for one choice of liars and inputs. */
   states: 300_000,
   /** The messages and states that it keeps of single replicas, for one choice of liars. */
@@ -34,6 +49,8 @@ export const LIMITS = {
   bits: 30,
   /** Without rounds: the sets of messages that it keeps, for one choice of liars. */
   inboxes: 20_000_000,
+  /** The length of the snapshots of variables outside the memory, for one choice of liars. */
+  characters: 50_000_000,
 };
 
 /** Ends the complete search, which has reached one of the `LIMITS`. */
@@ -46,14 +63,14 @@ export interface CorrectReplica {
   readonly error: string | null;
 }
 
-const BLANK: ClassicState = { round: 0, memory: null, signatures: [], outputs: [], told: [], isStopped: false };
+export const BLANK: ClassicState = { round: 0, memory: null, signatures: [], outputs: [], told: [], isStopped: false };
 
-/** @throws a misuse of the interface */
+/** @throws a misuse of the interface, or TooLarge */
 export function replicaAfter(seat: Seat, step: () => ClassicState): CorrectReplica {
   try {
     return { seat, state: step(), error: null };
   } catch (error) {
-    if (isMisuse(error)) throw error;
+    if (isMisuse(error) || error instanceof TooLarge) throw error;
     return { seat, state: halted(BLANK), error: String(error) };
   }
 }
@@ -62,9 +79,16 @@ export function hasCrashed(all: readonly CorrectReplica[]): boolean {
   return all.some(({ error }) => error !== null);
 }
 
-/** The errors of the rules, or else the broken promises. */
-export function harmsOf({ classic }: Task, opening: Opening, all: readonly CorrectReplica[], isOver: boolean): readonly string[] {
+/** The errors of the rules, or else the broken promises. This also notes which promises were tested. */
+export function harmsOf(
+  { classic, tested }: Task,
+  opening: Opening,
+  all: readonly CorrectReplica[],
+  isOver: boolean,
+): readonly string[] {
   if (hasCrashed(all)) return all.flatMap(({ error }) => error ?? []);
   const outputs = all.flatMap(({ seat, state }) => state.outputs.map((value) => ({ round: 0, replica: seat.id, value })));
-  return judge({ ...opening, problem: classic.problem, outputs, isOver, loop: null }).map(({ promise }) => promise);
+  const run = { ...opening, problem: classic.problem, outputs, isOver, loop: null };
+  for (const promise of testedBy(run)) tested.add(promise);
+  return judge(run).map(({ promise }) => promise);
 }

@@ -1,9 +1,8 @@
-import { distinct, without } from "@bft/core";
+import { distinct, sum, without } from "@bft/core";
 import {
   type Attack,
-  begin,
+  awaitedBy,
   type ClassicMessage,
-  endRound,
   type Heard,
   halted,
   matches,
@@ -23,6 +22,8 @@ export interface Turn<After extends CorrectReplica = CorrectReplica> {
   /** The correct replicas that it doesn't wait for. */
   readonly missed: readonly number[];
   readonly coins: readonly Value[];
+  /** How many lies `heardAll` has asked for. */
+  readonly singleChoices: number;
   readonly after: After;
 }
 
@@ -44,9 +45,9 @@ function coinOf({ classic }: Seat, choose: Choose) {
   return { coins, toss };
 }
 
-export function firstTurn(seat: Seat, choose: Choose): Turn {
+export function firstTurn({ interpreter }: Task, seat: Seat, choose: Choose): Turn {
   const { coins, toss } = coinOf(seat, choose);
-  return { lies: [], missed: [], coins, after: replicaAfter(seat, () => begin(seat, toss)) };
+  return { lies: [], missed: [], coins, singleChoices: 0, after: replicaAfter(seat, () => interpreter.begin(seat, toss)) };
 }
 
 /** Each group of senders with which a replica can end its round. Null means that it never does. */
@@ -56,7 +57,8 @@ export function senderGroupsOf(
   liars: readonly number[],
 ): readonly (readonly number[] | null)[] {
   if (state.isStopped) return [null];
-  const correct = sendersOf(truths);
+  const isAwaited = awaitedBy(seat, state);
+  const correct = sendersOf(truths.filter(({ message }) => isAwaited(message)));
   if (timingOf(seat.classic) === "synchronous rounds") return [[...correct, ...liars]];
   const awaited = othersAwaited(seat, state);
   const groups = groupsOf([...correct, ...liars], awaited);
@@ -65,27 +67,36 @@ export function senderGroupsOf(
 
 /** Ends a replica's round, in which it hears only the `audible` senders. Null if the choices contradict each other. */
 export function nextTurn(
+  { interpreter }: Task,
   { seat, state }: CorrectReplica,
   truths: readonly Heard[],
   audible: readonly number[] | null,
   adversary: Adversary,
 ): Turn | null {
-  if (audible === null) return { lies: [], missed: [], coins: [], after: { seat, state: halted(state), error: null } };
+  if (audible === null)
+    return { lies: [], missed: [], coins: [], singleChoices: 0, after: { seat, state: halted(state), error: null } };
   const { vocabulary, choose, pick } = adversary;
   const liars = adversary.liars.filter((id) => audible.includes(id)).map((id) => new Liar(id, vocabulary, pick));
-  function inbox(pattern: ClassicMessage): readonly Heard[] {
+  function inbox(pattern: ClassicMessage, needsAll: boolean): readonly Heard[] {
     const heard = truths.filter(({ from, message }) => audible?.includes(from) && matches(message, pattern));
     for (const liar of liars) {
-      const message = liar.answer(pattern);
-      if (message !== undefined) heard.push({ from: liar.id, message });
+      const answers = needsAll ? liar.answerAll(pattern) : [liar.answer(pattern)];
+      for (const message of answers) if (message !== undefined) heard.push({ from: liar.id, message });
     }
     return heard;
   }
   const { coins, toss } = coinOf(seat, choose);
-  const after = replicaAfter(seat, () => endRound(seat, state, inbox, toss));
-  if (timingOf(seat.classic) === "asynchronous rounds" && !liars.every((liar) => liar.speakUp())) return null;
+  const after = replicaAfter(seat, () => interpreter.endRound(seat, state, inbox, toss));
+  if (timingOf(seat.classic) === "asynchronous rounds" && !liars.every((liar) => liar.speakUp(awaitedBy(seat, state))))
+    return null;
   const lies = liars.flatMap(({ id, told }) => told.map((message) => ({ from: id, message })));
-  return { lies, missed: without(sendersOf(truths), ...audible), coins, after };
+  return {
+    lies,
+    missed: without(sendersOf(truths), ...audible),
+    coins,
+    singleChoices: sum(liars, (liar) => liar.singleChoices),
+    after,
+  };
 }
 
 function sendersOf(heard: readonly Heard[]): readonly number[] {

@@ -41,6 +41,7 @@ function brokenNaively(classic: Classic, opening: Opening): readonly string[] {
 const MARKS = 4;
 const MESSAGES = {
   plain: { say: { value: "value | null" } },
+  twoKinds: { say: { value: "value" }, other: {} },
   signed: { say: { value: "value", signatures: "signatures" } },
 } as const;
 
@@ -61,7 +62,9 @@ function randomClassic(seed: number, shape: Partial<Classic>, finish: Finish): C
       const answers: unknown[] = [];
       for (const _ of range(3)) {
         const fields = [{}, { value: 0 }, { value: 1 }][draw(3, answers)];
-        const heard = replica.heard({ kind: "say", ...fields });
+        const wantsAll = shape.messages === MESSAGES.twoKinds && draw(2, "all", answers) === 0;
+        const question = { kind: "say", ...fields };
+        const heard = wantsAll ? replica.heardAll(question) : [...replica.heard(question)];
         answers.push(Array.from(heard, ([from, message]) => [from, message.value, signaturesIn(message).length > 1]));
       }
       return answers;
@@ -110,6 +113,8 @@ describe("the search of classics, beside a naive enumeration @long", () => {
     ["two liars", { rounds: () => 1 }, TWO_LIARS, 4],
     ["signatures", { rounds: () => 1, messages: MESSAGES.signed }, ONE_LIAR, 4],
     ["asynchronous rounds and coins", { rounds: () => 2, waitsFor: () => 2 }, ONE_LIAR, 6],
+    ["heardAll", { rounds: () => 2, messages: MESSAGES.twoKinds }, ONE_LIAR, 4],
+    ["waitsForKind", { rounds: () => 2, waitsFor: () => 2, waitsForKind: () => "say", messages: MESSAGES.twoKinds }, ONE_LIAR, 4],
     ["no rounds", {}, ONE_LIAR, 10],
   ];
   for (const [title, shape, opening, seeds] of SHAPES) {

@@ -30,20 +30,21 @@ function unique<Item>(items: readonly Item[]): Item[] {
 }
 
 function liesTo({ classic, replicas, id }: Seat, liars: readonly number[], sent: readonly Told[]): readonly Told[] {
-  const signatures = signaturesOfLiars(classic, liars, sent);
+  const signatures = signaturesOfLiars(classic, { replicas, liars }, sent);
   const messages = Object.keys(classic.messages).flatMap((kind) => [
     ...possibleMessages(classic, replicas, signatures, { kind }),
   ]);
   return liars.flatMap((from) => messages.map((message) => ({ round: 0, from, to: id, message })));
 }
 
-/** A step can toss one coin. With `waitsFor`, each replica must tell all in each round. */
+/** A step can toss one coin. With `waitsFor`, each replica must tell all in each round, and await the same kind. */
 export function endingsOfRounds(classic: Classic, opening: Opening, rounds: number): readonly Ending[] {
   const seats = seatsOf(classic, opening);
   const awaited = classic.waitsFor?.(opening);
   function asHeard(inbox: readonly Told[]): readonly (readonly Told[])[] {
     if (awaited === undefined) return [inbox];
-    const groups = [...subsets(distinct(inbox.map(({ from }) => from)))].filter(({ length }) => length === awaited - 1);
+    const counting = inbox.filter(({ message }) => message.kind === (classic.waitsForKind?.(1) ?? message.kind));
+    const groups = [...subsets(distinct(counting.map(({ from }) => from)))].filter(({ length }) => length === awaited - 1);
     return groups.map((group) => inbox.filter(({ from }) => group.includes(from)));
   }
   const sides = awaited === undefined ? [0] : classic.values;

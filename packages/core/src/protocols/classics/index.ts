@@ -7,7 +7,16 @@ import dolevStrong from "./dolev-strong.js";
 import oralMessages from "./oral-messages.js";
 import phaseKing from "./phase-king.js";
 
-export { checkedClassic, hasInput, isClassic, MAX_ROUNDS, replicasFor, roundsOf, timingOf } from "../../runtime/classic/check.js";
+export {
+  checkedClassic,
+  hasInput,
+  isClassic,
+  MAX_ROUNDS,
+  replicasFor,
+  roundsOf,
+  timingOf,
+} from "../../runtime/classic/check.js";
+export * from "../../runtime/classic/inspectable.js";
 export type * from "../../runtime/classic/interface.js";
 export * from "../../runtime/classic/interpreter.js";
 export * from "../../runtime/classic/judge.js";
@@ -23,10 +32,22 @@ export {
   type ValueProof,
   type WireMessage,
 } from "../../runtime/classic/machine/wire.js";
+export { copyOf } from "../../runtime/classic/memory.js";
 export * from "../../runtime/classic/messages.js";
 export { ClassicMisuse, isMisuse } from "../../runtime/classic/misuse.js";
 export * from "../../runtime/classic/play.js";
 export * from "../../runtime/classic/run.js";
+export {
+  distinctSignatures,
+  hasScopes,
+  hasSignatures,
+  holdsSignatures,
+  includesSignature,
+  scopePartsOf,
+  scopeText,
+  signaturesIn,
+  statementIn,
+} from "../../runtime/classic/signatures.js";
 export { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../../runtime/classic/step.js";
 
 const MODULES = { "oral-messages": oralMessages, "phase-king": phaseKing, "dolev-strong": dolevStrong, bracha, "ben-or": benOr };

@@ -3,6 +3,7 @@ import type { Classic, ClassicSize, Problem } from "./interface.js";
 import { FIELD_TYPES } from "./messages.js";
 import { ClassicMisuse, choicesFor, shown } from "./misuse.js";
 import { SENDER, type Timing } from "./run.js";
+import { fixedWordIn, holdsSignatures, SCOPE_MAX, scopePartsOf } from "./signatures.js";
 
 /** No instance has more rounds. A replica with asynchronous rounds gives up then, which breaks no promise. */
 export const MAX_ROUNDS = 1_000;
@@ -11,11 +12,22 @@ const NAMES_MAX = 16;
 const WORD = /^[a-z][\w-]{0,19}$/i;
 
 const PROBLEMS: readonly Problem[] = ["agreement", "broadcast", "reliable broadcast", "consistent broadcast"];
-const PARTS: readonly (keyof Classic)[] = ["title", "problem", "values", "replicas", "rounds", "waitsFor", "messages", "start"];
+const PARTS: readonly (keyof Classic)[] = [
+  "title",
+  "problem",
+  "values",
+  "replicas",
+  "rounds",
+  "waitsFor",
+  "waitsForKind",
+  "messages",
+  "start",
+];
 const EXAMPLES = {
   replicas: "(faults) => 3 * faults + 1",
   rounds: "({ faults }) => faults + 1",
   waitsFor: "({ replicas, faults }) => replicas - faults",
+  waitsForKind: '(round) => (round === 1 ? "vote" : "propose")',
 };
 
 /**
@@ -38,7 +50,7 @@ export function checkedClassic(exported: unknown): Classic {
 }
 
 function mistakeIn(classic: Readonly<Record<string, unknown>>): string | null {
-  const { title = "", problem, values, messages, rounds, waitsFor, start } = classic;
+  const { title = "", problem, values, messages, rounds, waitsFor, waitsForKind, start } = classic;
   for (const name in classic) {
     if (!PARTS.some((part) => part === name)) return `a classic has no ${shown(name)}; ${choicesFor(name, PARTS)}`;
   }
@@ -52,6 +64,8 @@ function mistakeIn(classic: Readonly<Record<string, unknown>>): string | null {
       return `${name} must be a function, such as ${example}, not ${shown(part)}`;
   }
   if (waitsFor !== undefined && rounds === undefined) return "waitsFor needs the rounds of one phase, such as rounds: () => 2";
+  if (waitsForKind !== undefined && waitsFor === undefined)
+    return `waitsForKind needs a number, such as waitsFor: ${EXAMPLES.waitsFor}`;
   if (typeof start !== "function") return `start must be a function that returns the rules, not ${shown(start)}`;
   const rows = isObject(messages) ? Object.entries(messages) : [];
   if (rows.length === 0 || rows.length > NAMES_MAX)
@@ -74,13 +88,23 @@ function mistakeInRow(kind: string, row: unknown, maySign: boolean): string | nu
     if (name === "round") return `${field} is not needed, because a message counts only in its own round; remove it`;
     if (name === "kind" || name in Object.prototype || !WORD.test(name))
       return `messages.${kind} can't have a field ${shown(name)}; choose another word`;
-    if (!FIELD_TYPES.some((each) => each === type))
+    if (!holdsSignatures(type) && !FIELD_TYPES.some((each) => each === type))
       return `${field} can't have the type ${shown(type)}; ${choicesFor(type, FIELD_TYPES)}`;
-    if (type !== "signatures") continue;
+    if (!holdsSignatures(type)) continue;
     if (row.value !== "value") return `${field} signs the value of its message, so add the field value: "value"`;
     if (!maySign) return `${field} has signatures, which need synchronous rounds or none; remove it, or waitsFor`;
+    const mistake = mistakeInScope(scopePartsOf(type), row);
+    if (mistake !== null) return `${field} ${mistake}`;
   }
   return null;
+}
+
+function mistakeInScope(parts: readonly string[], row: Readonly<Record<string, unknown>>): string | null {
+  const isField = (part: string) => Object.hasOwn(row, part) && row[part] !== "replicas" && !holdsSignatures(row[part]);
+  const wrong = parts.find((part) => !isField(part) && !WORD.test(fixedWordIn(part) ?? ""));
+  if (wrong !== undefined)
+    return `can't be for ${shown(wrong)}; name fields that hold no list, or words in quotes, as in "signatures for 'echo' origin"`;
+  return parts.length > SCOPE_MAX ? `can be for at most ${SCOPE_MAX} fields and words` : null;
 }
 
 export function timingOf({ rounds, waitsFor }: Classic): Timing {
@@ -102,6 +126,16 @@ export function replicasFor(classic: Classic, faults: number): number {
 /** The rounds of an instance, or of one phase of asynchronous rounds. 0 without rounds. @throws ClassicMisuse */
 export function roundsOf(classic: Classic, size: ClassicSize): number {
   return classic.rounds === undefined ? 0 : countOf(classic, "rounds", size, MAX_ROUNDS);
+}
+
+/** The kind that `waitsFor` counts in a round of any phase. Null if it counts each kind. @throws ClassicMisuse */
+export function kindAwaited(classic: Classic, size: ClassicSize, round: number): string | null {
+  if (classic.waitsForKind === undefined) return null;
+  const withinPhase = ((round - 1) % roundsOf(classic, size)) + 1;
+  const kind = classic.waitsForKind(withinPhase);
+  const kinds = Object.keys(classic.messages);
+  if (kinds.includes(kind)) return kind;
+  throw new ClassicMisuse(`waitsForKind returns ${shown(kind)} for round ${withinPhase}; ${choicesFor(kind, kinds)}`);
 }
 
 /** @throws ClassicMisuse */

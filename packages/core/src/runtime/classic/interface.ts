@@ -1,10 +1,14 @@
 /** An input or an output of a classic: one of its `values`. */
 export type Value = number | string;
 
+/** What a signature covers besides its value, such as the origin of a broadcast. */
+export type SignatureScope = readonly (Value | boolean | null)[];
+
 /** A replica's signature on a value. Nobody can forge one, and it counts only in its own instance. */
 export interface Signature {
   readonly from: number;
   readonly value: Value;
+  readonly scope?: SignatureScope;
 }
 
 /** The types of a message's fields. Each has finitely many values, so that the search can try all of them. */
@@ -18,6 +22,8 @@ export interface ClassicFields {
   readonly replicas: readonly number[];
   /** Signatures of different replicas on the message's field `value`, sorted by `from`. */
   readonly signatures: readonly Signature[];
+  /** The same with a scope: other fields of the message, and fixed words, as in `"signatures for 'echo' origin"`. */
+  readonly [scoped: `signatures for ${string}`]: readonly Signature[];
 }
 
 /** The fields of each kind of message, such as `{ echo: { value: "value" } }`. */
@@ -48,11 +54,17 @@ export interface ClassicReplica<Messages extends ClassicTable = ClassicTable> ex
   tell<Kind extends keyof Messages>(message: { readonly kind: Kind } & ClassicContent<Messages, Kind>, to?: number): void;
   /**
    * The messages with these fields, by sender: those of this round, or without rounds, all so far.
-   * A liar can send many. If several of one sender match, you get the first in alphabetical order.
+   * If several of one sender match, you get only the first in alphabetical order. `heardAll` returns all.
    */
   heard<Kind extends keyof Messages>(
     fields: { readonly kind: Kind } & Partial<ClassicContent<Messages, Kind>>,
   ): ReadonlyMap<number, { readonly kind: Kind } & ClassicContent<Messages, Kind>>;
+  /** Like `heard`, but lists each message, as pairs of a sender and a message. It makes the search much larger. */
+  heardAll<Kind extends keyof Messages>(
+    fields: { readonly kind: Kind } & Partial<ClassicContent<Messages, Kind>>,
+  ): readonly (readonly [from: number, message: { readonly kind: Kind } & ClassicContent<Messages, Kind>])[];
+  /** For a field of the type `"signatures for 'echo' origin"`, call `sign(value, "echo", origin)`. */
+  sign(value: Value, ...scope: SignatureScope): Signature;
   sign(value: Value): Signature;
   /** One of the `values`, at random. Each replica has its own coin. Only for protocols with rounds. */
   coin(): Value;
@@ -97,6 +109,8 @@ export interface Classic<Messages extends ClassicTable = ClassicTable> {
    * The `rounds` are then one phase, which repeats from round 1 until the replica stops.
    */
   readonly waitsFor?: (size: ClassicSize) => number;
+  /** The kind of message that `waitsFor` counts in a round. A sender without such a message is not heard there. */
+  readonly waitsForKind?: (round: number) => string;
   readonly messages: Messages;
   /** Runs anew before each step, so keep all that changes in `replica.remember`. */
   start(replica: ClassicReplica<Messages>): RoundRules | UponRules;

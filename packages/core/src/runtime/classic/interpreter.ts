@@ -1,8 +1,8 @@
 import { range, without } from "../../base/collections.js";
-import { countOf, MAX_ROUNDS, roundsOf, timingOf } from "./check.js";
+import { countOf, kindAwaited, MAX_ROUNDS, roundsOf, timingOf } from "./check.js";
 import { type Inbox, messageKey } from "./messages.js";
 import { ClassicMisuse } from "./misuse.js";
-import type { Told } from "./run.js";
+import type { ClassicMessage, Told } from "./run.js";
 import { type ClassicState, type Coin, isFor, type Seat, Step } from "./step.js";
 
 // The search, the simulator, real replicas and the page all run a classic through these functions.
@@ -58,9 +58,16 @@ export function newlyTold({ id, replicas }: Seat, before: ClassicState | null, a
   });
 }
 
+/** With asynchronous rounds: whether a message makes its sender count for `waitsFor` in the replica's round. */
+export function awaitedBy(seat: Seat, { round }: ClassicState): (message: ClassicMessage) => boolean {
+  const kind = kindAwaited(seat.classic, seat, round);
+  return (message) => kind === null || message.kind === kind;
+}
+
 /** With asynchronous rounds: how many other replicas this one must hear to end its round. */
 export function othersAwaited(seat: Seat, state: ClassicState): number {
-  const hearsItself = state.told.some((each) => isFor(each, seat.id));
+  const isAwaited = awaitedBy(seat, state);
+  const hearsItself = state.told.some((each) => isFor(each, seat.id) && isAwaited(each.message));
   return countOf(seat.classic, "waitsFor", seat, seat.replicas) - (hearsItself ? 1 : 0);
 }
 

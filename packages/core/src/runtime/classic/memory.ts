@@ -1,6 +1,6 @@
 import type { Signature } from "./interface.js";
-import { includesSignature } from "./messages.js";
 import { ClassicMisuse, isPlain, shown } from "./misuse.js";
+import { findSignature } from "./signatures.js";
 
 const DEPTH_MAX = 32;
 
@@ -26,7 +26,7 @@ export function copyOf<Data>(data: Data, field = "", depth = 0): Data {
 /** Those of the `known` signatures that occur in the memory. */
 export function signaturesKept(memory: unknown, known: readonly Signature[]): readonly Signature[] {
   if (known.length === 0 || memory === null || typeof memory !== "object") return [];
-  const { from, value } = memory as Signature;
+  const signature = findSignature(known, memory as Signature);
   const inner = Object.values(memory).flatMap((each) => signaturesKept(each, known));
-  return includesSignature(known, { from, value }) ? [{ from, value }, ...inner] : inner;
+  return signature === undefined ? inner : [signature, ...inner];
 }

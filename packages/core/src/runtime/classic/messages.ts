@@ -1,27 +1,39 @@
 import { ascending, distinct, isObject, range, without } from "../../base/collections.js";
-import type { Classic, ClassicFields, Signature, Value } from "./interface.js";
+import type { Classic, ClassicFields, ClassicTable, Signature, Value } from "./interface.js";
 import { choicesFor, shown } from "./misuse.js";
-import type { ClassicMessage, FieldValue, Told } from "./run.js";
+import type { ClassicMessage, FieldValue, Opening, Told } from "./run.js";
+import {
+  distinctSignatures,
+  hasSignatures,
+  holdsSignatures,
+  includesSignature,
+  isAbout,
+  type Statement,
+  scopePartsOf,
+  signaturesIn,
+  statementIn,
+} from "./signatures.js";
 
-/** What limits the content of a field. `value` is that of its message. */
-interface Scope {
+/** What limits the content of a field. */
+interface Context {
   readonly values: readonly Value[];
   readonly replicas: number;
-  readonly value: unknown;
+  readonly message: Readonly<Record<string, unknown>>;
+  readonly type: string;
 }
 
 interface FieldType {
   /** The canonical form, or undefined if the content is not of this type. */
-  read(content: unknown, scope: Scope): FieldValue | undefined;
-  expected(scope: Scope): string;
+  read(content: unknown, context: Context): FieldValue | undefined;
+  expected(context: Context): string;
   /** Each content that `read` can return, for somebody who has these signatures. */
-  all(scope: Scope, signatures: readonly Signature[]): Iterable<FieldValue>;
+  all(context: Context, signatures: readonly Signature[]): Iterable<FieldValue>;
 }
 
-function oneOf(all: (scope: Scope) => readonly FieldValue[]): FieldType {
+function oneOf(all: (context: Context) => readonly FieldValue[]): FieldType {
   return {
-    read: (content, scope) => all(scope).find((each) => each === content),
-    expected: (scope) => `one of ${all(scope).map(shown).join(", ")}`,
+    read: (content, context) => all(context).find((each) => each === content),
+    expected: (context) => `one of ${all(context).map(shown).join(", ")}`,
     all,
   };
 }
@@ -41,16 +53,28 @@ const TYPES: Readonly<Record<keyof ClassicFields, FieldType>> = {
     all: ({ replicas }) => arrangements(range(replicas)),
   },
   signatures: {
-    read(content, { replicas, value }) {
+    read(content, { replicas, message, type }) {
       if (!Array.isArray(content)) return undefined;
-      const signers = Array.from(content, (each) => (isObject(each) && each.value === value ? each.from : null));
+      const statement = statementIn(message, type);
+      const signers = Array.from(content, (each) => (isObject(each) && isAbout(each, statement) ? each.from : null));
       if (!signers.every((id) => isReplica(id, replicas))) return undefined;
-      return ascending(distinct(signers)).map((from) => ({ from, value: value as Value }));
+      return ascending(distinct(signers)).map((from) => ({ from, ...statement }));
     },
-    expected: ({ value }) => `a list of signatures on its value, ${shown(value)}`,
-    all: ({ value }, signatures) => subsets(distinctSignatures(signatures).filter((each) => each.value === value)),
+    expected({ message, type }) {
+      const { value, scope } = statementIn(message, type);
+      if (scope === undefined) return `a list of signatures on its value, ${shown(value)}`;
+      return `a list of signatures from sign(${[value, ...scope].map(shown).join(", ")})`;
+    },
+    all({ message, type }, signatures) {
+      const statement = statementIn(message, type);
+      return subsets(distinctSignatures(signatures.filter((each) => isAbout(each, statement))));
+    },
   },
 };
+
+function fieldTypeOf(type: keyof ClassicFields): FieldType {
+  return TYPES[type] ?? TYPES.signatures;
+}
 
 export const FIELD_TYPES = Object.keys(TYPES);
 
@@ -88,13 +112,13 @@ function readFields({ messages, values }: Classic, replicas: number, given: unkn
   for (const name in given) {
     if (name !== "kind" && !Object.hasOwn(row, name)) return `messages.${kind} has no field ${shown(name)}`;
   }
-  const scope = { values, replicas, value: given.value };
   const fields: Record<string, FieldValue> = { kind };
   for (const name in row) {
     if (mayLack && !(name in given)) continue;
-    const type = TYPES[row[name] as keyof ClassicFields];
-    const content = type.read(given[name], scope);
-    if (content === undefined) return `${kind}.${name} must be ${type.expected(scope)}, not ${shown(given[name])}`;
+    const context = { values, replicas, message: given, type: row[name] as keyof ClassicFields };
+    const type = fieldTypeOf(context.type);
+    const content = type.read(given[name], context);
+    if (content === undefined) return `${kind}.${name} must be ${type.expected(context)}, not ${shown(given[name])}`;
     fields[name] = content;
   }
   return fields as ClassicMessage;
@@ -114,33 +138,31 @@ export function matches(message: ClassicMessage, pattern: ClassicMessage): boole
   return true;
 }
 
-export function signaturesIn(message: ClassicMessage): Signature[] {
-  const signatures: Signature[] = [];
-  for (const content of Object.values(message)) if (Array.isArray(content) && isObject(content[0])) signatures.push(...content);
-  return signatures;
-}
-
-export function hasSignatures({ messages }: Classic): boolean {
-  for (const kind in messages) for (const name in messages[kind]) if (messages[kind][name] === "signatures") return true;
-  return false;
-}
-
-export function includesSignature(signatures: readonly Signature[], { from, value }: Signature): boolean {
-  return signatures.some((each) => each.from === from && each.value === value);
-}
-
-/** Sorted by signer, and then by value. */
-export function distinctSignatures(signatures: readonly Signature[]): Signature[] {
-  const once: Signature[] = [];
-  for (const each of signatures) if (!includesSignature(once, each)) once.push(each);
-  return once.sort((a, b) => a.from - b.from || (String(a.value) < String(b.value) ? -1 : 1));
-}
-
 /** The liars sign anything, share their keys, and overhear all that correct replicas tell. */
-export function signaturesOfLiars(classic: Classic, liars: readonly number[], told: readonly Pick<Told, "message">[]) {
+export function signaturesOfLiars(
+  classic: Classic,
+  { replicas, liars }: Pick<Opening, "replicas" | "liars">,
+  told: readonly Pick<Told, "message">[],
+): readonly Signature[] {
   if (!hasSignatures(classic)) return [];
-  const own = liars.flatMap((from) => classic.values.map((value) => ({ from, value })));
+  const own = possibleStatements(classic, replicas).flatMap((statement) => liars.map((from) => ({ from, ...statement })));
   return distinctSignatures([...own, ...told.flatMap(({ message }) => signaturesIn(message))]);
+}
+
+/** All that the signatures in a message can be about. Some can come twice. */
+export function possibleStatements({ messages, values }: Classic, replicas: number): readonly Statement[] {
+  function statementsOf(row: ClassicTable[string], type: string): readonly Statement[] {
+    let parts: Context["message"][] = [{}];
+    for (const [name, other] of Object.entries(row)) {
+      if (name !== "value" && !scopePartsOf(type).includes(name)) continue;
+      const contents = [...fieldTypeOf(other).all({ values, replicas, message: {}, type: other }, [])];
+      parts = parts.flatMap((part) => contents.map((content) => ({ ...part, [name]: content })));
+    }
+    return parts.map((part) => statementIn(part, type));
+  }
+  return Object.values(messages).flatMap((row) =>
+    Object.values(row).flatMap((type) => (holdsSignatures(type) ? statementsOf(row, type) : [])),
+  );
 }
 
 /** Each message with the fields of a canonical `pattern` that somebody with these signatures can send. */
@@ -151,11 +173,11 @@ export function* possibleMessages(
   pattern: ClassicMessage,
 ): Generator<ClassicMessage> {
   const open = Object.entries(classic.messages[pattern.kind] ?? {}).filter(([name]) => !(name in pattern));
-  // The signatures depend on the value.
-  const next = open.find(([name]) => name === "value") ?? open[0];
+  // The signatures depend on other fields.
+  const next = open.find(([name]) => name === "value") ?? open.find(([, type]) => scopePartsOf(type).length === 0) ?? open[0];
   if (next !== undefined) {
     const [name, type] = next;
-    for (const content of TYPES[type].all({ values: classic.values, replicas, value: pattern.value }, signatures))
+    for (const content of fieldTypeOf(type).all({ values: classic.values, replicas, message: pattern, type }, signatures))
       yield* possibleMessages(classic, replicas, signatures, { ...pattern, [name]: content });
     return;
   }
@@ -166,8 +188,8 @@ export function* possibleMessages(
 /** A message, and who has sent it. */
 export type Heard = Pick<Told, "from" | "message">;
 
-/** Returns what other replicas have sent with these fields: all of it, or at least each one's first by `messageKey`. */
-export type Inbox = (pattern: ClassicMessage) => readonly Heard[];
+/** Returns what the others have sent with these fields. Unless `needsAll`, each one's first by `messageKey` will do. */
+export type Inbox = (pattern: ClassicMessage, needsAll: boolean) => readonly Heard[];
 
 export function inboxOf(heard: readonly Heard[]): Inbox {
   return (pattern) => heard.filter(({ message }) => matches(message, pattern));

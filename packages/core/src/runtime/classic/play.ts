@@ -1,9 +1,10 @@
 import { distinct, range, without } from "../../base/collections.js";
 import { MAX_ROUNDS, timingOf } from "./check.js";
 import type { Classic, Value } from "./interface.js";
-import { advance, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "./interpreter.js";
-import { inboxOf, includesSignature, matches, readMessage, signaturesIn, signaturesOfLiars } from "./messages.js";
+import { advance, awaitedBy, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "./interpreter.js";
+import { inboxOf, matches, readMessage, signaturesOfLiars } from "./messages.js";
 import type { Attack, ClassicRun, Loop, Opening, Output, Passage, Told, Toss } from "./run.js";
+import { includesSignature, scopeText, signaturesIn } from "./signatures.js";
 import type { ClassicState, Seat } from "./step.js";
 
 /** A script with a lie that is malformed, or that needs a signature which the liars don't have. */
@@ -120,20 +121,21 @@ class Play {
     };
     const senders = distinct(arriving.map(({ from }) => from)).sort((a, b) => delayOf(a) - delayOf(b));
     const awaited = othersAwaited(seat, state);
-    if (senders.length < awaited) return null;
-    const late = senders.slice(awaited);
+    const isAwaited = awaitedBy(seat, state);
+    const counting = senders.filter((id) => arriving.some(({ from, message }) => from === id && isAwaited(message)));
+    if (counting.length < awaited) return null;
+    const late = without(senders, ...counting.slice(0, awaited));
     this.#missed.push(...late.map(passageOf));
     return arriving.filter(({ from }) => !late.includes(from));
   }
 
   #checkedLie(lie: Told): Told {
-    const { replicas, liars } = this.#attack;
-    const message = readMessage(this.#classic, replicas, lie.message);
+    const message = readMessage(this.#classic, this.#attack.replicas, lie.message);
     if (typeof message === "string") throw new ImpossibleLie(`liar ${lie.from} can't tell that: ${message}`);
-    const known = signaturesOfLiars(this.#classic, liars, this.#sent);
+    const known = signaturesOfLiars(this.#classic, this.#attack, this.#sent);
     const forged = signaturesIn(message).find((each) => !includesSignature(known, each));
     if (forged === undefined) return { ...lie, message };
-    throw new ImpossibleLie(`liar ${lie.from} has no signature of replica ${forged.from} on ${forged.value}`);
+    throw new ImpossibleLie(`liar ${lie.from} has no signature of replica ${forged.from} on ${forged.value}${scopeText(forged)}`);
   }
 
   #toss(replica: number, round: number): Value {

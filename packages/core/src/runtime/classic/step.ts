@@ -1,21 +1,28 @@
 import { isObject } from "../../base/collections.js";
 import { roundsOf } from "./check.js";
-import type { Classic, ClassicReplica, ClassicSize, RoundRules, Signature, UponRules, Value } from "./interface.js";
+import type {
+  Classic,
+  ClassicReplica,
+  ClassicSize,
+  RoundRules,
+  Signature,
+  SignatureScope,
+  UponRules,
+  Value,
+} from "./interface.js";
 import { copyOf, signaturesKept } from "./memory.js";
-import {
-  distinctSignatures,
-  hasSignatures,
-  type Inbox,
-  includesSignature,
-  isReplica,
-  matches,
-  messageKey,
-  readMessage,
-  readPattern,
-  signaturesIn,
-} from "./messages.js";
+import { type Heard, type Inbox, isReplica, matches, messageKey, readMessage, readPattern } from "./messages.js";
 import { ClassicMisuse, isPlain, shown } from "./misuse.js";
 import type { ClassicMessage } from "./run.js";
+import {
+  distinctSignatures,
+  hasScopes,
+  hasSignatures,
+  includesSignature,
+  scopeText,
+  signaturesIn,
+  statementOf,
+} from "./signatures.js";
 
 /** The most that a replica can tell one other replica in one round, or without rounds, in one instance. */
 export const MAX_TOLD = 1_024;
@@ -60,6 +67,7 @@ export class Step {
   readonly #before: ClassicState;
   readonly #inbox: Inbox;
   readonly #rules: Partial<RoundRules & UponRules>;
+  readonly #signs: boolean;
   readonly #signatures: Signature[];
   readonly #outputs: (Value | null)[];
   readonly #told: Telling[];
@@ -72,6 +80,7 @@ export class Step {
     this.#seat = seat;
     this.#before = before;
     this.#inbox = inbox;
+    this.#signs = hasSignatures(classic);
     this.#signatures = [...before.signatures];
     this.#outputs = [...before.outputs];
     this.#told = this.rounds === 0 ? [...before.told] : [];
@@ -84,7 +93,8 @@ export class Step {
       remember: (initial) => this.#remember(initial),
       tell: (message, to) => this.#tell(message, to),
       heard: ((fields) => this.#heard(fields)) as ClassicReplica["heard"],
-      sign: (value) => ({ from: id, value: this.#oneOf(classic.values, value, "sign") }),
+      heardAll: ((fields) => this.#heardAll(fields)) as ClassicReplica["heardAll"],
+      sign: (value: Value, ...scope: SignatureScope) => this.#sign(value, scope),
       coin: () => this.#toss(coin),
       output: (value) => this.#output(value),
       stop: () => this.#stop(),
@@ -126,10 +136,10 @@ export class Step {
       throw new ClassicMisuse(`replica.tell: the receiver must be a replica from 0 to ${replicas - 1}, not ${shown(receiver)}`);
     const message = readMessage(classic, replicas, given);
     if (typeof message === "string") throw new ClassicMisuse(`replica.tell: ${message}`);
-    const signatures = hasSignatures(classic) ? signaturesIn(message) : [];
+    const signatures = this.#signs ? signaturesIn(message) : [];
     const forged = signatures.find((each) => each.from !== id && !includesSignature(this.#signatures, each));
     if (forged !== undefined) {
-      const what = `replica ${id} has no signature of replica ${forged.from} on ${shown(forged.value)}`;
+      const what = `replica ${id} has no signature of replica ${forged.from} on ${shown(forged.value)}${scopeText(forged)}`;
       throw new ClassicMisuse(`replica.tell: ${what}; remember the signatures that you hear, and pass those on`);
     }
     const to = receiver ?? null;
@@ -142,26 +152,48 @@ export class Step {
 
   /** The answer depends on the set of messages, and never on their order. */
   #heard(fields: unknown): ReadonlyMap<number, ClassicMessage> {
-    const { classic, replicas, id } = this.#seat;
-    this.#refuseInStart("heard");
-    if (this.#running === "send") throw new ClassicMisuse("only receive can ask what was heard; remember there what send needs");
-    const pattern = readPattern(classic, replicas, fields);
-    if (typeof pattern === "string") throw new ClassicMisuse(`replica.heard: ${pattern}`);
     const firsts: ClassicMessage[] = [];
-    const offer = (from: number, message: ClassicMessage) => {
+    for (const { from, message } of this.#matching(fields, "heard")) {
       const first = firsts[from];
       if (first === undefined || messageKey(message) < messageKey(first)) firsts[from] = message;
-    };
-    for (const { from, message } of this.#inbox(pattern)) offer(from, message);
-    for (const own of this.#before.told) if (isFor(own, id) && matches(own.message, pattern)) offer(id, own.message);
+    }
     const heard = new Map<number, ClassicMessage>();
-    const signs = hasSignatures(classic);
     firsts.forEach((message, from) => {
-      // The rules can change what they get.
-      heard.set(from, copyOf(message));
-      if (signs) this.#signatures.push(...signaturesIn(message));
+      heard.set(from, this.#handedOver(message));
     });
     return heard;
+  }
+
+  /** Sorted by sender, and then alphabetically. */
+  #heardAll(fields: unknown): readonly (readonly [number, ClassicMessage])[] {
+    const byKey = new Map(this.#matching(fields, "heardAll").map((each) => [`${each.from} ${messageKey(each.message)}`, each]));
+    const sorted = [...byKey].sort(([keyOfA, a], [keyOfB, b]) => a.from - b.from || (keyOfA < keyOfB ? -1 : 1));
+    return sorted.map(([, { from, message }]) => [from, this.#handedOver(message)]);
+  }
+
+  #matching(fields: unknown, call: "heard" | "heardAll"): readonly Heard[] {
+    const { classic, replicas, id } = this.#seat;
+    this.#refuseInStart(call);
+    if (this.#running === "send") throw new ClassicMisuse("only receive can ask what was heard; remember there what send needs");
+    const pattern = readPattern(classic, replicas, fields);
+    if (typeof pattern === "string") throw new ClassicMisuse(`replica.${call}: ${pattern}`);
+    const all = [...this.#inbox(pattern, call === "heardAll")];
+    for (const own of this.#before.told)
+      if (isFor(own, id) && matches(own.message, pattern)) all.push({ from: id, message: own.message });
+    return all;
+  }
+
+  /** The rules can change what they get. */
+  #handedOver(message: ClassicMessage): ClassicMessage {
+    if (this.#signs) this.#signatures.push(...signaturesIn(message));
+    return copyOf(message);
+  }
+
+  /** `tell` checks the scope. A table without scopes ignores it, so that `values.map(replica.sign)` works. */
+  #sign(given: unknown, scope: SignatureScope): Signature {
+    const { classic, id } = this.#seat;
+    const value = this.#oneOf(classic.values, given, "sign");
+    return { from: id, ...statementOf(value, scope.length > 0 && hasScopes(classic) ? scope : []) };
   }
 
   #toss(coin: Coin | null): Value {

@@ -23,13 +23,13 @@ function warningOf(name: string): string {
 
 /** Warns of the first use of each such function in the user's own files. */
 export function findUnrepeatable(code: Inspection): void {
-  const uses = usesIn(code).filter((each) => code.sourceOf(each) !== undefined);
+  const uses = unrepeatableUsesIn(code).filter((each) => code.sourceOf(each) !== undefined);
   for (const use of uses) if (use === uses.find(({ name }) => name === use.name)) code.warn(use.place, warningOf(use.name));
 }
 
 /** Most of a package never runs. So it warns only when it calls such a function, and names the user's line. */
 export function probeUnrepeatable(code: Inspection): void {
-  for (const { node, parents, name } of usesIn(code).filter(({ file }) => isInLibrary(file))) {
+  for (const { node, parents, name } of unrepeatableUsesIn(code).filter(({ file }) => isInLibrary(file))) {
     const warn = () => code.warn(null, `a package calls ${name}. ${warningOf(name)}`);
     const apply = (real: Probe, self: unknown, args: unknown[]) => {
       warn();
@@ -46,7 +46,7 @@ function callOf(node: AnyNode, parent: AnyNode | undefined) {
   return (parent?.type === "CallExpression" || parent?.type === "NewExpression") && parent.callee === node ? parent : null;
 }
 
-function usesIn(code: Inspection): readonly Use[] {
+export function unrepeatableUsesIn(code: Inspection): readonly Use[] {
   const declared = new Set(code.all("Identifier").flatMap((each) => (useOf(each) === "declares" ? each.node.name : [])));
   /** By file and variable: the built-in object that it holds, as after `const { random } = Math`. */
   const aliases = new Map<string, string>();

@@ -11,6 +11,7 @@ import {
   readMessage,
   readPattern,
   roundsOf,
+  scopeText,
   signaturesIn,
   timingOf,
   ValueProofs,
@@ -117,7 +118,7 @@ export class ClassicScript {
   #lieIn(wording: Wording): ClassicMessage {
     const message = this.#read(wording, readMessage);
     const forged = signaturesIn(message).find((each) => this.#proofs.proofOf(each) === null);
-    if (forged !== undefined) throw new Inapplicable(`replica ${forged.from} has not signed ${forged.value}`);
+    if (forged !== undefined) throw new Inapplicable(`replica ${forged.from} has not signed ${forged.value}${scopeText(forged)}`);
     return message;
   }
 

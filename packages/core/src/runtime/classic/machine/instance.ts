@@ -6,7 +6,7 @@ import type { Effect, InstanceStatus } from "../../machine.js";
 import { signAs } from "../../replication/messages.js";
 import { timingOf } from "../check.js";
 import type { Value } from "../interface.js";
-import { advance, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "../interpreter.js";
+import { advance, awaitedBy, begin, endRound, fingerprintOf, newlyTold, othersAwaited } from "../interpreter.js";
 import { type Inbox, inboxOf, messageKey } from "../messages.js";
 import type { ClassicMessage, Timing, Told } from "../run.js";
 import { type ClassicState, type Coin, MAX_TOLD, type Seat } from "../step.js";
@@ -146,7 +146,9 @@ export class Instance {
         return arrived.length === this.#seat.replicas - 1 || state.round <= this.#deadlinesPassed ? arrived : null;
       case "asynchronous rounds": {
         const awaited = othersAwaited(this.#seat, state);
-        return arrived.length >= awaited ? arrived.slice(0, awaited) : null;
+        const isAwaited = awaitedBy(this.#seat, state);
+        const counting = arrived.filter(({ messages }) => messages.some(isAwaited));
+        return counting.length >= awaited ? counting.slice(0, awaited) : null;
       }
       case "no rounds":
         return null;

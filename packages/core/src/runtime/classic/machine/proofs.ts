@@ -2,8 +2,8 @@ import { replicaId, replicaPrincipal } from "../../../base/ids.js";
 import type { Ports } from "../../../base/messages.js";
 import { encodeWire } from "../../../base/wire/cbor.js";
 import type { Signature, Value } from "../interface.js";
-import { distinctSignatures, signaturesIn } from "../messages.js";
 import type { ClassicMessage } from "../run.js";
+import { distinctSignatures, signaturesIn, statementKey } from "../signatures.js";
 import type { Packet, ValueProof } from "./wire.js";
 
 /** The ports add the cluster's id. No message begins with a text, so none has the same bytes. */
@@ -11,7 +11,7 @@ function signedBytes(instance: number, value: Value): Uint8Array {
   return encodeWire(["value", String(instance), String(value)]);
 }
 
-function keyOf({ from, value }: Signature): string {
+function keyOf({ from, value }: Omit<ValueProof, "bytes">): string {
   return `${from} ${value}`;
 }
 
@@ -22,7 +22,8 @@ function signaturesOf(messages: readonly ClassicMessage[]): readonly Signature[]
 /** The proofs of all signatures in the packet's `messages`. Null if one is missing or false. */
 export function verifiedProofs(packet: Packet, messages: readonly ClassicMessage[], ports: Ports): readonly ValueProof[] | null {
   const proofs: ValueProof[] = [];
-  for (const { from, value } of signaturesOf(messages)) {
+  for (const { from, ...statement } of signaturesOf(messages)) {
+    const value = statementKey(statement);
     const proof = packet.proofs.find((each) => each.from === from && each.value === value);
     if (proof?.bytes.length !== 64) return null;
     if (!ports.verify(replicaPrincipal(replicaId(from)), signedBytes(packet.instance, value), proof.bytes)) return null;
@@ -49,7 +50,8 @@ export class ValueProofs {
     for (const proof of proofs) this.#known.set(keyOf(proof), proof);
   }
 
-  proofOf({ from, value }: Signature): ValueProof | null {
+  proofOf({ from, ...statement }: Signature): ValueProof | null {
+    const value = statementKey(statement);
     const known = this.#known.get(keyOf({ from, value }));
     if (known !== undefined) return known;
     const signer = this.#signerFor(from);

@@ -4,7 +4,7 @@ import { PLAIN_EXPLANATIONS, PLAIN_WORDS } from "../../replication/explanations.
 import { WIRE_LIMITS } from "../../replication/messages.js";
 import type { Protocol } from "../../replication/protocol.js";
 import { tellingOf } from "../../trace/telling.js";
-import { checkedClassic, countOf, replicasFor, roundsOf } from "../check.js";
+import { checkedClassic, countOf, kindAwaited, replicasFor, roundsOf } from "../check.js";
 import type { Classic } from "../interface.js";
 import { ClassicMisuse } from "../misuse.js";
 import { CLASSIC_REASONS } from "./drop-reasons.js";
@@ -49,7 +49,8 @@ function quorumsOf(classic: Classic, replicas: number, faults: number): QuorumSy
     throw new ClassicMisuse(`f must be less than the number of replicas, which is ${replicas}, but it is ${faults}`);
   const size = { replicas, faults };
   // These throw if the protocol has no rounds for this size.
-  roundsOf(classic, size);
+  const rounds = roundsOf(classic, size);
+  for (let round = 1; round <= rounds; round++) kindAwaited(classic, size, round);
   if (classic.waitsFor !== undefined) countOf(classic, "waitsFor", size, replicas);
   return { ...size, quorum: replicas - faults, weakQuorum: moreThanFaulty(size) };
 }

@@ -22,7 +22,7 @@ export const CLASSIC_REPLICAS_MAX = 64;
 /** Limits the encoded form of a packet. */
 export const PACKET_BYTES_MAX = 256 << 10;
 const LIST_MAX = 2_048;
-const VALUE_LENGTH_MAX = 32;
+const VALUE_LENGTH_MAX = 128;
 
 /** Data whose form only the protocol's table knows travels as JSON. */
 function json<T>(lengthMax: number, expected: string, accepts: (parsed: unknown) => boolean): Field<T> {
@@ -42,7 +42,7 @@ const replica = integer(CLASSIC_REPLICAS_MAX - 1);
 const instance = integer();
 const round = integer(MAX_ROUNDS);
 
-/** The bytes behind a `Signature`. */
+/** The bytes behind a `Signature`. `value` is its `statementKey`, which includes the scope. */
 export type ValueProof = Struct<typeof proof>;
 const proof = { from: replica, value, bytes: bytes(64) };
 

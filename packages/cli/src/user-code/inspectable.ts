@@ -1,0 +1,28 @@
+import { mapFields } from "@bft/core";
+import type { Classic, ClassicReplica, Inspectable } from "@bft/core/classics";
+import { type BuiltIns, Roots } from "@bft/modules";
+import type { Watch } from "./watch.js";
+
+/** What lies outside the copies of a module: the first use that its code shows, and the built-in objects. */
+export type Outside = Readonly<{ use: string | null; builtIns: BuiltIns }>;
+
+/** Lets the search look into the variables of a classic whose code comes from `exposed`. */
+export function inspectable(classic: Classic, watch: Watch, { use, builtIns }: Outside): Inspectable {
+  const startInspected: Inspectable["startInspected"] = (replica: ClassicReplica) => {
+    const roots = new Roots(builtIns, replica);
+    watch.roots = roots;
+    try {
+      const rules = classic.start(replica);
+      roots.seal();
+      return { rules, snapshot: (memory) => roots.snapshot(memory) };
+    } finally {
+      watch.roots = null;
+    }
+  };
+  const added: Record<string, unknown> = { startInspected, outsideUse: use, changedBuiltIn: () => builtIns.changed() };
+  // They are not enumerable, because a classic must have no unknown fields.
+  return Object.create(
+    classic,
+    mapFields(added, (value) => ({ value })),
+  );
+}

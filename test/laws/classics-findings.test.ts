@@ -1,0 +1,58 @@
+import { CLASSICS, isMisuse, replicasFor } from "@bft/core/classics";
+import { addClassic } from "@bft/core/protocols";
+import type { ClassicOptions } from "@bft/search/classics";
+import { expect } from "chai";
+import fc from "fast-check";
+import { harmOf, loaded, replayed, saved, searched } from "./classics/bench.js";
+import { generatedClassic } from "./classics/generated.js";
+import { weakenedCopiesOf } from "./classics/weakened.js";
+
+/** The transcripts of all findings, each of which has shown its harm again. */
+function playedFindings(name: string, options: ClassicOptions, steps: number): readonly string[] {
+  return searched(name, options, steps).found.map((found) => {
+    const text = saved(name, found);
+    const { report, misfit } = replayed(text);
+    expect([report.violation?.checker, misfit], text).to.eql([harmOf(found), null]);
+    return text;
+  });
+}
+
+function checkGenerated(numRuns: number): void {
+  let played = 0;
+  const law = fc.property(fc.noShrink(fc.noBias(fc.nat())), (seed) => {
+    const { classic, size } = generatedClassic(seed);
+    addClassic("./generated.js", classic);
+    played += playedFindings("./generated.js", { ...size, seed, liars: [seed % 2, 3].slice(0, size.faults) }, 1_000).length;
+  });
+  fc.assert(law, { numRuns });
+  expect(played).to.be.above(numRuns);
+}
+
+function checkCopies(name: keyof typeof CLASSICS, count: number, steps: number): void {
+  const all = weakenedCopiesOf(name);
+  const [drawn = []] = fc.sample(fc.shuffledSubarray(all.slice(2), { minLength: count, maxLength: count }), 1);
+  const options = { replicas: replicasFor(CLASSICS[name], 1), faults: 1 };
+  const transcripts = [...all.slice(0, 2), ...drawn].flatMap((copy) => {
+    try {
+      return playedFindings(loaded(copy), { ...options, liars: [0] }, steps);
+    } catch (error) {
+      if (isMisuse(error)) return [];
+      throw error;
+    }
+  });
+  for (const text of transcripts) expect(replayed(text, name).report.violation, text).to.equal(null);
+  expect(transcripts).not.to.eql([]);
+}
+
+describe("the law that a saved attack on a classic can be played, before and after shrinking", () => {
+  it("holds for a few generated protocols", () => checkGenerated(8));
+  it("holds for many generated protocols @long", () => checkGenerated(60));
+});
+
+describe("the law that an attack on a weakened classic can be played, and passes on the original", () => {
+  it("holds for a few copies of dolev-strong", () => checkCopies("dolev-strong", 2, 1_000));
+  // Without rounds, the first attack takes many more steps.
+  for (const name of Object.keys(CLASSICS) as (keyof typeof CLASSICS)[])
+    it(`holds for copies of ${name} @long`, () =>
+      name === "bracha" ? checkCopies(name, 1, 20_000) : checkCopies(name, 4, 3_000));
+});
