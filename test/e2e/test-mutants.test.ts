@@ -98,6 +98,23 @@ describe("bft test --mutants @long", function () {
     expect((await run(2, "merge", "mine.ts")).stderr).to.include("has changed since");
   });
 
+  it("lists first the survivor whose replicas act differently, and not the one with a needless check", async () => {
+    write("order.ts", SOURCE);
+    const args = [...(await choosing("order.ts", "replica.id === -3", '"valid" is not sent')), "--work", "15"];
+    const { stdout } = await run(0, ...args);
+    expect(stdout).to.match(/^\S+ +"valid" is not sent\n.*; a replica acted differently\n.*=== -3.*\n.* survived [^;\n]*\n/);
+  });
+
+  it("catches two copies in one process, and doesn't hold the livelock of one against the original", async () => {
+    write("twice.ts", TENDERMINT);
+    const chosen = await choosing(
+      "twice.ts",
+      "the certificate commit",
+      "faults → faults - 1 in power(replica.heard({ height, round: other",
+    );
+    expect(await verdictOf(0, ...chosen, "--work", "60")).to.include({ caught: 2, of: 2 });
+  });
+
   it("stops at a finding of the unchanged file, which catches no copy once it is known", async () => {
     write("flawed.ts", SOURCE.replace(` && ${DIGEST_CHECK}`, ""));
     const args = await choosing("flawed.ts", "replica.id === -3");

@@ -40,6 +40,20 @@ describe("what is saved can be played, and a repair passes", () => {
   });
   after(() => rmSync(dir, { recursive: true }));
 
+  /** A copy can loop for ever. That ends a command, but must not end this test, where the rules then simply throw. */
+  function toleratingLoops(): Disposable {
+    const ofMocha = process.listeners("uncaughtException");
+    process.removeAllListeners("uncaughtException").on("uncaughtException", (error, origin) => {
+      if (!/has not returned|more and more memory/.test(error.message)) for (const each of ofMocha) each(error, origin);
+    });
+    return {
+      [Symbol.dispose]() {
+        process.removeAllListeners("uncaughtException");
+        for (const each of ofMocha) process.on("uncaughtException", each);
+      },
+    };
+  }
+
   function template(name: string) {
     const file = join(dir, `${name}.ts`);
     writeFileSync(file, readFileSync(inProject("packages", "cli", "bundle", "protocols", `${name}.ts`)));
@@ -108,6 +122,7 @@ describe("what is saved can be played, and a repair passes", () => {
     it(`for random copies of ${name} @long`, async () => {
       const random = new Random(SEED, name);
       const { recipes } = await template(name);
+      using _ = toleratingLoops();
       let found = 0;
       for (const recipe of random.sample(recipes, recipes.length))
         if (found < COPIES && (await tryCopy(name, recipe, 1 + random.below(1e6), 2_000)) !== null) found += 1;

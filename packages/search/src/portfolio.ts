@@ -125,7 +125,7 @@ export class Portfolio {
 
   /** True if more time would change nothing. */
   get isOver(): boolean {
-    return this.#options.aloneMs !== undefined && this.isComplete;
+    return this.#options.aloneMs !== undefined && this.latest.views === this.#options.bound?.views;
   }
 
   /** Works for a moment. @throws RangeError if only the bound matters, and the protocol allows no complete search */

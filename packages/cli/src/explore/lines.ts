@@ -156,7 +156,9 @@ function depthText({ survey: { complete, viewByView }, options, plan }: Searched
   const bound = `the safety of the first sequence number within ${counted(views, "view")}${timers}, with ${cluster}`;
   return truthy([
     viewByView !== null && viewByView.views > 0 && `samples of up to ${counted(viewByView.deepest, viewByView.word ?? "view")}`,
-    states === 0 ? "no proof" : `complete only for ${bound}${decided === 0 ? ", where nothing is executed yet" : ""}`,
+    states === 0 || views === 0
+      ? "no proof"
+      : `complete only for ${bound}${decided === 0 ? ", where nothing is executed yet" : ""}`,
   ]).join("; ");
 }
 
@@ -176,11 +178,11 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   const unseen = hasTried ? unseenTexts(searched) : [];
   const deeper = `--views ${views + 1} tries everything within ${counted(views + 1, "view")}`;
   const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the complete search of ${counted(views, "view")}`;
+  const more = options.aloneMs === undefined ? `a larger ${flagOf(searched.unit)}` : "a search without --views and --timeouts";
   const isEmpty = survey.complete.views === views && survey.complete.states === 0;
   return truthy([
     isEmpty && `the replicas are beyond ${counted(views, "view")} after their first step, so raise --views or omit it`,
-    survey.whyNotComplete !== null &&
-      `a larger ${flagOf(searched.unit)} samples more; there is no complete search, because ${survey.whyNotComplete}`,
+    survey.whyNotComplete !== null && `${more} samples more; there is no complete search, because ${survey.whyNotComplete}`,
     !isEmpty && survey.whyNotComplete === null && (isComplete ? deeper : longer),
     unseen.length > 0 && `not tried here: ${unseen.join(", ")}`,
   ]);

@@ -1,5 +1,6 @@
 import { mapFields } from "@bft/core";
 import type { Classic, ClassicReplica, Inspectable } from "@bft/core/classics";
+import type { CustomProtocol } from "@bft/core/protocols";
 import { type BuiltIns, Roots } from "@bft/modules";
 import type { Watch } from "./watch.js";
 
@@ -25,4 +26,23 @@ export function inspectable(classic: Classic, watch: Watch, { use, builtIns }: O
     classic,
     mapFields(added, (value) => ({ value })),
   );
+}
+
+/** Starts the rules of a protocol with a log, whose code comes from `exposed`. The roots leave out what it remembers. */
+export function startWithRoots(
+  protocol: CustomProtocol,
+  replica: Parameters<CustomProtocol["start"]>[0],
+  watch: Watch,
+  roots: Roots,
+): ReturnType<CustomProtocol["start"]> {
+  const { remember } = roots.leaveOut(replica);
+  replica.remember = ((initial: object) => roots.leaveOut(remember.call(replica, initial))) as typeof remember;
+  watch.roots = roots;
+  try {
+    const rules = protocol.start(replica);
+    roots.seal();
+    return rules;
+  } finally {
+    watch.roots = null;
+  }
 }

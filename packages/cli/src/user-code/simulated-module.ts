@@ -1,13 +1,23 @@
 import { reasonOf } from "@bft/cluster/base/errors";
+import { mapFields } from "@bft/core";
 import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { BuiltIns, type Bundle, bundleOf, type Instrumented, type NamedFunction, type Position, UserModule } from "@bft/modules";
-import type { Interruptible } from "@bft/search";
+import {
+  BuiltIns,
+  type Bundle,
+  bundleOf,
+  type Instrumented,
+  type NamedFunction,
+  type Position,
+  Roots,
+  UserModule,
+} from "@bft/modules";
+import type { HasVariables, Interruptible } from "@bft/search";
 import type { Crash } from "@bft/sim";
 import { tellSupervisor } from "../command-line/supervised.js";
 import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
-import { inspectable, type Outside } from "./inspectable.js";
+import { inspectable, type Outside, startWithRoots } from "./inspectable.js";
 import { parser } from "./parser.js";
 import { abandon, type OnWarning, warn } from "./reports.js";
 import { Slicer } from "./slicer.js";
@@ -18,6 +28,9 @@ export interface Unused {
   readonly messages: readonly string[];
   readonly stretches: readonly (Instrumented["stretches"][number] & { readonly index: number })[];
 }
+
+/** The module in a form whose variables can be read. */
+type ExposedModule = Outside & Readonly<{ code: string; module: UserModule }>;
 
 /** A user's protocol or lie in the simulator. Each replica gets a new copy at each start. */
 export class SimulatedModule {
@@ -33,8 +46,8 @@ export class SimulatedModule {
   readonly #stretches: Instrumented["stretches"];
   /** The kinds of messages that replicas have sent. */
   readonly #told = new Set<unknown>();
-  /** Null unless the module is a classic. */
-  readonly #outside: Outside | null = null;
+  /** A classic always runs in this form, and another protocol only in the complete search. */
+  readonly #exposed: () => ExposedModule;
   #instead: CustomProtocol["start"] | null = null;
 
   /** @throws RangeError if the module can't be loaded */
@@ -68,11 +81,16 @@ export class SimulatedModule {
     tellSupervisor({ kind: "runs", name });
     const builtIns = new BuiltIns();
     this.declared = this.#module.copy();
+    let exposed: ExposedModule | undefined;
+    this.#exposed = () => {
+      if (exposed !== undefined) return exposed;
+      const { built: code, outside: use } = parser().exposed({ ...bundle, built });
+      exposed = { code, module: new UserModule(name, code, harness), use, builtIns };
+      return exposed;
+    };
     if (isClassic(this.declared)) {
-      const exposed = parser().exposed({ ...bundle, built });
-      this.#outside = { use: exposed.outside, builtIns };
-      this.#watched = exposed.built;
-      this.#module = new UserModule(name, exposed.built, harness);
+      this.#watched = this.#exposed().code;
+      this.#module = this.#exposed().module;
       loaded.splice(-1, 1, this.#module);
       this.declared = this.#copy();
     }
@@ -83,14 +101,40 @@ export class SimulatedModule {
     const protocol = this.#module.asProtocol(this.declared, () => this.#copy());
     if (protocol === this.declared) return protocol;
     // The registry of protocols takes both kinds under one type.
-    if (this.#outside !== null)
-      return inspectable(protocol as unknown as Classic, this.#watch, this.#outside) as unknown as CustomProtocol;
+    if (isClassic(this.declared))
+      return inspectable(protocol as unknown as Classic, this.#watch, this.#exposed()) as unknown as CustomProtocol;
     const start: CustomProtocol["start"] = (replica) => {
       if (protocol.certificates !== undefined) this.#noteKinds(replica);
       return (this.#instead ?? protocol.start)(replica);
     };
     const asLiar: Interruptible["asLiar"] = (run) => this.#watch.briefly(run);
-    return Object.create(protocol, { start: { value: start }, asLiar: { value: asLiar } });
+    const added: Record<string, unknown> = { start, asLiar, ...this.#variables() };
+    return Object.create(
+      protocol,
+      mapFields(added, (value) => ({ value })),
+    );
+  }
+
+  #variables(): HasVariables {
+    let protocol: CustomProtocol | undefined;
+    return {
+      stateOutside: () => this.#exposed().use ?? this.#exposed().builtIns.changed(),
+      inspecting: (begin) => {
+        const { module, builtIns } = this.#exposed();
+        let roots: Roots | undefined;
+        this.#instead = (replica) => {
+          protocol ??= module.asProtocol(this.declared, () => this.#copy(module));
+          roots = new Roots(builtIns, replica);
+          return startWithRoots(protocol, replica, this.#watch, roots);
+        };
+        try {
+          begin();
+        } finally {
+          this.#instead = null;
+        }
+        return () => roots?.snapshot(null) ?? { names: [], contents: [] };
+      },
+    };
   }
 
   #noteKinds(replica: Parameters<CustomProtocol["start"]>[0]): void {
@@ -154,12 +198,12 @@ export class SimulatedModule {
   }
 
   /** What the top level prints has already appeared once. */
-  #copy(): unknown {
+  #copy(module = this.#module): unknown {
     const globals = this.#globals;
-    if (globals === null) return this.#module.copy();
+    if (globals === null) return module.copy();
     globals.isMuted = true;
     try {
-      return this.#module.copy();
+      return module.copy();
     } finally {
       globals.isMuted = false;
     }

@@ -78,6 +78,24 @@ describe("a search of a user's own file", () => {
     expect(closing.map(lineText)).to.include("  never ran  complain was never sent; lines 18-19 of sound.js");
   });
 
+  const HIDING_PLACES = {
+    variable: ["let seen = 0;", "seen = seq;"],
+    set: ["const seen = new Set();", "seen.add(seq);"],
+    field: ["const seen = new (class { #seq = 0; note(seq) { this.#seq = seq; } })();", "seen.note(seq);"],
+  };
+  for (const [place, [declaration, change]] of Object.entries(HIDING_PLACES))
+    it(`is not complete if the file keeps state in a ${place} outside of remember() @long`, async () => {
+      const source = sourceWith(REMEMBERED + declaration, "replicas - faults").replace("my.voted = seq;", `$& ${change}`);
+      const { found, isComplete, closing } = await searched(`${place}.js`, source, { liars: "0" });
+      expect({ found, isComplete }).to.deep.equal({ found: null, isComplete: false });
+      expect(closing.map(lineText).join(" ").replace(/ +/g, " ")).to.match(/depth no proof .* outside of remember\(\), in seen /);
+    });
+
+  it("is complete with a variable that only repeats what is remembered @long", async () => {
+    const source = sourceWith(`${REMEMBERED} let next = 0;`, "replicas - faults").replace("const seq =", "const seq = next =");
+    expect(await searched("derived.js", source, { liars: "0" })).to.include({ found: null, isComplete: true });
+  });
+
   it("says that it has shown no harm, if a broken inner rule has none within the bound @long", async () => {
     // Each replica sends a second vote at once, which nobody counts.
     const hasty = sourceWith(REMEMBERED, "replicas - faults")

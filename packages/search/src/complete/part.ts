@@ -30,6 +30,15 @@ export class CompleteSearch implements Search {
 
   /** @throws RangeError if it is required, and the protocol allows no complete search */
   next(): Finding | null {
+    const found = this.#step();
+    const { counts } = this;
+    const { hiddenState } = this.latest;
+    if (hiddenState !== undefined) counts.whyNotComplete = `the file keeps state outside of remember(), in ${hiddenState}`;
+    if (counts.whyNotComplete !== null) counts.complete = { ...counts.complete, views: 0 };
+    return found;
+  }
+
+  #step(): Finding | null {
     countWork("pause of the complete search");
     const { counts } = this;
     try {

@@ -13,6 +13,7 @@ import {
   saidIn,
 } from "../replicas/processes.js";
 import { type Message, type Messages, messagesOf, type Said } from "./messages.js";
+import { Variables } from "./variables.js";
 
 export interface Bound {
   readonly views: number;
@@ -70,6 +71,7 @@ export interface Replicas extends Processes {
   /** The state of each replica before its start. */
   readonly initial: readonly State[];
   readonly firstView: number;
+  readonly variables: Variables;
   awake(state: State, requests?: readonly Cause[]): Live;
   isRefused(state: State, lie: Message): boolean;
   attempt(before: State, causes: readonly Cause[], requests?: readonly Cause[]): Outcome;
@@ -87,6 +89,7 @@ export function replicasOf(plan: Plan, bound: Bound): Replicas {
   const processes = processesOf(plan);
   const { start, topicOf, eventsOf } = processes;
   const messages = messagesOf(processes);
+  const variables = new Variables(processes.protocol.plain?.module);
   const states: State[] = [];
   const byMemory = new Map<string, State>();
   const byEffects = new Map<string, Step | null>();
@@ -107,10 +110,10 @@ export function replicasOf(plan: Plan, bound: Bound): Replicas {
   const initial = range(plan.replicas).map((replica) => stateOf(`${replica}`, { ...empty, replica }));
   for (const state of initial)
     for (const requests of [processes.requests, processes.requests.toReversed()]) {
-      const live = start(state.replica);
-      stepAfter(state, requests, live, historyOf(live, [START, ...requests]))?.causes.push([]);
+      const history: History = [];
+      stepAfter(state, requests, started(state, [START, ...requests], history), history)?.causes.push([]);
     }
-  return { ...processes, bound, messages, states, initial, firstView, awake, isRefused, attempt };
+  return { ...processes, bound, messages, states, initial, firstView, variables, awake, isRefused, attempt };
 
   function stateOf(memory: string, fields: Omit<State, "id" | "steps" | "exits">): State {
     return getOrCreate(byMemory, memory, () => {
@@ -124,10 +127,17 @@ export function replicasOf(plan: Plan, bound: Bound): Replicas {
     return causes.map((cause) => [cause, run(live, cause)]);
   }
 
-  function awake({ replica, records }: State, requests: readonly Cause[] = processes.requests): Live {
-    const live = start(replica, records);
-    historyOf(live, [RESTART, ...requests]);
-    return live;
+  /** Starts a replica from its disk, and adds its first steps to `history`. */
+  function started({ replica, records }: Pick<State, "replica" | "records">, causes: readonly Cause[], history: History): Live {
+    return variables.watch(() => {
+      const live = start(replica, records);
+      history.push(...historyOf(live, causes));
+      return live;
+    });
+  }
+
+  function awake(state: State, requests: readonly Cause[] = processes.requests): Live {
+    return started(state, [RESTART, ...requests], []);
   }
 
   /** The protocol's own check of messages (`accepts`) gives the same answer in every state. */
@@ -141,14 +151,18 @@ export function replicasOf(plan: Plan, bound: Bound): Replicas {
   function attempt(before: State, causes: readonly Cause[], requests: readonly Cause[] = processes.requests): Outcome {
     const live = awake(before, requests);
     live.timers.clear();
+    const earlier = variables.of(live);
     const history = historyOf(live, causes);
+    const later = variables.of(live);
     const effects = effectsIn(history);
     if (twins++ < TWINS_MAX) compareTwin(before, requests, causes, effects);
-    if (!isVisible(before.replica, effects))
+    if (!isVisible(before.replica, effects)) {
+      variables.compare(earlier, later);
       return { steps: [], timers: effects.some(({ kind }) => kind === "dropped") ? null : [...live.timers], isExit: false };
+    }
     // Many inputs have the same effects.
     // Cache the step by its effects, so that the restarts in `stepAfter` run only once.
-    const name = `${before.id} ${requests === processes.requests} ${effects.flatMap(effectKeyOf)}`;
+    const name = `${before.id} ${requests === processes.requests} ${effects.flatMap(effectKeyOf)} ${later && sha256(later.contents.join())}`;
     const step = getOrCreate(byEffects, name, () => stepAfter(before, requests, live, history));
     // The order of the requests matters only if the replica proposes something.
     const proposes = requests === processes.requests && step?.said.some(({ message }) => message.isProposal) === true;
@@ -198,8 +212,9 @@ export function replicasOf(plan: Plan, bound: Bound): Replicas {
       if (++restarts > RESTARTS_MAX) throw new RangeError(`${plan.protocol} does something new after each restart`);
       const { records } = live;
       const known = memory;
-      live = start(replica, records);
-      history.push(...historyOf(live, [RESTART, ...requests]));
+      const kept = variables.of(live);
+      live = started({ replica, records }, [RESTART, ...requests], history);
+      variables.compare(kept, variables.of(live));
       memory = messages.contentOf(live.machine.memory?.());
       if (memory === known || live.records.length === records.length) break;
     }

@@ -219,6 +219,8 @@ export function* explore(pins: Pins, bound: Bound, onUnconfirmed?: OnUnconfirmed
       continued: NO_PROGRESS.continued,
     });
     for (const _ of findSteps(replicas)) yield Object.assign(progress, { replicaStates: replicas.states.length });
+    const { hidden } = replicas.variables;
+    if (hidden !== null) progress.hiddenState = hidden;
     for (const liars of progress.liars) {
       const found = yield* search(planFor(pins, liars), replicas, progress, onUnconfirmed);
       if (found !== null) return found;

@@ -5,6 +5,8 @@ import type { Freedom, Freedoms } from "./freedoms.js";
 export interface Progress {
   /** Everything within this many views has been tried. */
   views: number;
+  /** A variable outside of `remember()`. The search goes on, because its findings are real, but it proves nothing. */
+  hiddenState?: string;
   replicaStates: number;
   liars: readonly (readonly number[])[];
   states: number;

@@ -23,7 +23,7 @@ export class Roots {
   /** The functions and symbols that existed at `seal`. A later function can have variables that nobody has added. */
   readonly #numbers = new Map<unknown, number>();
   #isSealed = false;
-  #shared: readonly unknown[] = [];
+  readonly #shared: unknown[] = [];
   /** The objects of the current snapshot. */
   #seen = new Map<object, number>();
 
@@ -42,13 +42,19 @@ export class Roots {
     this.add(name, () => (read() === this.#replica ? null : read()));
   }
 
+  /** For an object whose state the runtime keeps. */
+  leaveOut<Kept>(object: Kept): Kept {
+    this.#shared.push(object);
+    return object;
+  }
+
   addPrivate(read: (owner: object) => unknown): void {
     this.#privates.push(read);
   }
 
   /** @param own the global object of this copy, which inherits from one that all copies share */
   addGlobals(own: typeof globalThis): void {
-    this.#shared = [Object.getPrototypeOf(own), Reflect.get(own, "require"), process, globalThis];
+    this.#shared.push(Object.getPrototypeOf(own), Reflect.get(own, "require"), process, globalThis);
     this.add("a global variable", () => own);
   }
 
