@@ -28,7 +28,7 @@ export function inspectable(classic: Classic, watch: Watch, { use, builtIns }: O
   );
 }
 
-/** Starts the rules of a protocol with a log, whose code comes from `exposed`. The roots leave out what it remembers. */
+/** Starts a protocol with a log, whose code comes from `exposed`. The roots leave out what it remembers. */
 export function startWithRoots(
   protocol: CustomProtocol,
   replica: Parameters<CustomProtocol["start"]>[0],
