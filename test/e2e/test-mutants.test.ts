@@ -102,7 +102,9 @@ describe("bft test --mutants @long", function () {
     write("order.ts", SOURCE);
     const args = [...(await choosing("order.ts", "replica.id === -3", '"valid" is not sent')), "--work", "15"];
     const { stdout } = await run(0, ...args);
-    expect(stdout).to.match(/^\S+ +"valid" is not sent\n.*; a replica acted differently\n.*=== -3.*\n.* survived [^;\n]*\n/);
+    expect(stdout).to.match(
+      /^\S+ +"valid" is not sent\n.*; a replica acted differently\n.*=== -3.*\n.* survived .*; no difference seen\n/,
+    );
   });
 
   it("catches two copies in one process, and doesn't hold the livelock of one against the original", async () => {

@@ -1,5 +1,5 @@
 import { getEnvironmentData, setEnvironmentData, Worker } from "node:worker_threads";
-import { workSoFar } from "@bft/sim";
+import { workSoFar } from "@bft/sim/work";
 
 /**
  * How long each thread searches. `work` is an estimate of the processor time from counted steps, so it is the same on

@@ -1,5 +1,6 @@
 import { clamp } from "@bft/core";
-import { countWork, type Plan } from "@bft/sim";
+import type { Plan } from "@bft/sim";
+import { countWork } from "@bft/sim/work";
 import { type Budget, stopwatch } from "./clock.js";
 
 /** The search of one thread. */

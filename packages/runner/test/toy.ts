@@ -1,5 +1,6 @@
 import { isMainThread } from "node:worker_threads";
-import { countWork, type Plan } from "@bft/sim";
+import type { Plan } from "@bft/sim";
+import { countWork } from "@bft/sim/work";
 import { type Search, serve, type Thread } from "../src/index.js";
 
 /** Each step of this search is one second of work. The fields say at which step something happens. */

@@ -1,5 +1,5 @@
 export { finished, type Pausable } from "./base/pausable.js";
-export { countWork, workSoFar } from "./base/work.js";
+export { countWork } from "./base/work.js";
 export { ask, at, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
 export { planOfAttack } from "./plan/classic.js";
 export { EVERY_TYPE } from "./plan/holds.js";

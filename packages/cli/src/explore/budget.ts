@@ -1,3 +1,4 @@
+import { misuse } from "@bft/cluster/base/errors";
 import { timeSpan } from "@bft/cluster/base/text";
 import { usableCores } from "@bft/replica";
 import { type Budget, clockBudget } from "@bft/runner";
@@ -9,13 +10,14 @@ export const workFlag = numberFlag(
   "instead of --budget: search for so many units of work, each roughly a second of one core; with one job, a --seed then gives the same findings on every machine",
   1,
   1_000_000,
-  { helpValue: "<units>", exclusive: ["budget", "replay-only"] },
+  { helpValue: "<units>", exclusive: ["replay-only"] },
 );
 
 type Flags = Readonly<Record<"budget" | "work" | "jobs", number | undefined>>;
 
 /** Null if the user has given none. */
 export function budgetIn({ budget, work }: Flags): Budget | null {
+  if (work !== undefined && budget !== undefined) throw misuse("--work takes the place of --budget; omit one of them");
   if (work !== undefined) return { unit: "work", ms: MS_PER_UNIT * work };
   return budget === undefined ? null : clockBudget(budget);
 }

@@ -114,9 +114,10 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
   ];
 }
 
-/** If the user has asked only for a bound, and that is complete, samples don't matter. */
+/** If the user has asked only for a bound, and that is done, samples don't matter. */
 export function shortfallIn({ survey, options, isComplete }: Searched): Shortfall | null {
-  return isComplete && options.aloneMs !== undefined ? null : shortfallOf(effortOf(survey));
+  const { hiddenState } = survey.complete;
+  return (isComplete || hiddenState !== undefined) && options.aloneMs !== undefined ? null : shortfallOf(effortOf(survey));
 }
 
 export function hasSearched(searched: Searched): boolean {
@@ -147,7 +148,7 @@ function orList(items: readonly number[]): string {
   return items.length < 2 ? items.join() : `${items.slice(0, -1).join(", ")} or ${items.at(-1)}`;
 }
 
-function depthText({ survey: { complete, viewByView }, options, plan }: Searched): string {
+function depthText({ survey: { complete, viewByView, whyNotComplete }, options, plan }: Searched): string {
   const { views, states, decided, liars } = complete;
   const { timeouts = views } = options.bound ?? {};
   const timers =
@@ -157,7 +158,7 @@ function depthText({ survey: { complete, viewByView }, options, plan }: Searched
   return truthy([
     viewByView !== null && viewByView.views > 0 && `samples of up to ${counted(viewByView.deepest, viewByView.word ?? "view")}`,
     states === 0 || views === 0
-      ? "no proof"
+      ? `no proof${complete.hiddenState === undefined ? "" : `, because ${whyNotComplete}`}`
       : `complete only for ${bound}${decided === 0 ? ", where nothing is executed yet" : ""}`,
   ]).join("; ");
 }
@@ -179,10 +180,14 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   const deeper = `--views ${views + 1} tries everything within ${counted(views + 1, "view")}`;
   const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the complete search of ${counted(views, "view")}`;
   const more = options.aloneMs === undefined ? `a larger ${flagOf(searched.unit)}` : "a search without --views and --timeouts";
+  const forProof =
+    survey.complete.hiddenState === undefined
+      ? `there is no complete search, because ${survey.whyNotComplete}`
+      : "for a proof, assign all that changes to fields of remember()";
   const isEmpty = survey.complete.views === views && survey.complete.states === 0;
   return truthy([
     isEmpty && `the replicas are beyond ${counted(views, "view")} after their first step, so raise --views or omit it`,
-    survey.whyNotComplete !== null && `${more} samples more; there is no complete search, because ${survey.whyNotComplete}`,
+    survey.whyNotComplete !== null && `${more} samples more; ${forProof}`,
     !isEmpty && survey.whyNotComplete === null && (isComplete ? deeper : longer),
     unseen.length > 0 && `not tried here: ${unseen.join(", ")}`,
   ]);

@@ -60,6 +60,7 @@ export function fateText(fate: Fate): string {
   return truthy([
     `${words} ${searchedText(fate.searched)}`,
     fate.actsDifferently === true && "a replica acted differently",
+    fate.actsDifferently === false && "no difference seen",
     excused > 0 && `${excused} might show a known finding`,
     unfinished > 0 && `${unfinished} did not end in time`,
     unconfirmed > 0 && `${unconfirmed} looked wrong, but did not repeat`,
@@ -75,18 +76,20 @@ export function listLines(protocol: string, recipes: readonly Recipe[], width: n
   });
 }
 
+const isDifferentSurvivor = (result: Result) => isSurvivor(result) && result.actsDifferently === true;
+const differentFirst = (a: Result, b: Result) => Number(isDifferentSurvivor(b)) - Number(isDifferentSurvivor(a));
+
 /** The survivors, and last the summary, which is what people see of a log. */
 export function verdictLines(verdict: Verdict, around: Surroundings): readonly Line[] {
   const { protocol, mutants, baseline } = verdict;
   if (baseline.findings.length > 0) return flawLines(verdict, around);
   // With few copies, people want to see the fate of each.
   const shown = mutants.filter((each) => isSurvivor(each) || each.state === "hangs" || mutants.length <= FEW);
-  const rankOf = (each: Result) => (isSurvivor(each) && each.actsDifferently === true ? 0 : 1);
   const entries = shown
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .toSorted(differentFirst)
     .flatMap((mutant) => [
       ...paragraph(mutant.change, around.width, "strong", span(`${placeOf(protocol, mutant)}  `)),
-      ...paragraph(fateText(mutant), around.width, "dim", span(`  ${mutant.id} `, "dim")),
+      ...paragraph(fateText(mutant), around.width, isDifferentSurvivor(mutant) ? "warn" : "dim", span(`  ${mutant.id} `, "dim")),
     ]);
   return [...entries, ...(entries.length > 0 ? [[]] : []), headlineOf(verdict), ...summaryLines(verdict, around)];
 }
@@ -121,7 +124,7 @@ function summaryLines(verdict: Verdict, { flags, page, width }: Surroundings): r
   const { protocol, mutants, counts, brief, baseline, seeds, shard } = verdict;
   const rows = rowsIn(width);
   const survivors = mutants.filter(isSurvivor);
-  const [example] = survivors;
+  const [example] = survivors.toSorted(differentFirst);
   const neverRan = counts["never-ran"] > 0 ? `, of which ${counts["never-ran"]} never ran` : "";
   const apart = APART.filter((state) => counts[state] > 0).map((state) => counted(counts[state], ...WORDS[state]));
   const subject = `${shellWord(protocol)} --mutants`;

@@ -56,7 +56,8 @@ const CLASSIC = v.object({
   hasAllInputs: v.boolean(),
   phases: v.nullable(natural),
   obstacle: v.nullable(text),
-  untested: v.optional(list(text), []),
+  /** Missing in the reports of release 0.8.0. */
+  untested: v.optional(list(text)),
   /** The promises that no attack breaks. Empty unless the search is complete. */
   holds: list(text),
   covered: list(text),

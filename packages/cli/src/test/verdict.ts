@@ -99,6 +99,7 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     notes: [
       ...notes,
       ...distinct(reports.flatMap((report) => report.notes ?? [])),
+      ...earlierClassicNotes(reports),
       ...notReplayedNotes(reports),
       ...findings.flatMap((entry) => formerIdNotes(entry, known)),
     ],
@@ -123,7 +124,11 @@ function shortfallOfAll(reports: readonly Report[]): Shortfall | null {
 
 /** All shards make the same complete search, and each has samples of its own. */
 function classicOfAll(reports: readonly Report[]): Report["classic"] {
-  const all = truthy(reports.map(({ classic }) => classic));
+  const all = truthy(
+    reports.map(
+      ({ classic }) => classic && { ...classic, untested: classic.untested ?? [], holds: classic.untested ? classic.holds : [] },
+    ),
+  );
   const [furthest] = all.toSorted((a, b) => b.openingsDone - a.openingsDone);
   if (furthest === undefined || furthest.isComplete) return furthest;
   const together = { ...furthest, samples: sum(all, ({ samples }) => samples) };
@@ -143,6 +148,11 @@ function neverRanOfAll(reports: Gathered["reports"]): NeverRan | null {
 export function unconfirmedIn(reports: readonly Report[]): readonly UnconfirmedFile[] {
   const all = reports.flatMap(({ unconfirmedRuns = [] }) => unconfirmedRuns);
   return [...groupBy(all, ({ file }) => file).values()].map(([first]) => first).slice(0, UNCONFIRMED_MAX);
+}
+
+function earlierClassicNotes([{ classic, test }]: Gathered["reports"]): readonly string[] {
+  if (classic === undefined || classic.untested !== undefined) return [];
+  return [`bft ${test.release} has not checked whether any run tests the promises; to see which hold, run the shards again`];
 }
 
 function notReplayedNotes(reports: readonly Report[]): readonly string[] {

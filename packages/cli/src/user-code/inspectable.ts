@@ -2,6 +2,7 @@ import { mapFields } from "@bft/core";
 import type { Classic, ClassicReplica, Inspectable } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { type BuiltIns, Roots } from "@bft/modules";
+import { UnsavedChanges } from "./unsaved.js";
 import type { Watch } from "./watch.js";
 
 /** What lies outside the copies of a module: the first use that its code shows, and the built-in objects. */
@@ -34,14 +35,19 @@ export function startWithRoots(
   replica: Parameters<CustomProtocol["start"]>[0],
   watch: Watch,
   roots: Roots,
-): ReturnType<CustomProtocol["start"]> {
-  const { remember } = roots.leaveOut(replica);
-  replica.remember = ((initial: object) => roots.leaveOut(remember.call(replica, initial))) as typeof remember;
+): Readonly<{ rules: ReturnType<CustomProtocol["start"]>; unsaved: UnsavedChanges }> {
+  const { remember, rememberEach } = roots.leaveOut(replica);
+  replica.remember = ((initial: object) => roots.leaveOut(unsaved.add(remember.call(replica, initial)))) as typeof remember;
+  replica.rememberEach = ((initial: object) => {
+    const slotOf = rememberEach.call(replica, initial);
+    return (seq: number) => unsaved.add(slotOf(seq));
+  }) as typeof rememberEach;
+  const unsaved = new UnsavedChanges(replica);
   watch.roots = roots;
   try {
     const rules = protocol.start(replica);
     roots.seal();
-    return rules;
+    return { rules, unsaved };
   } finally {
     watch.roots = null;
   }

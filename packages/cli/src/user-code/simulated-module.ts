@@ -1,5 +1,6 @@
 import { reasonOf } from "@bft/cluster/base/errors";
 import { mapFields } from "@bft/core";
+import type { Snapshot } from "@bft/core/classics";
 import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import {
@@ -117,22 +118,28 @@ export class SimulatedModule {
 
   #variables(): HasVariables {
     let protocol: CustomProtocol | undefined;
+    let lost: string | null = null;
     return {
-      stateOutside: () => this.#exposed().use ?? this.#exposed().builtIns.changed(),
+      stateOutside: () => lost ?? this.#exposed().use ?? this.#exposed().builtIns.changed(),
       inspecting: (begin) => {
         const { module, builtIns } = this.#exposed();
-        let roots: Roots | undefined;
+        let read = (): Snapshot => ({ names: [], contents: [] });
         this.#instead = (replica) => {
           protocol ??= module.asProtocol(this.declared, () => this.#copy(module));
-          roots = new Roots(builtIns, replica);
-          return startWithRoots(protocol, replica, this.#watch, roots);
+          const roots = new Roots(builtIns, replica);
+          const { rules, unsaved } = startWithRoots(protocol, replica, this.#watch, roots);
+          read = () => {
+            lost ??= unsaved.first();
+            return roots.snapshot(null);
+          };
+          return rules;
         };
         try {
           begin();
         } finally {
           this.#instead = null;
         }
-        return () => roots?.snapshot(null) ?? { names: [], contents: [] };
+        return read;
       },
     };
   }

@@ -80,15 +80,19 @@ describe("a search of a user's own file", () => {
 
   const HIDING_PLACES = {
     variable: ["let seen = 0;", "seen = seq;"],
+    "remembered list": ["const more = replica.remember({ seen: [] });", "more.seen.push(seq);"],
+    "field of the replica": ["", "replica.seen = seq;"],
     set: ["const seen = new Set();", "seen.add(seq);"],
     field: ["const seen = new (class { #seq = 0; note(seq) { this.#seq = seq; } })();", "seen.note(seq);"],
   };
   for (const [place, [declaration, change]] of Object.entries(HIDING_PLACES))
-    it(`is not complete if the file keeps state in a ${place} outside of remember() @long`, async () => {
+    it(`is not complete if the file keeps unsaved state in a ${place} @long`, async () => {
       const source = sourceWith(REMEMBERED + declaration, "replicas - faults").replace("my.voted = seq;", `$& ${change}`);
       const { found, isComplete, closing } = await searched(`${place}.js`, source, { liars: "0" });
       expect({ found, isComplete }).to.deep.equal({ found: null, isComplete: false });
-      expect(closing.map(lineText).join(" ").replace(/ +/g, " ")).to.match(/depth no proof .* outside of remember\(\), in seen /);
+      expect(closing.map(lineText).join(" ").replace(/ +/g, " ")).to.match(
+        /depth no proof, .* outside of remember\(\), in (replica\.)?seen\b/,
+      );
     });
 
   it("is complete with a variable that only repeats what is remembered @long", async () => {

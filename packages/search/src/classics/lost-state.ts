@@ -1,4 +1,4 @@
-import { getOrCreate, LatestMap, listed } from "@bft/core";
+import { getOrCreate, LatestMap, listed, sum } from "@bft/core";
 import {
   type Attack,
   type Classic,
@@ -13,10 +13,13 @@ import {
   type UponRules,
   withStart,
 } from "@bft/core/classics";
+import { countWork } from "@bft/sim/work";
 import { runOrError } from "./finding.js";
 import { Survivor } from "./survivor.js";
 
 const SNAPSHOTS_KEPT = 2_000;
+/** A step copies the memory, so only this can differ in it. */
+const SHARED_IN_MEMORY = "a list or object that two remembered fields share";
 const NAMES_MAX = 3;
 
 /**
@@ -76,6 +79,8 @@ export class LostState {
   }
 
   misuse(): ClassicMisuse {
+    if (this.variables === SHARED_IN_MEMORY)
+      return new ClassicMisuse(`the rules rely on ${SHARED_IN_MEMORY}, but after each step, each field has its own copy`);
     const examples = this.isSuspected ? `, such as ${this.variables}` : "";
     return new ClassicMisuse(
       `the rules rely on a variable that is lost after each step; keep all that changes in replica.remember${examples}`,
@@ -86,8 +91,12 @@ export class LostState {
     const { rules, snapshot, memory } = started(classic, replica, replica.remember);
     const compare = ({ contents, names }: Snapshot, kept: object | null) => {
       const fresh = this.#freshContents(classic, replica, kept, contents[0]);
+      countWork(
+        "character of a snapshot",
+        sum(contents, ({ length }) => length),
+      );
       const changed = contents.findIndex((content, index) => content !== fresh[index]);
-      if (changed >= 0) this.#variables.add(names[changed] as string);
+      if (changed >= 0) this.#variables.add(changed === 0 ? SHARED_IN_MEMORY : (names[changed] as string));
     };
     const last = replica.rounds === 0 ? "advance" : "send";
     const rule = (rules as Partial<RoundRules & UponRules> | undefined)?.[last];

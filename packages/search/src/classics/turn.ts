@@ -12,6 +12,7 @@ import {
   timingOf,
   type Value,
 } from "@bft/core/classics";
+import { countWork } from "@bft/sim/work";
 import { type Choose, chosen, groupsOf } from "./choices.js";
 import { Liar, type PickLie, type Vocabulary } from "./liar.js";
 import { type CorrectReplica, replicaAfter, type Task } from "./task.js";
@@ -83,6 +84,7 @@ export function nextTurn(
       const answers = needsAll ? liar.answerAll(pattern) : [liar.answer(pattern)];
       for (const message of answers) if (message !== undefined) heard.push({ from: liar.id, message });
     }
+    countWork("message for a classic", heard.length);
     return heard;
   }
   const { coins, toss } = coinOf(seat, choose);

@@ -12,6 +12,9 @@ const COSTS = {
   "pause of the complete search": 1_000,
   /** For each pair of its replicas. */
   "step of a classic": 1,
+  "message for a classic": 4,
+  /** A power of two, so that sums stay exact. */
+  "character of a snapshot": 1 / 8,
   /** Keeps a search from going on for ever without any of the above. */
   "step of a search": 20,
 };
