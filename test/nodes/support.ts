@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { expect } from "chai";
 import type { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
@@ -69,4 +70,19 @@ export function doubleSignWith(lab: Lab, variant: keyof typeof VARIANTS) {
   // The scenario keeps the folder of a failed node.
   lab.env["TMPDIR"] = lab.dir;
   return lab.run("scenario", "run", "double-sign", ...cometWith(lab, variant));
+}
+
+/** Writes a file for toy-store.ts, with only the fields of release 0.8.0. Returns the flags that run it. */
+export function storeThat(lab: Lab, does: string): string[] {
+  const program = JSON.stringify([process.execPath, fileURLToPath(new URL("toy-store.js", import.meta.url))]);
+  const file = `export default {
+    title: "Store", tolerates: "crashes", wiring: "per-peer", idles: true, defaultApp: "works",
+    commands: ({ clientPort }, { app }) => [{ words: [...${program}, String(clientPort), ...app.split(" ")], opens: clientPort }],
+    height: (node) => node.http("/height"),
+    blockAt: async (node, height) => ({ hash: "a", operations: [await node.http("/get/" + height)] }),
+    submit: async (node, word) => ({ height: await node.http("/put/" + word) }),
+    sample: (word) => word,
+  };`;
+  writeFileSync(join(lab.dir, "store.mjs"), file);
+  return ["--node", "./store.mjs", "--app", does, "--f", "0"];
 }
