@@ -50,6 +50,7 @@ describe("bft check", () => {
       return await work();
     } finally {
       renameSync(original, path);
+      rmSync(join(lab.cluster, "verdicts.json"), { force: true });
     }
   }
 
@@ -106,7 +107,7 @@ describe("bft check", () => {
       await until("each trace contains a start", () => [0, 1, 2, 3].every(started));
       const checked = await check();
       expectVerdict(checked, "holds", 0);
-      expect(checked.summary).to.match(/^holds: all \d+ checks, but there has been no request yet$/);
+      expect(checked.summary).to.match(/^holds: \d+ of \d+ checks; \d+ not tested; there has been no request yet$/);
       expect(named(checked, "monotone").looked).to.match(/^4 starts, /);
       expect(named(checked, "linearizability").looked).to.equal("0 requests from 0 clients");
     });
@@ -169,7 +170,7 @@ describe("bft check", () => {
       await lab.ok("submit", "--read", "get x");
       const [checked, text] = await Promise.all([check(), lab.ok("check")]);
       expectVerdict(checked, "holds", 0);
-      expect(checked.summary).to.match(/^holds: all \d+ checks$/);
+      expect(checked.summary).to.match(/^holds: \d+ of \d+ checks; \d+ not tested$/);
       expect(checked.liars).to.deep.equal([2]);
       expect(named(checked, "linearizability").looked).to.equal("6 requests from 1 client");
       const lines = text.trim().split("\n");

@@ -115,7 +115,7 @@ describe("classics on real processes @long", () => {
     expect(await json("submit", "1")).to.deep.include({ code: 0, down: [0], withoutOutput: [0, 1, 2, 3] });
     await lab.ok("resume", "0");
     await lab.ok("down");
-    expect(await lab.ok("check")).to.match(/totality +holds +2 of 2 instances/);
+    expect(await lab.ok("check")).to.match(/totality +holds +1 of 2 instances/);
   });
 
   it("lets Ben-Or decide with real coins", async () => {

@@ -174,7 +174,7 @@ describe("a cluster on several machines @long", () => {
     expect(code, stderr).to.equal(0);
     expect(stdout).to.match(/ 4 replicas \(f = 1\)/);
     await serving(4);
-    expect((await bft("check")).stdout).to.match(/^holds: all/m);
+    expect((await bft("check")).stdout).to.match(/^holds: /m);
     expect((await bft("explain", "1")).stdout, "the operator has the records of the old cluster").to.match(/was executed by/);
     // Without a, the others need the new one.
     hosts.plug("a", "down");

@@ -65,7 +65,7 @@ describe("a cluster whose members change under load @long", () => {
       await Promise.race([following, until("the program has heard of everything", () => followed.length >= submitted)]);
       expect(followed).to.deep.equal(counted);
       const folders = [lab.cluster, ...changes.map((_, i) => `${lab.cluster}/earlier/${i + 1}`)];
-      for (const folder of folders) expect(await lab.ok("check", "--dir", folder), folder).to.match(/^holds: all/m);
+      for (const folder of folders) expect(await lab.ok("check", "--dir", folder), folder).to.match(/^holds: /m);
       if (protocol !== "raft") return;
       const file = `${lab.cluster}/cluster.json`;
       writeFileSync(file, readFileSync(file, "utf8").replace(/("stateDigest": ")\w{8}/, "$100000000"));

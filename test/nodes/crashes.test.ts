@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
@@ -83,6 +83,18 @@ describe("the flags of bft kill and bft restart @long", function () {
     await lab.ok("kill", "0,1,2");
     expect(await refusal("restart", "3", "--wipe")).to.contain("replica 3 was not wiped, because no other");
   });
+
+  for (const kind of ["node", "replica"])
+    it(`refuse to wipe a ${kind} whose folder is a link, before they stop it`, async () => {
+      await (kind === "node" ? up() : lab.up());
+      const outside = join(lab.dir, "outside");
+      renameSync(inReplica(3), outside);
+      symlinkSync(outside, inReplica(3));
+      const pid = (await shown(3))?.pid;
+      expect(await refusal("restart", "3", "--wipe")).to.contain("replica-3 is a link");
+      if (kind === "node") expect(await refusal("byzantine", "3")).to.contain("replica-3 is a link");
+      expect(await shown(3)).to.include({ pid });
+    });
 
   it("start a wiped node again if it could not reach its peers", async () => {
     const file = `import toy from ${JSON.stringify(FILE)};

@@ -1,5 +1,6 @@
 // An entry of its own, because these files load a part of the simulator's package, which `bft run` must not.
 export { killAt, writePoints } from "./kill-at.js";
 export { whyNoRestart, whyNoTwins } from "./limits.js";
+export { filesBelow, requireOwnFolder } from "./own-folder.js";
 export { isTraced, slowDiskWords, whyNoSlowDisk } from "./slow-disk.js";
 export { wipeFolder } from "./wipe-folder.js";

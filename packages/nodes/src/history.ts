@@ -3,11 +3,12 @@ import { natural } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import type { Answers } from "./answers.js";
+import { acknowledgedSchema, type Request, Requests } from "./requests.js";
 import { amnesiaSchema, Wipes, wipeSchema } from "./wipes.js";
 
 /** Hashes are compared for this many of each replica's latest heights. */
 export const HEIGHTS_MAX = 10_000;
-const FACTS_MAX = 1000;
+const EVIDENCE_MAX = 1000;
 /** A block can be read before its request is acknowledged. So each replica's latest operations are kept. */
 const DIGESTS_MAX = 20_000;
 
@@ -23,8 +24,14 @@ export const factSchema = v.variant("kind", [
   v.object({ kind: v.literal("rejoined"), replica: natural }),
   /** What a replica runs from now on. Null stands for what the cluster began with. */
   v.object({ kind: v.literal("programs"), replica: natural, program: v.nullable(v.string()), app: v.nullable(v.string()) }),
-  /** `operation` is shortened for people, and `digest` is that of the whole operation. */
-  v.object({ kind: v.literal("acknowledged"), replica: natural, height: natural, operation: v.string(), digest: v.string() }),
+  v.object({ kind: v.literal("started"), replica: natural }),
+  /** A running node has dropped its oldest blocks without saying so. */
+  v.object({ kind: v.literal("prunes") }),
+  acknowledgedSchema,
+  /** A check has found the held requests up to this one. */
+  v.object({ kind: v.literal("settled"), height: natural, digest: v.string() }),
+  /** Since a restart, `replica` refuses the block of an acknowledged request, and nothing says that it prunes. */
+  v.object({ kind: v.literal("vanished"), replica: natural, height: natural, digest: v.string() }),
   /** Whether the block of an acknowledged request contained it, when that block was read from `replica`. */
   v.object({ kind: v.literal("found"), replica: natural, height: natural, digest: v.string(), isPresent: v.boolean() }),
   /** A request has got no answer, although blocks came. */
@@ -52,7 +59,15 @@ type AnyFact = v.InferOutput<typeof factSchema>;
 /** Something that a verdict must remember, even after all nodes have restarted. */
 export type Fact<Kind = AnyFact["kind"]> = Extract<AnyFact, { kind: Kind }>;
 
-type Request = Pick<Fact<"acknowledged">, "height" | "digest">;
+/** An acknowledged request that replicas lacked while they were honest. */
+export interface Loss {
+  readonly request: Fact<"acknowledged">;
+  readonly replicas: readonly number[];
+  /** True if its whole block is gone. */
+  readonly hasVanished: boolean;
+  /** True if too many replicas had lost their data before. */
+  readonly isExcused: boolean;
+}
 
 /** The digests of the operations in one replica's latest blocks, by height. */
 class RecentOperations {
@@ -77,7 +92,7 @@ class RecentOperations {
 
 /** What the replicas have reported so far. It does no I/O. */
 export class History {
-  readonly requests: Fact<"acknowledged">[] = [];
+  readonly acknowledged = new Requests();
   readonly evidence: Fact<"evidence">[] = [];
   /** The first failure of each replica. */
   readonly failures: Fact<"failure">[] = [];
@@ -89,19 +104,30 @@ export class History {
   overdue: Fact<"overdue"> | null = null;
   /** The latest height at which an honest replica's block has any operation. */
   lastFilled = 0;
-  /** How many requests no longer fit into `requests`. */
-  olderRequests = 0;
+  prunes = false;
+  /** The first loss that is excused, and the first one that is not. */
+  readonly #losses = new Map<boolean, Loss>();
   readonly #liars = new Set<number>();
   /** The lowest conflict of each pair of replicas. */
   readonly #conflicts = new Map<string, Fact<"conflict">>();
   readonly #hashes: readonly Map<number, string>[];
   readonly #recent: readonly RecentOperations[];
-  /** For each of `requests`, whether each replica's block contained it. */
-  readonly #found = new WeakMap<Request, Map<number, boolean>>();
 
   constructor(replicas: number) {
     this.#hashes = range(replicas).map(() => new Map());
     this.#recent = range(replicas).map(() => new RecentOperations());
+  }
+
+  get requests(): readonly Fact<"acknowledged">[] {
+    return this.acknowledged.all;
+  }
+
+  get olderRequests(): number {
+    return this.acknowledged.dropped;
+  }
+
+  get losses(): readonly Loss[] {
+    return [...this.#losses.values()];
   }
 
   get liars(): readonly number[] {
@@ -119,7 +145,7 @@ export class History {
 
   /** Whether the replica's block contained one of `requests` whenever it was read. Null if it never was. */
   wasPresent(request: Request, replica: number): boolean | null {
-    return this.#found.get(request)?.get(replica) ?? null;
+    return this.acknowledged.wasPresent(request, replica);
   }
 
   /** What the latest blocks say about a request. */
@@ -163,12 +189,25 @@ export class History {
     return this.overdue !== null && digests.has(this.overdue.digest) ? [...found, { kind: "included" }] : found;
   }
 
-  /** A request that was missing once stays missing. */
-  #addFound({ replica, height, digest, isPresent }: Fact<"found">): boolean {
-    const request = this.requests.findLast((each) => each.height === height && each.digest === digest);
-    const found = request && this.#found.get(request);
-    if (found === undefined || found.get(replica) === false || found.get(replica) === isPresent) return false;
-    found.set(replica, isPresent);
+  #addFound(fact: Fact<"found" | "vanished">): boolean {
+    const request = this.acknowledged.find(fact);
+    const isPresent = fact.kind === "found" && fact.isPresent;
+    if (request === undefined || !this.acknowledged.noteFound(request, fact.replica, isPresent)) return false;
+    if (!isPresent && !this.#liars.has(fact.replica)) this.#addLoss(request, fact.replica, fact.kind === "vanished");
+    return true;
+  }
+
+  #addLoss(request: Fact<"acknowledged">, replica: number, hasVanished: boolean): void {
+    const firstHarmed = Math.min(request.height, this.fork?.height ?? request.height);
+    const isExcused = firstHarmed <= (this.wipes.excess?.upTo ?? -1);
+    const loss = this.#losses.get(isExcused) ?? { request, replicas: [], hasVanished, isExcused };
+    if (loss.request === request) this.#losses.set(isExcused, { ...loss, replicas: ascending([...loss.replicas, replica]) });
+  }
+
+  /** The first evidence against an honest replica is never dropped. */
+  #addEvidence(fact: Fact<"evidence">): boolean {
+    if (this.evidence.some(({ replica, block }) => replica === fact.replica && block >= fact.block)) return false;
+    if (this.evidence.push(fact) > EVIDENCE_MAX) this.evidence.splice(this.evidence[0]?.hadNoTwin ? 1 : 0, 1);
     return true;
   }
 
@@ -187,6 +226,7 @@ export class History {
         return true;
       case "wiped":
       case "amnesia":
+        if (fact.kind === "wiped") this.acknowledged.noteWipe(fact.replica);
         // A loss explains no fork that came before it.
         this.wipes.add({ ...fact, isTooMuch: fact.isTooMuch && this.fork === null });
         return true;
@@ -197,12 +237,20 @@ export class History {
         return true;
       case "acknowledged":
         if (this.#liars.has(fact.replica)) return false;
-        this.requests.push(fact);
-        this.#found.set(fact, new Map());
+        this.acknowledged.add(fact);
         this.overdue = null;
-        this.olderRequests += this.requests.splice(0, this.requests.length - FACTS_MAX).length;
+        return true;
+      case "started":
+        this.acknowledged.noteStart(fact.replica);
+        return true;
+      case "settled":
+        this.acknowledged.release(fact);
+        return true;
+      case "prunes":
+        this.prunes = true;
         return true;
       case "found":
+      case "vanished":
         return this.#addFound(fact);
       case "overdue":
         this.overdue = fact;
@@ -217,10 +265,7 @@ export class History {
         this.failures.push(fact);
         return true;
       case "evidence":
-        if (this.evidence.some(({ replica, block }) => replica === fact.replica && block >= fact.block)) return false;
-        this.evidence.push(fact);
-        this.evidence.splice(0, this.evidence.length - FACTS_MAX);
-        return true;
+        return this.#addEvidence(fact);
       case "conflict": {
         const pair = fact.sides.map(({ replica }) => replica).join();
         if ((this.#conflicts.get(pair)?.height ?? Number.POSITIVE_INFINITY) <= fact.height) return false;

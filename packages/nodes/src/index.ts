@@ -2,7 +2,7 @@ export { oneLine } from "./answers.js";
 export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes } from "./client.js";
 export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js";
 export { createNodes, type NodesOptions } from "./create.js";
-export { evidenceText, forkText } from "./history.js";
+export { evidenceText, forkText, type Loss } from "./history.js";
 export type { Turn } from "./interface.js";
 export { addressOf, homeOfNode } from "./layout.js";
 export { GUARDED } from "./process-groups.js";

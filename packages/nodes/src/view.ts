@@ -1,7 +1,7 @@
 import { type QuorumSystem, type Staked, stakeOf } from "@bft/core";
 import type { LinkFault } from "@bft/net";
 import type { Answers } from "./answers.js";
-import type { Fact } from "./history.js";
+import type { Fact, Loss } from "./history.js";
 
 /** What was last read from a replica or a twin. */
 export interface NodeView {
@@ -20,6 +20,10 @@ export interface NodeView {
   readonly hasHalted: boolean;
   /** Why it could not start, or how it has ended, if that need not be its own fault. */
   readonly whyDown: string | null;
+  /** True if `whyDown` is from `cannotStart` in the node's file. */
+  readonly isExcused?: boolean;
+  /** Set while one of its programs is overdue with its port, after a restart. */
+  readonly hangs?: string | undefined;
   /** The latest answer of `isReady`. */
   readonly isReady: boolean;
   /** Why something could not be read. */
@@ -92,7 +96,9 @@ export interface NodesReading {
   /** For each replica, the heights whose hashes were read, and the height up to which they should have been. */
   readonly compared: readonly Readonly<Record<"from" | "to" | "wanted", number>>[];
   /** The latest acknowledged requests, and what each replica has at that height, or had before it pruned the block. */
-  readonly requests: readonly (Fact<"acknowledged"> & { readonly found: readonly Presence[] })[];
+  readonly requests: readonly (Fact<"acknowledged"> &
+    Readonly<{ found: readonly Presence[]; formerHolders?: readonly number[] }>)[];
+  readonly losses?: readonly Loss[];
   readonly olderRequests: number;
   /** Each replica's height before the wait, and the height to reach. Null if nothing can cause a block. */
   readonly progress: Readonly<{ before: readonly (number | null)[]; goal: number; withinMs: number }> | null;
@@ -105,9 +111,10 @@ export interface NodesReading {
 /**
  * - `behind`: the node has not reached that height.
  * - `pruned`: the node had dropped the block, or never had it, when bft first asked.
+ * - `refused`: the node had the block before a restart, but now refuses it, and its latest block too.
  * - `unlisted`: the node's file doesn't list a block's operations.
  */
-export type Presence = "present" | "absent" | "behind" | "pruned" | "unread" | "unlisted";
+export type Presence = "present" | "absent" | "behind" | "pruned" | "refused" | "unread" | "unlisted";
 
 /** The running replicas with the most stake that reach each other, perhaps through others. */
 export function mainGroup({ nodes, links }: Pick<NodesView, "nodes" | "links">, system: Staked): readonly number[] {

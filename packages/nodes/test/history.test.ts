@@ -70,6 +70,14 @@ describe("the history of a cluster of nodes", () => {
     expect(history.overdue).to.equal(null);
   });
 
+  it("holds a bounded number of older requests whose blocks are unread, until a check has found them", () => {
+    for (let height = 1; height <= 6_000; height++)
+      history.add({ kind: "acknowledged", replica: 0, height, operation: "", digest: "" });
+    expect([history.requests[0]?.height, history.olderRequests]).to.eql([1, 1_000]);
+    history.add({ kind: "settled", height: 4_000, digest: "" });
+    expect([history.requests[0]?.height, history.olderRequests]).to.eql([5_001, 5_000]);
+  });
+
   it("keeps a bounded number of hashes", () => {
     for (let height = 1; height <= HEIGHTS_MAX + 1; height++) read(history, 0, height, "a");
     expect([history.hashesAt(1)[0], history.hashesAt(2)[0]]).to.deep.equal([null, "a"]);

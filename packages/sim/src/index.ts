@@ -41,7 +41,7 @@ export { PROBES, shrinkSteps } from "./shrink/shrink.js";
 export { type Attack, type AttackOptions, attackOf, type Culprit, culpritsOf } from "./slowdown/attack.js";
 export { measureSlowdown, type Slowdown, WAIT_MIN_MS } from "./slowdown/measure.js";
 export { accountFor } from "./story/account.js";
-export { type Crash, withoutDetails } from "./story/crash.js";
+export { type Crash, crashIn, crashSymptom, withoutDetails } from "./story/crash.js";
 export type { Tracer } from "./story/quotes.js";
 export { Recording } from "./story/record.js";
 export { rowsOf } from "./story/rows.js";

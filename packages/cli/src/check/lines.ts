@@ -26,7 +26,7 @@ export function limitLines({ liars, since, before }: CheckReport, width: number)
   return [
     ...(liars.length === 0 ? [] : [[span(`not judged, because of earlier lies: ${replicasNamed(liars)}`, "dim")]]),
     ...(since === null ? [] : paragraph(sinceText(since), width, "dim")),
-    ...(before === null ? [] : paragraph(beforeText(before, "check"), width, "dim")),
+    ...(before === null ? [] : paragraph(`apart from violations, ${beforeText(before, "check")}`, width, "dim")),
   ];
 }
 

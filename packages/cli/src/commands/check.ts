@@ -13,13 +13,13 @@ import { authWarning } from "../status/unauthenticated.js";
 export default folderCommand({
   summary: "check whether the cluster has behaved correctly so far",
   description: [
-    "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It changes nothing, and does not judge replicas that have lied.",
+    "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It does not judge a replica after its first lie.",
     "With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. To test progress, it submits a few requests (docs/nodes.md).",
     'With a classic, such as phase-king, it judges each instance. If one has broken an assumption, the verdict is at best "unknown" (docs/classic-clusters.md).',
-    'If the oldest records have been deleted to save space, the verdict is "unknown".',
+    "If the oldest records have been deleted to save space, it judges the rest, and says so. A violation of safety that it has once found stays until bft up --fresh.",
     'A search, such as the one for a valid order of the requests, gets the processor time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (docs/checkers.md).',
-    "It judges the time since the last change of the members. For the time before, use --dir .bft/earlier/1 (docs/members.md).",
-    'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false. With --history, dir and auth are null, and readAs says how the file was understood.',
+    "Of the time before a change of the members, it reports only violations. For all checks of that time, use --dir .bft/earlier/1 (docs/members.md).",
+    'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false, and a violation that slow replicas could explain has mightRecover: true. With --history, dir and auth are null, and readAs says how the file was understood.',
     "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, or for a usage error.",
   ],
   examples: [

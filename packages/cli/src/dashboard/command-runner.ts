@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import { reasonOf } from "@bft/cluster/base/errors";
-import { submitInstance } from "@bft/cluster/classic/submit";
+import { submitAndRemember } from "@bft/cluster/check/classic";
 import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
@@ -55,7 +55,7 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
   async function send(operation: string) {
     if (!isNodes(cluster)) {
       const classic = classicNamed(cluster.config.protocol);
-      if (classic !== null) return submitInstance(cluster, classic, operation, closing.signal);
+      if (classic !== null) return submitAndRemember(cluster, classic, operation, closing.signal);
     }
     return client.submit([operation], { timeoutMs: SUBMIT_TIMEOUT_MS });
   }

@@ -3,13 +3,15 @@ import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
 import { sizeOf, smallerPlans } from "@bft/cluster/loop/shrink";
 import type { Plan } from "@bft/cluster/loop/steps";
-import { truthy } from "@bft/core";
+import { getOrCreate, truthy } from "@bft/core";
 import { orNull } from "@bft/modules";
+import { oneLine } from "@bft/nodes";
 import { harmOf } from "@bft/observe";
 import { span } from "../terminal/line.js";
 import { pathsIn, writeWhole } from "../test/folder.js";
-import { fileNameFor, readKept } from "../test/kept.js";
+import { fileNameFor, readKept, SYMPTOM_MARK } from "../test/kept.js";
 import type { Entry } from "../test/report.js";
+import { type FormerCrash, isSameCrash } from "./former-ids.js";
 import { saveLogs } from "./logs.js";
 import type { FailedRun, Run } from "./one-run.js";
 import { scenarioText, stepLine } from "./scenario-file.js";
@@ -41,6 +43,9 @@ interface Finding {
 
 /** The findings of a test on real processes. Each is saved at once, so that it outlasts a killed process. */
 export class LiveFindings {
+  readonly formerCrashes: FormerCrash[] = [];
+  /** By id. */
+  readonly #formerIds = new Map<string, Set<string>>();
   readonly #all = new Map<string, Finding>();
   readonly #folder: string;
   readonly #subject: Subject;
@@ -53,21 +58,28 @@ export class LiveFindings {
   }
 
   get entries(): readonly Entry[] {
-    return [...this.#all.values()].map(entryOf);
+    return [...this.#all].map(([id, finding]) => ({ ...entryOf(finding), formerIds: [...(this.#formerIds.get(id) ?? [])] }));
   }
 
   addKept(run: FailedRun, file: string, text: string, repeated: number): void {
+    this.#recognize(run, file);
     if (this.#all.has(run.id)) return;
     this.#all.set(run.id, { run, file, text, isKept: true, runs: 0, firstSize: 0, repeated, shownAgain: 1 });
-    saveLogs(this.#folder, run.id, run.logs);
+    saveLogs(this.#folder, run.id, run.logs, run.data);
     this.#onChange();
   }
 
   add(run: FailedRun): void {
+    this.#recognize(run, null);
     const finding = this.#all.get(run.id) ?? this.#first(run);
     finding.runs += 1;
     const isSmaller = finding.repeated === 0 && sizeOf(run.plan) < sizeOf(finding.run.plan);
     if (!finding.isKept && (finding.runs === 1 || isSmaller)) this.#save(finding, run);
+  }
+
+  #recognize(run: FailedRun, replayed: string | null): void {
+    for (const former of this.formerCrashes)
+      if (isSameCrash(former, run, replayed)) getOrCreate(this.#formerIds, run.id, () => new Set()).add(former.id);
   }
 
   #first(run: FailedRun): Finding {
@@ -117,10 +129,12 @@ export class LiveFindings {
     const isOurs = present === null || present === finding.text;
     const about = truthy([run.what, run.parting && `The replicas part ${run.parting.text}`]).join(". ");
     finding.run = run;
-    finding.text = scenarioText(this.#subject, run.id, about, run.steps);
+    // The reader of scenarios counts open brackets, even in comments.
+    const mark = run.checker === "broke" ? `${SYMPTOM_MARK}${oneLine(run.symptom).replace(/[[{]/g, "(")}\n` : "";
+    finding.text = mark + scenarioText(this.#subject, run.id, about, run.steps);
     this.#onChange();
     if (!isOurs) return;
-    saveLogs(this.#folder, run.id, run.logs);
+    saveLogs(this.#folder, run.id, run.logs, run.data);
     writeWhole(this.#pathOf(finding.file), finding.text);
   }
 }

@@ -1,8 +1,9 @@
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { causeOf } from "@bft/cluster/loop/cause";
 import { Load } from "@bft/cluster/loop/load";
 import { Player } from "@bft/cluster/loop/player";
 import type { Plan, Step } from "@bft/cluster/loop/steps";
-import { headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/symptom";
+import { failureIn, headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/symptom";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { killAll } from "@bft/cluster/running/stop";
 import { range } from "@bft/core";
@@ -13,6 +14,7 @@ import { startTemporary, type TemporaryCluster } from "../running/temporary-clus
 import { isAboutToStop } from "../sim/signalled.js";
 import { idOf } from "../test/known.js";
 import { serviceToReplicate } from "../up/custom-service.js";
+import { DATA_BYTES_MAX, type Data, readData } from "./data.js";
 import { readLog } from "./logs.js";
 import type { Subject } from "./subject.js";
 
@@ -30,12 +32,15 @@ export interface FailedRun extends Traces {
   readonly replicas: readonly number[];
   readonly symptom: string;
   readonly title: string;
+  /** For a crash: the line by which it has shown. */
+  readonly failure: string;
+  readonly data: readonly Data[];
   readonly plan: Plan;
   readonly parting: ReturnType<typeof partingOf>;
 }
 
-/** A run whose last check had no verdict. */
-export type UnjudgedRun = Traces & { readonly kind: "unknown" };
+/** A run whose last check had no verdict. `stayedDown` is a replica that should have run, and has no excuse. */
+export type UnjudgedRun = Traces & Readonly<{ kind: "unknown"; stayedDown: number | undefined }>;
 
 /** How the life of one cluster has ended. */
 export type Run = Readonly<{ kind: "holds" }> | UnjudgedRun | FailedRun;
@@ -87,20 +92,41 @@ async function start({ system, size, load }: Subject, signal: AbortSignal): Prom
 async function outcomeOf({ cluster, load, player }: Rig): Promise<Run> {
   const { ruling, steps, plan } = player;
   if (ruling.kind === "holds") return ruling;
-  const [heights, { nodes }] = await Promise.all([cluster.heights(), cluster.look()]);
+  const [heights, { nodes, replicas: members }] = await Promise.all([cluster.heights(), cluster.look()]);
   const logs = (await Promise.all(range(heights.length).map((id) => cluster.logOf(id)))).map(readLog);
   // The cluster's folder is about to be deleted.
   const portable = (text: string) => text.replace(/; see [^;]*\.log/g, "").replaceAll(`${cluster.dir}/`, "");
   if (ruling.kind === "unknown") {
     const what = load.served === 0 ? `no request got through: ${load.lastFailure}` : ruling.why;
-    return { kind: "unknown", what: portable(what), steps, logs };
+    const down = members.filter(({ id, process }) => process === "down" && !player.inEffect.down.includes(id));
+    const stayedDown = down.find(({ id }) => !nodes?.nodes[id]?.isExcused && !nodes?.liars.includes(id))?.id;
+    return { kind: "unknown", what: portable(what), steps, logs, stayedDown };
   }
-  const { violation } = ruling;
-  const { checker, replicas } = violation;
+  const { checker, replicas } = ruling.violation;
+  const failure = failureIn(ruling.violation.what);
+  const cause = nodes && checker === "broke" ? causeOf(failure, logs[replicas[0] ?? 0] ?? "") : null;
+  const violation = { ...ruling.violation, cause };
   const symptom = symptomOf(violation);
   const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
   const id = idOf({ checker, symptom, needs: [] });
   const parting = partingOf(violation, lastSeen);
   const title = portable(headlineOf(violation));
-  return { kind: "violated", id, checker, replicas, symptom, title, what: portable(violation.what), parting, plan, steps, logs };
+  const what = portable(cause ? violation.what.replace(/(?<=has failed: ).*(?=; see )/s, () => title) : violation.what);
+  await killAll(cluster);
+  const data = logs.map((_, replica) => readData(cluster.homeOf(replica), DATA_BYTES_MAX / logs.length));
+  return {
+    kind: "violated",
+    id,
+    checker,
+    replicas,
+    symptom,
+    title,
+    failure: portable(failure),
+    what,
+    parting,
+    plan,
+    steps,
+    logs,
+    data,
+  };
 }

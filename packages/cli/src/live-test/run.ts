@@ -21,6 +21,7 @@ import type { Replay, Report } from "../test/report.js";
 import type { TestOrder } from "../test/run.js";
 import { Coverage, whyNoTest } from "./coverage.js";
 import { type Attempt, LiveFindings } from "./findings.js";
+import { formerCrashIn } from "./former-ids.js";
 import { saveLogs } from "./logs.js";
 import { runOnce, type UnjudgedRun } from "./one-run.js";
 import { readScenario, scenarioText } from "./scenario-file.js";
@@ -51,6 +52,8 @@ export class LiveTest {
   readonly #obstacles: string[] = [];
   readonly #stopping = new AbortController();
   readonly #elapsedMs = stopwatch("clock");
+  /** It prevents a pass, but the search goes on. */
+  #downReason: string | null = null;
   #doing = () => "starting";
 
   /** @param onFinding gets a report with the findings so far, because the process can be killed at any time */
@@ -104,6 +107,7 @@ export class LiveTest {
     const { folder, subject } = this.#order;
     const kept = keptScenario(folder, file, subject);
     if (typeof kept === "string") return { outcome: "unreadable", reason: kept };
+    this.#findings.formerCrashes.push(...truthy([formerCrashIn(folder, file, kept)]));
     const doubts: string[] = [];
     for (const attempt of range(REPLAYS_MAX, 1)) {
       this.#doing = () => `replaying ${file}, run ${attempt} of at most ${REPLAYS_MAX}`;
@@ -116,6 +120,7 @@ export class LiveTest {
         this.#findings.addKept(run, file, kept.text, attempt);
         return { outcome: "failed", reason: null };
       }
+      if (run.kind === "unknown") this.#noteIfDown(run);
       doubts.push(...truthy([run.kind === "unknown" ? run.what : refusal]));
     }
     const judged = REPLAYS_MAX - doubts.length;
@@ -157,7 +162,13 @@ export class LiveTest {
       const advice = "give bft requests that your application accepts, with --load (docs/test-nodes.md)";
       throw new Error(run.kind === "unknown" ? `${run.what}; ${advice}` : "no request got through");
     }
-    if (run.kind === "unknown") this.#keepUnjudged(run);
+    if (run.kind !== "unknown") return;
+    this.#keepUnjudged(run);
+    this.#noteIfDown(run);
+  }
+
+  #noteIfDown({ stayedDown, what }: UnjudgedRun): void {
+    if (stayedDown !== undefined) this.#downReason ??= `replica ${stayedDown} stayed down after a repair (${what})`;
   }
 
   #choicesFor(cluster: RunningCluster): Choices {
@@ -227,7 +238,7 @@ export class LiveTest {
       notTried,
       notTested: notTestedIn(subject.system),
       unused: [],
-      obstacles: this.#obstacles,
+      obstacles: truthy([...this.#obstacles, this.#downReason]),
       live: { ...covered, whyNot: Object.fromEntries(reasons), scenarioFlags: scenarioFlagsOf(subject) },
     };
   }

@@ -28,7 +28,10 @@ export function scenarioText({ system, size }: Subject, name: string, about: str
 }
 
 /** Reads a kept scenario, which then ends with a check. @throws Error with the reason why `bft test` cannot play it */
-export function readScenario(text: string, subject: Subject): Readonly<{ size: Size; steps: readonly Step[] }> {
+export function readScenario(
+  text: string,
+  subject: Subject,
+): Readonly<{ name: string; about: string; size: Size; steps: readonly Step[] }> {
   const { system } = subject;
   const parsed = parseScenario(text, null, "node" in system ? loadSystem(system.node) : undefined);
   if (!parsed.ok) throw new Error(`line ${parsed.problems[0]?.line}: ${parsed.problems[0]?.message}`);
@@ -36,7 +39,12 @@ export function readScenario(text: string, subject: Subject): Readonly<{ size: S
   const steps = (scenario.plays[0]?.steps ?? []).map((step) => stepOf(step, subject));
   if (!steps.some((step) => step.kind === "load" && step.seed !== null)) throw new Error('it has no step such as "load: 1"');
   const size = { faults: scenario.faults, ...stakesField(scenario) };
-  return { size, steps: steps.at(-1)?.kind === "check" ? steps : [...steps, { kind: "check" }] };
+  return {
+    name: scenario.name,
+    about: scenario.about,
+    size,
+    steps: steps.at(-1)?.kind === "check" ? steps : [...steps, { kind: "check" }],
+  };
 }
 
 function stepOf(step: ScenarioStep, { upgrade }: Subject): Step {

@@ -116,9 +116,13 @@ function isRefusal(error: unknown): error is Error {
 
 /** `until` is a time from `traceNow`. */
 function judgeTraces(cluster: Cluster, until: number) {
-  const trace = new ClusterTrace(cluster.dir, cluster.config, until);
   const events: TraceEvent[] = [];
-  const { violations, history, order } = judgeTrace(trace, cluster.config, (event) => events.push(event));
+  const read = (kind: "all" | "judged") => new ClusterTrace(cluster.dir, cluster.config, until, { kind });
+  const latest = judgeTrace(read("all"), cluster.config, (event) => events.push(event));
+  // Under load, the older parts of a trace are packed. They are of no use for a chart, but can show a violation.
+  const { trace, violations, history, order } = latest.trace.isWhole()
+    ? latest
+    : judgeTrace(read("judged"), cluster.config, () => undefined);
   const { verdict, name, why, replicas, seq } = checkClients(cluster, trace, history, order);
   const at = events.at(-1)?.at ?? 0;
   if (verdict === "violated") violations.push({ checker: name, at, what: why ?? "", replicas, seq });

@@ -146,8 +146,9 @@ export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Sp
   ];
 }
 
-function restartNotes({ replica, waitsFor, slowDiskMs, program, app }: NodeView): readonly Span[] {
+function restartNotes({ replica, hangs, waitsFor, slowDiskMs, program, app }: NodeView): readonly Span[] {
   return truthy([
+    hangs && span(`replica ${replica} is still starting: ${hangs}`, "warn"),
     waitsFor && span(`replica ${replica} was wiped, and ${waitsFor}`, "warn"),
     slowDiskMs !== undefined && span(`replica ${replica} has a slow disk: each write takes ${slowDiskMs} ms more`, "warn"),
     program && span(`replica ${replica} has the program ${program}`),

@@ -1,5 +1,5 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { submitInstance } from "@bft/cluster/classic/submit";
+import { submitAndRemember } from "@bft/cluster/check/classic";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { hasFaultyLinks } from "@bft/cluster/model/classic";
@@ -28,7 +28,7 @@ export async function submitToClassic(
   const verdicts: InstanceRun["verdict"]["kind"][] = [];
   for await (const words of requests) {
     const stop = flags.timeout === undefined ? null : AbortSignal.timeout(Math.ceil(flags.timeout));
-    const run = await submitInstance(cluster, classic, words.join(" "), stop);
+    const run = await submitAndRemember(cluster, classic, words.join(" "), stop);
     output.object(instanceJson(run));
     if (flags.quiet)
       output.values([

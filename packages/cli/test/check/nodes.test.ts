@@ -40,6 +40,11 @@ const staked = (stakes: number[], faults: number, quorum: number) => ({
 const lostUpTo = (upTo: number) => ({ excess: { kind: "amnesia", replica: 1, upTo, isTooMuch: true } as const });
 const LOST = request("absent", "absent", "absent", "absent");
 
+const behindAfterRestartOf = (...formerHolders: number[]) => ({
+  ...seen([DOWN]),
+  requests: request("unread", "behind", "behind", "refused").requests.map((each) => ({ ...each, formerHolders })),
+});
+
 /** A history, and the checks that must not hold for it. */
 const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ["a healthy cluster", request("present", "present", "behind", "present"), ""],
@@ -57,6 +62,8 @@ const CASES: readonly (readonly [string, Partial<NodesReading>, string])[] = [
   ],
   ["a request whose block nobody delivers", request("unread", "behind", "behind", "behind"), "durability unknown"],
   ["a request whose block all have lost", request("behind", "behind", "behind", "behind"), "durability violated"],
+  ["a request that only a dead replica has had", behindAfterRestartOf(), "durability unknown"],
+  ["a request that a quorum has lost in a restart", behindAfterRestartOf(1, 2, 3), "durability violated"],
   ["a panic of a node that goes on", { failures: [{ kind: "failure", replica: 2, why: "panic" }] }, "broke violated"],
   ["a halt without faults", seen(ALL_STUCK), "liveness violated"],
   ["a halt that was healed late", { ...seen(ALL_STUCK), haveFaultsChanged: true }, "liveness unknown"],

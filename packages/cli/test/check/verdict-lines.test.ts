@@ -17,7 +17,7 @@ function texts(checks: readonly CheckLine[], more: string | null = "bft check --
 describe("the verdict of bft check about a cluster", () => {
   it("comes first, and is followed by the promises", () => {
     expect(texts([agreement, order, ...idle])).to.deep.equal([
-      "holds: all 3 checks",
+      "holds: 2 of 3 checks; not tested: checkpoint-equality",
       "  agreement  holds  correct replicas execute the same operations",
       "of 2 more checks, 1 holds and 1 had nothing to judge; to see all: bft check --all",
     ]);

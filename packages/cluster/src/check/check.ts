@@ -7,10 +7,12 @@ import { replicasNamed } from "../base/text.js";
 import { beforeOf, type Cluster, clustersIn } from "../folder/cluster.js";
 import { collectParts } from "../folder/collect.js";
 import { lookAt } from "../look/look.js";
-import type { ClusterModel } from "../model/model.js";
+import { type ClusterModel, factsOf } from "../model/model.js";
+import { newModel } from "../model/observe.js";
 import { checkClients } from "./history.js";
 import { SEARCH_MS } from "./limits.js";
 import { livenessOf, stateLine, unlessLinksFail } from "./live.js";
+import { lastingIn, remembering, withEarlier } from "./memory.js";
 import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.js";
 import { judgedNow } from "./suspects.js";
 import { checkTrace } from "./trace.js";
@@ -44,20 +46,38 @@ async function checkOnce(cluster: Cluster, withinMs: number, onStep: (doing: str
   onStep("checking linearizability");
   const answers = history?.filter(({ kind }) => kind === "answered").length ?? 0;
   const clients = unlessEmpty(checkClients(cluster, honest, history, order, searchMs), answers);
+  const executedTo = (live?.model.executedTo ?? 0) - (cluster.config.start?.seq ?? 0);
   const last =
-    live === null ? await endLines(cluster) : [judgedNow(live.model, (model) => stateLine(model, liars), searchMs), live.line];
+    live === null
+      ? await endLines(cluster)
+      : [
+          judgedNow(live.model, (model) => stateLine(model, liars), searchMs),
+          unlessEmpty(live.line, Math.max(answers, executedTo)),
+        ];
   const recorded = durability.ofRecords(liars);
   const judge = (model: ClusterModel) => unlessLinksFail(durability.ofReplicas(model, liars), model);
   onStep("checking durability");
   const kept =
     live === null || recorded.verdict === "violated" ? recorded : await watchDurability(cluster, live, judge, withinMs);
-  const report = reportOf([...lines, clients, kept, ...last], liars, sinceOf(trace), await beforeOf(cluster));
-  const executedTo = (live?.model.executedTo ?? 0) - (cluster.config.start?.seq ?? 0);
+  const predecessors = isOver ? [] : (await clustersIn(cluster)).slice(1);
+  const earlier = predecessors.flatMap((each) => lastingIn(recordsOf(each, until, searchMs)));
+  const checks = withEarlier([...lines, clients, kept, ...last], earlier, "before the members changed");
+  const since = sinceOf(trace);
+  const report = reportOf(remembering(cluster, checks, since?.seq), liars, since, await beforeOf(cluster));
   const but = report.verdict === "holds" ? nothingJudged(history ?? [], executedTo) : "";
   return {
     report: { dir: cluster.dir, auth: cluster.config.auth, ...report, summary: `${report.summary}${but}` },
     isJoining: live !== null && awaitsMember(cluster, trace, live.model),
   };
+}
+
+/** Judges what is left of the records of a cluster that has ended. */
+function recordsOf(cluster: Cluster, until: number, searchMs: number): readonly CheckLine[] {
+  const all = new ClusterTrace(cluster.dir, cluster.config, until, { kind: "judged" });
+  const { lines, trace, history, order, durability } = checkTrace(all, cluster.config, newModel(factsOf(cluster)), [], searchMs);
+  // Without an execution, nothing shows at which state the remaining requests begin.
+  const clients = order.first === null ? [] : [checkClients(cluster, trace, history, order, searchMs)];
+  return [...lines, ...clients, durability.ofRecords(all.liars)];
 }
 
 /** Whether a running replica has not begun its trace since the members have changed. */
@@ -75,8 +95,8 @@ function sinceOf({ beginning }: ClusterTrace): CheckReport["since"] {
 /** If no request was answered, every rule about requests holds trivially. The summary must say so. */
 function nothingJudged(history: readonly TraceEvent[], executedTo: number): string {
   if (history.some(({ kind }) => kind === "answered")) return "";
-  if (history.length > 0) return ", but no request has been answered yet";
-  return executedTo <= 0 ? ", but there has been no request yet" : "";
+  if (history.length > 0) return "; no request has been answered yet";
+  return executedTo <= 0 ? "; there has been no request yet" : "";
 }
 
 /** The verdict on liveness, and the state of the cluster on which it rests. */

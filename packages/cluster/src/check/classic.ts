@@ -1,12 +1,14 @@
 import { setTimeout } from "node:timers/promises";
 import { ascending, distinct, replicasDo } from "@bft/core";
-import { type Classic, promisesOf } from "@bft/core/classics";
+import { type Classic, promisesOf, testedBy } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
 import type { ClusterTrace } from "@bft/replica";
 import { counted } from "../base/text.js";
 import { readInstances } from "../classic/follow.js";
+import { submitInstance } from "../classic/submit.js";
 import type { Cluster } from "../folder/cluster.js";
-import { type CheckLine, type CheckReport, line, orUnknown, reportOf, unlessEmpty, violated } from "./report.js";
+import { remembering } from "./memory.js";
+import { type CheckLine, type CheckReport, line, orUnknown, type Recall, reportOf, unlessEmpty, violated } from "./report.js";
 
 const POLL_MS = 250;
 
@@ -21,26 +23,46 @@ export async function checkInstances(cluster: Cluster, classic: Classic, withinM
     numbers ??= instances.numbers();
     const runs = numbers.flatMap((number) => instances.run(number) ?? []);
     if (runs.every(({ isSettled }) => isSettled) || performance.now() > deadline)
-      return { dir: cluster.dir, auth: cluster.config.auth, ...reportOn(classic, runs, traceLine(trace)) };
+      return {
+        dir: cluster.dir,
+        auth: cluster.config.auth,
+        ...reportOn(classic, runs, traceLine(trace), (checks) => remembering(cluster, checks)),
+      };
   }
 }
 
-function reportOn({ problem }: Classic, runs: readonly InstanceRun[], trace: CheckLine): CheckReport {
-  const judged = runs.filter(({ verdict }) => verdict.kind === "holds" || verdict.kind === "violated");
-  const looked = `${judged.length} of ${counted(runs.length, "instance")}`;
-  const checks = [
-    ...[...promisesOf(problem), "broke"].map((promise) => promiseLine(line(promise, looked), judged)),
+/** Saves the verdict at once. After a later crash, the traces can look as if that crash had cut the instance short. */
+export async function submitAndRemember(cluster: Cluster, classic: Classic, text: string, stop: AbortSignal | null) {
+  const run = await submitInstance(cluster, classic, text, stop);
+  remembering(cluster, linesOn(classic, [run]));
+  return run;
+}
+
+const isJudged = ({ verdict }: InstanceRun) => verdict.kind === "holds" || verdict.kind === "violated";
+
+function linesOn({ problem }: Classic, runs: readonly InstanceRun[]): readonly CheckLine[] {
+  return [
+    ...[...promisesOf(problem), "broke"].map((promise) => promiseLine(promise, runs)),
     unjudgedLine("assumptions", runs, "assumption-broken"),
     unjudgedLine("finished", runs, "open"),
-    trace,
   ];
+}
+
+export function reportOn(classic: Classic, runs: readonly InstanceRun[], trace: CheckLine, recall: Recall): CheckReport {
+  const judged = runs.filter(isJudged);
+  const checks = recall([...linesOn(classic, runs), trace]);
   const report = reportOf(checks, ascending(distinct(runs.flatMap(({ liars }) => liars))));
   if (report.verdict === "unknown")
     return { ...report, summary: `unknown: nothing is violated in the ${counted(judged.length, "instance")} that can be judged` };
-  return runs.length > 0 ? report : { ...report, summary: `${report.summary}, but there has been no instance yet` };
+  return runs.length > 0 || report.verdict === "violated"
+    ? report
+    : { ...report, summary: `${report.summary}; there has been no instance yet` };
 }
 
-function promiseLine(checked: CheckLine, judged: readonly InstanceRun[]): CheckLine {
+function promiseLine(name: string, runs: readonly InstanceRun[]): CheckLine {
+  const tests = (run: InstanceRun) => ["broke", ...testedBy({ ...run, liars: [...run.liars, ...run.down] })].includes(name);
+  const judged = runs.filter(isJudged).filter(tests);
+  const checked = line(name, `${judged.length} of ${counted(runs.length, "instance")}`);
   for (const { instance, verdict } of judged) {
     const breach = verdict.breaches.find(({ promise }) => promise === checked.name);
     if (breach !== undefined)

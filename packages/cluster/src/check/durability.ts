@@ -74,7 +74,7 @@ export class Durability {
     );
     if (mightHave.length > 0)
       return orUnknown(checked, `${lacking}; ${replicasNamed(mightHave)} might still have the rest; see: bft status`);
-    return violated(checked, `${lacking}, so the later requests are lost`, { seq: reached + 1 });
+    return violated(checked, `${lacking}, so the later requests are lost`, { seq: reached + 1, mightRecover: true });
   }
 
   /** Some clients keep no history. They can have got an answer to whatever more than f replicas have executed. */

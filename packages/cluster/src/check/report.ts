@@ -1,4 +1,5 @@
 import type { Before } from "../folder/cluster.js";
+import { titleOf } from "./rules.js";
 
 export type CheckVerdict = "holds" | "violated" | "unknown";
 
@@ -9,6 +10,8 @@ export interface CheckLine {
   readonly looked: string;
   /** False if nothing has happened that the check could judge. */
   readonly tested?: false;
+  /** True if replicas that are only slow would show the same violation. */
+  readonly mightRecover?: true;
   /** What was violated, or what is missing. */
   readonly why: string | null;
   readonly replicas: readonly number[];
@@ -31,6 +34,11 @@ export interface CheckReport {
   readonly before: Before | null;
 }
 
+/** A function that adds the verdicts of earlier checks (memory.ts). */
+export type Recall = (checks: readonly CheckLine[]) => readonly CheckLine[];
+
+const NAMED_MAX = 3;
+
 export function line(name: string, looked: string): CheckLine {
   return { name, verdict: "holds", looked, why: null, replicas: [], seq: null };
 }
@@ -39,7 +47,11 @@ export function unlessEmpty(checked: CheckLine, examined: number): CheckLine {
   return examined > 0 ? checked : { ...checked, tested: false };
 }
 
-export function violated(checked: CheckLine, why: string, where: Partial<Pick<CheckLine, "replicas" | "seq">> = {}): CheckLine {
+export function violated(
+  checked: CheckLine,
+  why: string,
+  where: Partial<Pick<CheckLine, "replicas" | "seq" | "mightRecover">> = {},
+): CheckLine {
   return { ...checked, verdict: "violated", why, ...where };
 }
 
@@ -59,13 +71,19 @@ export function reportOf(
   since: CheckReport["since"] = null,
   before: CheckReport["before"] = null,
 ): CheckReport {
-  const named = (verdict: CheckVerdict) => checks.filter((each) => each.verdict === verdict).map(({ name }) => name);
+  const named = (word: string) => checks.filter((each) => wordFor(each) === word).map(({ name }) => titleOf(name));
+  const list = (word: string) => `${word}: ${named(word).join(", ")}`;
   const rest = { liars, checks, since, before };
-  const [broken, unknown, holds] = [named("violated"), named("unknown"), named("holds")];
-  if (broken.length > 0) return { verdict: "violated", summary: `violated: ${broken.join(", ")}`, ...rest };
-  const held = `nothing is violated, ${holds.length} of ${checks.length} checks hold`;
-  if (unknown.length > 0) return { verdict: "unknown", summary: `unknown: ${unknown.join(", ")}; ${held}`, ...rest };
-  return { verdict: "holds", summary: checks.length === 1 ? "holds" : `holds: all ${checks.length} checks`, ...rest };
+  if (named("violated").length > 0) return { verdict: "violated", summary: list("violated"), ...rest };
+  // A check that had nothing to judge doesn't count as one that holds.
+  const share = `${named("holds").length} of ${checks.length} checks`;
+  if (named("unknown").length > 0)
+    return { verdict: "unknown", summary: `${list("unknown")}; nothing is violated, ${share} hold`, ...rest };
+  const untested = named(NOT_TESTED).length;
+  if (untested === 0)
+    return { verdict: "holds", summary: checks.length === 1 ? "holds" : `holds: all ${checks.length} checks`, ...rest };
+  const others = untested > NAMED_MAX ? `${untested} ${NOT_TESTED}` : list(NOT_TESTED);
+  return { verdict: "holds", summary: `holds: ${share}; ${others}`, ...rest };
 }
 
 export const NOT_TESTED = "not tested";

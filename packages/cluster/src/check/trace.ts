@@ -136,7 +136,20 @@ export function checkTrace(
   const gaps = missing.length > 0 ? missingTexts(missing).join("; ") : missingIn(summaries, status);
   // These omit the replicas whose traces might be forged.
   const { trace: trusted, history, order } = honest;
-  return { trace: trusted, history, order, durability, lines: [orUnknown(traced, all.unreadable ?? gaps), ...rules] };
+  return {
+    trace: trusted,
+    history,
+    order,
+    durability,
+    lines: [orUnknown(traced, all.unreadable ?? gaps ?? unseenLies(trace, config)), ...rules],
+  };
+}
+
+/** With too many liars, a violation is likely, so the remaining records prove too little. */
+function unseenLies({ liarsFromTheStart: liars, beginning }: ClusterTrace, config: ClusterConfig): string | null {
+  const tolerated = trustsLeader(config.protocol) ? 0 : config.faults;
+  if (beginning === null || stakeOf(config, liars) <= tolerated) return null;
+  return `${replicasNamed(liars)} lied, which is more than the protocol tolerates, and the records of that time are gone`;
 }
 
 const CLOCKS_DIFFER = "the clocks of the machines differ, so the order of these events is not certain";
@@ -149,7 +162,7 @@ function factsOf(trace: ClusterTrace, config: ClusterConfig): ClusterFacts {
     replicas: replicas.length,
     faults,
     clients: clients.length,
-    liars: trace.liars,
+    liars: trace.liarsFromTheStart,
     calm: false,
     nullDigest: noOp({ hash: sha256 }).digest,
     ...stakesField(config),

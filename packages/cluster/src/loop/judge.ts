@@ -1,4 +1,6 @@
-import { clamp, sum } from "@bft/core";
+import { clamp, sum, truthy } from "@bft/core";
+import { harmOf } from "@bft/observe";
+import type { Crash } from "@bft/sim";
 import { replicasNamed, replicasThat, timeSpan } from "../base/text.js";
 import { mightBeSlow } from "../check/nodes/liveness.js";
 import type { CheckLine } from "../check/report.js";
@@ -7,7 +9,7 @@ import type { CheckLine } from "../check/report.js";
 export interface Look {
   readonly checks: readonly CheckLine[];
   /** The replicas that should be working. A height is null if the replica doesn't answer. */
-  readonly replicas: readonly Readonly<{ id: number; height: number | null; isDown: boolean }>[];
+  readonly replicas: readonly Readonly<{ id: number; height: number | null; isDown: boolean; hangs?: string | undefined }>[];
   /** Whether a request of the load has got through since the repair. True if there is no load. */
   readonly isServed: boolean;
   /** A fork that too many faults excuse also excuses the stall that follows. */
@@ -23,6 +25,10 @@ export interface Violation {
   readonly height: number | null;
   /** For a stall: whether other replicas go on. */
   readonly isPartial?: boolean;
+  /** For a stall: whether a program never opens its port. */
+  readonly isAtStart?: boolean;
+  /** For a crash: the error in the log. */
+  readonly cause?: Crash | null;
 }
 
 /** The verdict on an episode. */
@@ -42,10 +48,8 @@ const PATIENCE = {
 };
 /** An unknown verdict that is no matter of speed seldom changes. */
 const UNKNOWN_LOOKS = 3;
-/** A replica that is merely slow can violate these. */
-const TIMED = ["liveness", "durability"];
-/** A cause comes before its effects. */
-const ORDER = ["agreement", "broke"];
+/** The worst harm comes first, so that a known finding hides no worse one. These are checks, or their harms. */
+const ORDER = ["fork", "durability", "wrong-answer", "evidence", "crash"];
 
 /** How long a cluster must stand still before that is a finding. */
 export function patienceOf({ startMs, faultMs, loadPerCore }: Readonly<Record<"startMs" | "faultMs" | "loadPerCore", number>>) {
@@ -58,8 +62,8 @@ export function rulingOn(looks: readonly Look[], patienceMs: number): Ruling | n
   const last = looks.at(-1);
   if (last === undefined) return null;
   const broken = brokenIn(last);
-  const certain = broken.find(({ name }) => !TIMED.includes(name)) ?? lostIn(looks);
-  if (certain !== undefined) return violatedBy(certain);
+  const certain = broken.find(({ name, mightRecover }) => name !== "liveness" && !mightRecover) ?? lostIn(looks);
+  if (certain !== undefined) return violatedBy(certain, broken);
   const doubt = doubtIn(last);
   if (doubt === null) return { kind: "holds" };
 
@@ -69,7 +73,10 @@ export function rulingOn(looks: readonly Look[], patienceMs: number): Ruling | n
     ? timeOf(looks) >= PATIENCE.whileMoving * patienceMs
     : last.isServed || last.hasFork || timeOf(looks) >= patienceMs;
   const alike = looks.filter((look) => isLate(look) === isLate(last));
-  return isEnough && alike.length >= UNKNOWN_LOOKS ? { kind: "unknown", why: doubt } : null;
+  if (!isEnough || alike.length < UNKNOWN_LOOKS) return null;
+  const lost = broken.find(({ name }) => name === "durability");
+  if (lost === undefined) return { kind: "unknown", why: doubt };
+  return timeOf(looks) >= patienceMs ? violatedBy(lost) : null;
 }
 
 const timeOf = (looks: readonly Look[]) => sum(looks, ({ tookMs }) => tookMs);
@@ -77,12 +84,18 @@ const lineOf = ({ checks }: Look, wanted: string) => checks.find(({ name }) => n
 const lowestIn = ({ replicas }: Look) => Math.min(...replicas.map(({ height }) => height ?? 0));
 
 function brokenIn({ checks }: Look): readonly CheckLine[] {
-  const rank = ({ name }: CheckLine) => (ORDER.includes(name) ? ORDER.indexOf(name) : ORDER.length);
+  const rank = ({ name }: CheckLine) => {
+    const index = ORDER.indexOf(harmOf(name) ?? name);
+    return index < 0 ? ORDER.length : index;
+  };
   return checks.filter(({ verdict }) => verdict === "violated").sort((a, b) => rank(a) - rank(b));
 }
 
-function violatedBy({ name, why, replicas, seq }: CheckLine): Ruling {
-  return { kind: "violated", violation: { checker: name, what: why ?? "", replicas, height: seq } };
+/** A crash beside a worse harm can be its cause. */
+function violatedBy({ name, why, replicas, seq }: CheckLine, broken: readonly CheckLine[] = []): Ruling {
+  const crash = broken.find((each) => each.name === "broke" && name !== "broke");
+  const what = truthy([why, crash?.why]).join("; also, ");
+  return { kind: "violated", violation: { checker: name, what, replicas, height: seq } };
 }
 
 /** A request is lost if a working cluster lacks it twice. */
@@ -122,7 +135,12 @@ function stalledIn(looks: readonly Look[]): readonly Look[] {
 function stallOf(last: Look, ms: number): Ruling {
   const lost = brokenIn(last).find(({ name }) => name === "durability");
   const liveness = lineOf(last, "liveness");
-  if (lost !== undefined && liveness?.verdict === "holds") return violatedBy(lost);
+  if (lost !== undefined) return violatedBy(lost);
+  const hanging = last.replicas.find(({ hangs }) => hangs !== undefined);
+  if (hanging !== undefined) {
+    const what = `replica ${hanging.id} does not start again: ${hanging.hangs}, and the check has waited for ${timeSpan(ms)}`;
+    return { kind: "violated", violation: { checker: "liveness", what, replicas: [hanging.id], height: null, isAtStart: true } };
+  }
   const slowest = last.replicas.filter(({ height }) => (height ?? 0) === lowestIn(last)).map(({ id }) => id);
   const isNamed = liveness?.verdict === "violated";
   const replicas = isNamed ? liveness.replicas : slowest;

@@ -1,6 +1,8 @@
-import { withoutDetails } from "@bft/sim";
+import { oneLine } from "@bft/nodes";
+import { crashSymptom, withoutDetails } from "@bft/sim";
 import { replicasThat } from "../base/text.js";
 import { titleOf } from "../check/rules.js";
+import { wrongHashIn } from "./cause.js";
 import type { Violation } from "./judge.js";
 
 const SYMPTOM_MAX = 160;
@@ -16,13 +18,23 @@ export type Heights = readonly (number | null)[];
 
 /** What stays the same when a finding shows again, with other replicas, heights and hashes. */
 export function symptomOf(violation: Violation): string {
-  return withoutDetails(headlineOf(violation)).slice(0, SYMPTOM_MAX);
+  const headline = headlineOf(violation);
+  const { cause } = violation;
+  return wrongHashIn(headline) ?? (cause ? crashSymptom(cause) : withoutDetails(headline).slice(0, SYMPTOM_MAX));
 }
 
-export function headlineOf({ checker, what, isPartial }: Violation): string {
+export function headlineOf({ checker, what, isPartial, isAtStart, cause }: Violation): string {
+  if (isAtStart) return "a replica does not start again";
   if (checker === "liveness") return isPartial ? "a replica stays behind the others" : "the cluster serves no requests";
   if (checker !== "broke") return SYMPTOMS[checker] ?? `${titleOf(checker)} is violated`;
-  return what.replace(/^replica \d+ has failed: |; see .*/gs, "").replace(/^".*" (?=has ended)/, "the application ");
+  return cause ? oneLine(cause.error) : failureIn(what);
+}
+
+/** The sentence about a crash, without the replicas that it has hit. */
+export function failureIn(what: string): string {
+  return what
+    .replace(/^replica \d+ has failed: |; see .*|; replicas? [^;]* failed too$| \(and \d+ more\)$/gs, "")
+    .replace(/^".*" (?=has ended)/, "the application ");
 }
 
 /** The first height at which the replicas differ, or which those that have failed don't reach. */

@@ -32,7 +32,12 @@ export async function watch(cluster: RunningCluster, load: Load, run: Circumstan
     const { checks, liars } = await cluster.check(lookMs);
     const [model, heights] = await Promise.all([cluster.look(), cluster.heights()]);
     const due = model.replicas.filter(({ id }) => !run.absent.includes(id) && !liars.includes(id));
-    const replicas = due.map(({ id, process }) => ({ id, height: heights[id] ?? null, isDown: process === "down" }));
+    const replicas = due.map(({ id, process }) => ({
+      id,
+      height: heights[id] ?? null,
+      isDown: process === "down",
+      hangs: model.nodes?.nodes[id]?.hangs,
+    }));
     const tookMs = Math.min(performance.now() - beganMs, COUNTED_MS_MAX);
     looks.push({ checks, replicas, isServed: isServed(), hasFork: Boolean(model.nodes?.fork), tookMs });
     loadPerCore = Math.max(loadPerCore, (loadavg()[0] ?? 0) / Math.max(1, cpus().length));

@@ -8,7 +8,8 @@ const PATIENCE_MS = 40_000;
 const live = line("liveness", "");
 const stuck = violated(live, "no block", { replicas: [1] });
 const slow = orUnknown(live, "late, but might only be slow; allow more time with --within");
-const lost = violated(line("durability", ""), "x=1 is missing");
+const lost = violated(line("durability", ""), "x=1 is missing", { mightRecover: true });
+const overwritten = violated(line("durability", ""), "another block has its place");
 
 /** A look of ten seconds, in which replica 1 has this height. */
 function look(checks: readonly CheckLine[], height: number | null = 5, { isServed = true, isDown = false } = {}): Look {
@@ -40,6 +41,9 @@ describe("the ruling on an episode", () => {
     "a standstill that faults explain": [() => look([orUnknown(live, "more than f faults")]), "unknown after 3"],
     "a replica that somebody else has killed": [() => look([live], null, { isDown: true }), "unknown after 3"],
     "checks that hold while no request gets through": [() => look([live], 5, { isServed: false }), "unknown after 4"],
+    "a loss that has caused a stall": [() => look([stuck, lost], 5, { isServed: false }), "durability after 4"],
+    "a loss after which requests are refused": [() => look([orUnknown(live, "refused"), lost]), "durability after 4"],
+    "a loss beside a panic": [() => look([violated(line("broke", ""), "panic"), overwritten]), "durability after 1"],
     "a request that stays missing": [() => look([live, lost]), "durability after 2"],
     "a request that a slow replica executes again": [(index) => look(index < 1 ? [live, lost] : [live]), "holds after 2"],
   };

@@ -5,6 +5,7 @@ import type { ErrorDetails } from "../interface.js";
 
 /** An error that comes later than this is the node's own timeout. */
 const REFUSES_WITHIN_MS = 30_000;
+const PRUNED = /prun|compact|trimmed|purged|expired/i;
 const LOST = ["ECONNREFUSED", "ECONNRESET", "EPIPE"];
 
 /** Why a function of a node's file has given no result. */
@@ -17,6 +18,8 @@ export class CallError extends Error {
   readonly isRefusal: boolean;
   readonly canRetry: boolean;
   readonly prunedBelow: number | null;
+  /** True if the node or its file says that the block was dropped on purpose. */
+  readonly saysPruned: boolean;
 
   constructor(cause: unknown, isLate: boolean, afterMs: number) {
     super(oneLine(reasonOf(cause)), { cause });
@@ -26,5 +29,6 @@ export class CallError extends Error {
     this.canRetry = canRetry === true;
     this.isRefusal = !isLate && !this.isLost && !this.canRetry && afterMs < REFUSES_WITHIN_MS;
     this.prunedBelow = prunedBelow !== undefined && isNatural(prunedBelow) ? prunedBelow : null;
+    this.saysPruned = PRUNED.test(this.message);
   }
 }

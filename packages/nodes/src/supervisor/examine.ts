@@ -13,6 +13,7 @@ const NEW_BLOCKS = 2;
 const FAILED_MS = 3_000;
 /** If the supervisor works for more than this share of the time, bytes queue up in its relays. */
 const OVERLOADED = 0.95;
+const CONFIRMATIONS = 3;
 
 /** Reads what `bft check` needs, and judges nothing. */
 export async function examine(cluster: Supervisor, withinMs: number, signal: AbortSignal): Promise<NodesReading> {
@@ -20,6 +21,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
   const beganMs = performance.now();
   const { olderRequests } = history;
   const requests = [...history.requests];
+  const held = requests.slice(0, history.acknowledged.held);
   await cluster.read();
   const probe = cluster.sample() === null ? null : new Probe(cluster, withinMs);
   const workBefore = performance.eventLoopUtilization();
@@ -30,6 +32,7 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
   const wanted = replicas.map(({ height }) => height ?? 0);
   await cluster.readUntil(() => replicas.every(({ reader }, id) => reader.last >= (wanted[id] ?? 0)), withinMs, signal);
   const found = await Promise.all(replicas.map((node) => lookFor(cluster, requests, node, signal)));
+  if (cluster.faultsChangedAtMs <= beganMs) settle(cluster, held, found);
   const stranded = await strandedIn(cluster);
   for (const node of replicas) node.readLog("findInRest");
   return {
@@ -45,12 +48,24 @@ export async function examine(cluster: Supervisor, withinMs: number, signal: Abo
     requests: requests.map((request, index) => ({
       ...request,
       found: found.map((each, id) => presenceOf(each[index] ?? "unread", history.wasPresent(request, id))),
+      formerHolders: history.acknowledged.formerHolders(request),
     })),
+    losses: history.losses,
     olderRequests,
     progress,
     wasOverloaded: utilization > OVERLOADED,
     haveFaultsChanged: cluster.faultsChangedAtMs > beganMs,
   };
+}
+
+/** Lets the held requests go, unless a running replica leaves a doubt about one. */
+function settle(cluster: Supervisor, held: readonly Fact<"acknowledged">[], found: readonly (readonly Presence[])[]): void {
+  const last = held.at(-1);
+  const witnesses = cluster.connected.filter(cluster.isHonest);
+  const isClear = (presence?: Presence) => presence === "present" || presence === "pruned" || presence === "unlisted";
+  const hasAll = ({ node }: NodeProcess) => held.every((_, index) => isClear(found[node.id]?.[index]));
+  if (last !== undefined && witnesses.length > 0 && witnesses.every(hasAll))
+    cluster.record({ kind: "settled", height: last.height, digest: last.digest });
 }
 
 /** Joins what a replica has now with what its block had when it was read. */
@@ -86,10 +101,13 @@ async function watchProgress(
 /** Reads the blocks of the requests again. Stops at the first one that the node neither delivers nor has pruned. */
 async function lookFor(cluster: Supervisor, requests: readonly Fact<"acknowledged">[], node: NodeProcess, signal: AbortSignal) {
   const found: Presence[] = [];
-  const blocks = new OldBlocks(node);
-  for (const { height, digest } of requests) {
+  const blocks = new OldBlocks(cluster, node);
+  for (const request of requests) {
+    const { height, digest } = request;
     if (node.height === null || signal.aborted) break;
-    const digests = node.height < height ? "behind" : await blocks.digestsAt(height);
+    const digests = node.height < height ? "behind" : await blocks.digestsOf(request);
+    if (digests === "absent") cluster.record({ kind: "vanished", replica: node.node.id, height, digest });
+    if (digests === "absent" || digests === "refused") return [...found, digests];
     if (digests === "unread") break;
     if (typeof digests === "string") {
       found.push(digests);
@@ -104,25 +122,52 @@ async function lookFor(cluster: Supervisor, requests: readonly Fact<"acknowledge
 
 /** Reads one node's blocks, and asks only if its latest answer doesn't cover the height. */
 class OldBlocks {
+  readonly #cluster: Supervisor;
   readonly #node: NodeProcess;
   #first = 0;
   #digests: readonly (readonly string[] | "unlisted")[] = [];
   #prunedBelow = 0;
 
-  constructor(node: NodeProcess) {
+  constructor(cluster: Supervisor, node: NodeProcess) {
+    this.#cluster = cluster;
     this.#node = node;
   }
 
-  async digestsAt(height: number): Promise<readonly string[] | Presence> {
+  async digestsOf(request: Fact<"acknowledged">): Promise<readonly string[] | Presence> {
+    const { height } = request;
     if (height < this.#prunedBelow) return "pruned";
     const known = this.#digests[height - this.#first];
     if (known !== undefined) return known;
     const answer = await this.#node.reader.blockAt(height);
-    if (answer instanceof CallError) return (await this.#isPruned(height, answer)) ? "pruned" : "unread";
+    if (answer instanceof CallError) {
+      if (await this.#isUnexcused(request, answer)) return this.#confirmLoss(height);
+      return (await this.#isPruned(height, answer)) ? "pruned" : "unread";
+    }
     const digestsOf = ({ operations }: Answers["blockAt"]) => operations?.map(digestOf) ?? "unlisted";
     this.#first = height;
     this.#digests = [answer, ...(answer.nextBlocks ?? [])].map(digestsOf);
-    return this.digestsAt(height);
+    return this.digestsOf(request);
+  }
+
+  /** Whether the node refuses a block that it had before a restart, although nothing says that it prunes. */
+  async #isUnexcused(request: Fact<"acknowledged">, { isRefusal, saysPruned, prunedBelow }: CallError): Promise<boolean> {
+    const { history } = this.#cluster;
+    if (!isRefusal || saysPruned || request.height < (prunedBelow ?? 0)) return false;
+    if (!history.acknowledged.formerHolders(request).includes(this.#node.node.id)) return false;
+    await Promise.all(this.#cluster.replicas.map((node) => this.#cluster.readPruning(node)));
+    return !history.prunes;
+  }
+
+  /** A node that is still starting can refuse all blocks. So it must deliver its latest one between the refusals. */
+  async #confirmLoss(height: number): Promise<Presence> {
+    const { reader } = this.#node;
+    for (let count = 0; count < CONFIRMATIONS; count++) {
+      const latest = await reader.blockAt(reader.lastHeight);
+      const again = await reader.blockAt(height);
+      if (!(again instanceof CallError && again.isRefusal && this.#node.takesRequests)) return "unread";
+      if (latest instanceof CallError) return "refused";
+    }
+    return "absent";
   }
 
   /** A node prunes its oldest blocks. If it still has the block before, then it has lost this one. */

@@ -37,6 +37,7 @@ export interface Owner {
   readonly phrases: Phrases;
   sourcesFor(wiped: NodeProcess): readonly NodeProcess[];
   onTrouble(node: NodeProcess, fact: Fact<"failure" | "ended">): void;
+  onStart(node: NodeProcess): void;
   onEnd(node: NodeProcess): void;
 }
 
@@ -48,6 +49,7 @@ interface Run {
   /** The line in which a wiped node has said that it reached no peer. */
   gaveUp: string | null;
   waitsFor?: string | undefined;
+  hangs?: string | undefined;
   /** From `cannotStart` of the node's file. */
   excuse?: string | undefined;
 }
@@ -63,6 +65,7 @@ export class NodeProcess {
   readonly #owner: Owner;
   /** Null while the node is down. */
   #run: Run | null = null;
+  #hasEverStarted = false;
   #isPaused = false;
   #ending = Promise.resolve();
 
@@ -143,6 +146,8 @@ export class NodeProcess {
       lastHeight: reader.lastHeight,
       position,
       ...health,
+      isExcused: this.#owner.system.cannotStart?.some(({ why }) => why === this.#whyDown) === true,
+      hangs: this.#run?.hangs,
       log: logOf(node),
       ...changes,
     };
@@ -186,6 +191,7 @@ export class NodeProcess {
     this.failure = null;
     this.#whyDown = null;
     this.reader.restarted();
+    this.#owner.onStart(this);
     return run;
   }
 
@@ -199,7 +205,8 @@ export class NodeProcess {
       if (isOver()) return;
       await requireFreePorts(this.node);
       const commands = await this.reader.call("commands");
-      for (const command of commands) await this.#startProgram(run, command, command === commands.at(-1));
+      for (const command of commands) await this.#startProgram(run, command, command === commands.at(-1), onWait);
+      this.#hasEverStarted = true;
     } catch (error) {
       if (isOver()) return;
       this.#whyDown = reasonOf(error);
@@ -219,7 +226,7 @@ export class NodeProcess {
     return run.waitsFor === undefined;
   }
 
-  async #startProgram(run: Run, usual: Command, isMain: boolean): Promise<void> {
+  async #startProgram(run: Run, usual: Command, isMain: boolean, onWait?: () => void): Promise<void> {
     const isOver = () => this.#run !== run;
     const { program } = this.#programs;
     const command = isMain && program !== undefined ? { ...usual, words: usual.words.with(0, program) } : usual;
@@ -229,8 +236,15 @@ export class NodeProcess {
     const group = await startGroup(this.#owner.dir, { cwd: this.node.dir, ...command, words }, logOf(this.node));
     run.groups.push(group);
     void group.ended.then((how) => (isOver() ? undefined : this.#endedAlone(command, how, isMain)));
-    if (!(await until(() => isOver() || hasOpened(command), OPENS_WITHIN_MS)))
-      throw new Error(`${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`);
+    const isOpen = () => isOver() || hasOpened(command);
+    if (await until(isOpen, OPENS_WITHIN_MS)) return;
+    const late = `${programOf(command)} has not opened port ${command.opens} within ${OPENS_WITHIN_MS / 1000} s`;
+    if (!this.#hasEverStarted) throw new Error(late);
+    // It might only be slow. So it keeps starting, and the checks decide when that is a stall.
+    run.hangs = late;
+    onWait?.();
+    await until(isOpen, Number.POSITIVE_INFINITY);
+    run.hangs = undefined;
   }
 
   /** Starts a wiped node again if it has given up on its peers, as its operator would. Returns whether it has. */

@@ -15,6 +15,8 @@ const BLOCK_MS = 20_000;
 const BLOCKS_AT_ONCE = 200;
 /** After a restart, this many blocks are read again, to see whether the node still has the same ones. */
 const READ_AGAIN = 100;
+/** An old block can be costly, so the next look at it comes after this many times the duration of the last. */
+const OLDEST_REST = 50;
 
 /** Calls the functions of a node's file for one node, and keeps the latest answers. */
 export class NodeReader {
@@ -31,6 +33,10 @@ export class NodeReader {
   /** The blocks from `first` to `last` have been read. */
   first = 1;
   last = 0;
+  /** Whether it has dropped its oldest block within one run, without saying so. */
+  prunesSilently = false;
+  /** The oldest block that it has delivered since it last started, and when to ask again. */
+  #oldest: { height: number | null; dueAtMs: number } = { height: null, dueAtMs: 0 };
   /** The greatest value that `last` has had. */
   #furthest = 0;
   readonly #node: Node;
@@ -88,6 +94,7 @@ export class NodeReader {
     this.isReady = false;
     this.hasJoined = false;
     this.last = Math.max(this.first - 1, this.last - READ_AGAIN);
+    this.#oldest = { height: null, dueAtMs: 0 };
     this.#problems.clear();
   }
 
@@ -133,6 +140,25 @@ export class NodeReader {
         if (!(await this.#readNext(onBlock))) return;
         this.#problems.delete("blockAt");
       }
+    });
+  }
+
+  /** Looks whether the node prunes. Blocks below `lowest` are of no interest. */
+  async readOldest(lowest: number, isUrgent: boolean): Promise<void> {
+    if (isUrgent) await this.#reads.get("oldest");
+    else if (performance.now() < this.#oldest.dueAtMs) return;
+    await this.#alone("oldest", async () => {
+      const oldest = this.#oldest;
+      const asked = oldest.height ?? lowest;
+      if (!this.hasJoined || (this.height ?? 0) < asked) return;
+      const beganMs = performance.now();
+      const answer = await this.blockAt(asked);
+      const found = answer instanceof CallError ? await this.#oldestFrom(asked, answer) : asked;
+      oldest.dueAtMs = performance.now() + OLDEST_REST * (performance.now() - beganMs);
+      if (found === null || oldest !== this.#oldest) return;
+      const isSilent = answer instanceof CallError && answer.prunedBelow === null && !answer.saysPruned;
+      this.prunesSilently ||= isSilent && oldest.height !== null && found > asked;
+      oldest.height = found;
     });
   }
 

@@ -1,12 +1,11 @@
-import { writeFileSync } from "node:fs";
-import { ClusterError } from "@bft/modules";
+import { ClusterError, replaceFile } from "@bft/modules";
 import type { RestartOptions } from "@bft/sim/faults";
 import { whyNoRestart } from "../limits.js";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";
 import { requireOtherProgram } from "../system.js";
 import type { NodeProcess } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
-import { requireSource, wipe } from "./wipe.js";
+import { requireSafeWipe, requireSource, wipe } from "./wipe.js";
 
 const CATCH_UP_MS = 60_000;
 /** A replica that cannot catch up gets this long to answer, or to fail. */
@@ -17,6 +16,7 @@ const DEFAULT = "default";
 export async function restart(cluster: Supervisor, replica: number, options: RestartOptions, signal: AbortSignal) {
   const node = cluster.replica(replica);
   await refuseIfImpossible(cluster, node, options);
+  await cluster.beforeAnyEnds();
   const wasRunning = node.process !== "down";
   await Promise.all(cluster.copiesOf(replica).map((copy) => copy.end("SIGTERM")));
   if (options.wipe) {
@@ -28,9 +28,12 @@ export async function restart(cluster: Supervisor, replica: number, options: Res
   choosePrograms(cluster, replica, options);
   await node.start(slowDiskFor(cluster, node, options));
   const recovers = options.noWait ? "bft has not waited for it" : await catchUp(cluster, node, signal);
-  const { pid, process, height, failure, whyDown, log } = node.view;
-  if (process === "down" || failure !== null)
-    throw new ClusterError("start-failed", `${node.name} did not start: ${failure ?? whyDown ?? "it was killed"}; see ${log}`);
+  const { pid, process, height, failure, whyDown, hangs, log } = node.view;
+  if (process === "down" || failure !== null || (hangs !== undefined && !options.noWait))
+    throw new ClusterError(
+      "start-failed",
+      `${node.name} did not start: ${failure ?? whyDown ?? hangs ?? "it was killed"}; see ${log}`,
+    );
   cluster.tell(`${node.name} has started; ${recovers ?? `it has caught up at height ${height}`}`);
   return { pid, wasRunning, recovers };
 }
@@ -40,7 +43,9 @@ async function refuseIfImpossible(cluster: Supervisor, node: NodeProcess, option
   const why = whyNoRestart(cluster.system, cluster.replicas.length, options);
   if (why !== null) throw new ClusterError("refused", why);
   if (program !== DEFAULT) await requireOtherProgram(cluster.system, program);
-  if (options.wipe) await requireSource(cluster, node, options);
+  if (!options.wipe) return;
+  requireSafeWipe(cluster, node);
+  await requireSource(cluster, node, options);
 }
 
 function choosePrograms(cluster: Supervisor, replica: number, options: RestartOptions): void {
@@ -53,7 +58,7 @@ function choosePrograms(cluster: Supervisor, replica: number, options: RestartOp
 function slowDiskFor({ layout }: Supervisor, { node }: NodeProcess, { slowDiskMs }: RestartOptions): SlowDisk | null {
   if (slowDiskMs === undefined) return null;
   const trace = `${node.dir}-writes.log`;
-  writeFileSync(trace, "", { mode: 0o600 });
+  replaceFile(trace, "");
   const folders = layout.replicas.map(({ dir }) => dir);
   return { delayMs: slowDiskMs, trace, paths: likelyPaths(node.dir, folders) };
 }
@@ -64,7 +69,7 @@ async function catchUp(cluster: Supervisor, node: NodeProcess, signal: AbortSign
   const goal = Math.max(cluster.top, system.idles ? 0 : (history.wipes.pendingOf(node.node.id)?.upTo ?? 0));
   const hasQuorum = cluster.connected.includes(node) && cluster.isQuorum(cluster.connected);
   const hasCaughtUp = () => node.process === "running" && (node.height ?? -1) >= Math.max(goal, cluster.top - 1);
-  const hasFailed = () => node.process === "down" || node.failure !== null;
+  const hasFailed = () => node.process === "down" || node.failure !== null || node.view.hangs !== undefined;
   const waitMs = hasQuorum && history.fork === null ? CATCH_UP_MS : ALONE_MS;
   await cluster.readUntil(() => hasFailed() || hasCaughtUp(), waitMs, signal);
   if (hasCaughtUp()) return null;

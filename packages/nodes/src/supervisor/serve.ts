@@ -38,7 +38,7 @@ function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
     await Promise.all(cluster.copiesOf(replica).map((node) => node.end("SIGKILL")));
   }
   return {
-    kill,
+    kill: (replica: number) => cluster.beforeAnyEnds().then(() => kill(replica)),
     killAt: ({ replica, options }: { replica: number; options: KillOptions }) =>
       killAt({ ...cluster.replica(replica).victim, kill: () => kill(replica) }, options, signal),
     restart: (replica: number) => restart(cluster, replica, {}, signal),

@@ -91,6 +91,7 @@ export class Supervisor implements Owner {
 
   async stop(): Promise<void> {
     this.#phase = "stopping";
+    await this.beforeAnyEnds();
     await Promise.all(this.nodes.map((node) => node.end("SIGTERM")));
   }
 
@@ -148,8 +149,22 @@ export class Supervisor implements Owner {
         this.#newestRead = Math.max(this.#newestRead, height);
         for (const fact of this.history.read(each.node.id, height, block)) this.record(fact);
       });
+      void this.readPruning(each, false);
     });
     await Promise.race([Promise.all([...reads, this.#readVoters()]), setTimeout(LOOK_MS)]);
+  }
+
+  /** A system that drops old blocks while it runs may also do so across a restart. */
+  async readPruning(node: NodeProcess, isUrgent = true): Promise<void> {
+    const [first] = this.history.requests;
+    if (first === undefined || this.history.prunes || !node.isUp) return;
+    await node.reader.readOldest(first.height, isUrgent);
+    if (node.reader.prunesSilently) this.record({ kind: "prunes" });
+  }
+
+  /** Asks all replicas, so that kills which were ordered together still come together. */
+  async beforeAnyEnds(): Promise<void> {
+    await Promise.race([Promise.all(this.replicas.map((node) => this.readPruning(node))), setTimeout(LOOK_MS)]);
   }
 
   /** Asks the honest replica that is furthest. A cluster that lacks a quorum of its new voters must still start. */
@@ -231,6 +246,10 @@ export class Supervisor implements Owner {
     // Screens show the failure of a replica elsewhere.
     if (fact.kind === "failure") this.tell(`${node.name} has failed${node.isTwin ? `: ${fact.why}` : ""}`, "bad");
     this.record(fact);
+  }
+
+  onStart({ node, isTwin }: NodeProcess): void {
+    if (!isTwin) this.record({ kind: "started", replica: node.id });
   }
 
   onEnd(node: NodeProcess): void {

@@ -4,6 +4,7 @@ import { ClusterError } from "@bft/modules";
 import type { Fact } from "../history.js";
 import type { Node } from "../interface.js";
 import { whyNoTwins } from "../limits.js";
+import { requireCopyable, requireOwnFolder } from "../own-folder.js";
 import { type NodeProcess, requireFreePorts } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
 
@@ -48,6 +49,10 @@ export async function signTwice(cluster: Supervisor, request: TwinsRequest, sign
   if (cluster.history.fork !== null) throw refuse("the replicas have already forked, so another lie would show nothing");
   if (distinct([...cluster.history.liars, ...request.replicas]).length === cluster.replicas.length)
     throw refuse("one replica must never have a twin, because only its blocks can show what the others have done");
+  for (const copy of request.replicas.flatMap((id) => cluster.copiesOf(id))) {
+    requireOwnFolder(cluster.dir, copy.node.dir);
+    if (!copy.isTwin) requireCopyable(copy.node.dir);
+  }
   cluster.isArranging = true;
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), request.withinMs);

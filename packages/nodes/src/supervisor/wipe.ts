@@ -1,5 +1,6 @@
 import { ClusterError } from "@bft/modules";
 import type { RestartOptions } from "@bft/sim/faults";
+import { requireOwnFolder, requireWipeable } from "../own-folder.js";
 import { wipeFolder } from "../wipe-folder.js";
 import { CallError } from "./call-error.js";
 import type { NodeProcess } from "./node-process.js";
@@ -44,10 +45,20 @@ export async function requireSource(cluster: Supervisor, node: NodeProcess, { st
   }
 }
 
+/** Throws if the wipe could reach beyond the node's folder. */
+export function requireSafeWipe({ dir, system }: Supervisor, { node }: NodeProcess): void {
+  const { keeps = [], votes = [] } = system.wipe ?? {};
+  requireOwnFolder(dir, node.dir);
+  requireWipeable(node.dir, [...keeps, ...votes], system.setUpWiped !== undefined);
+}
+
 /** The node must be down. */
-export function wipe(cluster: Supervisor, { node }: NodeProcess, options: RestartOptions): void {
+export function wipe(cluster: Supervisor, wiped: NodeProcess, options: RestartOptions): void {
   const { system, history, moment } = cluster;
+  const { node } = wiped;
   if (system.wipe === undefined) return;
+  // The node can have changed its folder since the first look.
+  requireSafeWipe(cluster, wiped);
   const { keeps, votes = [] } = system.wipe;
   cluster.record(history.wipes.wipeOf(node.replica, options, moment));
   wipeFolder(node.dir, options.forgetsVotes ? keeps : [...keeps, ...votes]);

@@ -17,7 +17,7 @@ const FAILURES = [
   // An application in Go survives its panic, but closes the connection. CometBFT then ends with exit code 0.
   /recovered from panic: |\w+ connection terminated\. Did the application crash/,
   // The applications of two nodes have computed different results from the same block.
-  /wrong Block\.Header\.(AppHash|LastResultsHash)/,
+  /wrong Block\.Header\.(AppHash|LastResultsHash|NextValidatorsHash|ConsensusHash)/,
   // An application has restored something else than the state of its snapshot.
   /appHash verification failed|ABCI app reported unexpected last block height/,
 ];
@@ -285,12 +285,14 @@ export default {
 
   commands(node, { app, cwd }): Command[] {
     const words = ["cometbft", "start", ...flagsOf(node)];
-    if (BUILT_IN_APPS.test(app)) return [{ words: [...words, "--proxy_app", app], unset: UNSET }];
+    // CometBFT ignores `temp_dir`, and a kill leaves the chunks of a state sync behind.
+    const variables = { env: { TMPDIR: node.dir }, unset: UNSET };
+    if (BUILT_IN_APPS.test(app)) return [{ words: [...words, "--proxy_app", app], ...variables }];
     const [port] = node.sparePorts;
     const env = { ABCI_ADDRESS: `tcp://127.0.0.1:${port}`, ABCI_PORT: String(port), ABCI_HOME: node.dir };
     return [
       { words: ["sh", "-c", app], env, cwd, opens: port },
-      { words: [...words, "--proxy_app", `127.0.0.1:${port}`], moreWords: () => flagsForApp(node), unset: UNSET },
+      { words: [...words, "--proxy_app", `127.0.0.1:${port}`], moreWords: () => flagsForApp(node), ...variables },
     ];
   },
 

@@ -208,7 +208,7 @@ export async function removeCluster(dir: string): Promise<void> {
   // Delete `copies` before `cluster.json`, and `cluster.json` before the data, or the rest would look like a damaged
   // cluster. The keys stay longer, because they tell `createCluster` to finish the deletion.
   const folders = [paths.copies, paths.lies, paths.clients];
-  const records = [paths.allEarlier, paths.history, paths.instances, paths.evidence];
+  const records = [paths.allEarlier, paths.history, paths.instances, paths.evidence, paths.verdicts];
   const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];
   const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
   for (const path of [...files, ...sockets, ...replicas.map(paths.collecting), ...replicas.map(paths.replica)])

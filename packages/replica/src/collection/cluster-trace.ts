@@ -69,6 +69,11 @@ export class ClusterTrace {
     return this.summaries().flatMap(({ lied, replica }) => (lied || this.#omitted.includes(replica) ? [replica] : []));
   }
 
+  /** The other liars are judged until their `behaves` event, so that a lie excuses nothing that came before it. */
+  get liarsFromTheStart(): readonly number[] {
+    return this.#readers.flatMap(({ hasLiedUnseen }, id) => (hasLiedUnseen || this.#omitted.includes(id) ? id : []));
+  }
+
   /** At most `cutMax` traces may have lost their beginning. */
   isWhole(cutMax = 0): boolean {
     const { ended, earlier, damage, since } = this.histories;

@@ -20,6 +20,8 @@ const LENGTH_MAX = 32 * TRACE_BOUNDS.totalBytesMax;
 export class TraceReader {
   /** Covers only the window, and is complete only after `events` has ended. */
   readonly summary;
+  /** True if the replica has begun to lie at a moment that `events` lacks. */
+  readonly hasLiedUnseen: boolean;
   readonly #options: TraceReaderOptions;
   readonly #window: TraceWindow;
   readonly #segments: readonly Segment[];
@@ -33,6 +35,11 @@ export class TraceReader {
     this.#options = options;
     this.#window = window;
     this.#segments = segments;
+    // A lie shows in the header of each later segment.
+    const afterLie = all.findIndex(({ header }) => header?.standing.lied);
+    const withLie = all[afterLie - 1];
+    const isRead = withLie !== undefined && segments.includes(withLie) && all[afterLie]?.number === withLie.number + 1;
+    this.hasLiedUnseen = afterLie >= 0 && !isRead;
     this.summary = {
       replica,
       events: 0,
@@ -45,7 +52,7 @@ export class TraceReader {
       /** The latest JavaScript engine other than ours that ran the user's code. Its results can differ from ours. */
       otherEngine: segments.findLast(({ header }) => (header?.engine ?? ENGINE) !== ENGINE)?.header?.engine ?? null,
       lastExecuted: 0,
-      lied: all.some(({ header }) => header?.standing.lied === true),
+      lied: afterLie >= 0,
       damage: null as string | null,
     };
   }

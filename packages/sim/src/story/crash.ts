@@ -37,8 +37,13 @@ export function crashOfProgram(did: string): Crash {
   const [first = "", ...lines] = did.split(/\r?\n/);
   // Otherwise, a stack trace is that of an error which the program has logged and survived.
   const hasEnded = first === SILENT_END;
-  const crash = hasEnded && (crashInRust(lines) ?? crashInGo(lines) ?? crashInPython(lines) ?? crashInOthers(lines));
+  const crash = hasEnded && (crashIn(lines) ?? reasonIn(lines));
   return crash || { error: first, calls: [] };
+}
+
+/** The last panic or exception in a program's output. */
+export function crashIn(lines: readonly string[]): Crash | null {
+  return crashInRust(lines) ?? crashInGo(lines) ?? crashInPython(lines) ?? crashInOthers(lines);
 }
 
 function captured(lines: readonly string[], pattern: RegExp): readonly string[] {
@@ -78,11 +83,15 @@ function crashInPython(lines: readonly string[]): Crash | null {
   return { error: error.replace(/\. Did you (mean|forget).*/, ""), calls };
 }
 
-/** An exception as Node.js and Java print it, or else a last line that doesn't look like just a part of a log. */
+/** An exception as Node.js and Java print it. */
 function crashInOthers(lines: readonly string[]): Crash | null {
   const at = lines.findLastIndex((line) => /^\s*[\w.]*(Error|Exception)\b/.test(line));
   const calls = captured(lines.slice(at), /^\s+at (?:async |new |Object\.|Function\.)*([^\s(]+).*\((?!node:)/);
-  if (at >= 0) return { error: lines[at] ?? "", calls };
+  return at < 0 ? null : { error: lines[at] ?? "", calls };
+}
+
+/** A last line that doesn't look like just a part of a log. */
+function reasonIn(lines: readonly string[]): Crash | null {
   const last = lines.at(-1) ?? "";
   const isReason = lines.length === 1 || /fatal|error|assert|abort|fail|panic/i.test(last);
   return isReason ? { error: `${SILENT_END}: ${last}`, calls: [] } : null;

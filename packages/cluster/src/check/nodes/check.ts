@@ -1,5 +1,5 @@
-import { distinct, type QuorumSystem, truthy, without } from "@bft/core";
-import { evidenceText, forkText, type NodesReading, type NodeView } from "@bft/nodes";
+import { distinct, type QuorumSystem, stakeOf, truthy, without } from "@bft/core";
+import { evidenceText, forkText, type Loss, type NodesReading, type NodeView } from "@bft/nodes";
 import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../base/text.js";
 import { replicasOf } from "../../model/nodes.js";
 import {
@@ -7,14 +7,12 @@ import {
   type CheckReport,
   doubted,
   line,
-  NOT_TESTED,
   orUnknown,
+  type Recall,
   reportOf,
   unlessEmpty,
   violated,
-  wordFor,
 } from "../report.js";
-import { titleOf } from "../rules.js";
 import { liveness } from "./liveness.js";
 
 /** The verdict on a cluster of nodes. */
@@ -25,39 +23,30 @@ export interface NodesReport extends CheckReport {
 }
 
 /** A pure function of what was read. */
-export function judgeNodes(reading: NodesReading, system: QuorumSystem): NodesReport {
+export function judgeNodes(reading: NodesReading, system: QuorumSystem, recall: Recall = (checks) => checks): NodesReport {
   const { view } = reading;
   const honest = replicasOf(view).filter(({ replica }) => !view.liars.includes(replica));
   const checks = unlessWipesExplain(reading, [
     agreement(reading, honest),
-    durability(reading, honest),
+    durability(reading, honest, view.quorums ?? system),
     failures(reading, honest),
     liveness(reading, honest, view.quorums ?? system),
     accusations(reading),
   ]);
-  const report = reportOf(checks, view.liars);
-  return { ...report, summary: summaryOf(report), evidence: view.evidence, unseen: unseenIn(reading, honest) };
+  return { ...reportOf(recall(checks), view.liars), evidence: view.evidence, unseen: unseenIn(reading, honest) };
 }
 
 /** No protocol is safe if too many replicas lose their data. A fork then explains the halts and panics after it. */
-function unlessWipesExplain({ excess, view }: NodesReading, checks: readonly CheckLine[]): readonly CheckLine[] {
+function unlessWipesExplain({ excess, view, losses = [] }: NodesReading, checks: readonly CheckLine[]): readonly CheckLine[] {
   if (!excess) return checks;
   const isCovered = (height: number | null) => height !== null && height <= excess.upTo;
-  const isExplained = ({ name, seq }: CheckLine) =>
-    isCovered(view.fork?.height ?? null) || (name === "durability" && isCovered(seq));
+  const explainsFork = isCovered(view.fork?.height ?? null);
+  const explainsLoss = (height: number | null) =>
+    losses.every(({ isExcused }) => isExcused) && (explainsFork || isCovered(height));
+  const isExplained = ({ name, seq }: CheckLine) => (name === "durability" ? explainsLoss(seq) : explainsFork);
   const lost = excess.kind === "wiped" ? "its data" : "what it signed";
   const but = `replica ${excess.replica} has lost ${lost}, which made more faults than the protocol tolerates`;
   return checks.map((check) => (isExplained(check) ? doubted(check, but) : check));
-}
-
-/** A check that had nothing to judge doesn't count as one that holds. */
-function summaryOf({ verdict, checks, summary }: CheckReport): string {
-  const named = (word: string) => checks.filter((each) => wordFor(each) === word).map(({ name }) => titleOf(name));
-  const list = (word: string) => `${word}: ${named(word).join(", ")}`;
-  const share = `${named("holds").length} of ${checks.length} checks`;
-  if (verdict === "violated") return list(verdict);
-  if (verdict === "unknown") return `${list(verdict)}; nothing is violated, ${share} hold`;
-  return named(NOT_TESTED).length === 0 ? summary : `holds: ${share}; ${list(NOT_TESTED)}`;
 }
 
 type Honest = readonly NodeView[];
@@ -88,23 +77,45 @@ function prunedUnread({ requests }: NodesReading, honest: Honest): NodesReading[
   });
 }
 
-function durability(reading: NodesReading, honest: Honest): CheckLine {
+function promiseText({ replica, operation, height }: Loss["request"]): string {
+  return `replica ${replica} acknowledged "${operation}" in block ${height}`;
+}
+
+function lossText({ request, replicas, hasVanished }: Omit<Loss, "isExcused">): string {
+  if (!hasVanished) return `${promiseText(request)}, but that block lacks it at ${replicasNamed(replicas)}`;
+  const advice = "if the node has pruned it, let blockAt() say so (docs/node-files.md)";
+  return `${promiseText(request)}, but after a restart, that block is gone at ${replicasNamed(replicas)}; ${advice}`;
+}
+
+function durability(reading: NodesReading, honest: Honest, system: QuorumSystem): CheckLine {
   const requests = without(reading.requests, ...prunedUnread(reading, honest));
-  const checked = unlessEmpty(line("durability", counted(requests.length, "acknowledged request")), requests.length);
+  const checked = line("durability", counted(requests.length, "acknowledged request"));
+  const lost = (loss: Omit<Loss, "isExcused">) =>
+    violated(checked, lossText(loss), { replicas: loss.replicas, seq: loss.request.height });
+  const loss = reading.losses?.find(({ isExcused }) => !isExcused) ?? reading.losses?.[0];
+  if (loss !== undefined) return lost(loss);
+  const running = idsOf(honest.filter(({ process }) => process === "running"));
   let doubt: string | null = null;
-  for (const { operation, replica, height, found } of requests) {
+  for (const request of requests) {
+    const { height, found, formerHolders = [] } = request;
     const those = (...kinds: typeof found) => idsOf(honest).filter((id) => kinds.includes(found[id] ?? "unread"));
-    const promise = `replica ${replica} acknowledged "${operation}" in block ${height}`;
-    const replicas = those("absent");
-    if (replicas.length > 0)
-      return violated(checked, `${promise}, but that block lacks it at ${replicasNamed(replicas)}`, { replicas, seq: height });
-    if (found.every((each) => each === "behind") && honest.every(({ process }) => process === "running"))
-      return violated(checked, `${promise}, but no replica has that block`, { replicas: idsOf(honest), seq: height });
-    const withheld = those("unread").filter((id) => honest.some((node) => node.replica === id && node.height !== null));
+    const promise = promiseText(request);
+    if (those("absent").length > 0) return lost({ request, replicas: those("absent"), hasVanished: false });
+    const missing = { replicas: running, seq: height, mightRecover: true } as const;
+    if (found.every((each) => each === "behind") && running.length === honest.length)
+      return violated(checked, `${promise}, but no replica has that block`, missing);
+    const isDelivered = those("present", "unlisted").length > 0;
+    const losers = those("behind", "refused").filter((id) => formerHolders.includes(id) && running.includes(id));
+    if (!isDelivered && stakeOf(system, losers) >= system.quorum)
+      return violated(checked, `${promise}, but after a restart, no running replica has that block`, missing);
+    const withheld = those("unread", "refused").filter((id) =>
+      honest.some((node) => node.replica === id && node.height !== null),
+    );
     if (withheld.length > 0) doubt ??= `${promise}, but that block cannot be read from ${replicasNamed(withheld)}`;
-    if (those("present", "unlisted").length === 0) doubt ??= `${promise}, but no honest replica delivers that block now`;
+    if (!isDelivered) doubt ??= `${promise}, but no honest replica delivers that block now`;
   }
-  return orUnknown(checked, doubt);
+  const seen = requests.filter(({ found }) => honest.some(({ replica }) => found[replica] === "present"));
+  return doubt === null ? unlessEmpty(checked, seen.length) : orUnknown(checked, doubt);
 }
 
 function failures({ failures, ends = [], view, readsLogs }: NodesReading, honest: Honest): CheckLine {

@@ -1,6 +1,7 @@
 import { areNodesRunning, askNodes, homeOfNode, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
 import type { Fault } from "@bft/sim/faults";
 import { CliError, misuse } from "../../base/errors.js";
+import { remembering } from "../../check/memory.js";
 import { judgeNodes } from "../../check/nodes/check.js";
 import { stoppedError } from "../../folder/cluster.js";
 import { lookAtNodes } from "../../look/look.js";
@@ -80,7 +81,11 @@ export function runningNodes(cluster: NodeCluster, command: readonly string[]): 
     async check(withinMs, { onStep } = {}) {
       onStep?.("reading the nodes");
       const reading = await askNodes(dir, "examine", withinMs);
-      return { dir, auth: null, ...judgeNodes(reading, quorumsOfNodes(cluster.config)) };
+      return {
+        dir,
+        auth: null,
+        ...judgeNodes(reading, quorumsOfNodes(cluster.config), (checks) => remembering(cluster, checks)),
+      };
     },
     close: async () => {},
   };

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stakeOf } from "@bft/core";
 import { ClusterError, makeFolder, textIfThere } from "@bft/modules";
-import { isTraced, slowDiskWords, wipeFolder } from "@bft/nodes/faults";
+import { isTraced, requireOwnFolder, slowDiskWords, wipeFolder } from "@bft/nodes/faults";
 import { ClusterPaths, replicaProcess } from "@bft/replica";
 import { idsOf, replicasNamed } from "../../base/text.js";
 import type { Cluster } from "../../folder/cluster.js";
@@ -28,6 +28,7 @@ export function diskTraceOf({ dir }: Cluster, id: number): string | null {
 
 /** The cluster can hold real data, so a wipe needs proof that all but f replicas still have theirs. */
 export async function refuseRiskyWipe(cluster: Cluster, ids: readonly number[]): Promise<void> {
+  for (const id of ids) requireOwnFolder(cluster.dir, new ClusterPaths(cluster.dir).replica(id));
   const { replicas, facts } = await lookAt(cluster);
   const lacking = idsOf(replicas.filter(({ id, status }) => ids.includes(id) || status?.machine.abstaining !== null));
   if (stakeOf(facts, lacking) <= facts.faults) return;

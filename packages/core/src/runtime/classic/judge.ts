@@ -33,16 +33,47 @@ type Evidence = Omit<Breach, "promise"> | null;
 
 const CHECKS: Readonly<Record<ClassicPromise, (run: Case) => Evidence>> = { agreement, validity, termination, totality };
 
-/** The promises that this run has broken, however it goes on. */
-export function judge(run: Judged): readonly Breach[] {
+/** Whether other outputs, or fewer, would have broken the promise in this run. */
+const TESTS: Readonly<Record<ClassicPromise, (run: Case) => boolean>> = {
+  agreement: ({ correct, outputs }) => distinct(outputs.map(({ replica }) => replica)).length >= Math.min(2, correct.length),
+  validity: (run) => dueIn(run) !== null && run.outputs.length > 0,
+  termination: isSettled,
+  totality: (run) => isSettled(run) && run.outputs.length > 0,
+};
+
+function caseOf(run: Judged): Case {
   const correct = without(range(run.replicas), ...run.liars);
   const outputs = run.outputs.filter(({ replica }) => correct.includes(replica)).sort((a, b) => a.replica - b.replica);
   const failing = run.isOver || run.loop !== null ? without(correct, ...outputs.map(({ replica }) => replica)) : [];
+  return { ...run, correct, outputs, failing };
+}
+
+/** The promises that this run has broken, however it goes on. */
+export function judge(run: Judged): readonly Breach[] {
+  const judged = caseOf(run);
   const breaches = promisesOf(run.problem).map((promise) => {
-    const evidence = CHECKS[promise]({ ...run, correct, outputs, failing });
+    const evidence = CHECKS[promise](judged);
     return evidence && { promise, ...evidence };
   });
   return truthy(breaches);
+}
+
+/** The promises that this run has put to the test. A run without outputs keeps agreement, but shows nothing. */
+export function testedBy(run: Judged): readonly ClassicPromise[] {
+  const judged = caseOf(run);
+  return promisesOf(run.problem).filter((promise) => TESTS[promise](judged) || CHECKS[promise](judged) !== null);
+}
+
+/** Each correct replica has an output, or will never have one. */
+function isSettled({ correct, outputs, failing }: Case): boolean {
+  return correct.every((id) => failing.includes(id) || outputs.some(({ replica }) => replica === id));
+}
+
+/** The output that validity demands, if any. */
+function dueIn({ problem, correct, inputs }: Case): Value | null {
+  const sources = problem === "agreement" ? correct : correct.filter((id) => id === SENDER);
+  const [due = null, ...others] = distinct(sources.map((id) => inputs[id]));
+  return others.length > 0 ? null : due;
 }
 
 /** All outputs of correct replicas are the same. */
@@ -59,10 +90,9 @@ function agreement({ outputs }: Case): Evidence {
 
 /** The output is the input of a correct sender, or the one that all correct replicas share. */
 function validity(run: Case): Evidence {
-  const { problem, correct, inputs, outputs, failing } = run;
-  const sources = problem === "agreement" ? correct : correct.filter((id) => id === SENDER);
-  const [due = null, ...others] = distinct(sources.map((id) => inputs[id]));
-  if (due === null || others.length > 0) return null;
+  const { problem, outputs, failing } = run;
+  const due = dueIn(run);
+  if (due === null) return null;
   const premise = `${problem === "agreement" ? "all correct replicas have" : "the sender is correct and has"} the input ${due}`;
   const wrong = outputs.find(({ value }) => value !== due);
   if (wrong !== undefined)

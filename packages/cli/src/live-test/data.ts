@@ -1,0 +1,56 @@
+import { lstatSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import path from "node:path";
+import { linkAt, orNull } from "@bft/modules";
+import { filesBelow } from "@bft/nodes/faults";
+
+/** For all replicas of a finding together. Databases reserve space with zeros, which don't count. */
+export const DATA_BYTES_MAX = 64 << 20;
+const FILE_BYTES_MAX = 64 << 20;
+const READ_BYTES_MAX = 4 * FILE_BYTES_MAX;
+const ZEROS = Buffer.alloc(4096);
+
+/** The files of one replica. `bytes` lacks the zeros at a file's end. */
+export interface Data {
+  readonly files: readonly Readonly<{ name: string; bytes: Buffer; size: number }>[];
+  readonly leftOut: readonly string[];
+}
+
+/** Takes the smallest files first, and follows no link. */
+export function readData(home: string, bytesMax: number): Data {
+  const found = linkAt(home) === null ? orNull(() => filesBelow(home).map((file) => ({ file, stats: lstatSync(file) }))) : null;
+  if (found === null) return { files: [], leftOut: ["."] };
+  const files: Data["files"][number][] = [];
+  const leftOut: string[] = [];
+  let keptBytes = 0;
+  let readBytes = 0;
+  for (const { file, stats } of found.sort((a, b) => a.stats.size - b.stats.size)) {
+    const name = path.relative(home, file);
+    readBytes += stats.size;
+    const isWorthReading = stats.isFile() && stats.size <= FILE_BYTES_MAX && readBytes <= READ_BYTES_MAX;
+    const bytes = isWorthReading ? orNull(() => withoutLastZeros(readFileSync(file))) : null;
+    const cost = Math.max(bytes?.length ?? 0, ZEROS.length);
+    if (bytes === null || keptBytes + cost > bytesMax) {
+      leftOut.push(name);
+      continue;
+    }
+    keptBytes += cost;
+    files.push({ name, bytes, size: stats.size });
+  }
+  return { files, leftOut };
+}
+
+function withoutLastZeros(bytes: Buffer): Buffer {
+  let end = bytes.length;
+  while (end >= ZEROS.length && ZEROS.equals(bytes.subarray(end - ZEROS.length, end))) end -= ZEROS.length;
+  return Buffer.from(bytes.subarray(0, end));
+}
+
+export function writeData(folder: string, { files, leftOut }: Data): void {
+  for (const { name, bytes, size } of files) {
+    const file = path.join(folder, name);
+    mkdirSync(path.dirname(file), { recursive: true });
+    writeFileSync(file, bytes);
+    truncateSync(file, size);
+  }
+  if (leftOut.length > 0) writeFileSync(`${folder}-left-out.txt`, `${leftOut.join("\n")}\n`);
+}

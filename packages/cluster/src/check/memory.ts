@@ -1,0 +1,58 @@
+import { isDeepStrictEqual } from "node:util";
+import { groupBy } from "@bft/core";
+import { type KeptVerdict, keepVerdicts, keptVerdicts, type Lineage } from "@bft/replica";
+import { whyUnwritable } from "../base/errors.js";
+import { type CheckLine, doubted, line, wordFor } from "./report.js";
+
+// What was violated stays violated, although records roll over, and witnesses crash or begin to lie.
+
+/**
+ * Saves what these checks have found, and returns them with what was found before.
+ * @param firstSeq where the records begin that the checks have judged
+ */
+export function remembering(cluster: Lineage, checks: readonly CheckLine[], firstSeq = 0): readonly CheckLine[] {
+  const before = keptVerdicts(cluster);
+  const kept = keptAfter(before, checks, firstSeq);
+  const joined = withEarlier(checks, kept, "found earlier");
+  try {
+    if (!isDeepStrictEqual(kept, before)) keepVerdicts(cluster, kept);
+    return joined;
+  } catch (error) {
+    const unsaved = `this could not be saved for later checks: ${whyUnwritable(error)}`;
+    return joined.map((check) => (isLasting(check) ? { ...check, why: `${check.why}; ${unsaved}` } : check));
+  }
+}
+
+/** A stall can end. A classic that has broken an assumption has the verdict "unknown". */
+function isLasting({ name, verdict }: CheckLine): boolean {
+  return verdict === "violated" ? name !== "liveness" : verdict === "unknown" && name === "assumptions";
+}
+
+export function lastingIn(checks: readonly CheckLine[]): readonly KeptVerdict[] {
+  return checks
+    .filter(isLasting)
+    .flatMap(({ name, verdict, why, replicas, seq, mightRecover }) =>
+      verdict === "holds" ? [] : { name, verdict, why: why ?? "", replicas, seq, ...(mightRecover && { mightRecover }) },
+    );
+}
+
+/** For each check, its first certain verdict, or else its first one. */
+function keptAfter(before: readonly KeptVerdict[], checks: readonly CheckLine[], firstSeq: number): readonly KeptVerdict[] {
+  const hasRecovered = ({ name, seq, mightRecover }: KeptVerdict) =>
+    mightRecover && firstSeq <= (seq ?? 0) && checks.some((check) => check.name === name && wordFor(check) === "holds");
+  const all = [...before.filter((each) => !hasRecovered(each)), ...lastingIn(checks)];
+  return Array.from(groupBy(all, ({ name }) => name).values(), (same) => same.find((each) => !each.mightRecover) ?? same[0]);
+}
+
+/** Lets each earlier verdict replace a better one of the same check. */
+export function withEarlier(checks: readonly CheckLine[], earlier: readonly KeptVerdict[], when: string): readonly CheckLine[] {
+  const byName = new Map(checks.map((check) => [check.name, check]));
+  for (const { mightRecover, ...kept } of earlier) {
+    const now = byName.get(kept.name) ?? line(kept.name, "nothing");
+    const isAsBad = mightRecover ? now.verdict !== "holds" : now.verdict === kept.verdict && !now.mightRecover;
+    if (isAsBad) continue;
+    const recalled = { ...line(kept.name, "earlier records"), ...kept, why: `${when}: ${kept.why}` };
+    byName.set(kept.name, mightRecover ? doubted(recalled, "the replicas might only have been slow") : recalled);
+  }
+  return [...byName.values()];
+}

@@ -1,0 +1,76 @@
+import { oneLine } from "@bft/nodes";
+import { type Crash, crashIn } from "@bft/sim";
+
+// The line by which a node has failed is often only an effect. Its cause is nearby in the node's log.
+// The patterns for CometBFT are here, because users have copies of its file that no release can change.
+
+const LINES_AROUND = 400;
+const LINE_MAX = 4096;
+/** The engine and its application write to the same log. */
+const OF_ENGINE = /^[DIE]\[\d{4}-\d\d-\d\d\|/;
+const LOST_APPLICATION =
+  /connection terminated\. Did the|read message: |(write to|flush) buffer: |client has stopped|code = Unavailable/;
+const ENDED = / has ended with (?:exit code \d+|(SIG\w+))(?:, after the line "(.*)")?$/;
+const PANIC = /^(panic|fatal error): |panicked at /;
+/** What runtimes and shells print after an error. */
+const TRAILER = /^(\s|[}\]]|Node\.js v|\(Use `node|note: |exit status |goroutine |created by |Caused by: |npm |Terminated)/;
+
+/** CometBFT words a wrong hash by the step in which it notices that. */
+export function wrongHashIn(failure: string): string | null {
+  const [, inHeader, afterReplay] = /wrong Block\.Header\.(\w+)|\.(AppHash) does not match/.exec(failure) ?? [];
+  const hash = inHeader ?? afterReplay;
+  return hash === undefined ? null : `wrong Block.Header.${hash}`;
+}
+
+/** Whether the failure says only that a program is gone. */
+export function hidesCause(failure: string): boolean {
+  return ENDED.test(failure) || LOST_APPLICATION.test(failure);
+}
+
+/** The error behind a node's failure. Null if the log adds nothing to it. */
+export function causeOf(failure: string, log: string): Crash | null {
+  const [, signal, lastLine] = ENDED.exec(failure) ?? [];
+  // The failure has shortened hashes and long lines.
+  const [quote = ""] = (lastLine ?? failure).split("…");
+  const lines = log.split("\n").map((line) => line.slice(0, LINE_MAX));
+  const at = lines.findIndex((line) => oneLine(line).includes(quote.slice(0, 100)));
+  if (at < 0) return null;
+  const rest = lines.slice(at, at + LINES_AROUND);
+  const after = ownLines(rest);
+  if (!hidesCause(failure))
+    return PANIC.test(after[0] ?? "") && ownLines(rest.slice(0, 1)).length > 0 ? firstCrashIn(after) : null;
+
+  const end = rest.findIndex((line, index) => index > 0 && /^\S/.test(line));
+  const before = ownLines(lines.slice(Math.max(0, at - LINES_AROUND), at + (end < 0 ? rest.length : end)));
+  // An application can close its connection first, and print its error afterwards.
+  const crash = lastCrashIn(before) ?? (lastLine === undefined ? firstCrashIn(after) : null);
+  if (crash !== null) return crash;
+  const last = before.findLast((line) => !TRAILER.test(line));
+  const how = last === undefined ? "without a message" : `after the line "${last}"`;
+  return { error: `a program has stopped ${signal ? `by ${signal} ` : ""}${how}`, calls: [] };
+}
+
+/** Without the engine's lines, and with the stack traces of Go in the form that `crashIn` reads. */
+function ownLines(lines: readonly string[]): readonly string[] {
+  return lines
+    .map((line) => /recovered from (panic: .*)/.exec(line)?.[1]?.replaceAll("\\n", "\n").replaceAll("\\t", "\t") ?? line)
+    .filter((line) => !OF_ENGINE.test(line) && !LOST_APPLICATION.test(line))
+    .join("\n")
+    .replace(/^(\S+)\([^()\n]*\)\n\t(\S+:\d+).*/gm, "  $1, $2")
+    .split("\n")
+    .filter((line) => line.trim() !== "");
+}
+
+/** A later run of the node can have another panic. */
+function firstCrashIn(lines: readonly string[]): Crash | null {
+  const [, second] = lines.flatMap((line, index) => (PANIC.test(line) ? index : []));
+  return crashIn(lines.slice(0, second));
+}
+
+/** A program can log an exception and survive it. Then a later complaint is why it has ended. */
+function lastCrashIn(lines: readonly string[]): Crash | null {
+  const crash = crashIn(lines);
+  const last = lines.findLast((line) => !TRAILER.test(line)) ?? "";
+  if (crash === null || crash.error.includes(last) || last.includes(crash.error)) return crash;
+  return /fatal|assert|abort|fail/i.test(last) ? { ...crash, error: `${crash.error}, and then ${last}` } : crash;
+}
