@@ -7,6 +7,8 @@ import { range } from "@bft/core";
 import { type ClusterConfig, ClusterPaths } from "@bft/replica";
 import { expect } from "chai";
 import fc from "fast-check";
+import { realStage } from "../../packages/cli/src/scenario/real-stage.js";
+import { packSegments } from "../../packages/replica/src/trace/segment-packer.js";
 import { storeThat } from "../nodes/support.js";
 import { Lab, until } from "../support/lab.js";
 import { Broadcasts } from "./stays/classics.js";
@@ -241,11 +243,25 @@ describe("the laws of verdicts on real clusters @long", function () {
     await lab.ok("check");
   });
 
+  it("a scenario sees a fork in the packed part of the traces", async () => {
+    const cluster = { dir: lab.cluster, config: await lab.create() };
+    const traces = new ReplicaTraces(cluster);
+    traces.execute(2);
+    for (const id of range(4)) {
+      await packSegments(new ClusterPaths(lab.cluster).trace(id), undefined, 0);
+      traces.restart(id);
+    }
+    const { violations } = await realStage({ cluster, close: async () => {} }, false).judge();
+    expect(violations.map(({ checker }) => checker)).to.contain("agreement");
+  });
+
   it("a lost message of a classic outlasts a restart of its receiver, and of all", async () => {
     await lab.ok("up", "--detach", "--protocol", "bracha", "--round", "100ms");
     await lab.ok("partition", "3");
     expect((await lab.run("submit", "1")).stdout).to.contain("assumption broken");
     await lab.ok("restart", "3");
+    expect(await lab.ok("trace")).to.contain("assumption broken");
+    expect(await checked("totality")).to.equal("not tested");
     expect(await checked("assumptions")).to.equal("unknown");
     await downAndUp();
     expect(await checked("assumptions")).to.equal("unknown");

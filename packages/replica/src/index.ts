@@ -52,7 +52,14 @@ export {
   sourcesInUse,
 } from "./cluster/service.js";
 export { crowdingOf } from "./cluster/timeouts.js";
-export { type KeptVerdict, keepVerdicts, keptVerdicts, type Lineage } from "./cluster/verdicts.js";
+export {
+  type KeptVerdict,
+  keepInstanceVerdict,
+  keepVerdicts,
+  keptInstanceVerdict,
+  keptVerdicts,
+  type Lineage,
+} from "./cluster/verdicts.js";
 export { ClusterTrace } from "./collection/cluster-trace.js";
 export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
 export * from "./control/start-and-stop.js";

@@ -2,7 +2,7 @@ import { setTimeout } from "node:timers/promises";
 import { ascending, distinct, replicasDo } from "@bft/core";
 import { type Classic, promisesOf, testedBy } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
-import type { ClusterTrace } from "@bft/replica";
+import { type ClusterTrace, keepInstanceVerdict } from "@bft/replica";
 import { counted } from "../base/text.js";
 import { readInstances } from "../classic/follow.js";
 import { submitInstance } from "../classic/submit.js";
@@ -34,6 +34,7 @@ export async function checkInstances(cluster: Cluster, classic: Classic, withinM
 /** Saves the verdict at once. After a later crash, the traces can look as if that crash had cut the instance short. */
 export async function submitAndRemember(cluster: Cluster, classic: Classic, text: string, stop: AbortSignal | null) {
   const run = await submitInstance(cluster, classic, text, stop);
+  keepInstanceVerdict(cluster.dir, run.instance, run.verdict);
   remembering(cluster, linesOn(classic, [run]));
   return run;
 }

@@ -1,6 +1,15 @@
 import { type Classic, DEFAULT_ROUND_MS, INSTANCES_KEPT, roundsOf, timingOf } from "@bft/core/classics";
 import { Instances } from "@bft/observe";
-import { type ClusterConfig, ClusterPaths, ClusterTrace, quorumsOf, replicaProcess, TraceFollower, traceNow } from "@bft/replica";
+import {
+  type ClusterConfig,
+  ClusterPaths,
+  ClusterTrace,
+  keptInstanceVerdict,
+  quorumsOf,
+  replicaProcess,
+  TraceFollower,
+  traceNow,
+} from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
 
 /** Without a clock, a message counts as lost after the time of so many rounds. */
@@ -58,6 +67,10 @@ export function readInstances(
   }
   for (const { id } of down) crash(id);
   for (const { since } of trace.cutTraces()) instances.omitBefore(since ?? at);
+  for (const number of instances.numbers()) {
+    const kept = keptInstanceVerdict(dir, number);
+    if (kept !== null) instances.earlier.set(number, kept);
+  }
   instances.now = at;
   return { instances, trace };
 }

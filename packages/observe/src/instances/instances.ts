@@ -17,6 +17,8 @@ export interface InstanceRun extends ObservedRun {
 export class Instances {
   /** The time up to which the trace has been read. */
   now = Number.NEGATIVE_INFINITY;
+  /** Verdicts that were given before, by instance. Only a violation replaces one. */
+  readonly earlier = new Map<number, InstanceVerdict>();
   readonly #classic: Classic;
   readonly #size: ClassicSize;
   readonly #overdueMs: number;
@@ -68,10 +70,11 @@ export class Instances {
     const run = runOf(this.#classic, this.#size, record, crashed);
     const correct = correctIn(run);
     const isOverdue = this.now - lastAt > this.#overdueMs;
+    const verdict = verdictOn(run, record, isOverdue);
     return {
       ...run,
       missed: isOverdue ? [...run.missed, ...passagesOf(record.awaited(correct))] : run.missed,
-      verdict: verdictOn(run, record, isOverdue),
+      verdict: verdict.kind === "violated" ? verdict : (this.earlier.get(instance) ?? verdict),
       isSettled: isOverdue || isAtRest(record, run.timing, correct),
       lastAt,
     };

@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { ClusterError, readJson, replaceFile, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { ClusterPaths } from "./paths.js";
@@ -30,4 +31,28 @@ export function keptVerdicts({ dir, config: { clusterId, earlier = [] } }: Linea
 
 export function keepVerdicts({ dir, config: { clusterId } }: Lineage, checks: readonly KeptVerdict[]): void {
   replaceFile(new ClusterPaths(dir).verdicts, `${JSON.stringify({ clusterId, checks })}\n`, true);
+}
+
+const instanceSchema = v.object({
+  kind: v.picklist(["violated", "assumption-broken"]),
+  sentence: v.string(),
+  breaches: v.array(
+    v.object({
+      promise: v.picklist(["agreement", "validity", "termination", "totality", "broke"]),
+      replicas: v.array(v.number()),
+      sentence: v.string(),
+    }),
+  ),
+});
+
+const fileOf = (dir: string, instance: number) => join(new ClusterPaths(dir).instances, String(instance));
+
+/** Null unless this instance of a classic has broken a promise or an assumption. */
+export function keptInstanceVerdict(dir: string, instance: number): v.InferOutput<typeof instanceSchema> | null {
+  return readJson(instanceSchema, textIfThere(fileOf(dir, instance)) ?? "");
+}
+
+/** Saves only a broken promise or assumption. */
+export function keepInstanceVerdict(dir: string, instance: number, verdict: object): void {
+  if (v.is(instanceSchema, verdict)) replaceFile(fileOf(dir, instance), JSON.stringify(verdict));
 }
