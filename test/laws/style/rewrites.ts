@@ -131,6 +131,7 @@ export const REWRITES = {
   },
   "arrows for methods": (node, { text }) =>
     node.type === "ObjectMethod" ? `${text(node.key)}: (${node.params.map(text).join()}) => ${text(node.body)}` : null,
+  "a replica that is named process": inStart("var process = replica;", /\breplica\./g, "process."),
   aliases: inStart(`const ${CALLS.map((call) => `NEW${call} = replica.${call}.bind(replica)`).join()};`, CALL, "NEW$1("),
   destructuring: inStart("const { tell: NEW } = replica;", /replica\.tell\(/g, "NEW.call(replica, "),
   "a helper that sends": inStart("const NEW = (message, to) => replica.tell(message, to);", /replica\.tell\(/g, "NEW("),

@@ -21,8 +21,8 @@ export const MUTANT = v.object({
 /** A copy of the user's file with one change, as results describe it. */
 export type Mutant = v.InferOutput<typeof MUTANT>;
 
-/** A new expression for a part of a text. */
-export type Edit = Readonly<{ start: number; end: number; text: string }>;
+/** A new expression for a part of a text. `needsSemicolon` if it would continue the statement before it. */
+export type Edit = Readonly<{ start: number; end: number; text: string; needsSemicolon?: boolean }>;
 
 /** A mutant, and how to make it. `skipped` is the reason in the user's comment. `aliases` are its ids in 0.8.0. */
 export type Recipe = Readonly<{ mutant: Mutant; edit: Edit; skipped: string | null; aliases: readonly string[] }>;
@@ -31,12 +31,12 @@ export type Recipe = Readonly<{ mutant: Mutant; edit: Edit; skipped: string | nu
 export const PROBE = "bftReached";
 
 /** The text of a copy. No line moves, so errors name the lines of the user's file. */
-export function edited(source: string, { start, end, text }: Edit): string {
+export function edited(source: string, { start, end, text, needsSemicolon }: Edit): string {
   const breaksIn = (code: string) => code.match(/\r\n?|\n/g) ?? [];
   const lostBreaks = breaksIn(source.slice(start, end)).slice(breaksIn(text).length);
   // As in `return!isLate`.
   const gap = /\w/.test(source.charAt(start - 1)) ? " " : "";
-  return source.slice(0, start) + gap + text + lostBreaks.join("") + source.slice(end);
+  return source.slice(0, start) + (needsSemicolon ? ";" : gap) + text + lostBreaks.join("") + source.slice(end);
 }
 
 export function withProbe(edit: Edit): Edit {

@@ -35,6 +35,18 @@ const CASES: Readonly<Record<Mutant["kind"], Readonly<Record<string, readonly st
     ],
     "const reaches = (a) => a === b || reaches(a.parent); if (reaches(c)) vote();": ["reaches(c) → true"],
     "propose(my.locked ?? replica.take(), qc?.view ?? 0);": ["my.locked → null"],
+    "const m = heard().get(0); propose(m.batch ? m.batch : take());": ["m.batch → false"],
+    "const m = heard().get(0); if (m) return propose(m.batch); const b = take(); propose(b);": ["m → false"],
+    "let batch = take(); if (my.lock !== null) batch = my.lock; propose(batch);": ["my.lock !== null → false"],
+    "let batch = my.lock; batch ??= take(); propose(batch);": ["??= → = in batch ??= take()"],
+    "my.vote ||= digest; lists[a] ??= []; counts[a] ??= 0; isLate ||= isOld;": ["||= → = in my.vote ||= digest"],
+    "return (process) => { if (a > b) process.commit(); };": ["a > b → true"],
+    "const console = replica; if (a > b) console.commit();": ["a > b → true"],
+    "if (a > b) { process.stdout.write(a); return; } vote();": ["a > b → false"],
+    "const vote = () => tell(m); if (a > b) { const r = vote(); }": ["a > b → true"],
+    "const vote = () => { my.vote = a; }; if (a > b) return; let r; r = vote();": ["a > b → false"],
+    "if (a > b) console.log(replica.execute(batch));": ["a > b → true"],
+    "const name = () => { let n = a; n += b; return n; }; if (a > b) { const why = name(); return; } vote();": ["a > b → false"],
   },
   threshold: {
     "return votes.size / replicas > 2 / 3;": ["votes.size → (votes.size + 1) in votes.size / replicas > 2 / 3"],
@@ -80,6 +92,15 @@ describe("the weakened copies", () => {
     expect(copiesOf("function f() { return!isLate(\r\n1) }")).to.deep.equal(["function f() { return true\r\n }"]);
   });
 
+  it("keep statements apart in code without semicolons", () => {
+    for (const before of ["const a = n", "if (n)", "if (!n) {} else", "switch (n) { default: n"]) {
+      const source = `${before}\nn / replicas > 1 / 2 && go()\n${before.startsWith("switch") ? "}" : ""}`;
+      const copy = copiesOf(source).find((each) => each.includes("+ 1")) ?? "";
+      expect(runInNewContext(copy, { n: 2, replicas: 4, go: () => "gone" }), copy).to.equal("gone");
+      expect(copy.includes(";"), copy).to.equal(!before.startsWith("if"));
+    }
+  });
+
   it("have ids that differ, and that outlast other lines and formats", () => {
     const idsOf = (source: string) => mutantsOf(source).map(({ id }) => id);
     const ids = idsOf("function f() { if (a < b) x(); if (a < b) y(); }");
@@ -119,6 +140,13 @@ describe("the weakened copies", () => {
 
   for (const [code, gap] of Object.entries({
     "if (votes.size >= imported.limit) vote();": "what might be a threshold in line 1: votes.size >= imported.limit",
+    "if (list.length >= imported.limit) vote();": "what might be a threshold in line 1: list.length >= imported.limit",
+    "if (list.length > peers.length / 2) vote();": "what might be a threshold in line 1: list.length > peers.length / 2",
+    "adopt(all.sort((a, b) => b.view - a.view)[0]);": "the order that sort gives in line 1",
+    "my.view = Math.max(my.view, view);": "the value that max chooses in line 1",
+    "const { min } = Math; enter(min(...views));": "the value that min chooses in line 1",
+    "if (a > b) { const r = imported(); }": "a condition without a known effect in line 1: a > b",
+    "use(a > b ? undefined : null);": "a condition without a known effect in line 1: a > b",
     "enter(views[faults]);": "what might be a threshold in line 1: views[faults]",
     'limits.set("q", replica.quorum);': 'what might be a threshold in line 1: limits.set("q", replica.quorum)',
     "let left = quorum; left--; if (left <= 0) vote();": "what might be a threshold in line 1: left <= 0",
@@ -129,6 +157,11 @@ describe("the weakened copies", () => {
     it(`name what they can't follow in: ${code}`, () => {
       expect(read(code).notChanged).to.deep.equal([gap]);
     });
+
+  it("don't name a timer, a fixed bound, an index or a test for an empty list", () => {
+    const code = 'let i; waited("t", Math.max(a, b)); go(Math.max(1, a), i + 1 < path.length && path[i + 1], path.length > 0);';
+    expect(read(code).notChanged).to.deep.equal([]);
+  });
 
   it("name the memory that the file doesn't show", () => {
     expect(read("\nreplica.remember({ ...imported })").notChanged).to.deep.equal([

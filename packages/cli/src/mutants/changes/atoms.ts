@@ -40,6 +40,16 @@ export class Atoms {
     return present !== null && this.#values.stemsFrom(present, "heard", "fetch", "take");
   }
 
+  /** Whether the code uses a batch that can come from `take`. */
+  usesNewBatch(node: Node): boolean {
+    const inputs = [node, ...descendantsOf(node)].flatMap((each) => this.#values.trailOf(each));
+    return inputs.some((each) => this.#values.calls(each, "take"));
+  }
+
+  canHoldNewBatch(variable: Node): boolean {
+    return this.#values.variableOf(variable)?.writes.some((write) => this.usesNewBatch(write)) ?? false;
+  }
+
   /** Whether `find` only looks something up with it, as with `block.id === id`, but not `child.view === view + 1`. */
   isLookup(node: Node): boolean {
     if (!isComparison(node)) return !this.#roles.isBoolean(node);

@@ -1,12 +1,25 @@
 import type { Node } from "@babel/types";
 import { distinct, getOrCreate, groupBy, truthy } from "@bft/core";
 import { Atoms } from "./atoms.js";
-import { type Atom, type Condition, conditionOf, stepsOf } from "./course.js";
-import { hasOnly, weakerValuesOf } from "./direction.js";
+import { type Atom, type Branch, type Condition, conditionOf, stepsOf } from "./course.js";
+import { hasOnly, valuesForNewBatch, weakerValuesOf } from "./direction.js";
 import { isFormula, Reader } from "./reader.js";
 import type { Roles } from "./roles.js";
 import type { Sizes } from "./sizes.js";
-import { bare, type Change, type Gap, isCall, isComparison, isFunction, isWithin, lineOf, nameIn } from "./syntax.js";
+import {
+  bare,
+  type Change,
+  descendantsOf,
+  type Gap,
+  isCall,
+  isComparison,
+  isFunction,
+  isMember,
+  isWithin,
+  lineOf,
+  nameIn,
+  rangeOf,
+} from "./syntax.js";
 import type { Values } from "./values.js";
 
 /** An expression that a copy replaces by true or false. */
@@ -22,7 +35,8 @@ export function checksIn(roles: Roles, sizes: Sizes): readonly (Change | Gap)[] 
   const { values } = roles;
   const { syntax } = values;
   const atoms = new Atoms(roles, sizes);
-  const checks = [...groupBy(removalsIn(roles, atoms), ({ node }) => node)].flatMap(([node, removals]) => {
+  const reader = new Reader(roles);
+  const checks = [...groupBy(removalsIn(roles, atoms, reader), ({ node }) => node)].flatMap(([node, removals]) => {
     const wanted = [true, false].filter((value) => removals.some((each) => each.value === value));
     return wanted.map((value, index): Change => {
       const alsoAt = removals.filter((each) => each.value === value).flatMap((each) => each.alsoAt);
@@ -32,12 +46,18 @@ export function checksIn(roles: Roles, sizes: Sizes): readonly (Change | Gap)[] 
   });
   const switches = syntax.nodes.filter((node) => node.type === "SwitchStatement" && !atoms.isKind(node.discriminant));
   const gaps = switches.map((node) => ({ node, what: `the choice of a case in line ${lineOf(node)}` }));
-  return [...checks, ...syntax.nodes.flatMap((node) => ignoredBatch(node, values)), ...gaps];
+  for (const node of reader.ineffective)
+    gaps.push({ node, what: `a condition without a known effect in line ${lineOf(node)}: ${syntax.textOf(node)}` });
+  const implicit = syntax.nodes.flatMap((node) => [
+    ...ignoredBatch(node, values),
+    ...overwritten(node, roles),
+    ...ranking(node, roles),
+  ]);
+  return [...checks, ...implicit, ...gaps];
 }
 
-function removalsIn(roles: Roles, atoms: Atoms): readonly Removal[] {
+function removalsIn(roles: Roles, atoms: Atoms, reader: Reader): readonly Removal[] {
   const { values } = roles;
-  const reader = new Reader(roles);
   const remover = new Remover(atoms);
   const isHandedOn = (node: Node) =>
     isCall(node) &&
@@ -82,6 +102,32 @@ function ignoredBatch(node: Node, values: Values): readonly Change[] {
   return [{ kind: "check", node: left, replacement: "null", change: `${values.syntax.textOf(left)} → null`, variant: "null" }];
 }
 
+/** `my.vote ??= digest` checks that there is no vote yet. `lists[view] ??= []` only gives a default. */
+function overwritten(node: Node, roles: Roles): readonly Change[] {
+  if (node.type !== "AssignmentExpression" || !["??=", "||="].includes(node.operator)) return [];
+  const right = bare(node.right);
+  const isDefault =
+    right.type === "NewExpression" || [right, ...descendantsOf(right)].every((each) => !roles.values.variableOf(each));
+  if (isDefault || roles.isBoolean(right)) return [];
+  const { syntax } = roles.values;
+  const text = syntax.textOf(node);
+  const leftLength = rangeOf(node.left).end - rangeOf(node).start;
+  const replacement = text.slice(0, leftLength) + text.slice(leftLength).replace(node.operator, "=");
+  return [{ kind: "check", node, replacement, change: `${node.operator} → = in ${text}` }];
+}
+
+/** `sort` and `Math.max` can choose the highest lock without any condition. `Math.max(1, view)` is only a bound. */
+function ranking(node: Node, roles: Roles): readonly Gap[] {
+  if (!isCall(node) || isAside(node, roles)) return [];
+  const callee = isMember(node.callee) && nameIn(node) === "apply" ? node.callee.object : node.callee;
+  const name = ["sort", "toSorted", "max", "min"].find((each) => roles.values.isForeign(callee, each));
+  if (name === undefined) return [];
+  if (/sort/i.test(name)) return [{ node, what: `the order that ${name} gives in line ${lineOf(node)}` }];
+  const [first, second] = node.arguments.filter(({ type }) => type !== "NumericLiteral");
+  const isChoice = second !== undefined || first?.type === "SpreadElement";
+  return isChoice ? [{ node, what: `the value that ${name} chooses in line ${lineOf(node)}` }] : [];
+}
+
 /** Finds the different ways to bring a condition closer to a value, with one single condition in each. */
 class Remover {
   readonly #atoms: Atoms;
@@ -107,12 +153,16 @@ class Remover {
         }
         case "course": {
           const branches = stepsOf(condition.course).filter((step) => step.kind === "branch");
-          return apart(
-            branches.flatMap((step) => weakerValuesOf(step, value, this.#atoms).map((weaker) => this.of(step.condition, weaker))),
-          );
+          return apart(branches.flatMap((step) => this.#ofBranch(step, value)));
         }
       }
     });
+  }
+
+  #ofBranch(step: Branch, result: boolean): readonly Removals[] {
+    const towards = (value: boolean) => this.of(step.condition, value);
+    const removals = weakerValuesOf(step, result, this.#atoms).map(towards);
+    return removals.flatMap(allOf).length > 0 ? removals : valuesForNewBatch(step, this.#atoms).map(towards);
   }
 
   /** A shared definition is taken out at each of its uses, and its parts where they stand. */

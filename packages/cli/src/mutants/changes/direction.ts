@@ -34,6 +34,21 @@ export function weakerValuesOf({ condition, yes, no }: Branch, result: boolean, 
   return (sign === undefined ? sides : sides.filter(sign)).map(({ value }) => value);
 }
 
+/** The value with which a leader proposes a new batch instead of an earlier one, as in `locked ? locked : take()`. */
+export function valuesForNewBatch({ yes, no }: Branch, atoms: Atoms): readonly boolean[] {
+  function prefersEarlier(own: Course, other: Course): boolean {
+    if (own.kind !== "act" || atoms.usesNewBatch(own.node)) return false;
+    if (own.next === other) return own.node.type === "AssignmentExpression" && atoms.canHoldNewBatch(own.node.left);
+    const [first] = stepsOf(other).filter((step) => step.kind === "act");
+    if (first === undefined || stepsOf(own).includes(first)) return false;
+    // A vote on one side and a proposal on the other are two rules.
+    const isSameRule = !isCall(own.node) || [nameIn(own.node), "take"].includes(nameIn(first.node));
+    return isSameRule && atoms.usesNewBatch(first.node);
+  }
+  if (prefersEarlier(yes, no)) return [false];
+  return prefersEarlier(no, yes) ? [true] : [];
+}
+
 /** Doing more can mean refusing more: `isValid = false`, `return "too late"`, or `errors.push("too late")`. */
 function mightObject(own: Course, other: Course): boolean {
   if (own.kind !== "act" || stepsOf(other).includes(own) || hasMoreActs(own.next, other)) return false;

@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { distinct } from "@bft/core";
-import type { Roles } from "./roles.js";
+import { type Roles, SENDING } from "./roles.js";
 import {
   bare,
   type Change,
@@ -15,9 +15,6 @@ import {
   nameIn,
 } from "./syntax.js";
 import { argumentsOf, type Call, type Values } from "./values.js";
-
-/** Modules without certificates have `send` and `broadcast` instead of `tell`. */
-const SENDING = ["tell", "send", "broadcast"];
 
 /** Leaves out each call that sends. */
 export function messagesIn(roles: Roles): readonly (Change | Gap)[] {

@@ -15,6 +15,8 @@ const EMPTY_VALUES = ["0", "-1", '""', "[]"];
 export class Reader {
   /** The functions and expressions that have become a part of another course. */
   readonly embedded = new Set<Node>();
+  /** The conditions after which both sides seem to do the same. */
+  readonly ineffective = new Set<Node>();
   readonly #roles: Roles;
   readonly #values: Values;
   readonly #bodies = new Map<Node, Course>();
@@ -68,6 +70,8 @@ export class Reader {
         return this.#choice(node.test, read(node.consequent), read(node.alternate));
       case "ExpressionStatement":
         return this.#value(this.#embed(node.expression), next);
+      case "VariableDeclaration":
+        return this.#roles.hasEffect(node) ? { kind: "act", node, spelling: spellingOf(node, this.#values.syntax), next } : next;
       case "ReturnStatement":
         return node.argument ? this.#result(node.argument, exits) : NO;
       case "ThrowStatement":
@@ -132,7 +136,9 @@ export class Reader {
   #choice(test: Node, yes: Course, no: Course): Course {
     const truth = this.#truth(this.#embed(test));
     if (truth === YES) return yes;
-    return truth === NO ? no : branch(conditionOf(truth), yes, no);
+    if (truth === NO) return no;
+    if (yes === no) this.ineffective.add(test);
+    return branch(conditionOf(truth), yes, no);
   }
 
   /** A course that ends with yes if the expression is true. */

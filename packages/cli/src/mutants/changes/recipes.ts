@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { distinct, groupBy } from "@bft/core";
-import type { Mutant, Recipe } from "../mutant.js";
+import type { Edit, Mutant, Recipe } from "../mutant.js";
 import { certificatesIn } from "./certificates.js";
 import { checksIn } from "./checks.js";
 import { formerIds, freeId } from "./ids.js";
@@ -53,13 +53,21 @@ export function recipesFor(source: string, traits: Readonly<{ isTypeScript: bool
     taken.add(former);
     const moved = (each.alsoAt ?? []).flatMap((place) => formerIds(kind, place, syntax).slice(0, 1));
     const aliases = [former, ...moved.filter((alias) => !taken.has(alias))];
-    return { mutant, edit: editOf(each), skipped: reasons.get(each) ?? null, aliases };
+    return { mutant, edit: separated(editOf(each), syntax), skipped: reasons.get(each) ?? null, aliases };
   });
   return { recipes, notChanged: distinct(found.flatMap((each) => ("what" in each ? inOneLine(each.what) : []))), warnings };
 }
 
-function editOf({ node, replacement, edit }: Change): Recipe["edit"] {
+function editOf({ node, replacement, edit }: Change): Edit {
   return edit ?? { ...rangeOf(node), text: replacement };
+}
+
+/** In code without semicolons, a line that begins with `(` calls the line before it. */
+function separated(edit: Edit, syntax: Syntax): Edit {
+  if (!edit.text.startsWith("(")) return edit;
+  const statement = syntax.nodes.find((node) => node.type === "ExpressionStatement" && node.start === edit.start);
+  const holder = statement && syntax.parentOf(statement);
+  return { ...edit, needsSemicolon: /^(Program|BlockStatement|StaticBlock|SwitchCase)$/.test(holder?.type ?? "") };
 }
 
 /** Gives each different change an id. */

@@ -1,11 +1,13 @@
 import type { Node } from "@babel/types";
-import { bare, isCall, isComparison, isFunction, isMember, isNull, nameIn, rootOf } from "./syntax.js";
+import { bare, childrenOf, isCall, isComparison, isFunction, isMember, isNull, isWithin, nameIn, rootOf } from "./syntax.js";
 import type { Values } from "./values.js";
 
 /** Names that stand for true or false. */
 const QUESTION = /^(is|are|has|may|can|must|should)([A-Z_]|$)/;
 /** The callbacks of these calls are conditions. */
 const ASKING = ["every", "some", "filter", "certificate", "find", "findLast", "findIndex", "findLastIndex"];
+/** Modules without certificates have `send` and `broadcast` instead of `tell`. */
+export const SENDING = ["tell", "send", "broadcast"];
 const LOGGING = ["log", "info", "warn", "error", "debug", "trace", "explain"];
 
 /** An expression that only repeats or negates the truth of its `inner` one, such as `!a` or `a === true`. */
@@ -93,13 +95,28 @@ export class Roles {
 
   isLog(node: Node): boolean {
     if (!isCall(node)) return false;
-    if (this.values.isNamed(rootOf(node.callee), "console", "process")) return true;
+    if (this.values.isGlobal(rootOf(node.callee), "console", "process")) return true;
     return this.values.calls(node, ...LOGGING) && !this.values.stemsFrom(node.callee, "rememberEach");
   }
+
+  /** Whether the code sends, executes, or assigns to something outside of its function, also through helpers. */
+  readonly hasEffect: (node: Node) => boolean = remembering((node) => {
+    const { values } = this;
+    if (isFunction(node)) return false;
+    if (values.calls(node, ...SENDING, "execute")) return true;
+    const target = node.type === "AssignmentExpression" ? rootOf(node.left) : counterIn(node);
+    if (target !== null && !this.isIdle(node)) {
+      const [declared] = values.variableOf(target)?.writes ?? [];
+      if (declared === undefined || !isWithin(declared, values.syntax.functionAround(node) ?? node)) return true;
+    }
+    const helpers = isCall(node) ? values.calledBy(node) : [];
+    return [node, ...helpers].flatMap(childrenOf).some(this.hasEffect);
+  });
 
   /** Whether this only logs, counts what no rule reads, or gives a value its name. */
   isIdle(node: Node): boolean {
     const { values } = this;
+    if (childrenOf(node).some(this.hasEffect)) return false;
     if (this.isLog(node)) return true;
     if (node.type === "AssignmentExpression" && this.definitionOf(node.left) === bare(node.right)) return true;
     const counter = counterIn(node);

@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { type Roles, remembering } from "./roles.js";
-import { bare, childrenOf, isCall, isComparison, isMember, nameIn } from "./syntax.js";
+import { bare, childrenOf, isCall, isComparison, isMember, isWithin, nameIn } from "./syntax.js";
 import type { Values } from "./values.js";
 
 const SIZES = ["quorum", "faults", "replicas", "totalStake"];
@@ -102,7 +102,19 @@ export class Sizes {
     const terms = sides.flatMap((side) => this.#termsOf(side)).map((term) => term.node);
     const hasUnknownLimit = terms.some((term) => !this.#isCount(term) && !this.#isConstant(term));
     const hasVotes = terms.some((term) => this.#countsVotes(term));
+    const open = terms.filter((term) => !this.#isConstant(term) && !this.#isIndex(term));
+    const hasLimit = hasUnknownLimit || /[<>]/.test(node.operator);
+    if (hasLimit && open.length > 1 && open.some((term) => this.#isCount(term))) return true;
     return sides.some(isQuorum) || (hasVotes && (hasUnknownLimit || terms.some((term) => values.isNamed(term, ...SIZES))));
+  }
+
+  /** As `i` is, in `path.every((block, i) => follows(path[i + 1], block))`. */
+  #isIndex(node: Node): boolean {
+    const isInBrackets = (read: Node) =>
+      this.#values.syntax.ancestorsOf(read).some((each) => isMember(each) && isWithin(read, each.property));
+    const { reads = [], writes = [] } = this.#values.variableOf(node) ?? {};
+    const isCounter = (write: Node) => this.#values.sourcesOf(write).every((each) => isStep(each) || this.#isConstant(each));
+    return writes.length > 0 && writes.every(isCounter) && reads.some(isInBrackets);
   }
 
   /** Also looks into a name such as `missing`, after `const missing = quorum - votes.size`. */

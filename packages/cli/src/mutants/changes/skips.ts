@@ -6,8 +6,11 @@ import { type Change, isWithin, lineOf, rangeOf, type Syntax } from "./syntax.js
 /** A change with its id. */
 export type Named = Change & Readonly<{ id: string }>;
 
-/** The reason for each skipped change, and a sentence for each comment that has no effect. */
+/** The reason for each skipped change, and a sentence for each comment that might not do what it should. */
 export type Skips = Readonly<{ reasons: ReadonlyMap<Named, string>; warnings: readonly string[] }>;
+
+/** What one comment skips. Each problem completes "the comment ". */
+type Effect = Readonly<{ skipped: readonly Named[]; problems: readonly string[] }>;
 
 /** Whether a comment is about the code that begins here. */
 type Scope = (node: Node) => boolean;
@@ -16,8 +19,12 @@ const MARK = /^[\s*/]*bft[- ]?mutants?\b/im;
 const SKIP = /^[\s*/]*bft-mutants:?\s+skip\b(.*)/ms;
 const KIND = `(?:${KINDS.join("|")})`;
 const IDS = new RegExp(`\\b${KIND}-[\\da-f]{${ID_DIGITS}}\\b`, "g");
-/** Kinds count only before the colon, because a reason can have these words too. */
-const HEAD = new RegExp(`^(?:[\\s,]+${KIND}(?:s|-\\w+)?)+\\s*(?=:|$)`);
+/** An id, also with a misspelt kind. */
+const ID_LIKE = `\\w+-[\\da-f]{${ID_DIGITS}}\\b`;
+/** The list after `skip`. Kinds count only before a sign such as a colon, because a reason can have them too. */
+const HEAD = new RegExp(
+  `^(?:[\\s,]+(?:${KIND}(?:s|-\\w+)?|(?!${KIND}-)${ID_LIKE}))+(?=\\s*(?:[:;(–—]|$)|\\s+-)|^(?:[\\s,]+${ID_LIKE})+`,
+);
 const STATEMENT = /(Statement|Declaration|Property)$/;
 
 export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[]): Skips {
@@ -30,23 +37,46 @@ export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[
       warnings.push(`${subject} skips nothing; write it as: // bft-mutants skip: the reason`);
       continue;
     }
-    const words = new Set([...(HEAD.exec(text)?.[0].match(/[\w-]+/g) ?? []), ...(text.match(IDS) ?? [])]);
     const reason = text
       .replace(HEAD, "")
-      .replace(IDS, "")
       .replace(/\s*\n[\s*]*/g, " ")
-      .replace(/^[\s,:]+|\s+$/g, "");
-    const scopes = scopesOf(comment, syntax, source);
-    for (const word of words.size > 0 ? words : [null]) {
-      const skipped = word?.includes("-") ? withId(word, changes, scopes, syntax) : ofKind(word, changes, scopes);
-      for (const change of skipped) if (!reasons.has(change)) reasons.set(change, reason || "no reason given");
-      if (skipped.length === 0)
-        warnings.push(
-          `${subject} ${word === null ? "skips nothing: its code has no copy" : `skips no ${word}: its code has no such copy`}`,
-        );
-    }
+      .replace(/^[\s,:;–—-]+|\s+$/g, "");
+    const { skipped, problems } = effectOf(text, changes, scopesOf(comment, syntax, source), syntax);
+    for (const change of skipped) if (!reasons.has(change)) reasons.set(change, reason || "no reason given");
+    warnings.push(...problems.map((problem) => `${subject} ${problem}`));
   }
   return { reasons, warnings };
+}
+
+/** @param text what follows `skip` */
+function effectOf(text: string, changes: readonly Named[], scopes: readonly Scope[], syntax: Syntax): Effect {
+  const listed: readonly string[] = HEAD.exec(text)?.[0].match(/[\w-]+/g) ?? [];
+  const words = new Set([...listed, ...(text.match(IDS) ?? [])]);
+  if (words.size === 0) return effectOnAll(text, ofKind(null, changes, scopes));
+  const beforeColon = text.slice(0, text.indexOf(":") + 1);
+  const skipped: Named[] = [];
+  const problems: string[] = [];
+  for (const word of words) {
+    const near = word.includes("-") ? withId(word, changes, scopes, syntax) : ofKind(word, changes, scopes);
+    // A formatter can move a comment away from its code. An id in the reason counts only nearby, as in release 0.8.0.
+    const found = firstFound([near, changes.filter(({ id }) => id === word && listed.includes(id))]);
+    const isRemark = listed.length > 0 && !listed.includes(word) && !beforeColon.includes(word);
+    if (isRemark && found.some((change) => !skipped.includes(change)))
+      problems.push(`also skips ${word}, which its reason names; put that id before the colon, or remove it`);
+    if (!isRemark && found.length === 0) problems.push(`skips no ${word}: its code has no such copy`);
+    skipped.push(...found);
+  }
+  return { skipped, problems };
+}
+
+/** A word right after `skip` can begin the reason, or be a misspelt kind. */
+function effectOnAll(text: string, skipped: readonly Named[]): Effect {
+  if (skipped.length === 0) return { skipped, problems: ["skips nothing: its code has no copy"] };
+  if (skipped.length === 1 || /^\s*([:*–—-]|$)/.test(text)) return { skipped, problems: [] };
+  return {
+    skipped,
+    problems: [`skips all ${skipped.length} copies of its code; if you mean that, put a colon right after skip`],
+  };
 }
 
 function ofKind(word: string | null, changes: readonly Named[], scopes: readonly Scope[]): readonly Named[] {
@@ -60,13 +90,10 @@ function ofKind(word: string | null, changes: readonly Named[], scopes: readonly
 function withId(id: string, changes: readonly Named[], scopes: readonly Scope[], syntax: Syntax): readonly Named[] {
   const isMeant = (node: Node) => scopes.some((scope) => scope(node));
   const hadId = (kind: string, node: Node) => isMeant(node) && formerIds(kind, node, syntax).includes(id);
-  const current = changes.filter((change) => change.id === id);
   return firstFound([
-    current.filter(({ node }) => isMeant(node)),
+    changes.filter((change) => change.id === id && isMeant(change.node)),
     changes.filter(({ kind, node }) => hadId(kind, node)),
     changes.filter(({ kind, alsoAt = [] }) => alsoAt.some((node) => hadId(kind, node))),
-    // A formatter can move a comment away from its code.
-    current,
   ]);
 }
 

@@ -52,6 +52,11 @@ export class Values {
     return this.trailOf(node).some((each) => names.includes(this.nameOf(each)));
   }
 
+  /** Whether the value is one of these globals, and not a variable of the file with the same name. */
+  isGlobal(node: Node, ...names: readonly string[]): boolean {
+    return this.trailOf(node).some((each) => names.includes(nameIn(each)) && this.variableOf(each)?.writes.length === 0);
+  }
+
   /** The name of a variable, field or call. For `f` in `const { faults: f } = replica`, it is `faults`. */
   nameOf(node: Node): string {
     const parent = this.syntax.parentOf(node);
