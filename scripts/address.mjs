@@ -1,8 +1,7 @@
 // @ts-check
 // `npm run format` writes the address of the repository into the docs. It comes from `repository` in package.json, and can be empty.
 import { readFileSync, writeFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
-import { inRoot } from "./lib/paths.mjs";
+import { inRoot, isMain } from "./lib/paths.mjs";
 
 /** @type {{ name: string, version: string, repository: string }} */
 const { name, version, repository } = JSON.parse(readFileSync(inRoot("package.json"), "utf8"));
@@ -37,5 +36,4 @@ export function wrongAddresses() {
   });
 }
 
-if (fileURLToPath(import.meta.url) === process.argv[1])
-  for (const { file, text } of wrongAddresses()) writeFileSync(inRoot(file), text);
+if (isMain(import.meta.url)) for (const { file, text } of wrongAddresses()) writeFileSync(inRoot(file), text);

@@ -3,15 +3,14 @@
 import { chmodSync, existsSync, lstatSync, mkdirSync, rmSync, statSync, symlinkSync, utimesSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import path from "node:path";
-import { fileURLToPath } from "node:url";
 import { bundle } from "./lib/bundle.mjs";
 import { runTool } from "./lib/child.mjs";
 import { installIfNeeded } from "./lib/install.mjs";
 import { exclusively } from "./lib/lock.mjs";
-import { inRoot, packageNames } from "./lib/paths.mjs";
+import { inRoot, isMain, packageNames } from "./lib/paths.mjs";
 import { writeRules } from "./lib/rules.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
-import { isBuiltFrom, isUntouched, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
+import { isBuiltFrom, isUntouched, marksOf, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
 
 const oldestNode = /** @type {const} */ ([20, 19]);
 
@@ -70,13 +69,13 @@ export async function buildProgram() {
  */
 async function ifChanged(product, make) {
   if (isUntouched(product)) return;
-  // A source that is edited during the build then counts as changed.
   const stamp = stampOf(product);
   if (!isBuiltFrom(product, stamp)) {
     rmSync(inRoot(product.stamp), { force: true });
     await make();
   }
-  saveStamp(product, stamp);
+  // If somebody has edited a source meanwhile, nobody knows which version was built.
+  if (marksOf(product) === stamp.marks) saveStamp(product, stamp);
 }
 
 /**
@@ -123,8 +122,7 @@ function link(from, to) {
   if (!lstatSync(from, { throwIfNoEntry: false })) symlinkSync(path.relative(folder, to), from, "dir");
 }
 
-// Versions of Node that are too old do not have `import.meta.filename`.
-if (fileURLToPath(import.meta.url) === process.argv[1])
+if (isMain(import.meta.url))
   await runMain(async () => {
     await (process.argv[2] === "program" ? buildProgram() : build());
     return 0;

@@ -1,15 +1,19 @@
 // @ts-check
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { fileURLToPath } from "node:url";
 import { wrongAddresses } from "./address.mjs";
 import { build } from "./build.mjs";
 import { runTool } from "./lib/child.mjs";
 import { wrongImports } from "./lib/layers.mjs";
-import { filesIn, inRoot, packageNames } from "./lib/paths.mjs";
+import { filesIn, inRoot, isMain, packageNames } from "./lib/paths.mjs";
 import { runMain, say } from "./lib/say.mjs";
 
 const COMMENT_WIDTH = 120;
+
+/** People also try bft in the root of a clone, and their own files must not fail its checks. */
+const LINTED = readdirSync(inRoot()).filter((name) =>
+  /^(?:adapters|bench|docs|packages|scripts|site|test|\.mocharc\.cjs|(?:biome|knip|package|tsconfig.*)\.json)$/.test(name),
+);
 
 /** @param {string} line */
 const isWideComment = (line) => line.length > COMMENT_WIDTH && /^ *(?:\/\/|\/?\*+) (?!biome-)/.test(line);
@@ -33,7 +37,9 @@ function checkComments() {
 /** @type {Record<string, () => Promise<import("./lib/child.mjs").Outcome>>} */
 const checks = {
   "lint and format": () =>
-    runTool("@biomejs/biome/bin/biome", ["check", "--error-on-warnings", "--diagnostic-level=warn"], { capture: true }),
+    runTool("@biomejs/biome/bin/biome", ["check", "--error-on-warnings", "--diagnostic-level=warn", ...LINTED], {
+      capture: true,
+    }),
   // The cache keeps what Knip has read in files that have not changed.
   "unused code": () => runTool("knip/bin/knip.js", ["--no-progress", "--no-config-hints", "--cache"], { capture: true }),
   "the width of comments": async () => checkComments(),
@@ -60,7 +66,7 @@ export async function runChecks() {
   return failed.filter(Boolean).length;
 }
 
-if (fileURLToPath(import.meta.url) === process.argv[1])
+if (isMain(import.meta.url))
   await runMain(async () => {
     await build();
     const failed = await runChecks();

@@ -15,7 +15,12 @@ export async function buildIfChanged() {
     return true;
   }
   const { spawnSync } = await import("node:child_process");
-  return spawnSync(process.execPath, [inRoot("scripts", "build.mjs"), "program"], { stdio: ["ignore", 2, 2] }).status === 0;
+  const { status } = spawnSync(process.execPath, [inRoot("scripts", "build.mjs"), "program"], { stdio: ["ignore", 2, 2] });
+  if (status === 0) return true;
+  // A mistake in the source must not keep a cluster running.
+  const stopsCluster = process.argv[2] === "down" && isThere(program);
+  if (stopsCluster) process.stderr.write("warning: using the last build that has succeeded\n");
+  return stopsCluster;
 }
 
 function canBuild() {

@@ -10,15 +10,21 @@ import { say, UserError } from "./say.mjs";
 const installedByPnpm = inRoot("node_modules", ".pnpm", "lock.yaml");
 /** npm writes this file when it has installed everything in a folder. */
 const markOfNpm = (/** @type {string} */ folder) => path.join(folder, "node_modules", ".package-lock.json");
-const moduleFolders = [root, ...packageNames.map((name) => inRoot("packages", name))].map((folder) =>
-  path.join(folder, "node_modules"),
-);
+const projects = [root, ...packageNames.map((name) => inRoot("packages", name))];
 
 export async function installIfNeeded() {
-  // `npm install` knows only the dependencies of the root, and deletes some of the packages' own ones.
-  if (existsSync(markOfNpm(root))) for (const folder of moduleFolders) rmSync(folder, { recursive: true, force: true });
-  const isThere = [installedByPnpm, ...moduleFolders].every((each) => existsSync(each));
-  if (!isThere || !readFileSync(installedByPnpm).equals(readFileSync(inRoot("pnpm-lock.yaml")))) await installIn(root);
+  const isCurrent = existsSync(installedByPnpm) && readFileSync(installedByPnpm).equals(readFileSync(inRoot("pnpm-lock.yaml")));
+  // `npm install` knows only the dependencies of the root. It deletes some of the others, even if it fails.
+  const isIntact = !existsSync(markOfNpm(root)) && projects.every(hasDependencies);
+  if (!isIntact) for (const folder of projects) rmSync(path.join(folder, "node_modules"), { recursive: true, force: true });
+  if (!isIntact || !isCurrent) await installIn(root);
+}
+
+/** @param {string} project its folder */
+function hasDependencies(project) {
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(path.join(project, "package.json"), "utf8"));
+  const names = Object.keys({ ...dependencies, ...devDependencies });
+  return names.every((name) => existsSync(path.join(project, "node_modules", name, "package.json")));
 }
 
 /**

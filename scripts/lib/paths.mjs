@@ -1,5 +1,5 @@
 // @ts-check
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -8,6 +8,15 @@ export const root = path.resolve(path.dirname(fileURLToPath(import.meta.url)), "
 /** @param {...string} parts */
 export function inRoot(...parts) {
   return path.join(root, ...parts);
+}
+
+/**
+ * Whether Node.js was started with this module, perhaps through a link.
+ * @param {string} url its `import.meta.url`
+ */
+export function isMain(url) {
+  const [, program = ""] = process.argv;
+  return existsSync(program) && realpathSync(program) === fileURLToPath(url);
 }
 
 export const packageNames = [

@@ -51,10 +51,14 @@ function allFiles() {
 export function select(args) {
   // Mocha's options and their values are no places, and neither is a compiled file.
   const isPlace = (/** @type {string} */ arg, /** @type {number} */ index) =>
-    !/^-|\.m?js$/.test(arg) && !GREP.test(args[index - 1] ?? "") && (arg.includes("/") || existsSync(arg));
-  const named = args.some(isPlace) ? args.filter(isPlace) : ["."];
+    !/^-|=|\.m?js$/.test(arg) && !GREP.test(args[index - 1] ?? "") && (arg.includes("/") || existsSync(located(arg)));
+  const named = args.some(isPlace) ? args.filter(isPlace).map(located) : ["."];
   const places = named.map((arg) => path.relative(root, path.resolve(arg))).filter((place) => place !== "");
   const options = args.filter((arg, index) => !isPlace(arg, index) && !["--long", "--verbose", "--"].includes(arg));
+  if (options.some((option) => /^(?:-R|--reporter)(?:=|$)/.test(option)))
+    throw new UserError(
+      "npm test needs its own reporter; add --verbose for all titles, or run: npx mocha --reporter <name> <file>",
+    );
   const showsTitles = args.includes("--verbose");
   const isWhole = places.length === 0;
   const files = isWhole ? allFiles() : [...new Set(places.flatMap(filesAt))];
@@ -67,6 +71,14 @@ export function select(args) {
   }
   const quickestFirst = files.toSorted((a, b) => rankOf(a) - rankOf(b));
   return { kind: "quick", files: quickestFirst, options: [...options, "--fgrep", LONG, "--invert"], isWhole, showsTitles };
+}
+
+/**
+ * npm runs its scripts in the folder of package.json, but people name files from the folder in which they type.
+ * @param {string} typed
+ */
+function located(typed) {
+  return existsSync(typed) ? typed : path.resolve(process.env.INIT_CWD ?? ".", typed);
 }
 
 /** @param {string} place a file or a folder */

@@ -1,6 +1,16 @@
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { promisify } from "node:util";
@@ -52,6 +62,18 @@ describe("the first commands in a copy without run bits, in which nothing is ins
         builds,
       });
     }
+  });
+
+  it("a dependency that a failed install has deleted comes back", async () => {
+    rmSync(inCopy("packages/core/node_modules/cbor-x"));
+    expect((await typed("npm run prepare")).stderr).to.contain("installing the dependencies");
+    expect(existsSync(inCopy("packages/core/node_modules/cbor-x"))).to.equal(true);
+  });
+
+  it("the linter leaves alone what README's commands write into the clone", async () => {
+    await typed("./bft new protocol mine.ts --like dbft");
+    const { stdout } = await typed("node_modules/.bin/biome format --no-errors-on-unmatched mine.ts bft-protocol.d.ts knip.json");
+    expect(stdout).to.contain("Checked 1 file ");
   });
 
   it("npm install works after a build, and leaves its lockfile alone", async () => {

@@ -97,7 +97,8 @@ function take(isOwn: boolean, cwd: string): Warm {
   known?.child.disconnect();
   const program = fileURLToPath(new URL("warm-program.js", import.meta.url));
   const stdio: StdioOptions = ["ignore", "ignore", "inherit", "ipc"];
-  return { child: fork(program, { execArgv: LATE_OPTIMIZATION, env: plainEnvironment(), stdio }), folder, files };
+  // After Ctrl+C, a soak still needs this process to stop its cluster. It ends with its parent.
+  return { child: fork(program, { execArgv: LATE_OPTIMIZATION, env: plainEnvironment(), stdio, detached: true }), folder, files };
 }
 
 function filesIn(folder: string): ReadonlyMap<string, string> {

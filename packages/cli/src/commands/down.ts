@@ -4,6 +4,7 @@ import { stopAll } from "@bft/cluster/running/stop";
 import { dirFlag } from "@bft/modules";
 import { replicaHere } from "@bft/replica";
 import { anyClusterCommand } from "../running/command.js";
+import { PROGRAM } from "../terminal/commands.js";
 import { requestDown, waitUntilUpEnds } from "../up/lock.js";
 
 export default anyClusterCommand({
@@ -23,7 +24,7 @@ export default anyClusterCommand({
     const stopped = await stopAll(cluster);
     await waitUntilUpEnds(dir);
     const [what, start] = cluster.facts.isSpread ? ["the replica", "run"] : ["the cluster", "up"];
-    const up = `bft ${start}${dirFlag(dir)}`;
+    const up = `${PROGRAM} ${start}${dirFlag(dir)}`;
     const text =
       stopped.length === 0
         ? `${what} in ${dir} is not running; start it with: ${up}`

@@ -1,4 +1,5 @@
 import { compact, glyphs } from "@bft/cluster/base/text";
+import { refusedBy } from "@bft/cluster/explain/reasons";
 import { isOfClassic } from "@bft/cluster/model/classic";
 import {
   type ClusterModel,
@@ -82,7 +83,7 @@ export function replicaColumns({ replicas, facts }: ClusterModel, room: number, 
       : reported("msgs", 6, 94, ({ messagesIn, messagesOut }) => compact(messagesIn + messagesOut)),
     column("links", areFaulty ? 10 : 5, 85, linksCell),
     live && !isClassic && column("op/s", 6, 60, (replica) => rateCell(replica, "operations")),
-    column("refused", 7, 65, refusedCell),
+    column("refused", 7, 65, (replica) => refusedCell(replica, facts.protocol)),
     live && !isClassic && reported("clients", 7, 40, ({ clientsConnected }) => clientsConnected),
     column("behaviour", 24, 50, behaviourCell, "left"),
     reported("memory", 6, 35, ({ memory }) => compact(memory.residentBytes), "dim"),
@@ -133,9 +134,9 @@ function linksCell({ status, answers }: Observation): Span {
   return span(`${up}/${links.length}${faulty === 0 ? "" : faults}`, answers ? tone : "dim");
 }
 
-function refusedCell({ status, answers }: Observation): Span {
+function refusedCell({ status, answers }: Observation, protocol: string): Span {
   if (status === null) return none;
-  const total = sum(Object.values(status.refused), (count) => count);
+  const total = sum(Object.values(refusedBy(status, protocol)), (count) => count);
   return span(compact(total), total > 0 && answers ? "warn" : "dim");
 }
 

@@ -1,4 +1,5 @@
 import { compact, countsText, prefixed, printable, replicasNamed } from "@bft/cluster/base/text";
+import { refusedBy } from "@bft/cluster/explain/reasons";
 import { heldBy, sizeText, stakeNote } from "@bft/cluster/folder/stakes";
 import { absenceDetail } from "@bft/cluster/model/absence";
 import { isOfClassic } from "@bft/cluster/model/classic";
@@ -82,7 +83,7 @@ function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): re
   const { id, status, whyUnknown } = replica;
   const detail = whyUnknown === ONLY_OPERATOR ? null : absenceDetail(replica, replicas);
   const note = (text: string, tone: Tone = "warn") => [span(printable(`replica ${id} ${text}`), tone)];
-  const refused = countsText(status?.refused ?? {});
+  const refused = countsText(status === null ? {} : refusedBy(status, facts.protocol));
   const megabytes = Math.round((status?.memory.heapLimitBytes ?? 0) / 2 ** 20);
   const more = `NODE_OPTIONS=--max-old-space-size=${2 * megabytes} bft ${facts.isSpread ? "run" : `restart ${id}`}`;
   const isFull = `has almost filled its ${megabytes} MB for objects, and crashes if it needs more`;

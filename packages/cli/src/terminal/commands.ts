@@ -6,7 +6,7 @@ export const PROGRAM = (/[\s()&;]/.test(launcher) ? `'${launcher}'` : launcher) 
 
 /** What stands before a command that a sentence suggests. */
 const SUGGESTING = ": |, then |, or |mean ";
-const SUGGESTED = new RegExp(`(^|${SUGGESTING})bft (?=[a-z-])`, "g");
+const SUGGESTED = new RegExp(`(^|${SUGGESTING}|\\btry | it {2,})bft (?=[a-z-])`, "g");
 
 /** Replaces `bft` with `PROGRAM` in suggested commands. */
 export function asTyped(text: string): string {

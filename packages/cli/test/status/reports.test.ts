@@ -95,6 +95,14 @@ describe("the output of bft status", () => {
     reported(status(1, 4, { behaviour: "silent", liesTold: 7, refused: { "frame-too-large": 1, "signature-invalid": 2 } })),
   ]);
 
+  it("counts a lie that the protocol has dropped as refused, as bft explain does, but not a late vote", () => {
+    const lied = seen([...allUp(), reported(status(2, 4, { dropped: { "conflicting-vote": 3, "view-old": 9 } }))]);
+    const text = statusLines(lied, 140).map(lineText).join("\n");
+    expect(text)
+      .to.match(/^replica 2 refused: .*conflicting-vote/m)
+      .and.not.contain("view-old");
+  });
+
   it("names a replica that keeps the cluster on the rules of an earlier release, and the command", () => {
     const waiting = allUp(1, (id, n) => status(id, n, { machine: { notUpgraded: [2] } }));
     expect(statusLines(seen(waiting), 100).map(lineText).slice(-3)).to.deep.equal([

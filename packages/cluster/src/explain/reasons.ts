@@ -1,6 +1,7 @@
 import { bound, fault, type ProtocolName, type ReasonKind, type ReasonTable, type ReasonWords, timing } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { CloseReason, ReceiveRefusal } from "@bft/net";
+import type { ReplicaStatus } from "@bft/replica";
 
 /** The normal reasons for a connection to end. Replicas do not count them as refusals. */
 type Ordinary = "peer-silent" | "closed-by-peer" | "socket-error" | "closed";
@@ -86,4 +87,12 @@ export function wordsOfReason(protocol: ProtocolName, reason: string): ReasonWor
   // In an edited trace, `reason` can be any text, even `constructor`.
   const table = tables.find((each) => Object.hasOwn(each, reason));
   return table?.[reason] ?? { kind: "bound", words: reason, section: null };
+}
+
+/** What a replica's network has refused, and what its protocol has dropped for a reason that is never normal. */
+export function refusedBy({ refused, dropped }: ReplicaStatus, protocol: string): Readonly<Record<string, number>> {
+  const counts = new Map(Object.entries(refused));
+  for (const [reason, count] of Object.entries(dropped))
+    if (wordsOfReason(protocol, reason).kind === "fault") counts.set(reason, (counts.get(reason) ?? 0) + count);
+  return Object.fromEntries(counts);
 }

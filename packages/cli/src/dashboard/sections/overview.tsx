@@ -6,6 +6,7 @@ import { liarsTurns } from "@bft/cluster/model/turns";
 import { clamp, runsOf } from "@bft/core";
 import { Box } from "ink";
 import { replicaColumns, stateSpan } from "../../status/replica-cells.js";
+import { PROGRAM } from "../../terminal/commands.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { wrapped } from "../../terminal/rows.js";
 import { tableLines } from "../../terminal/table.js";
@@ -94,7 +95,7 @@ export function replicaStrip(state: DashboardState): readonly Line[] {
 }
 
 export const Events = section<Height>(({ cluster: { feed, facts }, size }, { rows }) => {
-  const none = [span(" none yet; try bft kill 0 or bft byzantine 0 in a second terminal", "dim")];
+  const none = [span(` none yet; try ${PROGRAM} kill 0 or ${PROGRAM} byzantine 0 in a second terminal`, "dim")];
   // The list of numbers shows the executions.
   const newest = feed.entries
     .filter(({ executed }) => executed === null || !facts.isTraced || isDag(facts.protocol))

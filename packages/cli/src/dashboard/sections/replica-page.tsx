@@ -1,4 +1,5 @@
 import { compact, counted, countsText, prefixed, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
+import { refusedBy } from "@bft/cluster/explain/reasons";
 import { timerEffect } from "@bft/cluster/explain/upcoming";
 import { tallyText } from "@bft/cluster/folder/stakes";
 import { absenceDetail, whyAbsent } from "@bft/cluster/model/absence";
@@ -31,7 +32,7 @@ export const ReplicaPage = section(({ cluster, selected, busy, size: { columns }
       {status !== null && (
         <Box flexDirection={hasTwo ? "row" : "column"} gap={1} paddingTop={1}>
           <Rows of={agreementLines(cluster, replica, status, width)} width={width} />
-          <Rows of={otherLines(replica, status, width)} width={width} />
+          <Rows of={otherLines(cluster.facts.protocol, replica, status, width)} width={width} />
         </Box>
       )}
     </Scrolled>
@@ -133,7 +134,7 @@ function timerLines(
   return field("timers", texts, width);
 }
 
-function otherLines(replica: Observation, status: ReplicaStatus, width: number): Line[] {
+function otherLines(protocol: string, replica: Observation, status: ReplicaStatus, width: number): Line[] {
   const { convicted, behaviour, cpuMs, uptimeMs, signatures, memory, metrics } = status;
   const received = `${compact(status.messagesIn)} messages in (${compact(status.bytesIn)}B)`;
   const sent = `${compact(status.messagesOut)} out (${compact(status.bytesOut)}B)`;
@@ -144,7 +145,7 @@ function otherLines(replica: Observation, status: ReplicaStatus, width: number):
   const used = `${compact(memory.residentBytes)}B, including ${compact(memory.heapUsedBytes)}B of objects`;
   return [
     ...linkLines(status.links).map((line, index) => fieldLine(index === 0 ? "links" : "", ...line)),
-    ...refusedLines(status, width),
+    ...refusedLines({ ...status, refused: refusedBy(status, protocol) }, width),
     ...field("not needed", countsText(status.dropped, REASONS_SHOWN) || "nothing", width, "dim"),
     ...field("proofs", proofs, width, convicted.length === 0 ? "dim" : "lying"),
     ...field("behaviour", told, width, behaviour === null ? "good" : "lying"),
