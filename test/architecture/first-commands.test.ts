@@ -72,8 +72,10 @@ describe("the first commands in a copy without run bits, in which nothing is ins
 
   it("the linter leaves alone what README's commands write into the clone", async () => {
     await typed("./bft new protocol mine.ts --like dbft");
-    const { stdout } = await typed("node_modules/.bin/biome format --no-errors-on-unmatched mine.ts bft-protocol.d.ts knip.json");
-    expect(stdout).to.contain("Checked 1 file ");
+    const { stdout, stderr } = await typed(
+      "node_modules/.bin/biome format --no-errors-on-unmatched mine.ts bft-protocol.d.ts knip.json",
+    );
+    expect(stdout + stderr).to.contain("Checked 1 file ");
   });
 
   it("npm install works after a build, and leaves its lockfile alone", async () => {

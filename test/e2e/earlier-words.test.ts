@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseScenario, runScenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
@@ -74,6 +74,7 @@ describe("what people wrote for an earlier release @long", () => {
     });
 
     it("so do those of release 0.8.0, also for a classic", async () => {
+      rmSync(join(lab.dir, "bft-test"), { recursive: true, force: true });
       execFileSync("tar", ["xzf", "d4f8-modules.tgz"], { cwd: lab.dir });
       for (const [ids, ...subject] of [
         [["fork-85537999", "fork-d7c123d1"], "./mine.ts"],

@@ -80,7 +80,9 @@ export class LostState {
 
   misuse(): ClassicMisuse {
     if (this.variables === SHARED_IN_MEMORY)
-      return new ClassicMisuse(`the rules rely on ${SHARED_IN_MEMORY}, but after each step, each field has its own copy`);
+      return new ClassicMisuse(
+        `the rules rely on a variable that is lost after each step: ${SHARED_IN_MEMORY} becomes two copies`,
+      );
     const examples = this.isSuspected ? `, such as ${this.variables}` : "";
     return new ClassicMisuse(
       `the rules rely on a variable that is lost after each step; keep all that changes in replica.remember${examples}`,
