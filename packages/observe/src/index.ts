@@ -9,6 +9,7 @@ export {
   short,
   type Timing,
   type Violation,
+  type Witness,
 } from "./checkers/checker.js";
 export { sameDecisions, singleVotes } from "./checkers/decisions.js";
 export { type Harm, harmOf, INVARIANT, invariantIn, isLead, riskOf } from "./checkers/harm.js";

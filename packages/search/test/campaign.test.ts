@@ -48,18 +48,6 @@ describe("the route of a finding", () => {
     expect(near({ ...route, variant: "gone" })).to.deep.equal([]);
   });
 
-  it("repeats an attack that was forced, and forces no other", () => {
-    const attacking = (isDue: boolean): Target<unknown> => ({
-      ...adding(),
-      play: (from, attempt) => adding().play(`${from} ${attempt.forces(isDue)}`, attempt),
-    });
-    for (const wasDue of [true, false]) {
-      const first = triesOf(attacking(wasDue), 1, [], 1)[0] ?? expect.fail("no try");
-      expect(first.cell).to.contain(wasDue);
-      expect(triesOf(attacking(!wasDue), 2, [first.route], 30)).to.deep.include(first);
-    }
-  });
-
   for (const protocol of ["tendermint", "pbft", "bullshark"])
     it(`leads to the same state of ${protocol} again, with another seed @long`, () => {
       const tries = triesOf(targetOf(protocol), 1, [], 30);

@@ -73,7 +73,7 @@ describe("the contract of the searches", () => {
     const violation = { checker: "liveness", at: 0, what: "", replicas: [], seq: null };
     function* slowly() {
       for (let piece = 0; piece < 500; piece++) yield;
-      return { plan, violation, cycle: null };
+      return { plan, violation };
     }
     let tries = 0;
     const search = searchWith((_, { suspect }) => (tries++ === 0 ? suspect("stall", slowly, { script: () => plan }) : null), {

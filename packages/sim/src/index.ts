@@ -1,6 +1,10 @@
 export { finished, type Pausable } from "./base/pausable.js";
 export { countWork } from "./base/work.js";
 export { ask, at, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
+export { type Move, type Occasion, RISING, type Rising, risingText } from "./plan/moves.js";
+export { HASH, NAME, type Wording } from "./plan/wording.js";
+export { HORIZON_MS, viewsMaxOf } from "./run/stalls/limits.js";
+export { withoutUsualDeadline } from "./transcript/deadlines.js";
 export { planOfAttack } from "./plan/classic.js";
 export { EVERY_TYPE } from "./plan/holds.js";
 export * from "./plan/option-list.js";
@@ -15,6 +19,7 @@ export {
   PARTS,
   type Plan,
   type UntimedAction,
+  withoutDeadline,
 } from "./plan/plan.js";
 export { addService, examplesOf, serviceOf } from "./plan/service.js";
 export { areLiarsToTry, sampleLiars, sampleWithin, unevenStakes } from "./plan/stakes.js";
@@ -59,6 +64,7 @@ export type { Step } from "./world/environment.js";
 export { type Crossing, isGated } from "./world/gates.js";
 export { kindOf } from "./world/limits.js";
 export { recover } from "./world/recovery.js";
+export { batchText } from "./world/script/names.js";
 export { Scheduler } from "./world/scheduler.js";
 export { settingsOf } from "./world/sim-replica.js";
 export { type Flight, World } from "./world/world.js";

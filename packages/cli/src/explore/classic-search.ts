@@ -45,7 +45,7 @@ export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promi
       seen.add(suspect.suspicion);
       const plan = planOf(order.protocol, suspect);
       const { violation } = simulate(plan);
-      if (violation?.checker === suspect.checker) hunt.onFinding({ plan, violation, cycle: null });
+      if (violation?.checker === suspect.checker) hunt.onFinding({ plan, violation });
       else unconfirmed.push({ plan, suspicion: suspect.suspicion });
     }
   }

@@ -1,24 +1,20 @@
-import { truthy } from "@bft/core";
 import { classicNamed } from "@bft/core/protocols";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
 import { outputWidth } from "../command-line/output.js";
 import { panicLines, verdictLine } from "../sim/lines.js";
 import { storyAndVerdict, storyFor } from "../sim/story.js";
-import { type Line, span } from "../terminal/line.js";
+import type { Line } from "../terminal/line.js";
 import { isProgram } from "../user-code/custom-code.js";
 import { attackLines } from "./classic-lines.js";
-import { cycleText } from "./lines.js";
 
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */
 export function violationLines(found: Finding, showsAll = false): readonly Line[] {
   const classic = classicNamed(found.plan.protocol);
   if (classic !== null) return attackLines(classic, found, outputWidth(120));
   const story = storyFor(changeablePlan(found.plan, found.violation));
-  const cycle = story === null && cycleText(found);
-  return truthy([
+  return [
     ...(story === null ? [verdictLine(found.violation)] : [...storyAndVerdict(story, showsAll), []]),
     ...(isProgram(found.plan.protocol) ? panicLines(found.violation) : []),
-    cycle && [span(cycle)],
-  ]);
+  ];
 }

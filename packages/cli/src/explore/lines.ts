@@ -46,12 +46,9 @@ export function progressText(
   ]).join(" · ");
 }
 
-export function cycleText({ plan, cycle }: Finding): string | null {
-  const { view } = wordsOf(plan.protocol);
-  return (
-    cycle &&
-    `It is a cycle: the replicas enter ${view} ${cycle.to} with the same memory as ${view} ${cycle.from}, apart from the numbers.`
-  );
+/** For JSON: two views of a loop in which the replicas remember the same. */
+export function cycleOf({ violation: { witness } }: Finding): Readonly<{ from: number; to: number }> | null {
+  return witness?.kind === "loop" && witness.views > 0 ? { from: witness.from, to: witness.from + witness.views } : null;
 }
 
 function timeText({ elapsedMs, processorMs }: Pick<Searched, "elapsedMs" | "processorMs">): string {

@@ -8,7 +8,7 @@ import { isCausedBySignal } from "../sim/signalled.js";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
 import type { Line } from "../terminal/line.js";
 import { type ExploreNews, type ExploreOrder, startExploring } from "./first-harm.js";
-import { closingLines, cycleText, progressText, type Searched } from "./lines.js";
+import { closingLines, progressText, type Searched } from "./lines.js";
 import { neverRanIn } from "./never-ran.js";
 import { processorMs } from "./processor-time.js";
 import { runSearch, STUCK } from "./running.js";
@@ -96,6 +96,6 @@ const leadIn = (news: readonly ExploreNews[]) => news.find(({ lead }) => lead !=
 
 function withTranscript(found: Harmful): NonNullable<SearchResult["found"]> {
   const { plan, violation } = found;
-  const purpose = [violation.what, cycleText(found) ?? []].flat().join(" ");
+  const purpose = violation.what;
   return { ...found, transcript: writeTranscript(keptTranscript(purpose, plan, violation)) };
 }

@@ -72,7 +72,7 @@ async function orderFor(protocol: string, leftOut: string[]): Promise<ClassicOrd
 function simulated({ protocol, without: leftOut }: ClassicOrder, attack: Attack): Finding | null {
   const plan = { ...planOfAttack(protocol, attack), without: leftOut };
   const { violation } = simulate(plan);
-  return violation && { plan, violation, cycle: null };
+  return violation && { plan, violation };
 }
 
 function shownOf({ classic }: ClassicOrder, found: Finding, attack: Attack | undefined) {

@@ -31,7 +31,6 @@ const MOVE = v.object({
   rates: natural,
   seeksLivelock: v.boolean(),
   from: natural,
-  isForced: v.optional(v.boolean()),
 });
 const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });
 
@@ -203,7 +202,7 @@ export class Findings {
     return this.#listed.map((group) => {
       onId(group.sighting.id);
       if (!group.isKept) this.#save(group, this.#transcriptOf(group.sighting));
-      const lines = isKnown(group, known) || !hasTime ? [] : violationLines({ ...group.sighting, cycle: null });
+      const lines = isKnown(group, known) || !hasTime ? [] : violationLines(group.sighting);
       const story = lines.map((line) => line.map((part) => ({ ...part, text: this.#shortened(part.text) })));
       return { ...this.#entryOf(group), story };
     });

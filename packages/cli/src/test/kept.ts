@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { distinct } from "@bft/core";
 import { orNull } from "@bft/modules";
-import { parseTranscript, type Transcript, withoutDetails } from "@bft/sim";
+import { parseTranscript, type Transcript, withoutDetails, withoutUsualDeadline } from "@bft/sim";
 import { pathsIn, readBounded } from "./folder.js";
 import { idOf } from "./known.js";
 import type { Sighting } from "./sighting.js";
@@ -27,7 +27,8 @@ export function parseKept(
   // The protocol can have another path by now. And a program that only a transcript names must never run.
   const parsed = parseTranscript(text.replace(/^protocol:.*/m, () => `protocol: ${protocol}`));
   if (!parsed.ok) throw new Error(parsed.error);
-  const { transcript, scriptLines } = parsed;
+  const { scriptLines } = parsed;
+  const transcript = withoutUsualDeadline(parsed.transcript);
   const without = distinct([...(transcript.plan.without ?? []), ...leftOut]);
   return { transcript: { ...transcript, plan: { ...transcript.plan, protocol, without } }, scriptLines };
 }

@@ -49,8 +49,7 @@ describe("the search of bft test", () => {
     });
     for (let i = 0; i < 10_000 && routed.length === 0; i++) hunt.step();
     const found = routed[0] ?? expect.fail("nothing was found");
-    const { variant, moves } = found.route ?? expect.fail("no route");
-    const sighting = { ...found, route: { variant, moves: moves.flatMap((move) => [move, { ...move, isForced: true }]) } };
+    const sighting = found;
     prepareFolder(folder);
     const first = new Findings(folder, protocol, []);
     first.add(sighting);

@@ -1,5 +1,14 @@
 import { ascending, getOrCreate, LatestMap, listed, type OperationResult, type Staked, type TraceEvent } from "@bft/core";
 
+/**
+ * What shows that a cluster will never answer. In a `dead-end`, all messages arrive and the timers fire, but nobody
+ * advances. In a `loop`, the replicas enter view `from + views` as they have entered view `from`, in each of `turns`
+ * turns; `views` is 0 if they stay in one view. With `none`, they have only failed for long.
+ */
+export type Witness = Readonly<
+  { kind: "dead-end" } | { kind: "loop"; from: number; views: number; turns: number } | { kind: "none" }
+>;
+
 export interface Violation {
   readonly checker: string;
   readonly at: number;
@@ -10,6 +19,8 @@ export interface Violation {
   readonly seq: number | null;
   /** If `what` says so: how many views have ended without a decision. */
   readonly fruitlessViews?: number;
+  /** For a stall in a run without a deadline. */
+  readonly witness?: Witness;
   /** For a program that counts its own heights, which need not be the sequence numbers. */
   readonly height?: number;
   /** The digests of two batches that must not both have got this far at `seq`. */

@@ -77,9 +77,10 @@ export function liveness(knowledge: Knowledge): Checker {
       const state = stall.explain(core, end) ?? `The replicas that must make progress: ${core.map(describe).join("; ")}.`;
       return { what: `${what} ${state}`, replicas, seq };
     };
-    const within = `${healed.withinMs} ms after ${cause}`;
+    const { withinMs } = healed;
+    const within = `${withinMs ?? Math.round(end - healed.at)} ms after ${cause}`;
     const [oldest] = [...open.values()].flatMap((asked) => [...asked.values()]).sort((a, b) => a.at - b.at);
-    if (oldest !== undefined && oldest.at <= healed.at + healed.withinMs * OLD_SHARE) {
+    if (oldest !== undefined && (withinMs === undefined || oldest.at <= healed.at + withinMs * OLD_SHARE)) {
       const { client, timestamp, operations, at: asked } = oldest;
       const request = `request ${client}/${timestamp} [${list(operations)}], submitted at ${asked} ms`;
       return report(`${within}, ${request}, still has no answer.`, core);
@@ -117,7 +118,7 @@ export function liveness(knowledge: Knowledge): Checker {
         if (healed !== null) cause = "the last crash";
         healed = event;
         stall.heal();
-        lagMs = lagMsOf(event.withinMs);
+        lagMs = event.withinMs === undefined ? LAG_MS : lagMsOf(event.withinMs);
       },
       started: ({ replica, view, lastExecuted, abstaining }) =>
         update(replica, { up: true, view, executed: lastExecuted, abstaining }),

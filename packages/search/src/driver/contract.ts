@@ -73,8 +73,6 @@ export interface Try<State> {
   readonly views: number;
   /** The rates of this run. @param style one of tuning/styles.ts */
   tuning(style?: Changes): Tuning;
-  /** Whether to attack against the dice: `isDue`, or in a repeated try (routes.ts) its first answer. Ask once. */
-  forces(isDue: boolean): boolean;
   /** Counts views. `depth` is the length of their run. */
   played(views: number, run: { readonly depth: number; readonly replicas: number }): void;
   /** Call this when a fault has happened. A lie also counts if it was tried on the rules, and they refused it. */

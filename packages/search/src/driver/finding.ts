@@ -6,8 +6,6 @@ import { type Pausable, type Plan, type SimulationPause, simulate, simulating } 
 export interface Finding {
   readonly plan: Plan;
   readonly violation: Violation;
-  /** For a stall: two views in which the replicas remember the same, apart from the numbers of views. */
-  readonly cycle: Readonly<{ from: number; to: number }> | null;
   /** Set by a search view by view of `bft test`. */
   readonly route?: Route | undefined;
 }
@@ -17,13 +15,13 @@ export type Confirmation = Pausable<Finding | null, unknown>;
 
 export function failing(plan: Plan, onEvent: ((event: TraceEvent) => void) | null = null): Finding | null {
   const { violation } = simulate(plan, onEvent);
-  return violation && { plan, violation, cycle: null };
+  return violation && { plan, violation };
 }
 
 /** Like `failing`, with pauses. */
 export function* findingIn(plan: Plan): Pausable<Finding | null, SimulationPause> {
   const { violation } = yield* simulating(plan);
-  return violation && { plan, violation, cycle: null };
+  return violation && { plan, violation };
 }
 
 /** One try: its seed, and its rates, which are a member of the swarm with the seed `swarm`. */
@@ -34,8 +32,6 @@ export interface Move {
   readonly seeksLivelock: boolean;
   /** From which of the previous try's states this one goes on. */
   readonly from: number;
-  /** The answer of `Try.forces`, which the seed doesn't tell. */
-  readonly isForced?: boolean | undefined;
 }
 
 /** The tries that have led to a state. They name no message, so they give a valid run of a changed protocol, too. */

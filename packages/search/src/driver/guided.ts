@@ -108,7 +108,6 @@ export class GuidedSearch<State = unknown, Played extends Target<State> = Target
       random: this.#random,
       views: this.views,
       tuning: (style) => this.#swarm.tuningOf(rates, style),
-      forces: (isDue) => isDue,
       played: (views, { depth, replicas }) => {
         this.views += views;
         this.deepest = Math.max(this.deepest, depth);

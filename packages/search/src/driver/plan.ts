@@ -1,4 +1,5 @@
 import { messageIdOf, range, toHex, without } from "@bft/core";
+import { usesRuntime } from "@bft/core/protocols";
 import {
   type Action,
   ask,
@@ -45,7 +46,7 @@ export function planFor(pins: Pins, liars: readonly number[], clients = 2): Plan
     actions: OPERATIONS.slice(0, clients).flatMap((operation, client) =>
       at(0, ask(client, operation.padEnd(pins["value-bytes"] ?? 0, "."))),
     ),
-    heal: { at: STEP_MS, core: correct, withinMs: HEALED_WITHIN_MS, clients: "idle" },
+    heal: { at: STEP_MS, core: correct, ...(!usesRuntime(plan.protocol) && { withinMs: HEALED_WITHIN_MS }), clients: "idle" },
   };
 }
 

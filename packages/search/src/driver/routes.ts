@@ -76,8 +76,7 @@ export class RoutedTries<State> {
     const swarm = getOrCreate(this.#swarms, move.swarm, () => new Swarm(move.swarm, this.#options.withoutIdeas));
     const tuning = (style?: Changes) => swarm.tuningOf(rates, style);
     const from = start ?? { state: pool.variant.begin(random, tuning()), rates };
-    const made = { ...move };
-    const route = { variant: this.#nameOfPool(pool), moves: [...(start?.origin?.route.moves ?? []), made] };
+    const route = { variant: this.#nameOfPool(pool), moves: [...(start?.origin?.route.moves ?? []), move] };
     const reached: Choice<State>[] = [];
     const keep = (state: State, isStall: boolean): Kept<State> => {
       const kept = { state, rates, origin: { route, nth: reached.length } };
@@ -90,10 +89,6 @@ export class RoutedTries<State> {
       ...(isRecall && { views: 0 }),
       random,
       tuning,
-      forces: (isDue) => {
-        if (isDue && !isRecall) made.isForced = true;
-        return made.isForced === true;
-      },
       // A target can go further from a new state, and the first try might have done so.
       reached: (state, score) => pool.archive.add(keep(state, false), score) || isRecall,
       decided: (state, score) => void pool.decisions.add(keep(state, false), score),

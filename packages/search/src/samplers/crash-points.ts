@@ -76,7 +76,7 @@ export class CrashPoints extends Sampler {
     if (repeated === undefined) this.#waiting = this.#withCrashes(plan, events);
     this.runs += 1;
     for (const freedom of freedomsIn(plan, stats.executed)) this.used.add(freedom);
-    return violation && { plan, violation, cycle: null };
+    return violation && { plan, violation };
   }
 
   get #tuning(): Tuning["crashPoints"] {

@@ -43,7 +43,7 @@ export class RandomPlans extends Sampler {
     if (report === null) return null;
     this.runs += 1;
     for (const freedom of freedomsIn(report.plan, report.stats.executed)) this.used.add(freedom);
-    return report.violation && { plan: report.plan, violation: report.violation, cycle: null };
+    return report.violation && { plan: report.plan, violation: report.violation };
   }
 
   /** Null if the protocol refuses the cluster of this seed, or if the user has excluded its faults. */

@@ -161,20 +161,3 @@ export const forgeries = {
   /** That they come from messages of any age instead, and from any field of the same type. */
   anyValue: LOW,
 };
-
-/** plain/synchronous.ts, stalls.ts and plain/postponer.ts: the adversary after GST. */
-export const synchrony = {
-  /** A timely cluster must decide before each replica has had this many turns as the leader. */
-  turnsMax: 4,
-  /** That the liars speak in a view. */
-  liarsSpeak: HIGH,
-  /** That the twins time out at once, and so often. Early timeouts can pull correct replicas out of a good view. */
-  earlyTimers: LOW,
-  earlyFirings: [2, 4],
-  /** That a last-moment lie comes before an earlier one of the receiver's timers. */
-  beforeEarlierTimer: ANY,
-  /** How many lies against its timers the liars try on a copy of a replica. */
-  attempts: 16,
-  /** After so many restarts of one timer, the liars seem able to go on for ever. Old certificates allow far fewer. */
-  postponementsMax: 32,
-};

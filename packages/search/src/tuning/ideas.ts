@@ -30,7 +30,7 @@ export const IDEAS = {
   endings: { ...NO_OTHERS, dag: { aims: { bivalence: 0 } } },
   overturn: { ...NO_OTHERS, overturn: { rate: 0, rewoundViews: 0, swings: { rate: 0, ofNewRun: 0 } } },
   swings: { ...NO_OTHERS, overturn: { swings: { rate: 0, ofNewRun: 0 } } },
-  "false-memory": { ...NO_OTHERS, overturn: { falseMemories: [0] }, sabotage: { falseMemory: 0 }, liars: { falseMemory: 0 } },
+  "false-memory": { ...NO_OTHERS, overturn: { falseMemories: [0] }, liars: { falseMemory: 0 } },
   "link-faults": {
     network: { faultRates: [0], faultRatesInPartition: [0] },
     machines: { faultRates: [0] },
@@ -92,7 +92,6 @@ export const IDEAS = {
   },
   "timely-adversary": {
     tries: { synchronous: 0, livelocks: 0 },
-    sabotage: { rate: { ofLeader: 0, ofOthers: 0 } },
     liars: { lateness: { asynchronous: 0, synchronous: [0] } },
     machines: { synchronous: 0 },
     dag: { aims: { livelock: 0 } },
@@ -101,7 +100,7 @@ export const IDEAS = {
   "timer-attacks": {
     ...NO_OTHERS,
     portfolio: { slowLinks: [] },
-    tries: { postpone: 0, hurry: 0, hurryTogether: 0, firstAttacks: 0 },
+    timely: { beforeTimers: [0] },
   },
   "larger-clusters": {
     variants: { spareReplicas: 0, twoLiars: 0 },

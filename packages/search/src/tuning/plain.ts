@@ -18,13 +18,6 @@ export const tries = {
   reuse: ANY,
   /** That a varied strategy draws one of its choices anew. Most must stay, or it loses what made it work. */
   redraw: 0.2,
-  /** That the liars try, from a new snapshot, to keep a view that one of them leads, or to end any other one early. */
-  postpone: LOW,
-  hurry: RARE,
-  /** The same for several liars, which can pass a threshold that one can't. */
-  hurryTogether: ANY,
-  /** The liars take this many first chances for each of these attacks. Most flaws of timers show in any view. */
-  firstAttacks: 16,
   /** To check that the cluster recovers from a snapshot. A new one is far more likely to be a stall. */
   recovery: { ofNew: 0.35, ofKnown: 0.03 },
   /** That correct replicas stop for good at GST. A silent liar already has that effect. */
@@ -148,15 +141,31 @@ export const overturn = {
   falseMemories: [0, 3, 8],
 };
 
-/** plain/saboteur.ts: liars with the same weakness in each timely view. */
-export const sabotage = {
-  /** That they begin from a new snapshot. A leader can leave something behind that the later views must deal with. */
-  rate: { ofLeader: LOW, ofOthers: RARE },
-  /** That they send nothing with a batch in it, while their other messages still name it. */
-  withholdBatches: ANY,
-  /** That some replicas, or all, never get one kind of message. */
-  omit: LOW,
-  falseMemory: LOW,
-  /** That they time out first, so that their report is in each certificate of timeouts. */
-  earlyTimers: HIGH,
+/** plain/timely: the adversary after GST. */
+export const timely = {
+  /** Without an adversary, a cluster must decide before each replica has had this many turns as the leader. */
+  turnsMax: 4,
+  /** How often a try plays its view before it gives up. */
+  plays: 3,
+  /** That a play is one of the view before instead, with further moves. */
+  redo: LOW,
+  /** That it begins with the moves that have won an earlier view, and that it then changes one of them. */
+  reuse: ANY,
+  vary: LOW,
+  /** That the liars add a lie at a moment, and just before a timer fires. Most livelocks need one or two in a view. */
+  lies: [0, 0.1, 0.25, 0.5],
+  beforeTimers: [0, 0.2, 0.6],
+  /** That one kind of message is slow on some links, and that a liar then sends that kind at once. */
+  delays: [0, 0, 0.15, 0.4],
+  replace: ANY,
+  /** Where a lie comes from (repertoire.ts). */
+  sources: ["copy", "copy", "changed", "ahead", "certificate", "certificate", "timeout", "unasked"] as const,
+  /** A copy is one of so many latest messages for each replica, and probably one about the receiver's view. */
+  recent: 6,
+  thisView: HIGH,
+  viewsAhead: [0, 1, 1, 2],
+  /** How many lies the liars try on a copy of a replica, until one has an effect. */
+  attempts: 12,
+  /** That they tell the first one anyway. It can count later. */
+  forLater: RARE,
 };

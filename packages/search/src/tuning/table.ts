@@ -2,11 +2,11 @@
 // sim/src/random-plans. A number between 0 and 1 is a probability, unless it is a share or a weight. From a list, one
 // item is drawn.
 
-import { forgeries, liars, network, restarts, synchrony, timers } from "./adversary.js";
+import { forgeries, liars, network, restarts, timers } from "./adversary.js";
 import { dag } from "./dag.js";
 import { archive, campaign, confirmations, portfolio, stale, stalls } from "./driver.js";
 import { machines } from "./machines.js";
-import { overturn, sabotage, score, tries, variants } from "./plain.js";
+import { overturn, score, timely, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
 import { type Changed, type Drawn, drawn } from "./rates.js";
 import { crashPoints, walks } from "./samplers.js";
@@ -23,12 +23,11 @@ export const TABLE = {
   restarts,
   liars,
   forgeries,
-  synchrony,
   tries,
   variants,
   score,
   overturn,
-  sabotage,
+  timely,
   machines,
   dag,
   programs,

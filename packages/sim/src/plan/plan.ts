@@ -2,6 +2,7 @@ import { distinct, type ReplicaConfig, type Staked, stakesField } from "@bft/cor
 import type { Toss, Value } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
 import type { LinkImpairment } from "../base/faults.js";
+import type { Move } from "./moves.js";
 import type { SentWording, Wording } from "./wording.js";
 
 export type Ids = readonly number[];
@@ -75,12 +76,19 @@ export interface Plan extends Staked {
 
 /**
  * The end of the faults. From `at` on, all links and the replicas in `core` work.
- * Within `withinMs`, clients must get all answers, and the core must catch up.
+ * Clients must get all answers, and the core must catch up.
  */
 export interface Heal {
   readonly at: number;
   readonly core: Ids;
-  readonly withinMs: number;
+  /** The deadline. Without one, the run goes on until it finishes, or until it shows a stall (run/stalls). */
+  readonly withinMs?: number;
+  /** Only for trying changes to a known stall: without a deadline, a few views count as one. No transcript has it. */
+  readonly isHasty?: true;
+  /** If true, the core resends its latest messages at once. Otherwise, each replica does when another one asks. */
+  readonly resends?: true;
+  /** What an adversary does from now on. */
+  readonly moves?: readonly Move[];
   /** By default, each client submits one or a few more requests. `busy` clients always have an open request. */
   readonly clients?: "idle" | "busy";
   /**
@@ -248,12 +256,18 @@ export function lyingReplicas({ replicas, liars, twins, actions }: Plan): Ids {
   return distinct([...liars.map(({ replica }) => replica), ...twins, ...later.map((id) => twins[id - replicas] ?? id)]);
 }
 
-/** True if the script goes on ordering messages after the faults, as the adversary in a livelock does. */
+/** True if an adversary goes on after the faults, as in a livelock. */
 export function isSteered({ actions, heal }: Plan): boolean {
-  return actions.some(({ at, kind }) => kind === "deliver" && at > heal.at);
+  return (heal.moves ?? []).length > 0 || actions.some(({ at, kind }) => kind === "deliver" && at > heal.at);
 }
 
-/** Also true if only lies or timers are left of such a script. */
+/** The same plan, judged by the witnesses of a stall. */
+export function withoutDeadline(plan: Plan): Plan {
+  const { withinMs: _, ...heal } = plan.heal;
+  return { ...plan, heal };
+}
+
+/** True if the script itself has lines after the end of faults. Its deadline then ends with it. */
 export function outlastsFaults({ actions, heal }: Plan): boolean {
   return actions.some(({ at }) => at > heal.at);
 }

@@ -3,7 +3,7 @@ import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { Random } from "@bft/lies";
 import { actionsOfFault, ask, at, HEAL_LINKS } from "../plan/actions.js";
 import type { OptionName, Pins } from "../plan/option-list.js";
-import type { Action, Plan } from "../plan/plan.js";
+import { type Action, type Plan, withoutDeadline } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";
 import { canMix, mixedPlan } from "./mixed.js";
 import { CALM, drawOptions, NO_STOPS } from "./options.js";
@@ -18,7 +18,8 @@ const FUZZING: Pins = { ...NO_STOPS, slow: 0, clogs: 0, "client-cuts": 0, skew: 
  * @throws RangeError if the pinned options are invalid or incompatible
  */
 export function drawPlan(seed: number, { without: checkers, ...pins }: Pins): Plan {
-  const plan = planOfMode(seed, withStakes(seed, isMixed(seed, pins) ? { ...pins, mode: "mixed" } : pins));
+  const drawn = planOfMode(seed, withStakes(seed, isMixed(seed, pins) ? { ...pins, mode: "mixed" } : pins));
+  const plan = protocolNamed(drawn.protocol).usesRuntime === true ? withoutDeadline(drawn) : drawn;
   return checkers === undefined ? plan : { ...plan, without: checkers };
 }
 

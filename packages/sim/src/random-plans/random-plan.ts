@@ -40,11 +40,6 @@ import { type Draft, withRoles } from "./roles.js";
 export const HEALED_WITHIN_MS = 240_000;
 /** The time limit is also at least this many message delays, which matters over slow links. */
 const HEALED_WITHIN_DELAYS = 200;
-/**
- * Protocols that the runtime runs get more time, because Tendermint begins each batch with short timeouts (line 54 of
- * its algorithm).
- */
-const HEALED_WITHIN_DELAYS_ONE_FILE = 500;
 
 /** @throws RangeError if pinned options are incompatible, or name an unknown behaviour */
 export function randomPlan(seed: number, pins: Pins): Plan {
@@ -117,11 +112,10 @@ function healOf(draft: Draft): Heal {
   const isTooBusy = draft.healed === "busy" && clients > BUSY_CLIENTS_MAX && draft["answer-bytes"] < SMALL_ANSWER_BYTES;
   const healed = isTooBusy ? "few" : draft.healed;
   const { canStayBehind } = simProtocolNamed(protocol);
-  const delays = protocolNamed(protocol).usesRuntime ? HEALED_WITHIN_DELAYS_ONE_FILE : HEALED_WITHIN_DELAYS;
   const usual: Heal = {
     at: draft.trouble,
     core,
-    withinMs: Math.max(HEALED_WITHIN_MS, delays * draft["delay-ms"]),
+    withinMs: Math.max(HEALED_WITHIN_MS, HEALED_WITHIN_DELAYS * draft["delay-ms"]),
     ...(healed !== "few" && { clients: healed }),
     ...(canStayBehind && { answersOnly: true }),
   };

@@ -20,9 +20,10 @@ import { recover } from "../world/recovery.js";
 import type { SimClient } from "../world/sim-client.js";
 import { type Flight, World } from "../world/world.js";
 import { factsOf } from "./facts.js";
-import { FruitlessViews } from "./fruitless-views.js";
+import { FruitlessViews, type LivenessJudge } from "./fruitless-views.js";
 import { InstanceChecks } from "./instance-checks.js";
 import { watchInvariants } from "./invariants.js";
+import { StallJudge } from "./stalls/judge.js";
 
 /** The result of one simulated run. */
 export interface SimulationReport {
@@ -88,7 +89,7 @@ export function* simulating(
   const checks = classic === undefined ? new Checks(factsOf(plan), further, without) : new InstanceChecks(classic, plan);
   requireCheckers(plan, classic === undefined ? [...checks.names, ...BEYOND_TRACES] : checks.names);
   const counted = (found: Violation | null) => (found !== null && without.includes(found.checker) ? null : found);
-  const fruitless = new FruitlessViews(plan);
+  const fruitless = judgeFor(plan);
   const coverage = coverageOf(plan);
   const history = historyCheck(plan);
   let violation = null as Violation | null;
@@ -147,6 +148,17 @@ export function* simulating(
     ...(checks instanceof InstanceChecks && { instance: checks.run() }),
     situations: [...coverage.situations],
   };
+}
+
+/** @throws RangeError if the protocol needs a deadline */
+function judgeFor(plan: Plan): LivenessJudge {
+  const { withinMs, moves, resends, core } = plan.heal;
+  if (simProtocolNamed(plan.protocol).core.usesRuntime) return withinMs === undefined ? new StallJudge(plan) : new FruitlessViews(plan);
+  if (withinMs === undefined && core.length > 0)
+    throw new RangeError(`${plan.protocol} is no protocol of one file, so it needs a deadline, such as "must finish within 20000 ms"`);
+  if (moves !== undefined || resends)
+    throw new RangeError(`${plan.protocol} is no protocol of one file, so nothing can be scripted after the end of faults`);
+  return new FruitlessViews(plan);
 }
 
 function requireCheckers({ protocol, without = [] }: Plan, known: readonly string[]): void {

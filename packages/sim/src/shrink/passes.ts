@@ -1,6 +1,7 @@
 import { ascending, distinct, firstWith, range, stakeOf, stakeOfOne, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
+import type { Move } from "../plan/moves.js";
 import {
   type Action,
   forgetful,
@@ -30,6 +31,7 @@ export function* allPasses(best: Best, { checker, at }: Violation, startsOf?: ty
   if (best.plan.actions.some(isByRound)) yield* fewerRounds(best);
   if (startsOf !== undefined) yield* fewerViews(best, startsOf);
   yield* fewerCarried(best);
+  yield* fewerMoves(best);
   yield* fewer(best, "actions");
   yield* fewerReplicas(best);
   yield* fewerLiars(best);
@@ -84,6 +86,20 @@ function fewer(best: Best, name: "actions" | "liars" | "lyingClients"): Pass {
   return withoutSome(() => best.plan[name], changeTo);
 }
 
+function* fewerMoves(best: Best): Pass {
+  const moves = () => best.plan.heal.moves ?? [];
+  const changeTo = (kept: readonly Move[]) => {
+    const { moves: _, ...heal } = best.plan.heal;
+    return { heal: kept.length === 0 ? heal : { ...heal, moves: kept } };
+  };
+  yield* withoutSome(moves, changeTo);
+  for (const index of moves().keys())
+    for (const name of ["liars", "receivers", "from", "to"] as const) {
+      const list = () => (moves()[index] as Partial<Record<typeof name, Ids>>)[name] ?? [];
+      yield* withoutSome(list, (ids) => changeTo(moves().with(index, { ...(moves()[index] as Move), [name]: ids })), 1);
+    }
+}
+
 function* plainerActions(best: Best): Pass {
   for (const index of best.plan.actions.keys()) {
     const action = () => best.plan.actions[index] as Action;
@@ -127,7 +143,7 @@ function* eachSetting(best: Best, some: Partial<Plan["settings"]>): Pass {
 function* plainerHeal(best: Best): Pass {
   const withTrials = (trials: readonly Trial[]) => ({ heal: { ...best.plan.heal, trials } });
   yield* withoutSome(() => best.plan.heal.trials ?? [], withTrials);
-  for (const name of ["clients", "deaf"] as const) {
+  for (const name of ["clients", "deaf", "resends"] as const) {
     const { [name]: dropped, trials = [], ...heal } = best.plan.heal;
     if (dropped !== undefined) yield { heal: { ...heal, ...(trials.length > 0 && { trials }) } };
   }
@@ -182,8 +198,8 @@ function* fewerClients(best: Best): Pass {
 }
 
 function* fewerReplicas(best: Best): Pass {
-  // Without one of its stakes, the cluster would have other quorums.
-  if (best.plan.stakes !== undefined) return;
+  // Without one of its stakes, the cluster would have other quorums. A loop depends on the order of the leaders.
+  if (best.plan.stakes !== undefined || best.plan.heal.moves !== undefined) return;
   for (let before: Plan | null = null; before !== best.plan && best.plan.faults > 1; ) {
     before = best.plan;
     yield* firstOf(best, withoutOneFault(before));

@@ -51,17 +51,25 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, 
   // The time limit of a livelock ends with its script, so a shorter one would prove nothing.
   if (violation.checker !== "liveness" || outlastsFaults(plan)) return yield* reduceAndScript(whole, runsMax, probes);
   // Each plan that is still stuck runs until its time is up. So search with a shorter limit, and then try the real one.
+  const brief = briefly(plan);
+  if (brief === null) return yield* reduceAndScript(whole, runsMax, probes);
   const { withinMs } = plan.heal;
-  const within = (each: Plan, ms: number) => ({ ...each, heal: { ...each.heal, withinMs: ms } });
-  const shortMs = Math.max(withinMs * HASTY_SHARE, HASTY_DELAYS * plan.network.delayMsMax);
-  if (shortMs >= withinMs / 2) return yield* reduceAndScript(whole, runsMax, probes);
-  const hasty = reduceAndScript({ ...whole, plan: within(plan, shortMs) }, runsMax - 1, probes);
-  const small = yield* withBest(hasty, (best) => ({ best: plan, unproven: within(best, withinMs) }));
-  const candidate = within(small.plan, withinMs);
+  const inFull = ({ heal: { isHasty: _, ...heal }, ...rest }: Plan) => ({ ...rest, heal: withinMs ? { ...heal, withinMs } : heal });
+  const hasty = reduceAndScript({ ...whole, plan: brief }, runsMax - 1, probes);
+  const small = yield* withBest(hasty, (best) => ({ best: plan, unproven: inFull(best) }));
+  const candidate = inFull(small.plan);
   const found = yield { candidate, best: plan, unproven: candidate, runs: small.runs };
   const runs = small.runs + 1;
   if (found !== null && isSameViolation(violation, found)) return { ...small, plan: candidate, violation: found, runs };
   return yield* reduceAndScript({ ...whole, runs }, runsMax, probes);
+}
+
+/** Null if the plan's own limit is hardly longer. */
+function briefly(plan: Plan): Plan | null {
+  const { withinMs } = plan.heal;
+  if (withinMs === undefined) return { ...plan, heal: { ...plan.heal, isHasty: true } };
+  const shortMs = Math.max(withinMs * HASTY_SHARE, HASTY_DELAYS * plan.network.delayMsMax);
+  return shortMs < withinMs / 2 ? { ...plan, heal: { ...plan.heal, withinMs: shortMs } } : null;
 }
 
 /** An interrupted search saves its `best` plan. `bestOf` replaces those that must not be saved. */
@@ -126,5 +134,6 @@ function* reduce(start: Shrunk, runsMax: number, probes?: Probes, limitFor = (_b
  * The search can switch from the rule `certificates` to `agreement`, because broken agreement is easier to understand.
  */
 function isSameViolation(sought: Violation, found: Violation): boolean {
+  if (found.witness?.kind === "none" && sought.witness?.kind === "dead-end") return false;
   return found.checker === sought.checker || (sought.checker === "certificates" && found.checker === "agreement");
 }

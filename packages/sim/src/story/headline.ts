@@ -1,9 +1,10 @@
 import { distinct, groupBy } from "@bft/core";
 import { type Harm, harmOf, invariantIn, riskOf } from "@bft/observe";
 import { answerText, operationsName } from "@bft/observe/account";
+import { timeText } from "../base/time-text.js";
 import { isSteered } from "../plan/plan.js";
 import type { Ending } from "./drafts.js";
-import { ids, type Names, timeText } from "./names.js";
+import { ids, type Names } from "./names.js";
 import type { Plot } from "./plot.js";
 
 const HEADLINES: Readonly<Record<Harm, (plot: Plot, names: Names, ending: Pick<Ending, "loop">) => string>> = {

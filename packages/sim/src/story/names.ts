@@ -56,17 +56,6 @@ export function idsDo(replicas: readonly number[], verb: string): string {
   return `${ids(replicas)} ${verb}${distinct(replicas).length > 1 ? "" : "s"}`;
 }
 
-/** Returns text such as `7 s` or `12 h`. */
-export function timeText(ms: number): string {
-  const units = [
-    ["h", 3_600_000],
-    ["min", 60_000],
-    ["s", 1_000],
-  ] as const;
-  const [unit, size] = units.find(([, each]) => ms >= 2 * each) ?? ["ms", 1];
-  return `${Math.round(ms / size)} ${unit}`;
-}
-
 /** Bare numbers are replicas, so a story counts in words. */
 export function countText(count: number): string {
   return ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"][count] ?? String(count);

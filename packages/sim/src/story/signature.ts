@@ -1,6 +1,6 @@
 import { distinct, truthy, without } from "@bft/core";
 import { harmOf, type Violation } from "@bft/observe";
-import { type Action, isSteered, type Plan } from "../plan/plan.js";
+import { type Action, isSteered, outlastsFaults, type Plan } from "../plan/plan.js";
 import { simulateVariation } from "../run/variations.js";
 import { isWithinFaults } from "../shrink/passes.js";
 import { type Crash, crashOfProgram, crashSymptom, firstLineOf, formerSymptomsOf } from "./crash.js";
@@ -55,6 +55,7 @@ const FAULTS: Readonly<Record<string, (plan: Plan) => Plan>> = {
     ...plan,
     actions: plan.actions.filter((action) => !isLie(action)),
     liars: plan.liars.map((liar) => (liar.behaviour === "on-cue" ? liar : { ...liar, behaviour: "silent" })),
+    ...(plan.heal.moves && { heal: { ...plan.heal, moves: plan.heal.moves.filter(({ kind }) => kind !== "lie") } }),
   }),
 };
 
@@ -74,7 +75,7 @@ export function signatureOf(whole: Plan, violation: Violation, latestCrash?: Lat
 
 function needsOf(whole: Plan, { symptom, violation, delivered }: Symptom, latestCrash?: LatestCrash): readonly string[] {
   // The time limit of a livelock ends with its script, so as many views must fail as before.
-  const viewsMin = isSteered(whole) ? (violation.fruitlessViews ?? 0) : 0;
+  const viewsMin = outlastsFaults(whole) ? (violation.fruitlessViews ?? 0) : 0;
   const needs: string[] = [];
   let plainest = whole;
   for (const [fault, remove] of Object.entries(FAULTS)) {
@@ -93,6 +94,7 @@ const BRIEF = { share: 1 / 12, intervals: 100 };
 
 /** For trying changes to a stall that is confirmed. A stall within this limit proves nothing by itself. */
 export function withBriefLimit(plan: Plan): Plan {
+  if (plan.heal.withinMs === undefined) return { ...plan, heal: { ...plan.heal, isHasty: true } };
   const intervalMs = Math.max(plan.settings.statusIntervalMs, plan.network.delayMsMax);
   const withinMs = Math.max(BRIEF.share * plan.heal.withinMs, BRIEF.intervals * intervalMs);
   return isSteered(plan) || withinMs > plan.heal.withinMs / 2 ? plan : { ...plan, heal: { ...plan.heal, withinMs } };
@@ -166,6 +168,8 @@ function votesText(plot: Plot): string {
 const STILL_ACTIVE = 1 / 8;
 
 export function isStillActive(plot: Plot, sent: readonly Message[]): boolean {
+  const { witness, fruitlessViews = 0 } = plot.violation;
+  if (witness !== undefined) return witness.kind !== "dead-end" && fruitlessViews >= 2 * plot.replicas;
   const healedAt = plot.healed?.at ?? 0;
   const lateAt = healedAt + STILL_ACTIVE * (plot.violation.at - healedAt);
   return sent.some(({ at }) => at > lateAt);

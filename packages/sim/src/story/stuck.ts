@@ -1,11 +1,12 @@
 import { ascending, capital, distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
+import { timeText } from "../base/time-text.js";
 import { isSteered } from "../plan/plan.js";
 import { hasCertificate, thresholdOf } from "./certificates.js";
 import { arrowsOf, type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { likenessText, loopOf } from "./loop.js";
 import { idsText } from "./marks.js";
-import { BARE, type Claim, ids, type Names, sendersOf, timeText } from "./names.js";
+import { BARE, type Claim, ids, type Names, sendersOf } from "./names.js";
 import type { Fields } from "./notes.js";
 import type { Message, Plot } from "./plot.js";
 import { isStep, lastStepOf } from "./recap.js";

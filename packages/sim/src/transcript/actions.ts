@@ -79,6 +79,7 @@ export const EXAMPLES = [
   "replace 2",
   "grow --f 2",
   "shrink --f 1",
+  "end of faults; 0, 1, 2 must finish",
   "end of faults; 0, 1, 2 must finish within 20000 ms",
 ];
 
@@ -134,7 +135,7 @@ const FIELDS: Readonly<Record<string, Field>> = {
   timer: field(/.{1,100}/, String),
   id: { ...field(/[0-9a-f]{16}/, String), name: "message" },
   sent: { ...field(SENT_WORDING, readSentWording, writeSentWording), name: "message" },
-  wording: field(WORDING, readWording, writeWording),
+  wording: field(WORDING, (text) => readWording(text), writeWording),
   payload: field(/[0-9a-f]+/, String),
   attachment: { pattern: /(?: [0-9a-f]+)?/, read: (text) => text.trim(), write: (hex: string) => hex && ` ${hex}` },
   operations: field(/.*/, readOperations, (operations) => operations.map(quoted).join(", ")),
@@ -193,19 +194,20 @@ export function readUntimedActions(text: string, replicas: number): readonly Unt
   );
 }
 
-export function writeHeal({ core, withinMs, clients, deaf = [], trials = [], answersOnly }: Heal): string {
+export function writeHeal({ core, withinMs, clients, deaf = [], trials = [], answersOnly, resends }: Heal): string {
   const further = trials.map((trial) => ("replica" in trial ? `${trial.kind} ${trial.replica}` : trial.kind)).join(", ");
   return truthy([
-    `end of faults; ${idList(core)} must finish within ${withinMs} ms`,
+    `end of faults; ${idList(core)} must finish${withinMs === undefined ? "" : ` within ${withinMs} ms`}`,
     clients && `clients are ${clients}`,
     deaf.length > 0 && `${idList(deaf)} receive nothing`,
     trials.length > 0 && `then ${further}`,
     answersOnly && "replicas can stay behind",
+    resends && "replicas resend at once",
   ]).join("; ");
 }
 
 const END =
-  /^end of faults; (none|\d[\d, ]*) must finish within ([^\s;]+) ms(?:; clients are (idle|busy))?(?:; (\d[\d, ]*) receive nothing)?(?:; then ((?:(?:(?:wipe|kill) \d+|blackout)(?:, )?)+))?(; replicas can stay behind)?$/;
+  /^end of faults(?:; (none|\d[\d, ]*) must finish(?: within ([^\s;]+) ms)?)?(?:; clients are (idle|busy))?(?:; (\d[\d, ]*) receive nothing)?(?:; then ((?:(?:(?:wipe|kill) \d+|blackout)(?:, )?)+))?(; replicas can stay behind)?(; replicas resend at once)?$/;
 
 function readTrials(text: string): readonly Trial[] {
   return text.split(", ").map((trial) => {
@@ -217,17 +219,19 @@ function readTrials(text: string): readonly Trial[] {
 /** The last line in the script of a classic, which has nothing to recover. */
 export const END_OF_RUN = "end of the run";
 
-export function readHeal(at: number, text: string): Heal | null {
+/** @param correct the replicas that must finish if the line names none */
+export function readHeal(at: number, text: string, correct: Heal["core"]): Heal | null {
   if (text === END_OF_RUN) return { at, core: [], withinMs: 0 };
-  const [, core, withinMs = "", clients, deaf, trials, canStayBehind] = END.exec(text) ?? [];
-  if (core === undefined) return null;
+  const [whole, core, withinMs, clients, deaf, trials, canStayBehind, resends] = END.exec(text) ?? [];
+  if (whole === undefined) return null;
   return {
     at,
-    core: readIds(core),
-    withinMs: readNumber(withinMs, "the time to finish"),
+    core: core === undefined ? correct : readIds(core),
+    ...(withinMs !== undefined && { withinMs: readNumber(withinMs, "the time to finish") }),
     ...(clients !== undefined && { clients: clients as NonNullable<Heal["clients"]> }),
     ...(deaf !== undefined && { deaf: readIds(deaf) }),
     ...(trials !== undefined && { trials: readTrials(trials) }),
     ...(canStayBehind !== undefined && { answersOnly: true }),
+    ...(resends !== undefined && { resends: true }),
   };
 }

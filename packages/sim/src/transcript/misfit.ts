@@ -11,7 +11,7 @@ import { type Course, type CourseWatcher, endOfScript } from "./course.js";
 import { clipped } from "./text.js";
 import type { Transcript } from "./transcript.js";
 
-/** Why a script no longer applies. `action` is an index in the plan; the one after the last is the end of faults. */
+/** Why a script no longer applies. `action` is an index in the plan; the end of faults and its moves follow. */
 export type Misfit = Readonly<{ action: number; reason: string }>;
 
 /** What a replay has seen. `drops` has the reason for which a message was dropped, by its id. */
@@ -28,8 +28,30 @@ export function misfitIn(transcript: Transcript, observed: Observed): Misfit | n
   if (observed.report.instance !== undefined)
     return missed[0] ?? brokenAssumption(observed.report) ?? unjudged(transcript, observed.report);
   const left = course === undefined ? (missed[0] ?? withoutCourse(transcript)) : offCourse(course, observed, missed);
-  return left ?? doubtfulLie(observed) ?? unjudged(transcript, observed.report);
+  return left ?? idleMove(observed) ?? doubtfulLie(observed) ?? unjudged(transcript, observed.report);
 }
+
+/**
+ * A repair can end a loop in any view, and the lines for that view and later ones then find nothing to do. But a line
+ * for an earlier view must have been carried out, and so must at least one line.
+ */
+function idleMove({ report: { plan }, watcher, drops }: Observed): Misfit | null {
+  const { adversary, scripted } = watcher.world as World;
+  const { moves = [] } = plan.heal;
+  if (adversary === null) return null;
+  const isAnyUsed = moves.some((move) => (adversary.lines.get(move)?.uses ?? 0) > 0);
+  const [first = null] = moves.flatMap((move, index) => {
+    const { uses = 0, missed = null, told = [] } = adversary.lines.get(move) ?? {};
+    const isPast = (move.kind === "lie" ? move.occasion : move).view.first < adversary.lastView;
+    const isMalformed = told.flatMap((lie) => scripted.told.get(lie) ?? []).some((lie) => drops.get(messageIdOf(lie)) === "malformed");
+    const idle = move.kind === "lie" ? "this moment never comes" : `nobody sends this ${move.message}`;
+    const reason = isMalformed ? MALFORMED : uses === 0 && (isPast || !isAnyUsed) ? idle : missed;
+    return reason === null ? [] : { action: plan.actions.length + 1 + index, reason };
+  });
+  return first;
+}
+
+const MALFORMED = "this lie doesn't have the form that the protocol asks for";
 
 function brokenAssumption({ instance }: SimulationReport): Misfit | null {
   if (instance?.verdict.kind !== "assumption-broken") return null;
@@ -38,11 +60,16 @@ function brokenAssumption({ instance }: SimulationReport): Misfit | null {
 
 /** The first line with a field that its message lacks. That is a typing error, unless the protocol has changed. */
 export function ignoredFieldIn({ report, watcher }: Observed): Misfit | null {
-  const { ignored } = (watcher.world as World).scripted;
-  const [first = null] = linesWith(report, (action) =>
-    ignored.has(action) ? `there is no field ${clipped(ignored.get(action) ?? "")}, so the replay ignores it` : null,
-  );
-  return first;
+  const { scripted, adversary } = watcher.world as World;
+  const { ignored } = scripted;
+  const reasonFor = (action: UntimedAction) =>
+    ignored.has(action) ? `there is no field ${clipped(ignored.get(action) ?? "")}, so the replay ignores it` : null;
+  const { actions, heal } = report.plan;
+  const inMoves = (heal.moves ?? []).flatMap((move, index) => {
+    const [reason] = (adversary?.lines.get(move)?.told ?? []).flatMap((lie) => reasonFor(lie) ?? []);
+    return reason === undefined ? [] : { action: actions.length + 1 + index, reason };
+  });
+  return [...linesWith(report, reasonFor), ...inMoves][0] ?? null;
 }
 
 function linesWith({ plan }: SimulationReport, reasonFor: (action: UntimedAction) => string | null): readonly Misfit[] {
@@ -106,7 +133,7 @@ function doubtfulLie({ report, watcher, drops }: Observed): Misfit | null {
     const field = scripted.incomplete?.action === action ? scripted.incomplete.field : scripted.fieldMissingIn(lie);
     if (field !== null) return `the script doesn't say what the liar puts into ${field}`;
     const dropped = drops.get(messageIdOf(lie));
-    if (dropped === "malformed") return "this lie doesn't have the form that the protocol asks for";
+    if (dropped === "malformed") return MALFORMED;
     const { fields } = "wording" in action ? action.wording : contentOf(protocol.core, lie);
     // A line that computes a hash also fixes which fields go into it.
     const hasFixedHash = leavesIn(fields).some(

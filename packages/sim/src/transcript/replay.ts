@@ -1,9 +1,11 @@
 import { clamp, messageIdOf } from "@bft/core";
-import { isSteered, outlastsFaults, type Plan } from "../plan/plan.js";
+import { usesRuntime } from "@bft/core/protocols";
+import { outlastsFaults, type Plan, withoutDeadline } from "../plan/plan.js";
 import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import { type SimulationReport, simulate } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
 import { CourseWatcher } from "./course.js";
+import { hasMissedOnlyItsScript, withoutUsualDeadline } from "./deadlines.js";
 import { ignoredFieldIn, type Misfit, misfitIn, missedLines, type Observed } from "./misfit.js";
 import type { Transcript } from "./transcript.js";
 
@@ -26,39 +28,26 @@ const FACTOR_MAX = 20;
 const DELAYS_MIN = 10;
 /** The longest status interval that replicas allow. */
 const HOUR_MS = 3_600_000;
-
-/** In a timely network, a correct protocol decides before each replica has led this often. */
-const FAILED_TURNS_MIN = 2;
 /** A timeout can have grown to the length of the script, and can double a few more times. */
 const RECOVERY_FACTOR = 64;
 
 /** @throws RangeError as `simulate` does */
-export function replayOf(transcript: Transcript): Replay {
+export function replayOf(written: Transcript): Replay {
+  const transcript = withoutUsualDeadline(written);
   const observed = observe(transcript.plan);
-  const report = hasLeftLivelock(transcript, observed) ? simulate(withTimeToRecover(transcript.plan)) : observed.report;
+  const report = hasMissedOnlyItsScript(transcript, observed) ? simulate(withTimeToRecover(transcript.plan)) : observed.report;
   const misfit = report.violation === null ? misfitIn(transcript, observed) : null;
   const outcome = (misfit && withChangedTimeout(transcript, observed)) ?? { report, misfit, adapted: null };
   return { ...outcome, ignored: ignoredFieldIn(observed) };
 }
 
-/**
- * The time limit of a found livelock ends with its script, often before the first timeout. It says nothing about code
- * that has left the script, unless its views fail as well. A transcript by hand has no course, and keeps its limit.
- */
-function hasLeftLivelock(transcript: Transcript, observed: Observed): boolean {
-  return transcript.course !== undefined && isOnlyLate(observed.report) && misfitIn(transcript, observed) !== null;
-}
-
-function isOnlyLate({ plan, violation, fruitlessViews }: SimulationReport): boolean {
-  return outlastsFaults(plan) && violation?.checker === "liveness" && fruitlessViews < FAILED_TURNS_MIN * plan.replicas;
-}
-
 /** A livelock can also have switched off the repetition of lost messages, because its script needs none. */
-function withTimeToRecover({ settings, heal, ...plan }: Plan): Plan {
-  const withinMs = HEALED_WITHIN_MS + RECOVERY_FACTOR * heal.withinMs;
+function withTimeToRecover({ settings, ...rest }: Plan): Plan {
   const statusIntervalMs = Math.min(settings.statusIntervalMs, settings.viewChangeTimeoutMs);
   const clientRetryMs = Math.min(settings.clientRetryMs, settings.viewChangeTimeoutMs);
-  return { ...plan, settings: { ...settings, statusIntervalMs, clientRetryMs }, heal: { ...heal, withinMs } };
+  const plan = { ...rest, settings: { ...settings, statusIntervalMs, clientRetryMs } };
+  const withinMs = HEALED_WITHIN_MS + RECOVERY_FACTOR * (plan.heal.withinMs ?? 0);
+  return usesRuntime(plan.protocol) ? withoutDeadline(plan) : { ...plan, heal: { ...plan.heal, withinMs } };
 }
 
 function observe(plan: Plan): Observed {
@@ -86,7 +75,7 @@ function withChangedTimeout({ plan, course, violated }: Transcript, { watcher }:
     return { report, misfit: null, adapted };
   };
   const stretched = observe(withLaterScript(plan, factor));
-  const hasLeft = isOnlyLate(stretched.report) && missedLines(stretched).length > 0;
+  const hasLeft = outlastsFaults(plan) && violated === "liveness" && missedLines(stretched).length > 0;
   if (stretched.report.violation?.checker === violated && !hasLeft) return found(stretched.report, "the times of the script");
   const hurried = observe(withFasterClocks(plan, factor));
   if (hurried.report.violation?.checker !== violated) return null;
@@ -99,8 +88,9 @@ function withChangedTimeout({ plan, course, violated }: Transcript, { watcher }:
 function withLaterScript(plan: Plan, factor: number): Plan {
   const actions = plan.actions.map((action) => ({ ...action, at: action.at * factor }));
   const { at, withinMs } = plan.heal;
+  if (withinMs === undefined) return { ...plan, actions, heal: { ...plan.heal, at: at * factor } };
   const heal = { ...plan.heal, at: at * factor, withinMs: withinMs * factor };
-  if (!isSteered(plan)) return { ...plan, actions, heal: { ...heal, withinMs: Math.max(withinMs, heal.withinMs) } };
+  if (!outlastsFaults(plan)) return { ...plan, actions, heal: { ...heal, withinMs: Math.max(withinMs, heal.withinMs) } };
   // The script of a livelock lasts until the time limit, and counts on what the network delivers by itself.
   const { delayMsMin, delayMsMax } = plan.network;
   return {

@@ -1,4 +1,5 @@
-import { areUneven, idList, readStakes } from "@bft/core";
+import { areUneven, faultyStake, idList, readStakes } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
 import { classicPlan } from "../plan/classic.js";
 import type { Plan } from "../plan/plan.js";
 import { clipped, readIds, readNumber, readValue, readWhole, refuse, Unreadable } from "./text.js";
@@ -8,7 +9,7 @@ export type Head = Plan & { readonly purpose: string };
 /** A `name: value` line at the top of a transcript. */
 export interface TranscriptSetting {
   readonly name: string;
-  /** The value if the line is missing, as in transcripts of earlier releases. */
+  /** The value if the line is missing. Earlier releases have required the line unless it is here. */
   readonly usual?: string | undefined;
   write(head: Head): string;
   /** Stores the value in `head`. @throws Unreadable */
@@ -174,11 +175,58 @@ export const SETTINGS: readonly TranscriptSetting[] = [
   ofNetwork("repeated messages", "once", choice({ arrive: undefined, lost: true }), "arrive"),
 ];
 
-const NEEDED_BY_CLASSICS = ["purpose", "protocol", "f", "replicas", "inputs", "liars"];
+const NEEDED_BY_CLASSICS = ["protocol", "f", "replicas", "inputs", "liars"];
 
-/** The transcript of a classic can leave out most settings. */
-export function settingsFor(head: Head): readonly TranscriptSetting[] {
-  if (head.inputs === undefined) return SETTINGS;
-  const plain = { ...classicPlan(head.protocol, { ...head, inputs: head.inputs }), purpose: "" };
-  return SETTINGS.map((each) => (NEEDED_BY_CLASSICS.includes(each.name) ? each : { ...each, usual: each.write(plain) }));
+/** These stand in every transcript that bft writes, because they say what it is about. */
+export const ALWAYS_WRITTEN = ["purpose", "protocol", "f", "replicas", "liars"];
+
+/** Those of the search, but with a network that works. Transcripts depend on them, so they must not change. */
+const DEFAULTS: Readonly<Record<string, string>> = {
+  purpose: "not stated",
+  seed: "1",
+  service: "kv",
+  liars: "none",
+  twins: "none",
+  "lying clients": "none",
+  "checkpoint interval": "32",
+  "pipeline depth": "1",
+  "batch operations": "1",
+  "client window": "16",
+  "view change timeout": "5000 ms",
+  "status interval": "1000 ms",
+  "client retry": "5000 ms",
+  reads: "ordered",
+  "compact log": "no",
+  "digests per step": "1",
+  "delay from": "1 ms",
+  late: "0",
+  "late to": "5000 ms",
+  drop: "0",
+  duplicate: "0",
+  reorder: "no",
+};
+
+/** These follow from the settings before them. */
+const DERIVED: Readonly<Record<string, (head: Head) => string | undefined>> = {
+  f: ({ stakes }) => String(stakes === undefined ? 1 : faultyStake(stakes)),
+  replicas: ({ stakes, protocol, faults }) => (stakes?.length ?? replicasOf(protocol, faults))?.toString(),
+  clients: () => "2",
+  "clock rates": ({ replicas }) => rates.write(new Array(replicas).fill(1)),
+  "delay to": ({ network }) => milliseconds.write(network.delayMsMin),
+};
+
+/** Undefined for a program, which says its size only once it runs, and for a protocol that can't be loaded. */
+function replicasOf(protocol: string, faults: number): number | undefined {
+  try {
+    return protocolNamed(protocol).replicasFor(faults);
+  } catch {
+    return undefined;
+  }
+}
+
+/** The value of a missing line, or undefined if the line is required. The settings before it must have been read. */
+export function defaultOf({ name, usual, write }: TranscriptSetting, head: Head): string | undefined {
+  const { protocol, inputs } = head;
+  if (inputs === undefined || name === "purpose") return usual ?? DEFAULTS[name] ?? DERIVED[name]?.(head);
+  return NEEDED_BY_CLASSICS.includes(name) ? usual : write({ ...classicPlan(protocol, { ...head, inputs }), purpose: "" });
 }

@@ -1,12 +1,15 @@
-import { areUneven, faultyStake, type TraceEvent } from "@bft/core";
+import { areUneven, faultyStake, range, type TraceEvent, without } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
-import type { Action, Plan, Trial, UntimedAction } from "../plan/plan.js";
+import type { Move } from "../plan/moves.js";
+import { type Action, lyingReplicas, type Plan, type Trial, type UntimedAction } from "../plan/plan.js";
 import { drawPlan } from "../random-plans/draw.js";
+import { HEALED_WITHIN_MS } from "../random-plans/random-plan.js";
 import type { SimulationReport } from "../run/simulate.js";
 import { END_OF_RUN, readHeal, readUntimedActions, writeHeal, writeUntimedAction } from "./actions.js";
 import { type Course, readCourse, writeCourse } from "./course.js";
 import { formatterFor, inWordsOf, isImportant, isOutsidePhases } from "./event.js";
-import { COUNT_MAX, type Head, SETTINGS, settingsFor } from "./settings.js";
+import { readBlock, readMove, replicasIn, writeMoves } from "./moves.js";
+import { ALWAYS_WRITTEN, COUNT_MAX, defaultOf, type Head, SETTINGS } from "./settings.js";
 import { clipped, readNumber, refuse, Unreadable, withPlainSpaces } from "./text.js";
 
 /** A plan with its purpose and expected result. People can read it, and a test can repeat it. */
@@ -17,6 +20,8 @@ export interface Transcript {
   readonly violated: string | null;
   /** Transcripts that people or earlier releases have written have none. */
   readonly course?: Course;
+  /** Set if its deadline is one that the search of an earlier release gave every run (deadlines.ts). */
+  readonly hasUsualDeadline?: true;
   /** The lines of the important events up to the violation. If null, a replay compares only the verdict. */
   readonly trace: readonly string[] | null;
 }
@@ -24,7 +29,7 @@ export interface Transcript {
 export function writeTranscript({ purpose, plan, violated, course, trace }: Transcript): string {
   const timed = (at: number, what: string) => `${String(at).padStart(7)} ms  ${what}`;
   const head = { ...plan, purpose: purpose.replace(/\s+/g, " ").trim() };
-  const unusual = settingsFor(head).filter(({ usual, write }) => write(head) !== usual);
+  const unusual = SETTINGS.filter((each) => ALWAYS_WRITTEN.includes(each.name) || each.write(head) !== defaultOf(each, head));
   const [first, ...settings] = unusual.map(({ name, write }) => `${name}: ${write(head)}`);
   return [
     first,
@@ -34,6 +39,7 @@ export function writeTranscript({ purpose, plan, violated, course, trace }: Tran
     "script:",
     ...plan.actions.map((action) => timed(action.at, writeUntimedAction(action))),
     timed(plan.heal.at, plan.inputs === undefined ? writeHeal(plan.heal) : END_OF_RUN),
+    ...writeMoves(plan.heal.moves ?? []),
     "",
     `expect: ${verdictText(violated)}`,
     ...(course === undefined ? [] : [`course: ${writeCourse(course)}`]),
@@ -101,7 +107,7 @@ function inTodaysWords(protocol: string, line: string): string {
   );
 }
 
-/** `scriptLines` has the number of the line of each action, and then that of the end of faults. */
+/** `scriptLines` has the number of the line of each action, then that of the end of faults, and those of its moves. */
 export type ParsedTranscript =
   | { readonly ok: true; readonly transcript: Transcript; readonly scriptLines: readonly number[] }
   | { readonly ok: false; readonly line: number; readonly error: string };
@@ -110,10 +116,18 @@ export type ParsedTranscript =
 export function parseTranscript(text: string): ParsedTranscript {
   const lines = new Lines(text);
   try {
-    const { purpose, ...plan } = readSettings(lines);
-    const { scriptLines, ...script } = readScript(lines, plan);
+    const { head, given } = readSettings(lines);
+    const { purpose, ...settings } = head;
+    const { scriptLines, heal, ...script } = readScript(lines, settings, given.has("clients"));
+    const moves = readMoves(lines, { ...settings, ...script }, scriptLines);
+    const plan = { ...settings, ...script, heal: moves.length === 0 ? heal : { ...heal, moves } };
     const violated = readVerdict(lines);
-    return { ok: true, transcript: { purpose, plan: { ...plan, ...script }, violated, ...readRecords(lines) }, scriptLines };
+    const records = readRecords(lines);
+    // Those releases wrote all settings, and a course or their own purpose. Nothing below their least deadline is theirs.
+    const isTheirs = SETTINGS.every(({ name, usual }) => usual !== undefined || given.has(name));
+    const isFound = records.course !== undefined || purpose.startsWith("unconfirmed: this run looked wrong");
+    const hasUsualDeadline = isTheirs && isFound && (heal.withinMs ?? 0) >= HEALED_WITHIN_MS;
+    return { ok: true, transcript: { purpose, plan, violated, ...records, ...(hasUsualDeadline && { hasUsualDeadline }) }, scriptLines };
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     return { ok: false, line: lines.number, error: `line ${lines.number}: ${error.message}` };
@@ -137,6 +151,14 @@ class Lines {
     return null;
   }
 
+  /** The next line, which stays unread. */
+  peek(): string | null {
+    const { number } = this;
+    const line = this.next();
+    this.number = number;
+    return line;
+  }
+
   nextOr(message: string): string {
     const line = this.next();
     if (line === null) throw new Unreadable(message);
@@ -151,7 +173,8 @@ class Lines {
   }
 }
 
-function readSettings(lines: Lines): Head {
+/** `given` has the names of the settings that have a line. */
+function readSettings(lines: Lines): Readonly<{ head: Head; given: ReadonlySet<string> }> {
   // Any plan will do as a start, because the settings and the script replace all its values.
   const plan = { ...drawPlan(0, {}), purpose: "" };
   const numbers = new Map<string, number>();
@@ -169,37 +192,45 @@ function readSettings(lines: Lines): Head {
     numbers.set(name, lines.number);
     setting.read(plan, value);
   }
-  const absent = settingsFor(plan).filter(({ name }) => !numbers.has(name));
-  for (const { usual, read } of absent) if (usual !== undefined) read(plan, usual);
+  for (const setting of SETTINGS.filter(({ name }) => !numbers.has(name))) {
+    const usual = defaultOf(setting, plan);
+    if (usual === undefined) throw new Unreadable(missingText(setting.name, plan));
+    setting.read(plan, usual);
+  }
   if (!areUneven(plan.stakes)) Reflect.deleteProperty(plan.settings, "leaders");
-  const missing = absent.filter(({ usual }) => usual === undefined).map(({ name }) => name);
-  if (missing.length > 0)
-    throw new Unreadable(`settings are missing above the script: ${missing.join(", ")}; add a line such as "${missing[0]}: …"`);
   const fault = settingsFault(plan);
-  if (fault === null) return plan;
+  if (fault === null) return { head: plan, given: new Set(numbers.keys()) };
   lines.number = numbers.get(fault.setting) ?? lines.number;
   throw new Unreadable(`${fault.setting}: ${fault.why}`);
 }
 
+function missingText(name: string, { protocol, inputs }: Head): string {
+  const why = name === "replicas" && inputs === undefined ? `the size of ${clipped(protocol)} is unknown, because it is a program or cannot be loaded` : `the setting ${name} is missing`;
+  return `${why}; add a line such as "${name}: …" above the script`;
+}
+
+/** @param hasClients false if the script can name further clients */
 function readScript(
   lines: Lines,
-  { replicas, twins, clients }: Plan,
-): Pick<Plan, "actions" | "heal"> & { scriptLines: number[] } {
+  plan: Plan,
+  hasClients: boolean,
+): Pick<Plan, "actions" | "heal" | "clients"> & { scriptLines: number[] } {
+  const { replicas, twins } = plan;
   const processes = replicas + twins.length;
+  let { clients } = plan;
   let processesMax = processes;
   const actions: Action[] = [];
   const scriptLines: number[] = [];
   for (;;) {
-    const line = lines.nextOr(
-      `the end of faults is missing; end the script with a line such as "5000 ms  end of faults; 0, 1, 2 must finish within 20000 ms"`,
-    );
+    const line = lines.nextOr(`the end of faults is missing; end the script with a line such as "5000 ms  end of faults"`);
     const [, time, text = ""] = /^\s*(\S+) ms +(.*)$/s.exec(line) ?? [];
     if (time === undefined) refuse("an action must begin with its time, such as 1200 ms", line.trim());
     // Release 0.8.0 could shrink a livelock until its faults ended before 0 ms. The simulator then ended them at 0 ms.
     const isBeforeStart = /^-\d+(?:\.\d+)?$/.test(time) && text.startsWith("end of faults");
     const at = isBeforeStart ? 0 : readNumber(time, "the time of an action");
     const before = actions.at(-1)?.at ?? 0;
-    const heal = readHeal(at, text);
+    const correct = () => without(range(replicas), ...lyingReplicas({ ...plan, actions }));
+    const heal = text.startsWith("end of ") ? readHeal(at, text, correct()) : null;
     // The end of faults is always the last line. In a livelock, the script goes on ordering messages and timers.
     const isSteered = heal !== null && actions.every((each) => each.at <= at || ["deliver", "tell", "fire"].includes(each.kind));
     if (at < before && !isSteered)
@@ -207,10 +238,11 @@ function readScript(
     if (heal !== null) {
       const { core, deaf = [], trials = [] } = heal;
       checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
-      return { actions, heal, scriptLines: [...scriptLines, lines.number] };
+      return { actions, heal, clients, scriptLines: [...scriptLines, lines.number] };
     }
     for (const untimed of readUntimedActions(text, replicas)) {
       if (untimed.kind === "grow") processesMax = COUNT_MAX;
+      if ("client" in untimed && !hasClients && untimed.client < COUNT_MAX) clients = Math.max(clients, untimed.client + 1);
       if ("client" in untimed) checkIds("client", [untimed.client], clients);
       checkIds("replica", processesOf(untimed), processesMax);
       actions.push({ at, ...untimed });
@@ -219,9 +251,31 @@ function readScript(
   }
 }
 
+/** Adds the number of each move's line to `scriptLines`. */
+function readMoves(lines: Lines, plan: Plan, scriptLines: number[]): readonly Move[] {
+  const moves: Move[] = [];
+  const liars = lyingReplicas(plan);
+  let repeats = readBlock(lines.peek() ?? "");
+  while (repeats !== null && !/^(?:expect|course|trace):|^$/.test(lines.peek() ?? "")) {
+    const line = lines.next() ?? "";
+    const block = readBlock(line);
+    repeats = block ?? repeats;
+    if (block !== null) continue;
+    const move = readMove(line, repeats);
+    checkIds("replica", replicasIn(move), plan.replicas);
+    const honest = move.kind === "lie" ? move.liars.find((id) => !liars.includes(id)) : undefined;
+    if (honest !== undefined) throw new Unreadable(`replica ${honest} is no liar; add a line such as "liars: ${honest} silent" above the script`);
+    moves.push(move);
+    scriptLines.push(lines.number);
+  }
+  return moves;
+}
+
+/** Without such a line, all checks must pass. */
 function readVerdict(lines: Lines): string | null {
-  const missing = `the verdict is missing; write "expect: holds" or a line such as "expect: agreement violated" after the script`;
-  const line = lines.nextOr(missing);
+  const missing = `expected "expect: holds", a line such as "expect: agreement violated", "once:" or "repeat:" after the end of faults`;
+  const line = lines.next();
+  if (line === null) return null;
   if (line === "expect: holds") return null;
   return /^expect: (\S.*) violated$/.exec(line)?.[1] ?? refuse(missing, line);
 }

@@ -1,4 +1,5 @@
 import { type ClientId, clientPrincipal, isObject, jsonIn, quoted, type ReplicaId, replicaPrincipal } from "@bft/core";
+import { RISING, risingIn, risingText } from "../plan/moves.js";
 import { KIND, NAME, nameIn, type SentWording, type Wording } from "../plan/wording.js";
 import { refuse } from "./text.js";
 
@@ -10,7 +11,7 @@ const SENDER = /(?: number ([1-9]\d{0,8}))? from (client )?(\d{1,9})/;
 export const SENT_WORDING = new RegExp(`(?:${WORDING.source}|${KIND.source})${SENDER.source}`);
 
 const FIELD = /^[a-z_$]\w{0,100}$/i;
-const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"?|<([^<>]*)>|([\w$]+)(:)?|[[\]{}]/gs;
+const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"?|<([^<>]*)>|(-?\d{1,15})\+(\d{0,9})k\b|([\w$]+)(:)?|[[\]{}]/gs;
 const DEPTH_MAX = 100;
 const LENGTH_MAX = 1 << 22;
 
@@ -20,17 +21,22 @@ export function writeWording({ kind, fields }: Wording): string {
 
 function valueText(value: unknown): string {
   if (nameIn(value) !== null) return `<${nameIn(value)}>`;
+  const rising = risingIn(value);
+  if (rising !== null) return risingText(rising);
   if (Array.isArray(value)) return `[${value.map(valueText).join(", ")}]`;
   if (!isObject(value)) return typeof value === "string" ? quoted(value) : JSON.stringify(value ?? null);
   const fields = Object.entries(value).map(([name, part]) => `${FIELD.test(name) ? name : quoted(name)}: ${valueText(part)}`);
   return `{${fields.join(", ")}}`;
 }
 
-export function readWording(text: string): Wording {
+/** @param canRise whether its numbers can be written like `2+4k` */
+export function readWording(text: string, canRise = false): Wording {
   if (text.length > LENGTH_MAX) refuse(`a message can have at most ${LENGTH_MAX} characters`, text);
   const kind = text.slice(0, text.indexOf(" "));
   let depth = 0;
-  const json = text.slice(kind.length).replace(TOKENS, (token, name?: string, word?: string, colon?: string) => {
+  const json = text.slice(kind.length).replace(TOKENS, (token, ...[name, first, step, word, colon]: (string | undefined)[]) => {
+    if (word === RISING || token === `"${RISING}"`) refuse("a field cannot have this name", token);
+    if (first !== undefined && canRise) return JSON.stringify({ [RISING]: { first: Number(first), step: Number(step || 1) } });
     if (token === "{" || token === "[") depth += 1;
     if (token === "}" || token === "]") depth -= 1;
     if (depth > DEPTH_MAX) refuse(`a message can have at most ${DEPTH_MAX} levels`, text);

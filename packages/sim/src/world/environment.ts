@@ -22,6 +22,8 @@ export interface Environment {
   readonly onStep: ((step: Step) => void) | undefined;
   /** A story uses this to see how the run ends if a replica never gets an input. */
   readonly withholds: ((replica: number, input: Input) => boolean) | undefined;
+  /** A timer of this process is due. */
+  onDue(process: number, timer: string, fire: () => void): void;
   /** Ends the run with a violation. */
   violated(replica: number, breach: Breach): void;
   portsOf(self: Principal, cluster: Cluster): Ports;

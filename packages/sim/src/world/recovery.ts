@@ -9,6 +9,8 @@ import type { World } from "./world.js";
 const LOOK_AFTER_MS = 50;
 const PAUSE_SHARE = 1 / 10;
 const BUSY_MS = 100;
+/** Without a deadline, timeouts can grow to years. So the pauses of busy clients grow, too. */
+const BUSY_SHARE = 1 / 1_000;
 /** If a replica is down, clients stay busy this long. By then, the others have discarded batches that it missed. */
 const BUSY_WITHOUT_ONE_MS = 4_000;
 
@@ -28,6 +30,7 @@ export function recover(world: World): void {
     if (running.includes(replica.id) || replica.joined !== world.clusters.first) world.start(replica);
     else replica.crash(0, 0, "process");
   }
+  world.beginTimely();
   finishOn(world, null, () => tryOn(world, trials));
 }
 
@@ -71,16 +74,17 @@ function tryOn(world: World, [trial, ...later]: readonly Trial[]): void {
 
 /**
  * Calls `next` once the core, except `down`, has caught up, and all clients have their answers.
- * Ends the run if time is up.
+ * Ends the run if its deadline has passed.
  */
 function finishOn(world: World, down: number | null, next: () => void): void {
   const { scheduler, plan } = world;
   const { withinMs, clients: load, answersOnly } = plan.heal;
   const began = scheduler.now;
+  const deadline = began + (withinMs ?? Number.POSITIVE_INFINITY);
   // A power failure can undo executions. The replicas must then execute up to this number again.
   const executedBefore = world.executed;
   const coreNow = () => coreOf(world).filter((id) => id !== down);
-  world.tell({ kind: "healed", core: coreNow(), withinMs });
+  world.tell({ kind: "healed", core: coreNow(), ...(withinMs !== undefined && { withinMs }) });
   const correct = world.clients.filter((client) => !client.isLying);
   const openWork = () => correct.flatMap(({ unanswered }) => unanswered);
   const submit = () => {
@@ -95,15 +99,16 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   const keepBusy = () => {
     if (isSettled) return;
     submit();
-    scheduler.after(BUSY_MS, keepBusy);
+    scheduler.after(withinMs === undefined ? Math.max(BUSY_MS, BUSY_SHARE * (scheduler.now - began)) : BUSY_MS, keepBusy);
   };
   if (isBusy) keepBusy();
 
   function lookLater(executed: number): void {
     // A run can end while a replica lacks the batches of the last pause.
     // So no pause may exceed the lag that the liveness checker allows.
-    const pauseMs = clamp(PAUSE_SHARE * (scheduler.now - began), LOOK_AFTER_MS, lagMsOf(withinMs));
-    scheduler.at(Math.min(began + withinMs, scheduler.now + pauseMs), () => look(executed));
+    const pauseMsMax = withinMs === undefined ? Number.POSITIVE_INFINITY : lagMsOf(withinMs);
+    const pauseMs = clamp(PAUSE_SHARE * (scheduler.now - began), LOOK_AFTER_MS, pauseMsMax);
+    scheduler.at(Math.min(deadline, scheduler.now + pauseMs), () => look(executed));
   }
 
   /**
@@ -113,7 +118,7 @@ function finishOn(world: World, down: number | null, next: () => void): void {
   function look(executed: number): void {
     const core = coreNow();
     for (const replica of world.replicas) replica.followOperator();
-    if (scheduler.now >= began + withinMs) return world.end();
+    if (scheduler.now >= deadline) return world.end();
     const states = core.map((id) => world.replicas[id]?.status() ?? null);
     const isInLatest = core.every((id) => world.replicas[id]?.cluster === world.clusters.latest);
     const hasCaughtUp = isInLatest && states.every((state) => state?.abstaining === null && state.lastExecuted >= executed);

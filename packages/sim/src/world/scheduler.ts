@@ -87,36 +87,45 @@ function isBefore(a: Task, b: Task): boolean {
   return a.due < b.due || (a.due === b.due && a.order < b.order);
 }
 
+/** A timer that has started `ms` before it is `due`. */
+export type RunningTimer = Readonly<{ name: string; due: number; ms: number }>;
+
 /** The named timers of one simulated process. */
 export interface Timers {
   start(name: string, delayMs: number): void;
   /** Fires a running timer at once. */
   fire(name: string): void;
   dueAt(name: string): number | null;
+  all(): readonly RunningTimer[];
   cancel(name: string): void;
   clear(): void;
 }
+
+/** Decides when a timer that is due fires. `fire` does nothing once that timer has been restarted or cancelled. */
+export type OnDue = (name: string, fire: () => void) => void;
 
 /**
  * The process's clock runs at `rate` times the true speed.
  * Starting a running timer restarts it.
  */
-export function timersOf(scheduler: Scheduler, rate: number, onFired: (name: string) => void): Timers {
+export function timersOf(scheduler: Scheduler, rate: number, onFired: (name: string) => void, onDue?: OnDue): Timers {
   /** A timer's earlier tasks stay in the scheduler, but do nothing. */
-  const running = new Map<string, Pick<Task, "due">>();
+  const running = new Map<string, RunningTimer>();
   const fire = (name: string) => {
     if (running.delete(name)) onFired(name);
   };
   return {
     start(name: string, delayMs: number): void {
-      const task = { due: scheduler.now + delayMs / rate };
+      const task = { name, due: scheduler.now + delayMs / rate, ms: delayMs / rate };
       running.set(name, task);
-      scheduler.at(task.due, () => {
+      const fireIfRunning = () => {
         if (running.get(name) === task) fire(name);
-      });
+      };
+      scheduler.at(task.due, () => (onDue && running.get(name) === task ? onDue(name, fireIfRunning) : fireIfRunning()));
     },
     fire,
     dueAt: (name: string): number | null => running.get(name)?.due ?? null,
+    all: () => [...running.values()],
     cancel: (name: string) => void running.delete(name),
     clear: () => running.clear(),
   };

@@ -51,7 +51,8 @@ export class SimClient {
     this.cluster = world.clusters.first;
     this.principal = clientPrincipal(self);
     this.#world = world;
-    this.#timers = timersOf(world.scheduler, 1, (timer) => this.take({ kind: "timer-fired", timer }));
+    const onFired = (timer: string) => this.take({ kind: "timer-fired", timer });
+    this.#timers = timersOf(world.scheduler, 1, onFired, (timer, fire) => world.onDue(process, timer, fire));
     this.#lie = world.plan.lyingClients.find(({ client }) => client === self)?.behaviour ?? null;
     this.#behaviour = this.#behaviourNow();
     this.#random = new Random(world.plan.seed, `sessions of client ${self}`);
@@ -119,6 +120,11 @@ export class SimClient {
     this.#lie = null;
     this.#behaviour = null;
     this.restart();
+  }
+
+  /** Fires the client's timers now. */
+  retry(): void {
+    for (const { name } of this.#timers.all()) this.#timers.fire(name);
   }
 
   take(input: ClientInput): void {

@@ -129,7 +129,8 @@ export abstract class SimReplica {
     this.identity = new Identity(this.disk, world.isSpread);
     this.journal = new Journal(this.disk, (event) => this.tell(event));
     const rate = settings.clockRates[this.id] ?? 1;
-    this.timers = timersOf(world.scheduler, rate, (timer) => this.take({ kind: "timer-fired", timer }));
+    const onFired = (timer: string) => this.take({ kind: "timer-fired", timer });
+    this.timers = timersOf(world.scheduler, rate, onFired, (timer, fire) => world.onDue(process, timer, fire));
     const own = cluster.number === 0 ? liars.find(({ replica }) => replica === this.id) : undefined;
     const accomplices = liars.map(({ replica }) => replica);
     if (own !== undefined) this.behave(own.behaviour, accomplices);

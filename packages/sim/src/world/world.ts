@@ -36,9 +36,11 @@ import {
 } from "../plan/plan.js";
 import { losableOf, simProtocolNamed } from "../protocols/registry.js";
 import type { SimProtocol } from "../protocols/sim-protocol.js";
+import { Adversary } from "./adversary.js";
 import { type Cluster, Clusters, keyName, type Member, orderOf, type Succeeded } from "./clusters.js";
 import type { Environment, Sender, Step } from "./environment.js";
 import { Gates } from "./gates.js";
+import { LastMessages } from "./last-messages.js";
 import { type Breach, frameBytesOf, kindOf, limitsBetween } from "./limits.js";
 import { Milestones } from "./milestones.js";
 import { ANY_MESSAGE, type Fate, type Network, networkOf } from "./network.js";
@@ -92,6 +94,13 @@ export class World implements Environment {
   /** Set this before the run begins. */
   onStep: ((step: Step) => void) | undefined;
   withholds: Environment["withholds"];
+  /** Can put off a timer that is due. Set this before the run begins. */
+  holdsTimer: Environment["onDue"] | undefined;
+  /** Null until the faults have ended, and if the plan has no moves. */
+  adversary: Adversary | null = null;
+  /** When the last message that is on its way arrives. */
+  lastArrival = 0;
+  readonly #lastMessages: LastMessages | null;
   readonly #onEvent: (event: TraceEvent) => void;
   readonly #onFlight: ((flight: Flight) => void) | undefined;
   readonly #classic: ClassicScript | null;
@@ -116,6 +125,7 @@ export class World implements Environment {
     this.detail = detail;
     this.milestones = new Milestones(plan.settings.began !== undefined && (plan.stakes === undefined || areUneven(plan.stakes)));
     this.gates = new Gates(plan.actions);
+    this.#lastMessages = plan.heal.resends === true ? new LastMessages() : null;
     this.hasChanges = plan.actions.some(({ kind }) => kind === "replace" || kind === "grow" || kind === "shrink");
     this.#carriesMac = plan.settings.auth === "macs" ? macRule(this.protocol.core) : null;
     // The two copies of a twin share a key, which is plausible only on one machine.
@@ -151,6 +161,28 @@ export class World implements Environment {
     // All ask twice, as the first answer is often "I'm asking too".
     for (let round = 0; round < 2; round++) for (const replica of this.replicas) replica.askOthers();
     this.#hasBegun = true;
+  }
+
+  /** Call this when the faults have ended. */
+  beginTimely(): void {
+    const { core, moves = [] } = this.plan.heal;
+    if (moves.length > 0) {
+      const adversary = new Adversary(this, moves);
+      const { onStep } = this;
+      this.adversary = adversary;
+      this.onStep = (step) => {
+        onStep?.(step);
+        adversary.onStep(step);
+      };
+    }
+    this.#lastMessages?.resend(core.filter((id) => this.replicas[id]?.isLying === false));
+  }
+
+  onDue(process: number, timer: string, fire: () => void): void {
+    const { adversary, holdsTimer } = this;
+    const afterLies = adversary === null ? fire : () => adversary.onDue(process, timer, fire);
+    if (holdsTimer === undefined) afterLies();
+    else holdsTimer(process, timer, afterLies);
   }
 
   portsOf(self: Principal, { number }: Cluster): Ports {
@@ -417,6 +449,7 @@ export class World implements Environment {
     else if (this.scripted.needsMessages)
       this.scripted.add(sent, (id) => this.#deliver(id, { from, to: replicaPrincipal(id), signed: sent }, sender.cluster));
     if (from.role === "replica") this.sent += 1;
+    if (to.role === "replica") this.#lastMessages?.note(process, to.id, sent, this.#slotOf(sent), () => this.send(sender, to, sent));
     // A liar can address a client that does not exist.
     const client = to.role === "client" ? this.clients[to.id] : null;
     if (client === undefined) return;
@@ -442,10 +475,21 @@ export class World implements Environment {
         if (program === client?.program) this.#deliver(target, envelope, cluster);
       };
       const stopped = topic && this.gates.fateOf(process, target, topic, sent, arrive);
-      const fate = stopped ?? this.network.send(process, target, signed.kind, arrive, place ? { ...about, place } : about);
+      const delayMs = client === null ? (this.adversary?.delayOf(process, target, signed, view) ?? null) : null;
+      if (delayMs !== null) this.scheduler.after(delayMs, arrive);
+      const delayed = delayMs === null ? null : sentAt + delayMs;
+      const fate =
+        delayed ?? stopped ?? this.network.send(process, target, signed.kind, arrive, place ? { ...about, place } : about);
       if (typeof fate === "string") this.#tellFate(envelope, fate);
+      else if (fate > this.lastArrival && Number.isFinite(fate)) this.lastArrival = fate;
       this.#onFlight?.({ ...envelope, sentAt, fate });
     }
+  }
+
+  #slotOf(signed: Signed): unknown {
+    const { module } = this.protocol.core.plain ?? {};
+    const isSlot = module?.window === true && module.phases?.includes(kindOf(signed));
+    return isSlot ? this.#fieldsOf(signed)[module.words?.seq ?? "seq"] : null;
   }
 
   #refuseFrame({ principal: from, isLying }: Sender, to: Principal, signed: Signed): void {

@@ -12,7 +12,7 @@ import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { violationLines } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
-import { foundText, harmFields, hasSearched, nextSteps, notTriedIn, shortfallIn, subjectText } from "../../explore/lines.js";
+import { cycleOf, foundText, harmFields, hasSearched, nextSteps, notTriedIn, shortfallIn, subjectText } from "../../explore/lines.js";
 import { deadlineFor } from "../../explore/running.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";
@@ -134,7 +134,7 @@ function summaryOf({ survey, plan, neverRan, found, isComplete, isInterrupted, e
     violation: found?.violation ?? null,
     ...harmFields(found),
     foundBy: found?.by ?? null,
-    cycle: found?.cycle ?? null,
+    cycle: found && cycleOf(found),
   };
 }
 

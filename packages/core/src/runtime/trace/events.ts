@@ -292,11 +292,14 @@ const WORLD_EVENTS = {
   /** `isolated` is a replica that loses all its links. */
   fault: kind({ what: text, isolated: optional(natural) }, ({ what }) => what),
   /**
-   * `core` lists the replicas that are connected and correct from now on. Every request must finish within `withinMs`.
+   * `core` lists the replicas that are connected and correct from now on. Every request must finish.
    */
   healed: kind(
-    { core: list(natural), withinMs: time },
-    ({ core, withinMs }) => `the network heals; ${idList(core)} must finish within ${Math.round(withinMs * 1000) / 1000} ms`,
+    { core: list(natural), withinMs: optional(time) },
+    ({ core, withinMs }) => {
+      const deadline = withinMs === undefined ? "" : ` within ${Math.round(withinMs * 1000) / 1000} ms`;
+      return `the network heals; ${idList(core)} must finish${deadline}`;
+    },
   ),
   delivered: kind({ id: text, from: text, to: text, message: text }, ({ from, to, message }) => `${from} -> ${to}: ${message}`),
   lost: kind(

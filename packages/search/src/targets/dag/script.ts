@@ -1,7 +1,7 @@
 import { Certified, FETCH_TIMER, isObject, mapFields, type ProtocolMessage, pack, type Signed } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
 import { type Action, type Flight, type Plan, World } from "@bft/sim";
-import { actionsOfCause, DELAY_MS_MAX, TIMERS_MAX, withTimeLimit } from "../../driver/plan.js";
+import { actionsOfCause, DELAY_MS_MAX } from "../../driver/plan.js";
 import { arrivalOf, type Cause, firingOf, RESTART, signedBy } from "../../replicas/processes.js";
 import type { Message } from "../plain/envelopes.js";
 import type { Snapshot, Step } from "./cluster.js";
@@ -13,9 +13,7 @@ const HOUR_MS = 3_600_000;
 /** The run for the ordinary simulator, and then a network without faults, in which the liars are silent. */
 export function scriptOf(end: Snapshot): Plan {
   const plan = end.setting.planFor(end.liars, end.requests);
-  const longest = Math.max(0, ...end.nodes.flatMap(({ state }) => state.timers.map(({ ms }) => ms)));
-  const healed = { ...plan, heal: { ...plan.heal, at: end.now + 1 } };
-  return withSteps(withTimeLimit(healed, Math.max(plan.heal.withinMs, TIMERS_MAX * longest)), end);
+  return withSteps({ ...plan, heal: { ...plan.heal, at: end.now + 1 } }, end);
 }
 
 /**

@@ -246,7 +246,7 @@ function livelockIn(end: Snapshot, gstMs: number, rounds: number): Finding | nul
   const { plan, violation, fruitlessViews } = simulate(timelyScriptOf(end, gstMs), (event) => {
     hasExecuted ||= event.kind === "executed" && !end.liars.includes(event.replica);
   });
-  return violation !== null && !hasExecuted && fruitlessViews >= rounds - 1 ? { plan, violation, cycle: null } : null;
+  return violation !== null && !hasExecuted && fruitlessViews >= rounds - 1 ? { plan, violation } : null;
 }
 
 /** The time limit ends with the script, so no replica has to answer within it. */

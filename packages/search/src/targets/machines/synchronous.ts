@@ -18,7 +18,7 @@ const QUIET_TIMERS = 4;
  */
 export function playAfterGst({ cluster, forger }: MachineRun, strategy: Strategy): RecoveryEnding {
   const { correct, processes } = cluster;
-  const { machines, synchrony } = strategy.tuning;
+  const { machines, timely } = strategy.tuning;
   const ids = correct.map(({ id }) => id);
   const hasAdversary = strategy.choice("adversary").chance(machines.adversaryAfterGst);
   const slow = new LinkFaults(strategy, ids, machines.slowKinds);
@@ -53,7 +53,7 @@ export function playAfterGst({ cluster, forger }: MachineRun, strategy: Strategy
   cluster.heal();
   while (!cluster.isSuspicious) {
     if (cluster.unanswered === 0) return "answered";
-    if (views.size > synchrony.turnsMax * processes.plan.replicas) return "livelock";
+    if (views.size > timely.turnsMax * processes.plan.replicas) return "livelock";
     const quietMs = QUIET_TIMERS * Math.max(cluster.longestMs, processes.plan.settings.clientRetryMs);
     if (cluster.nowMs > changedMs + quietMs || cluster.isOverloaded) return "stuck";
     const next = queue.shift();

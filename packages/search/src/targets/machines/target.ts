@@ -205,7 +205,7 @@ function finished({ afterGst, down = [] }: Schedule, run: MachineRun): { plan: P
   const { script, nowMs, longestMs, isSuspicious } = cluster;
   const timelyMs = Math.max(0, Math.ceil(nowMs - script.heal.at));
   // A livelock lasts as long as its script. All else must also outlast the timers that run at the end.
-  const withinMs = ending === "livelock" ? timelyMs : timelyMs + Math.max(script.heal.withinMs, TIMERS_MAX * longestMs);
+  const withinMs = ending === "livelock" ? timelyMs : timelyMs + Math.max(script.heal.withinMs ?? 0, TIMERS_MAX * longestMs);
   const plan = { ...script, heal: { ...script.heal, core: without(script.heal.core, ...down), withinMs } };
   // Longer status intervals save time, but they would change a script during which a status timer has fired.
   const isBrief = (script.actions.at(-1)?.at ?? 0) < script.settings.statusIntervalMs && ending !== "livelock";

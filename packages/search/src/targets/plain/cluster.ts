@@ -3,12 +3,12 @@ import type { Batch } from "@bft/core/pbft";
 import type { Random } from "@bft/lies";
 import type { Freedom } from "../../driver/freedoms.js";
 import { type Broken, brokenAfter } from "../../driver/invariants.js";
-import type { Strategy } from "../../driver/strategy.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";
 import { PlainNode } from "./node.js";
 import { INITIAL_STATE, type NodeState } from "./node-state.js";
 import { Overheard } from "./overheard.js";
 import type { Roles } from "./setting.js";
+import type { Synchrony } from "./timely/synchrony.js";
 
 /** One input of the node with the index `to`. The time `at` counts only once the network is timely. */
 export type Step = Readonly<{ to: number; at: number }> &
@@ -43,22 +43,6 @@ export interface Snapshot {
 
 /** The inputs of the correct replicas in one view, and the views before it. */
 export type History = Readonly<{ steps: readonly Step[]; depth: number; before: History | null }>;
-
-export interface Synchrony {
-  /** What happened before the network became timely. */
-  readonly after: History | null;
-  readonly now: number;
-  /** The times at which views have ended since then. */
-  readonly ends: readonly number[];
-  /** The strategies that have worked in those of these views that a correct replica has led. */
-  readonly strategies: readonly Strategy[];
-  /** The correct replicas that have crashed for good. */
-  readonly down: readonly number[];
-  readonly hurry: Hurry | null;
-}
-
-/** A lie that has ended a correct replica's view, and that view. */
-export type Hurry = Readonly<{ lie: Envelope; ended: number }>;
 
 export function beginningOf(roles: Roles): Snapshot {
   const nodes = new Array(roles.setting.plan.replicas + roles.liars.length).fill(INITIAL_STATE);

@@ -65,9 +65,3 @@ export function cellOf({ shape, views }: Fingerprint): number {
     ranks.push((ranks[i - 1] as number) + Math.min(GAP_MAX, (sorted[i] as number) - (sorted[i - 1] as number)));
   return views.reduce((hash, view) => mix(hash, ranks[sorted.indexOf(view)] as number), shape);
 }
-
-/** Whether the later fingerprint is the earlier one, with some of its views `shift` views later. */
-export function repeats(earlier: Fingerprint, later: Fingerprint, shift: number): boolean {
-  const isShifted = (view: number, i: number) => view === earlier.views[i] || view - shift === earlier.views[i];
-  return earlier.shape === later.shape && later.views.every(isShifted);
-}

@@ -1,3 +1,4 @@
+import type { Plan } from "@bft/sim";
 import type { Try } from "../../driver/contract.js";
 import type { Confirmation, Finding } from "../../driver/finding.js";
 import type { Freedom } from "../../driver/freedoms.js";
@@ -5,8 +6,8 @@ import { InvariantFindings } from "../../driver/invariants.js";
 import type { Ending, Snapshot } from "./cluster.js";
 import { confirmEnding, confirmInvariant, hasHiddenState, unconfirmedScriptOf } from "./confirm.js";
 
-/** For a stall: its look (repeats.ts), and the correct replicas that have stopped for good. */
-type StallDetails = Readonly<{ look?: string | undefined; down?: readonly number[] }>;
+/** For a stall: its look (repeats.ts), and the correct replicas that have stopped for good, or its whole script. */
+type StallDetails = Readonly<{ look?: string | undefined; down?: readonly number[]; script?: () => Plan }>;
 
 /** Hands the runs that look wrong to the simulator, for all kinds of tries. */
 export class Judge {
@@ -28,10 +29,9 @@ export class Judge {
     kind: string,
     end: Snapshot,
     confirm: () => Confirmation,
-    { look, down }: StallDetails = {},
+    { look, down, script = () => unconfirmedScriptOf(end, down) }: StallDetails = {},
   ): Finding | null {
     const confirmOrProbe = () => this.#probeUnless(confirm(), end);
-    const script = () => unconfirmedScriptOf(end, down);
     return attempt.suspect(end.roles.restarts === true ? `${kind} after restarts` : kind, confirmOrProbe, { look, script });
   }
 

@@ -1,12 +1,11 @@
 import { Certified, getOrCreate, inOrder, type MessageBase, type ProtocolMessage, pack, type Signed, without } from "@bft/core";
-import type { Action, Plan, UntimedAction } from "@bft/sim";
-import { actionsOfCause, DELAY_MS_MAX, withTimeLimit } from "../../driver/plan.js";
+import type { Move, Plan, UntimedAction } from "@bft/sim";
+import { actionsOfCause } from "../../driver/plan.js";
 import { arrivalOf, begun, type Cause, firingOf, RESTART, signedBy } from "../../replicas/processes.js";
 import type { Step } from "./cluster.js";
 import { Certificate, type Envelope, withCertificates } from "./envelopes.js";
 import type { Replayed } from "./replay.js";
 import type { Setting } from "./setting.js";
-import { GST_MS } from "./synchronous.js";
 
 /**
  * What a message says, whatever its bytes. Its body refers to certificates by numbers. Those are the same for different
@@ -76,39 +75,22 @@ function actionsOfSteps({ run: { roles, firsts, steps }, sent }: Replayed, plan:
   });
 }
 
-/** How a script goes on: all replicas but those that are `down` must answer the clients within `withinMs`. */
-export type Recovery = Readonly<{ down: readonly number[]; withinMs: number }>;
-
-function healed(plan: Plan, actions: readonly Action[], at: number, { down, withinMs }: Recovery): Plan {
-  const heal = { ...plan.heal, at, core: without(plan.heal.core, ...down) };
-  return withTimeLimit({ ...plan, actions: [...plan.actions, ...actions], heal }, withinMs);
-}
-
 /**
- * The run, and then a network without faults, in which the liars are silent.
+ * The run, and then a network without faults, in which all replicas but those that are `down` must answer the clients.
  * @param stepMs the time between two actions. With 0, no timer can fire on its own.
  */
-export function scriptOf(replayed: Replayed, recovery: Recovery, stepMs: number): Plan {
+export function scriptOf(replayed: Replayed, down: readonly number[], stepMs: number): Plan {
   const { setting, liars } = replayed.run.roles;
   const plan = setting.planWith(liars);
   const actions = actionsOfSteps(replayed, plan)
     .flat()
     .map((action, i) => ({ at: (i + 1) * stepMs, ...action }));
-  return healed(plan, actions, actions.length * stepMs + 1, recovery);
+  const heal = { ...plan.heal, at: actions.length * stepMs + 1, core: without(plan.heal.core, ...down) };
+  return { ...plan, actions: [...plan.actions, ...actions], heal };
 }
 
-/**
- * A script whose faults end after `beforeGst` steps. From then on, the simulator itself delivers each message within
- * `DELAY_MS_MAX`, and fires the timers. The script only lets messages arrive earlier, and speaks for the liars.
- */
-export function timelyScriptOf(replayed: Replayed, beforeGst: number, recovery: Recovery): Plan {
-  const { roles, steps } = replayed.run;
-  const plan = roles.setting.planWith(roles.liars);
-  const actions = actionsOfSteps(replayed, plan).flatMap((untimedActions, i) => {
-    const { kind, at } = steps[i] as Step;
-    if (i < beforeGst) return untimedActions.map((action) => ({ at: 0, ...action }));
-    return kind === "timer" ? [] : untimedActions.map((action) => ({ at, ...action }));
-  });
-  const network = { ...plan.network, delayMsMin: DELAY_MS_MAX, delayMsMax: DELAY_MS_MAX };
-  return healed({ ...plan, network }, actions, GST_MS, recovery);
+/** The same, but the network goes on as that of the search does (timely/network.ts). */
+export function timelyScriptOf(replayed: Replayed, down: readonly number[], stepMs: number, moves: readonly Move[] = []): Plan {
+  const plan = scriptOf(replayed, down, stepMs);
+  return { ...plan, heal: { ...plan.heal, resends: true, ...(moves.length > 0 && { moves }) } };
 }

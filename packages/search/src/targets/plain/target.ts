@@ -16,7 +16,7 @@ import { countViews, Judge } from "./judge.js";
 import { ForkTries } from "./overturn/tries.js";
 import { scoreOf } from "./score.js";
 import type { Roles } from "./setting.js";
-import { StallTries } from "./stall-tries.js";
+import { StallTries } from "./timely/tries.js";
 import { variantsOf } from "./variants.js";
 
 const FREEDOMS: Freedoms = {
@@ -86,14 +86,14 @@ export class PlainTarget implements Target<Snapshot> {
     from.roles.setting.hasHiddenState = this.#judge.hasHiddenState;
     const { tries, overturn } = attempt.tuning();
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
-    if (from.synchrony !== null) return this.#stalls.delay(attempt, from);
+    if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (from.history === null) return this.#playBeforeGst(attempt, from, overturn.swings.ofNewRun);
     if (attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + tries.inspect.every;
       return attempt.inspect(inspect(from));
     }
     if (attempt.random.chance(tries.probe)) this.#judge.hasHiddenState ||= hasHiddenState(from);
-    return attempt.seeksLivelock ? this.#stalls.delay(attempt, from) : this.#playBeforeGst(attempt, from, overturn.swings.rate);
+    return attempt.seeksLivelock ? this.#stalls.spoil(attempt, from) : this.#playBeforeGst(attempt, from, overturn.swings.rate);
   }
 
   #playBeforeGst(attempt: Try<Snapshot>, from: Snapshot, swingRate: number): Finding | null {

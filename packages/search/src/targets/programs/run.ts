@@ -69,7 +69,7 @@ export class Run implements Stage {
     this.#random = random;
     this.#strategies = new Map(order.strategies);
     this.#longestPauseMs = setting.habits.timeoutMs;
-    this.#heal = { ...setting.plan.heal, at: Number.POSITIVE_INFINITY };
+    this.#heal = { withinMs: 0, ...setting.plan.heal, at: Number.POSITIVE_INFINITY };
     this.crashes = new CrashWatch(program);
     this.#checks = new Checks(factsOf(setting.plan), [], order.without);
     this.#world = new World({ ...setting.plan, heal: this.#heal }, (event) => this.#observe(event), false);

@@ -74,7 +74,7 @@ export class Forger {
     const name = nameIn(value);
     if (name !== null) return this.#valueNamed(name);
     const { $votes, $bytes, $kind } = isRecord(value) ? value : ({} as Fields);
-    if (Array.isArray($votes)) return new Votes($votes.map((vote) => this.#vote(vote)));
+    if (Array.isArray($votes)) return new Votes($votes.flatMap(oneForEachSigner).map((vote) => this.#vote(vote)));
     if ($kind !== undefined) return this.#vote(value);
     if (typeof $bytes !== "string" || !/^[0-9a-f]*$/.test($bytes) || $bytes.length % 2 !== 0)
       return mapParts(value, (part) => this.#read(part));
@@ -134,6 +134,12 @@ export class Forger {
       this.#asDeclared(of, partOf(value, field), partOf(example, field), `${path}.${field}`),
     );
   }
+}
+
+/** Votes that differ only in their signers can be written once, with a list in `$from`. */
+function oneForEachSigner(vote: unknown): readonly unknown[] {
+  const signers = isRecord(vote) ? vote["$from"] : null;
+  return Array.isArray(signers) ? signers.map(($from) => ({ ...(vote as Fields), $from })) : [vote];
 }
 
 function blankOf(type: FieldType): unknown {

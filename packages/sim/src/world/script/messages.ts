@@ -35,9 +35,9 @@ export class ScriptedMessages {
   /** Reading takes time, so it waits until a line needs words. */
   readonly #unread: Signed[] = [];
 
-  constructor({ actions, network }: Plan, protocol: Protocol, keyOf: KeyOf) {
+  constructor({ actions, network, heal }: Plan, protocol: Protocol, keyOf: KeyOf) {
     this.#canDeliver = network.drop === 1;
-    this.needsMessages = this.#canDeliver || actions.some(({ kind }) => kind === "tell");
+    this.needsMessages = this.#canDeliver || heal.moves !== undefined || actions.some(({ kind }) => kind === "tell");
     this.#protocol = protocol;
     this.#keyOf = keyOf;
     this.#overheard = new Overheard(protocol, ({ role, id }: Principal) => role === "replica" && keyOf(id) !== null);

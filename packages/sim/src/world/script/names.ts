@@ -81,8 +81,7 @@ export class Names {
   }
 
   #addBatch(batch: Batch): void {
-    const operations = batch.commands.flatMap((command) => command.operations);
-    const text = operations.join("; ").slice(0, OPERATIONS_SHOWN) || "nothing";
+    const text = batchText(batch);
     this.#add(`batch of ${text}`, batch);
     this.#add(`digest of ${text}`, batch.digest);
   }
@@ -97,6 +96,11 @@ export class Names {
     this.#values.set(name, value);
     if (!this.#names.has(key)) this.#names.set(key, name);
   }
+}
+
+/** The end of a batch's name, such as `set x a`. */
+export function batchText({ commands }: Batch): string {
+  return commands.flatMap(({ operations }) => operations).join("; ").slice(0, OPERATIONS_SHOWN) || "nothing";
 }
 
 /** The same for equal batches, hashes or links. Null for all other values. */

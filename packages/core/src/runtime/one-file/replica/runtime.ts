@@ -14,16 +14,23 @@ import { executeRequests, repliedTo, reply } from "../../replication/requests.js
 import { Guard } from "../guard.js";
 import type { Protocol } from "../interface.js";
 import { Links } from "../links/links.js";
+import { FETCH_TIMER } from "../links/messages.js";
 import { chainIn, provenView } from "./describe.js";
 import { Instance, type Reaction } from "./instance.js";
 import { nothingLasting, type Recovered, stepRecord } from "./log.js";
 import { Reader } from "./reader.js";
 import { RepeatedJoins } from "./repeated-joins.js";
 import { type Context, type Decision, type Executed, RuntimeState } from "./state.js";
+import { STATUS_TIMER } from "./timers.js";
 import type { SignedVote } from "./values.js";
 
 /** These names are long, so that they don't collide with the protocol's own timers. */
 export const TIMERS = { digest: "digest of the state", vouch: "signatures of the clients" };
+
+/** False for the timers that a protocol's rules have started. */
+export function isRuntimeTimer(name: string): boolean {
+  return name === STATUS_TIMER || name === FETCH_TIMER || name === TIMERS.digest || name === TIMERS.vouch;
+}
 
 /**
  * A message of the protocol has no fixed cost. Its sender pays for large answers (`carryOut`), and for the signature

@@ -38,6 +38,20 @@ export class Certificates {
     return null;
   }
 
+  /** A certificate of this name, preferably from this view, or else from the latest one that has any. */
+  lately(name: string, view: number): Certificate | null {
+    const tally = this.#tallyNamed(name);
+    if (tally === undefined) return null;
+    const groups = this.#cluster.overheard.groupsOf(tally);
+    const ageOf = ([vote]: Group) => view - (vote?.view ?? 0) + this.#random.next() * 2;
+    const ranked = groups.map((group) => ({ group, age: ageOf(group) })).sort((a, b) => a.age - b.age);
+    for (const { group } of ranked) {
+      const certificate = this.#formed(tally, group, true);
+      if (certificate !== null) return certificate;
+    }
+    return null;
+  }
+
   /** A certificate of the change to this view, from the votes that know the least. It justifies the oldest claims. */
   leastInformed(name: string, view: number): Certificate | null {
     const tally = this.#tallyNamed(name);

@@ -1,10 +1,10 @@
-import { distinct, getOrCreate, without, withoutNull } from "@bft/core";
+import { distinct, getOrCreate, mapFields, without, withoutNull } from "@bft/core";
 import { Inventor, type Random } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import { ballotOf } from "../ballots.js";
 import { type Cluster, NOBODY } from "../cluster.js";
 import { areEqual, type Envelope, type Message } from "../envelopes.js";
-import type { Setting } from "../setting.js";
+import { isProof, type Setting } from "../setting.js";
 import { Certificates } from "./certificates.js";
 import { Editor } from "./editor.js";
 import { rehashed, withExpectedHash } from "./hashes.js";
@@ -129,6 +129,36 @@ export class Forger {
       const keepsPlace = invented !== null && this.#random.chance(this.#tuning.keepPlace);
       return keepsPlace ? this.#moved(this.#renumbered(invented), about) : invented;
     });
+  }
+
+  /** A message around a certificate that the liars can form. It takes the fields that it shares with the certificate. */
+  aroundCertificate(liar: number, view: number): Envelope | null {
+    const random = this.#random;
+    const { table, viewField, batches } = this.#setting;
+    const places = [...table].flatMap(([kind, { fields }]) =>
+      [...fields].flatMap(([field, type]) => (withoutNull(type).is === "certificate" ? { kind, field, fields } : [])),
+    );
+    const place = random.pick(places);
+    const certificate = place && this.certificates.lately(place.field, view);
+    if (!certificate) return null;
+    return this.#accepted(liar, view, () => {
+      const model = this.#cluster.overheard.ofKind(place.kind).at(-1)?.message ?? this.#inventor.message(place.kind);
+      if (model === null) return null;
+      const lie = mapFields(model, (value, field) => {
+        const type = place.fields.get(field);
+        if (field === place.field) return certificate;
+        if (field === viewField) return random.pick([view, view + 1, Number(certificate[field] ?? view) + 1]);
+        if (field === "batch") return batches.find(({ digest }) => digest === certificate["digest"]) ?? value;
+        if (field in certificate && field !== "votes") return certificate[field];
+        return type?.is === "nullable" && isProof(type) ? null : value;
+      });
+      return rehashed(this.#setting, lie as Message);
+    });
+  }
+
+  /** Null unless the protocol accepts the message, as it is or with other hashes. */
+  withRightHashes(liar: number, message: Message, view: number): Envelope | null {
+    return this.#withRightHashes(this.#setting.envelope(liar, message, view), CORRECTIONS_MAX);
   }
 
   #accepted(liar: number, view: number, draw: () => Message | null): Envelope | null {

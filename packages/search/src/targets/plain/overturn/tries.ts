@@ -3,7 +3,7 @@ import type { Finding } from "../../../driver/finding.js";
 import { Strategy } from "../../../driver/strategy.js";
 import type { Snapshot } from "../cluster.js";
 import { countViews, type Judge } from "../judge.js";
-import type { StallTries } from "../stall-tries.js";
+import type { StallTries } from "../timely/tries.js";
 import { againstDecision, againstFavourite, type Goal } from "./goal.js";
 import { Overturn } from "./overturn.js";
 import { rewound } from "./rewind.js";

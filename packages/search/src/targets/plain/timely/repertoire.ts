@@ -1,0 +1,100 @@
+import { mapFields } from "@bft/core";
+import type { Random } from "@bft/lies";
+import type { Tuning } from "../../../tuning/table.js";
+import { type Cluster, NOBODY } from "../cluster.js";
+import type { Envelope, Message } from "../envelopes.js";
+import { drawFalseMemory } from "../false-memory.js";
+import { Forger } from "../forgery/forger.js";
+import { PlainNode } from "../node.js";
+import { isPublic } from "../overheard.js";
+
+/** Draws the lies that an adversary might tell at one moment. The protocol accepts each, but most have no effect. */
+export class Repertoire {
+  readonly forger: Forger;
+  readonly #cluster: Cluster;
+  readonly #random: Random;
+  readonly #tuning: Tuning;
+
+  constructor(cluster: Cluster, random: Random, tuning: Tuning) {
+    this.#cluster = cluster;
+    this.#random = random;
+    this.#tuning = tuning;
+    this.forger = new Forger(cluster, random, tuning);
+  }
+
+  /** A lie for a replica in this view. @param kind the kind that it should have, if any */
+  draw({ view, leader }: PlainNode, now: number, kind?: string): Envelope | null {
+    const random = this.#random;
+    const { liars } = this.#cluster.roles;
+    const liar = liars.find((id) => id === leader) ?? random.pick(liars);
+    switch (kind === undefined ? random.pick(this.#tuning.timely.sources) : random.pick(["copy", "copy", "changed"] as const)) {
+      case "copy":
+        return this.#copy(liar, view, kind);
+      case "changed": {
+        const copy = this.#copy(liar, view, kind);
+        return copy && (random.pick([true, false]) ? this.#bare(copy) : this.forger.instead(copy));
+      }
+      case "ahead": {
+        const copy = this.#copy(liar, view, kind);
+        return copy && this.forger.inView(copy, view + random.pick(this.#tuning.timely.viewsAhead));
+      }
+      case "certificate":
+        return this.forger.aroundCertificate(liar, view);
+      case "timeout":
+        return this.#afterTimeout(liar, now);
+      case "unasked":
+        return this.forger.unasked(liar, view);
+    }
+  }
+
+  /** What a replica or a twin has said lately. Each kind is as likely as any other. */
+  #copy(liar: number, view: number, kind?: string): Envelope | null {
+    const { log, roles } = this.#cluster;
+    const recent = log
+      .slice(-this.#tuning.timely.recent * roles.setting.plan.replicas)
+      .filter((post) => post.to !== NOBODY && (isPublic(post) || post.author === liar) && post.envelope.view >= view - 1);
+    const latest = recent.filter(({ envelope }) => envelope.view >= view);
+    const posts = latest.length > 0 && this.#random.chance(this.#tuning.timely.thisView) ? latest : recent;
+    const chosen = kind ?? this.#random.pick([...new Set(posts.map(({ envelope }) => envelope.message.kind))]);
+    const post = this.#random.pick(posts.filter(({ envelope }) => envelope.message.kind === chosen));
+    return post === undefined ? null : this.#accepted(liar, post.envelope.message, post.envelope.view);
+  }
+
+  /** The same message without what it may leave out: a vote for nil, or a report of no lock. */
+  #bare({ from, message, view }: Envelope): Envelope | null {
+    const fields = this.#cluster.roles.setting.table.get(message.kind)?.fields;
+    const bare = mapFields(message, (value, field) => {
+      const { is } = fields?.get(field) ?? {};
+      return is === "nullable" ? null : is === "list" ? [] : value;
+    });
+    return this.#accepted(from, bare as Message, view);
+  }
+
+  /** What the liar's twin would say if its next timers fired now, perhaps with false memory. */
+  #afterTimeout(liar: number, now: number): Envelope | null {
+    const random = this.#random;
+    const twin = this.#cluster.nodes[liar];
+    if (!twin?.nextTimer) return null;
+    const copy = new PlainNode(this.#cluster.roles.setting, liar, liar, twin.savedState());
+    if (random.chance(this.#tuning.liars.falseMemory)) {
+      const { certificates } = this.forger;
+      copy.falseMemory = drawFalseMemory(random, { rates: this.#tuning.liars.misreads, certificates, isUnwelcome: () => false });
+    }
+    const fire = () => {
+      const timer = random.pick(copy.state.timers.filter(({ fired }) => !fired));
+      return timer !== undefined && copy.fire(timer.name) ? copy.react(null, now) : [];
+    };
+    try {
+      const post = random.pick(this.#cluster.roles.setting.module.asLiar?.(fire) ?? fire());
+      return post === undefined ? null : this.#accepted(liar, post.envelope.message, post.envelope.view);
+    } catch {
+      // With false memory, even correct rules can fail.
+      return null;
+    }
+  }
+
+  #accepted(liar: number, message: Message, view: number): Envelope | null {
+    const lie = this.#cluster.roles.setting.envelope(liar, message, view);
+    return this.#cluster.isAccepted(lie) ? lie : null;
+  }
+}

@@ -1,0 +1,154 @@
+import { ascending, getOrCreate, without } from "@bft/core";
+import type { Random } from "@bft/lies";
+import type { Tuning } from "../../../tuning/table.js";
+import type { Envelope } from "../envelopes.js";
+import type { PlainNode } from "../node.js";
+import { LaterLie } from "./again.js";
+import type { TimelyAdversary, TimelyNetwork } from "./network.js";
+import { Repertoire } from "./repertoire.js";
+import type { Cue, Slowed, Told } from "./synchrony.js";
+import type { Tactic } from "./tactic.js";
+
+/** How often the adversary adds a move of its own: a lie at a moment or before a timer, and a delay of one kind. */
+export type Daring = Readonly<{ lies: number; beforeTimers: number; delays: number }>;
+
+export const NO_DARING: Daring = { lies: 0, beforeTimers: 0, delays: 0 };
+
+type Link = (from: number, to: number) => boolean;
+
+/**
+ * The adversary of one timely view. It repeats a tactic, and adds moves at random. It tries each new lie on a copy of a
+ * replica, and prefers one that makes a difference. So it tells few lies, and each of them just in time.
+ */
+export class Spoiler implements TimelyAdversary {
+  readonly #network: TimelyNetwork;
+  readonly #random: Random;
+  readonly #tuning: Tuning;
+  readonly #tactic: Tactic | null;
+  readonly #daring: Daring;
+  /** The lies of the tactic that are still to be told. */
+  readonly #waiting: Told[];
+  readonly #slowLinks = new Map<string, Link | null>();
+  /** The kinds that the liars still want to send in place of the slow ones. */
+  readonly #replaced = new Set<string>();
+  #repertoire: Repertoire | null = null;
+
+  constructor(network: TimelyNetwork, random: Random, tuning: Tuning, tactic: Tactic | null, daring: Daring) {
+    this.#network = network;
+    this.#random = random;
+    this.#tuning = tuning;
+    this.#tactic = tactic;
+    this.#daring = daring;
+    this.#waiting = [...(tactic?.told ?? [])];
+  }
+
+  get #shift(): number {
+    return this.#network.view - (this.#tactic?.view ?? 0);
+  }
+
+  get #lies(): Repertoire {
+    this.#repertoire ??= new Repertoire(this.#network.cluster, this.#random, this.#tuning);
+    return this.#repertoire;
+  }
+
+  isSlow({ kind, view, from, to }: Slowed): boolean {
+    const isMeant = (each: Slowed) => each.kind === kind && each.view + this.#shift === view && each.from === from && each.to === to;
+    return this.#tactic?.slowed.some(isMeant) === true || this.#slowLinkFor(kind)?.(from, to) === true;
+  }
+
+  #slowLinkFor(kind: string): Link | null {
+    return getOrCreate(this.#slowLinks, kind, () => {
+      const random = this.#random;
+      if (!random.chance(this.#daring.delays)) return null;
+      if (random.chance(this.#tuning.timely.replace)) this.#replaced.add(kind);
+      const one = random.pick(this.#network.running);
+      const fromOne: Link = (from) => from === one;
+      return random.pick<Link>([fromOne, fromOne, fromOne, (_, to) => to === one, (_, to) => to !== one, () => true]);
+    });
+  }
+
+  onCues(cues: readonly Cue[], tell: (told: Told) => void): void {
+    if (this.#network.cluster.roles.liars.length === 0) return;
+    for (const cue of cues) {
+      for (const told of this.#takeWaitingFor(cue)) {
+        const again = this.#again(told, cue);
+        if (again !== null) tell(again);
+      }
+      if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name)) this.#replace(cue, tell);
+    }
+    const cue = cues.at(-1) as Cue;
+    const told = this.#random.chance(cue.kind === "before-timer" ? this.#daring.beforeTimers : this.#daring.lies) && this.#invent(cue);
+    if (told) tell(told);
+  }
+
+  #takeWaitingFor(cue: Cue): readonly Told[] {
+    const isAnyReplica = this.#tactic?.isLoose === true && cue.kind !== "before-timer";
+    const due = this.#waiting.filter(
+      ({ cue: { kind, name, replica, view } }) =>
+        kind === cue.kind &&
+        name === cue.name &&
+        view + this.#shift === cue.view &&
+        (replica === cue.replica || (isAnyReplica && !this.#comesLater(replica, cue))),
+    );
+    for (const told of due) this.#waiting.splice(this.#waiting.indexOf(told), 1);
+    return due;
+  }
+
+  /** Whether the replica is likely to have the same event in this view. */
+  #comesLater(replica: number, { kind, name }: Cue): boolean {
+    const { cluster } = this.#network;
+    return kind !== "sends" || name !== cluster.roles.setting.phases[0] || replica === cluster.leader;
+  }
+
+  #again({ cue: before, lies, receivers }: Told, cue: Cue): Told | null {
+    const { cluster } = this.#network;
+    const [first] = lies as [Envelope];
+    const liar = cluster.roles.liars.find((id) => id === cluster.leader && lies.length === 1) ?? first.from;
+    const moved = (shift: number) => {
+      const message = new LaterLie(cluster, before.view, shift).of(first.message);
+      return this.#lies.forger.withRightHashes(liar, message, first.view + shift);
+    };
+    const shift = this.#shift;
+    const same = shift === 0 ? first : moved(shift);
+    // To restart a timer once more, a lie often has to name a further view.
+    const isSpent = shift === 0 && cue.kind === "before-timer" && !this.#changes(cluster.node(cue.replica), lies);
+    const lie = isSpent ? (this.#lies.forger.inView(first, first.view + 1) ?? same) : same;
+    return lie && { cue, lies: lies.length > 1 ? this.#lies.forger.fromAll(lie) : [lie], receivers };
+  }
+
+  /** A liar's message can fill a quorum before the slow one arrives. */
+  #replace(cue: Cue, tell: (told: Told) => void): void {
+    const { cluster, running, now } = this.#network;
+    const lie = this.#lies.draw(cluster.node(cue.replica), now, cue.name);
+    if (lie !== null) tell({ cue, lies: this.#lies.forger.fromAll(lie), receivers: running });
+  }
+
+  #invent(cue: Cue): Told | null {
+    const random = this.#random;
+    const { cluster, running, now } = this.#network;
+    const { attempts, forLater } = this.#tuning.timely;
+    const isForLater = random.chance(forLater);
+    const tried = new Set<string>();
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      const node = cluster.node(cue.kind === "before-timer" ? cue.replica : random.pick(running));
+      const lie = this.#lies.draw(node, now);
+      if (lie === null || tried.has(`${node.id} ${lie.content}`) || !cluster.overheard.allows(lie)) continue;
+      tried.add(`${node.id} ${lie.content}`);
+      const lies = this.#lies.forger.fromAll(lie);
+      if (!isForLater && !this.#changes(node, lies)) continue;
+      const others = without(running, node.id);
+      const receivers = random.pick([[node.id], [node.id], running, running, [node.id, ...random.sample(others, random.below(others.length))]]);
+      return { cue, lies, receivers: ascending(receivers) };
+    }
+    return null;
+  }
+
+  /** Whether the lies make a difference to the replica at once, short of an execution. */
+  #changes(node: PlainNode, lies: readonly Envelope[]): boolean {
+    const { memory, timers } = node.snapshot();
+    const trial = node.tryOut(lies, this.#network.now);
+    if (trial === null || trial.node.executed > node.executed) return false;
+    const after = trial.node.snapshot();
+    return trial.said.length > 0 || after.view !== node.view || after.memory !== memory || after.timers !== timers;
+  }
+}

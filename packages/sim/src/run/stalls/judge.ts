@@ -1,0 +1,282 @@
+import { type Effect, isRuntimeTimer, messageIdOf, type TraceEvent, viewInEpoch } from "@bft/core";
+import type { Violation } from "@bft/observe";
+import { lyingReplicas, type Plan } from "../../plan/plan.js";
+import type { Step } from "../../world/environment.js";
+import type { RunningTimer } from "../../world/scheduler.js";
+import type { World } from "../../world/world.js";
+import { type LivenessJudge, STALLING_TURNS, viewIn } from "../fruitless-views.js";
+import { IdleTimers } from "./idle-timers.js";
+import { HORIZON_MS, type Limits, limitsOf, takeLonger } from "./limits.js";
+import { type Situation, situationOf } from "./repetition.js";
+import { DELAYS_PER_VIEW, deadEnd, endlessView, fruitlessViews, passedOver, type Ruling } from "./rulings.js";
+import { Wait } from "./wait.js";
+
+/** The pause between two looks at the cluster: a share of the time since the latest news, and at least so long. */
+const LOOK = { share: 1 / 4, ms: 5_000 };
+/** Timeouts that grow slowly, and are still too short for the links, get this many times as many views. */
+const SLOW_GROWTH_FACTOR = 10;
+/** A cluster that passes a request over must do so in at least so many batches. */
+const PASSED_OVER_MIN = 100;
+/** A quiet cluster gets this many times as long, in which it usually turns out to be in a dead end. */
+const QUIET_FACTOR = 16;
+const RESTARTS_KEPT = 64;
+
+type CoreTimer = RunningTimer & Readonly<{ replica: number }>;
+
+const keyOf = (process: number, timer: string) => `${process} ${timer}`;
+
+/**
+ * Ends a run without a deadline once it shows a stall (docs/adr/0180-stalls.md). *News* is whatever a correct replica
+ * does for the first time: a message, an execution, or a timer that a message has restarted.
+ */
+export class StallJudge implements LivenessJudge {
+  readonly #plan: Plan;
+  readonly #limits: Limits;
+  readonly #liars: readonly number[];
+  readonly #idle = new IdleTimers((wake) => this.#world.scheduler.after(0, wake));
+  readonly #said = new Set<string>();
+  /** The requests that clients have submitted since the faults ended. */
+  readonly #later = new Set<string>();
+  #world!: World;
+  /** The correct replicas that must finish. Empty during the faults. */
+  #core: readonly number[] = [];
+  #wait = new Wait(0);
+  #ruling: Ruling | null = null;
+  #newsAt = 0;
+  /** When the messages that were on their way at the latest news arrive. Null until the next look. */
+  #settledAt: number | null = null;
+  #highest = { seq: 0, at: 0 };
+  /** For how long the cluster has been busy with later requests. */
+  #passedOverMs = 0;
+  /** The duration of the timer that fires at this moment. */
+  #firingMs = 0;
+
+  constructor(plan: Plan) {
+    this.#plan = plan;
+    this.#limits = limitsOf(plan);
+    this.#liars = lyingReplicas(plan);
+  }
+
+  get isHopeless(): boolean {
+    return this.#ruling !== null;
+  }
+
+  get count(): number {
+    return this.#wait.count;
+  }
+
+  get isStalling(): boolean {
+    if (this.#core.length === 0) return false;
+    return this.count >= STALLING_TURNS * this.#plan.replicas || this.#now - this.#wait.beganAt > this.#limits.quietMs / 4;
+  }
+
+  get #now(): number {
+    return this.#world.scheduler.now;
+  }
+
+  watch(world: World): void {
+    const { onStep } = world;
+    this.#world = world;
+    world.onStep = (step) => {
+      onStep?.(step);
+      if (this.#core.includes(step.process)) this.#onStep(step);
+    };
+    world.holdsTimer = (process, timer, fire) => (this.#core.length === 0 ? fire() : this.#onDue(process, timer, fire));
+  }
+
+  observe(event: TraceEvent): void {
+    if (event.kind === "healed") return this.#onHealed(event.core);
+    if (event.kind === "executed" && !this.#liars.includes(event.replica)) return this.#onExecuted(event);
+    if (this.#core.length === 0 || this.#ruling !== null) return;
+    if (event.kind === "invoked") this.#later.add(`${event.client} ${event.timestamp}`);
+    if (!("replica" in event) || !this.#core.includes(event.replica)) return;
+    if (event.kind === "state-installed" || event.kind === "cluster-entered") return this.#beginWait();
+    const view = viewIn(event);
+    if (view !== undefined && !this.#wait.seen.has(view)) this.#onView(view, event.replica);
+  }
+
+  judge(found: Violation | null): Violation | null {
+    if (found?.checker !== "liveness") return found;
+    if (this.#ruling === null) return null;
+    const { what, ...facts } = this.#ruling;
+    return { ...found, ...facts, what: `${what} ${found.what}` };
+  }
+
+  #onHealed(core: readonly number[]): void {
+    if (this.#core.length === 0) this.#lookLater();
+    this.#core = core.filter((id) => !this.#liars.includes(id));
+    this.#later.clear();
+    this.#passedOverMs = 0;
+    this.#beginWait();
+  }
+
+  #beginWait(): void {
+    this.#wait = new Wait(this.#now);
+    this.#idle.reset();
+    this.#onNews();
+  }
+
+  #onNews(): void {
+    this.#newsAt = this.#now;
+    this.#settledAt = null;
+    this.#idle.onNews(false);
+  }
+
+  #onExecuted({ seq, requests }: Extract<TraceEvent, { kind: "executed" }>): void {
+    const gapMs = this.#now - this.#highest.at;
+    const isFirst = seq > this.#highest.seq;
+    if (isFirst) this.#highest = { seq, at: this.#now };
+    if (this.#core.length === 0) return;
+    if (requests.length === 0) {
+      this.#onNews();
+      this.#wait.endStandstill(this.#now);
+      if (!isFirst) return;
+      this.#wait.emptyBatches += 1;
+      this.#wait.seen.clear();
+      return this.#addView(null);
+    }
+    this.#beginWait();
+    const isLater = ({ client, timestamp }: (typeof requests)[number]) =>
+      this.#later.has(`${client} ${timestamp}`) || this.#world.clients[client]?.isLying !== false;
+    if (isFirst && requests.every(isLater)) this.#passedOverMs += Math.min(gapMs, this.#limits.quietMs / PASSED_OVER_MIN);
+    if (this.#passedOverMs >= this.#limits.quietMs) this.#rule(passedOver(this.#limits));
+  }
+
+  #onStep({ input, honest, machine, replica }: Step): void {
+    const { standstill, views } = this.#wait;
+    let hasSpoken = false;
+    let hasRestarted = false;
+    for (const effect of honest) {
+      if (this.#isNewMessage(effect)) hasSpoken = true;
+      if (effect.kind !== "start-timer" || isRuntimeTimer(effect.timer)) continue;
+      standstill.longestMs = Math.max(standstill.longestMs, effect.delayMs);
+      hasRestarted ||= input.kind === "message";
+    }
+    const view = views.at(-1);
+    if (hasSpoken && input.kind === "timer-fired" && view) view.timeoutMs = Math.max(view.timeoutMs, this.#firingMs);
+    if (hasSpoken || hasRestarted) this.#onNews();
+    const isStandstill = this.#now - standstill.since > standstill.longestMs;
+    if (!hasRestarted || !isStandstill) return;
+    standstill.restarts.push(this.#situation(machine.inspect().view, replica));
+    if (standstill.restarts.length > RESTARTS_KEPT) standstill.restarts.shift();
+  }
+
+  #isNewMessage(effect: Effect): boolean {
+    if ((effect.kind !== "send" && effect.kind !== "broadcast") || effect.signed.kind !== "own") return false;
+    const { size } = this.#said;
+    return this.#said.add(messageIdOf(effect.signed)).size > size;
+  }
+
+  #onDue(process: number, name: string, fire: () => void): void {
+    const isOfProtocol = this.#core.includes(process) && !isRuntimeTimer(name);
+    const timer = isOfProtocol ? this.#world.replicas[process]?.timers.all().find((each) => each.name === name) : undefined;
+    const isShort = timer !== undefined && timer.ms < this.#plan.settings.statusIntervalMs;
+    const mightCount = isShort && this.#now - this.#newsAt < this.#limits.quietMs;
+    const hasStandIn = () => this.#awakeTimers().some((each) => each.due > this.#now && each.ms > (timer?.ms ?? 0));
+    this.#idle.onDue({ key: keyOf(process, name), mightCount, hasStandIn }, () => {
+      this.#firingMs = timer?.ms ?? 0;
+      fire();
+    });
+  }
+
+  #timers(): readonly CoreTimer[] {
+    return this.#core.flatMap((replica) => this.#world.replicas[replica]?.timers.all().map((each) => ({ ...each, replica })) ?? []);
+  }
+
+  /** The timers of the protocol that will fire. */
+  #awakeTimers(): readonly CoreTimer[] {
+    return this.#timers().filter(
+      ({ replica, name, due }) => !isRuntimeTimer(name) && due < HORIZON_MS && !this.#idle.isAsleep(keyOf(replica, name)),
+    );
+  }
+
+  #situation(view: number, replica: number): Situation {
+    const { replicas } = this.#world;
+    const memories = this.#core.map((id) => replicas[id]?.remembered() ?? null);
+    return situationOf(viewInEpoch(view), replicas[replica]?.status()?.primary ?? null, memories);
+  }
+
+  #onView(view: number, replica: number): void {
+    const wait = this.#wait;
+    wait.seen.add(view);
+    wait.endStandstill(this.#now);
+    // Most waits end in their first view, and a situation takes time.
+    this.#addView(wait.views.length === 0 || wait.emptyBatches > 0 ? null : this.#situation(view, replica));
+  }
+
+  #addView(situation: Situation | null): void {
+    const wait = this.#wait;
+    const { views, viewsWithEmptyBatches } = this.#limits;
+    const most = wait.emptyBatches > 0 ? viewsWithEmptyBatches : views;
+    wait.views.push({ at: this.#now, situation, timeoutMs: 0 });
+    if (wait.count % this.#plan.replicas === 0) this.#idle.onNews(true);
+    if (2 * wait.count >= most) this.#world.scheduler.after(0, () => this.#hurry(wait, most));
+    if (wait.count >= most && !this.#mightOutgrow(most)) this.#rule(fruitlessViews(wait, this.#words, this.#limits));
+  }
+
+  /** A longer timeout might help. */
+  #mightOutgrow(most: number): boolean {
+    const latest = this.#wait.views.slice(-most);
+    if (this.#plan.heal.isHasty) return false;
+    if (takeLonger(latest.map(({ at }) => at))) return true;
+    const longestIn = (views: typeof latest) => Math.max(...views.map(({ timeoutMs }) => timeoutMs));
+    const [earlier, later] = [longestIn(latest.slice(0, most >> 1)), longestIn(latest.slice(most >> 1))];
+    return later > earlier && later < DELAYS_PER_VIEW * this.#limits.delayMs && this.count < SLOW_GROWTH_FACTOR * most;
+  }
+
+  /**
+   * Views can follow each other at the speed of the network, and prove nothing while a timer might still help. Instead
+   * of playing thousands of further views, this fires the timers that have run through many of them.
+   */
+  #hurry(wait: Wait, most: number): void {
+    if (wait !== this.#wait || this.#ruling !== null) return;
+    const beganAt = (viewsAgo: number) => wait.views.at(-1 - Math.ceil(viewsAgo))?.at ?? 0;
+    const isBrief = this.#now - wait.beganAt < this.#limits.quietMs;
+    for (const { replica, name, due, ms } of this.#timers()) {
+      const isOverdue = isRuntimeTimer(name) ? isBrief : due - ms < beganAt(most / 4);
+      if (isOverdue && !this.#idle.isAsleep(keyOf(replica, name))) this.#world.replicas[replica]?.timers.fire(name);
+    }
+    if (!isBrief || wait.count % this.#plan.replicas !== 0) return;
+    for (const client of this.#world.clients) if (!client.isLying) client.retry();
+  }
+
+  get #words() {
+    const { words, plain } = this.#world.protocol.core;
+    return { view: words.view, seq: plain?.module.words?.seq ?? "seq" };
+  }
+
+  #lookLater(): void {
+    const quietMs = this.#now - Math.max(this.#newsAt, this.#wait.standstill.since);
+    const nextDue = Math.min(...this.#awakeTimers().map(({ due }) => due));
+    const pauseMs = Math.max(LOOK.ms, LOOK.share * quietMs, Number.isFinite(nextDue) ? nextDue - this.#now : 0);
+    this.#world.scheduler.after(pauseMs, () => this.#look());
+  }
+
+  #look(): void {
+    const { quietMs, timeouts } = this.#limits;
+    const wait = this.#wait;
+    const { since, longestMs } = wait.standstill;
+    const awake = this.#awakeTimers();
+    this.#settledAt ??= this.#world.lastArrival;
+    if (awake.length === 0) this.#idle.wakeTired();
+    const isQuiet = this.#now >= Math.max(this.#newsAt + quietMs, this.#settledAt);
+    const isSpent = ({ replica, name, due }: CoreTimer) => due >= HORIZON_MS || this.#idle.isSpent(keyOf(replica, name));
+    if (isQuiet && this.#timers().every(isSpent)) return this.#rule(this.#atRest());
+    const timeoutMs = Math.max(longestMs, ...awake.map(({ ms }) => ms));
+    const isEndless = this.#now - since >= Math.max(isQuiet ? QUIET_FACTOR * quietMs : quietMs, timeouts * timeoutMs);
+    if (isEndless || this.#now >= 2 * HORIZON_MS) return this.#rule(endlessView(wait, this.#words, this.#limits));
+    this.#lookLater();
+  }
+
+  /** Timeouts that double for ever reach the horizon after about 30 views. */
+  #atRest(): Ruling {
+    const endless = this.#timers().find(({ due }) => due >= HORIZON_MS);
+    const hasTurned = endless !== undefined && this.count >= STALLING_TURNS * this.#plan.replicas;
+    return hasTurned ? fruitlessViews(this.#wait, this.#words, this.#limits) : deadEnd(this.#wait, endless);
+  }
+
+  #rule(ruling: Ruling): void {
+    this.#ruling ??= ruling;
+    this.#world.end();
+  }
+}

@@ -1,0 +1,77 @@
+import { isObject, range } from "@bft/core";
+import type { Witness } from "@bft/observe";
+
+/** What the correct replicas remember at one moment. `shape` has everything but the numbers. */
+export interface Situation {
+  readonly view: number;
+  readonly leader: number | null;
+  readonly shape: string;
+  readonly numbers: readonly Readonly<{ field: string; value: number }>[];
+}
+
+/** Lists of blocks or certificates grow with each view. Only their last items count. */
+const ITEMS_MAX = 3;
+/** A loop must have been seen so often in a row. */
+const TURNS_MIN = 3;
+const HASH_LENGTH = 64;
+
+/** It has no signatures, and names batches and hashes by the order in which they appear. */
+export function situationOf(view: number, leader: number | null, memories: unknown): Situation {
+  const numbers: { field: string; value: number }[] = [];
+  const names: unknown[] = [];
+  function nameOf(hash: unknown): string {
+    if (!names.includes(hash)) names.push(hash);
+    return `#${names.indexOf(hash)}`;
+  }
+  const shape = JSON.stringify(memories, (field, value: unknown) => {
+    if (typeof value === "number") return numbers.push({ field, value }) && 0;
+    if (typeof value === "string") return value.length === HASH_LENGTH ? nameOf(value) : value;
+    if (Array.isArray(value)) return field === "" ? value : field === "votes" && isSigned(value) ? [] : value.slice(-ITEMS_MAX);
+    return isObject(value) && "commands" in value ? nameOf(value["digest"]) : value;
+  });
+  return { view, leader, shape, numbers };
+}
+
+function isSigned([vote]: readonly unknown[]): boolean {
+  return isObject(vote) && "from" in vote && "message" in vote;
+}
+
+/**
+ * The shortest loop in which the situations end. It covers a whole period of the leaders, if their order has one.
+ * @param seqField in a chain, undecided blocks get ever higher numbers in this field
+ */
+export function loopIn(situations: readonly Situation[], seqField: string): Extract<Witness, { kind: "loop" }> | null {
+  const lengths = range(Math.floor((situations.length - 1) / TURNS_MIN), 1);
+  const leaderPeriod = lengths.find((length) => firstLikeLater(situations, length, (a, b) => a.leader === b.leader) !== null) ?? 1;
+  for (const length of lengths.filter((each) => each % leaderPeriod === 0)) {
+    const first = firstLikeLater(situations, length, (a, b) => isShifted(a, b, seqField));
+    const [from, again] = first === null ? [] : [situations[first], situations[first + length]];
+    if (first === null || from === undefined || again === undefined) continue;
+    const turns = Math.floor((situations.length - 1 - first) / length);
+    return { kind: "loop", from: from.view, views: again.view - from.view, turns };
+  }
+  return null;
+}
+
+/** The index from which each situation is like the one `length` later. Null unless that covers their later half. */
+function firstLikeLater(
+  situations: readonly Situation[],
+  length: number,
+  isLike: (earlier: Situation, later: Situation) => boolean,
+): number | null {
+  let first = situations.length - length;
+  while (first > 0 && isLike(situations[first - 1] as Situation, situations[first - 1 + length] as Situation)) first -= 1;
+  const covered = situations.length - 1 - first;
+  return covered >= TURNS_MIN * length && 2 * covered >= situations.length - 1 ? first : null;
+}
+
+function isShifted(earlier: Situation, later: Situation, seqField: string): boolean {
+  const shift = later.view - earlier.view;
+  return (
+    earlier.shape === later.shape &&
+    later.numbers.every(({ field, value }, i) => {
+      const growth = value - (earlier.numbers[i]?.value ?? 0);
+      return growth === 0 || growth === shift || (field === seqField && growth > 0 && growth < shift);
+    })
+  );
+}

@@ -1,0 +1,34 @@
+import type { Situation } from "./repetition.js";
+
+/** A view that has begun during a wait. `timeoutMs` is the longest timer that has made a replica act in it. */
+export interface FruitlessView {
+  readonly at: number;
+  readonly situation: Situation | null;
+  timeoutMs: number;
+}
+
+/** What has happened since the faults ended, or since a replica last executed a request. */
+export class Wait {
+  readonly beganAt: number;
+  readonly views: FruitlessView[] = [];
+  /** The numbers of the views since the latest decision. */
+  readonly seen = new Set<number>();
+  /** The decided batches, none of which had a new request. */
+  emptyBatches = 0;
+  /** Since a view last began or a batch was executed: when that was, and the longest timer that has started. */
+  standstill: { readonly since: number; longestMs: number; readonly restarts: Situation[] };
+
+  constructor(now: number) {
+    this.beganAt = now;
+    this.standstill = { since: now, longestMs: 0, restarts: [] };
+  }
+
+  /** The latest view isn't over yet. */
+  get count(): number {
+    return Math.max(0, this.views.length - 1);
+  }
+
+  endStandstill(now: number): void {
+    this.standstill = { since: now, longestMs: 0, restarts: [] };
+  }
+}
