@@ -64,9 +64,13 @@ const LEFT_OUT = {
   "sim/dist/run/instance-checks.js": "export class InstanceChecks {}",
   "sim/dist/run/invariants.js": "export const watchInvariants = () => {}, invariantsOf = () => [];",
   "sim/dist/run/fruitless-views.js": "export class FruitlessViews { watch() {} observe() {} judge(found) { return found; } }",
+  "sim/dist/run/stalls/judge.js": "export class StallJudge {}",
+  "sim/dist/transcript/moves.js": "export let readBlock, readMove, replicasIn, writeMoves = () => [];",
   "sim/dist/transcript/wording.js":
     "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",
+  "sim/dist/world/adversary.js": "export class Adversary {}",
   "sim/dist/world/gates.js": "export class Gates { open() {} heal() {} }",
+  "sim/dist/world/last-messages.js": "export class LastMessages {}",
   "sim/dist/world/milestones.js": "export class Milestones { firstIn() { return []; } }",
   "sim/dist/world/passages.js": "export class Passages { heal() {} }",
   "sim/dist/world/recovery.js": "export const recover = (world) => world.end();",

@@ -20,6 +20,8 @@ export const tries = {
   redraw: 0.2,
   /** To check that the cluster recovers from a snapshot. A new one is far more likely to be a stall. */
   recovery: { ofNew: 0.35, ofKnown: 0.03 },
+  /** To check that from the middle of a view instead. Of so many cuts, the rarest kind is taken. */
+  cuts: { rate: 0.1, drawn: 6 },
   /** That correct replicas stop for good at GST. A silent liar already has that effect. */
   stopForGood: ANY,
   /** The checkers see one run in so many views, but none in the beginning, when a fork would tell more. */
@@ -40,6 +42,8 @@ export const variants = {
   smallest: 4,
   /** The same cluster, without focused views. Stalls that begin after those seldom last. */
   livelocks: 2,
+  /** The same cluster again, in short runs that drive the replicas apart. */
+  deadEnds: 1.5,
   /** A flaw that needs no liar is worse, and its run is shorter. */
   withoutLiars: 1,
   /** One or two replicas more, because a wrong quorum can be right for the smallest size. */
@@ -108,6 +112,8 @@ export const overturn = {
   hideOnlyBatch: 0.12,
   /** That replicas in a swing time out before each vote that they would still cast afterwards. */
   impatient: ANY,
+  /** That the liars answer each vote for the batch with one against it. */
+  liarsDissent: ANY,
   swings: {
     /** That a try from an undecided state swings the votes, until a replica decides. */
     rate: 0.12,
@@ -139,6 +145,29 @@ export const overturn = {
   anyway: ANY,
   /** With how many false memories a twin repeats a step in which it has spoken. */
   falseMemories: [0, 3, 8],
+};
+
+/** plain/timely/spread.ts: the adversary that drives the replicas apart. */
+export const spread = {
+  /** That it begins a run of the variant `deadEnds`, which otherwise swings the votes, and that a liar leads first. */
+  ofNewRun: 0.5,
+  liarFirst: 0.5,
+  /** That it goes on from any known state, and that it comes before the check of a recovery. */
+  ofKnown: 0.03,
+  afterViews: ANY,
+  /** A kind of contest gets so many tries for each of its first times. Later, it gets ever fewer. */
+  contests: { tries: 4, times: 8 },
+  /** In a round, each replica gets what was said before that round. */
+  rounds: [1, 1, 2, 3, 5, 8],
+  camps: [2, 3, 3, 4],
+  /** That each replica's camp is the batch for which it has spoken last. */
+  loyal: ANY,
+  /** For each kind of message: that it arrives if it speaks for no batch, and that the liars copy it. */
+  neutral: ANY,
+  copies: ANY,
+  /** How many lies are tried on a replica that has nothing to say, and that its timer then fires. */
+  lies: [0, 1, 3],
+  timeouts: ANY,
 };
 
 /** plain/timely: the adversary after GST. */

@@ -61,6 +61,9 @@ export const RESTARTING: Changes = {
   restarts: { within: HIGH, all: HIGH },
 };
 
+/** The numbers for binding each replica to the batch for which it has spoken. */
+export const LOYAL: Changes = { spread: { loyal: 1, copies: HIGH, rounds: [1, 2, 3] } };
+
 /** For machines, which have no variant for restarts. */
 export const FOCUSED_WITH_RESTARTS: Changes = { ...FOCUSED, restarts: { within: LOW } };
 

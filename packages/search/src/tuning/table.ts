@@ -6,7 +6,7 @@ import { forgeries, liars, network, restarts, timers } from "./adversary.js";
 import { dag } from "./dag.js";
 import { archive, campaign, confirmations, portfolio, stale, stalls } from "./driver.js";
 import { machines } from "./machines.js";
-import { overturn, score, timely, tries, variants } from "./plain.js";
+import { overturn, score, spread, timely, tries, variants } from "./plain.js";
 import { programs } from "./programs.js";
 import { type Changed, type Drawn, drawn } from "./rates.js";
 import { crashPoints, walks } from "./samplers.js";
@@ -27,6 +27,7 @@ export const TABLE = {
   variants,
   score,
   overturn,
+  spread,
   timely,
   machines,
   dag,

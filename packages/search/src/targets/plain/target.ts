@@ -9,7 +9,7 @@ import { FOCUSED, RESTARTING, UNDISTURBED } from "../../tuning/styles.js";
 import type { Changes, Tuning } from "../../tuning/table.js";
 import { AsynchronousView } from "./asynchronous.js";
 import { ballotOf, countOf } from "./ballots.js";
-import { beginningOf, type Snapshot } from "./cluster.js";
+import { beginningOf, Cluster, type Snapshot } from "./cluster.js";
 import { hasHiddenState, inspect } from "./confirm.js";
 import { cellOf, fingerprintOf } from "./fingerprint.js";
 import { countViews, Judge } from "./judge.js";
@@ -48,6 +48,7 @@ export class PlainTarget implements Target<Snapshot> {
   readonly #judge = new Judge();
   readonly #stalls: StallTries;
   readonly #forks: ForkTries;
+  readonly #checksLiveness: boolean;
   #nextInspection: number;
   #views = 0;
   /** The checkers see the first such run at once, because the way from there to a fork can be long. */
@@ -58,6 +59,7 @@ export class PlainTarget implements Target<Snapshot> {
   /** @throws RangeError if the protocol is not of one file */
   constructor(pins: Pins, allowed: Allowed, { tries, variants, overturn }: Tuning) {
     this.pauseViews = tries.pauseViews;
+    this.#checksLiveness = allowed.checksLiveness;
     this.burst = tries.burst;
     this.#stalls = new StallTries(allowed, this.#judge);
     this.#forks = new ForkTries(this.#judge, this.#stalls);
@@ -71,7 +73,10 @@ export class PlainTarget implements Target<Snapshot> {
         overturns: overturn.rate,
         newRun: tries.newRun,
         livelocks: allowed.checksLiveness ? livelocksIn(name) : 0,
-        begin: (random) => beginningOf(random.pick(allRoles)),
+        begin: (random, { spread }) => {
+          const ledByLiar = name === "deadEnds" && random.chance(spread.liarFirst) ? allRoles.filter(isLedByLiar) : [];
+          return beginningOf(random.pick(ledByLiar.length > 0 ? ledByLiar : allRoles));
+        },
       }));
   }
 
@@ -84,16 +89,20 @@ export class PlainTarget implements Target<Snapshot> {
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
     this.#views = Math.max(this.#views, attempt.views);
     from.roles.setting.hasHiddenState = this.#judge.hasHiddenState;
-    const { tries, overturn } = attempt.tuning();
+    const { tries, overturn, spread } = attempt.tuning();
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
+    if (attempt.variant === "deadEnds")
+      return attempt.random.chance(spread.ofNewRun) ? this.#stalls.spread(attempt, from) : this.#forks.swing(attempt, from);
     if (from.history === null) return this.#playBeforeGst(attempt, from, overturn.swings.ofNewRun);
     if (attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + tries.inspect.every;
       return attempt.inspect(inspect(from));
     }
     if (attempt.random.chance(tries.probe)) this.#judge.hasHiddenState ||= hasHiddenState(from);
-    return attempt.seeksLivelock ? this.#stalls.spoil(attempt, from) : this.#playBeforeGst(attempt, from, overturn.swings.rate);
+    if (attempt.seeksLivelock) return this.#stalls.spoil(attempt, from);
+    const spreads = this.#checksLiveness && attempt.random.chance(spread.ofKnown);
+    return spreads ? this.#stalls.spread(attempt, from) : this.#playBeforeGst(attempt, from, overturn.swings.rate);
   }
 
   #playBeforeGst(attempt: Try<Snapshot>, from: Snapshot, swingRate: number): Finding | null {
@@ -126,7 +135,7 @@ export class PlainTarget implements Target<Snapshot> {
     const isNew = attempt.reached(next, favouring(next.brokenInvariants, { ...score, depth, cell: cellOf(fingerprintOf(next)) }));
     const broken = this.#judge.invariants(attempt, next);
     if (broken !== null) return broken;
-    return this.#stalls.sample(attempt, next, isNew);
+    return this.#stalls.sample(attempt, from, next, isNew);
   }
 
   #noteBrokenPromises(from: Snapshot, { brokenPromises, roles }: Snapshot, strategy: Strategy): void {
@@ -135,6 +144,13 @@ export class PlainTarget implements Target<Snapshot> {
     if (broken.some((each) => ballotOf(roles.setting, each) !== null))
       this.#breaking = [strategy, ...this.#breaking].slice(0, strategy.tuning.archive.bucketMax);
   }
+}
+
+function isLedByLiar(roles: Roles): boolean {
+  const cluster = new Cluster(beginningOf(roles), false);
+  const [to = 0] = roles.correct;
+  cluster.apply({ kind: "start", to, at: 0 });
+  return roles.liars.includes(cluster.node(to).leader ?? -1);
 }
 
 /** A view takes about as long as it has messages. */

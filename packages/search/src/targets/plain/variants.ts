@@ -7,7 +7,7 @@ import { type Roles, Setting } from "./setting.js";
 type VariantName = keyof Tuning["variants"];
 
 /** The clusters that the search tries, each with all choices of its liars. tuning/plain.ts says why. */
-export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Map<VariantName, readonly Roles[]> {
+export function variantsOf(pins: Pins, { liars, mayGrow, checksLiveness }: Allowed): Map<VariantName, readonly Roles[]> {
   const usual = new Setting(pins);
   const { replicas, faults } = usual.plan;
   const spare = pins.replicas === undefined && pins.stakes === undefined ? [1, 2] : [];
@@ -18,6 +18,7 @@ export function variantsOf(pins: Pins, { liars, mayGrow }: Allowed): Map<Variant
   return new Map([
     ["smallest", rolesWith(usual, liars)],
     ["livelocks", liars > 0 ? rolesWith(usual, liars) : []],
+    ["deadEnds", checksLiveness ? rolesWith(usual, liars) : []],
     ["withoutLiars", liars > 0 ? rolesWith(usual, 0) : []],
     ["spareReplicas", spare.flatMap((more) => rolesWith(possible({ ...pins, replicas: replicas + more }), liars))],
     ["pipelined", usual.module.window === true ? rolesWith(possible({ ...pins, pipeline: 2 }), liars) : []],

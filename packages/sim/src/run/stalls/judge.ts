@@ -1,4 +1,4 @@
-import { type Effect, isRuntimeTimer, messageIdOf, type TraceEvent, viewInEpoch } from "@bft/core";
+import { type Effect, isRuntimeTimer, messageIdOf, type Signed, type TraceEvent, viewInEpoch } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../../plan/plan.js";
 import type { Step } from "../../world/environment.js";
@@ -150,7 +150,9 @@ export class StallJudge implements LivenessJudge {
       if (this.#isNewMessage(effect)) hasSpoken = true;
       if (effect.kind !== "start-timer" || isRuntimeTimer(effect.timer)) continue;
       standstill.longestMs = Math.max(standstill.longestMs, effect.delayMs);
-      hasRestarted ||= input.kind === "message";
+      // A timer that has just fired can also start anew with the next message, whatever that says.
+      const wasRunning = this.#world.replicas[replica]?.timers.dueAt(effect.timer) !== null;
+      hasRestarted ||= input.kind === "message" && (wasRunning || this.#isFromLiar(input.signed));
     }
     const view = views.at(-1);
     if (hasSpoken && input.kind === "timer-fired" && view) view.timeoutMs = Math.max(view.timeoutMs, this.#firingMs);
@@ -159,6 +161,10 @@ export class StallJudge implements LivenessJudge {
     if (!hasRestarted || !isStandstill) return;
     standstill.restarts.push(this.#situation(machine.inspect().view, replica));
     if (standstill.restarts.length > RESTARTS_KEPT) standstill.restarts.shift();
+  }
+
+  #isFromLiar({ signer }: Signed): boolean {
+    return signer.role === "replica" && this.#liars.includes(signer.id);
   }
 
   #isNewMessage(effect: Effect): boolean {

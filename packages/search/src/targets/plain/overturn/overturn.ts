@@ -49,6 +49,7 @@ export class Overturn {
   readonly #isNewRun: boolean;
   readonly #restarts: boolean;
   readonly #isImpatient: boolean;
+  readonly #dissents: boolean;
   readonly #quorumsMax: number;
   readonly #stances: Stances;
   readonly #censor: Censor;
@@ -81,6 +82,7 @@ export class Overturn {
     this.#isNewRun = from.history === null;
     this.#restarts = from.roles.restarts ?? this.#random.chance(strategy.tuning.restarts.between);
     this.#isImpatient = from.isRewound !== true && this.#random.chance(strategy.tuning.overturn.impatient);
+    this.#dissents = strategy.choice("dissent").chance(strategy.tuning.overturn.liarsDissent);
     this.#stances = stances;
     this.#censor = new Censor(strategy, goal, setting.phases);
     this.#accomplices = new Accomplices(cluster, strategy, stances, forger);
@@ -260,6 +262,8 @@ export class Overturn {
       for (const copy of liars.map((liar) => setting.envelope(liar, message, view)))
         if (cluster.isAccepted(copy))
           this.#censor.add(copy, addressed, this.#spoken.has(`${message.kind} ${view}`) ? "second copy" : "copy");
+    if (isCorrect && !isOld && stance === "for" && this.#dissents)
+      for (const dissent of this.#tempter.dissentFrom(envelope)) this.#censor.add(dissent, addressed, "twin");
     const receivers = addressed.filter((id) => id !== from && !this.#hasHeard(id, envelope));
     const origin = isCorrect ? "correct" : "twin";
     this.#censor.add(envelope, receivers, isOld ? "old" : origin);

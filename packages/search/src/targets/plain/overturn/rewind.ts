@@ -9,22 +9,28 @@ import { replayed } from "../replay.js";
  * Null if the shorter run has no such decision.
  */
 export function rewound(from: Snapshot): Snapshot | null {
+  const end = cutDownTo(from, [from.decision]);
+  const { least, most } = end === null ? { least: 0, most: 0 } : executedIn(end);
+  return end === null || least === most ? null : { ...end, isRewound: true };
+}
+
+/** The run with only these steps and their causes. It has no twins and no pending messages. */
+export function cutDownTo(from: Snapshot, last: readonly (object | null)[]): Snapshot | null {
   const { roles, nodes, history } = from;
-  const steps = causesIn(from);
+  const steps = causesIn(from, last);
   const { end, ending } = replayed({ roles, firsts: nodes.map(({ first }) => first ?? 0), steps, isOrderOpen: true });
-  const { least, most } = executedIn(end);
-  if (ending !== null || least === most || end.history === null) return null;
+  if (ending !== null || end.history === null) return null;
   const lies = new Set(
     end.history.steps.flatMap((step) =>
       step.kind === "message" && roles.liars.includes(step.envelope.from) ? step.envelope : [],
     ),
   );
   const told = [...lies].map((envelope): Post => ({ envelope, to: null, author: envelope.from }));
-  return { ...end, isRewound: true, log: [...told, ...end.log], history: { ...end.history, depth: history?.depth ?? 1 } };
+  return { ...end, log: [...told, ...end.log], history: { ...end.history, depth: history?.depth ?? 1 } };
 }
 
-function causesIn({ roles, history, decision }: Snapshot): readonly Step[] {
-  const needed = new Set<object | null>([decision]);
+function causesIn({ roles, history }: Snapshot, last: readonly (object | null)[]): readonly Step[] {
+  const needed = new Set(last);
   const active = new Set<number>();
   const need = (envelope: Envelope): void => {
     if (roles.correct.includes(envelope.from)) needed.add(envelope.cause);

@@ -1,5 +1,7 @@
+import { without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Strategy } from "../../../driver/strategy.js";
+import { ballotOf } from "../ballots.js";
 import type { Cluster } from "../cluster.js";
 import type { Envelope } from "../envelopes.js";
 import type { Forger } from "../forgery/forger.js";
@@ -46,6 +48,16 @@ export class Tempter {
       if (effect > most) [best, most] = [lies, effect];
     }
     return best;
+  }
+
+  /** The liars' votes for nil or for a rival, in place of this one. A replica can need any votes to give up on a view. */
+  dissentFrom(vote: Envelope): readonly Envelope[] {
+    const { setting, liars } = this.#cluster.roles;
+    if (liars.length === 0 || ballotOf(setting, vote) === null) return [];
+    const rival = this.#strategy.choice("rival").pick(without(setting.batches, this.#stances.batch));
+    const own = setting.envelope(liars[0] as number, vote.message, vote.view);
+    const lie = this.#forger.abstention(own) ?? this.#forger.withRightHashes(own.from, { ...vote.message, digest: rival.digest }, vote.view);
+    return lie === null || this.#stances.of(lie) === "for" ? [] : this.#forger.fromAll(lie);
   }
 
   /** Begins with a proposal if a liar leads, with something that was said lately, or with an earlier forgery. */

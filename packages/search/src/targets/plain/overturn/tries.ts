@@ -40,7 +40,7 @@ export class ForkTries {
     if (goal === null) return null;
     return this.#playAgainst(attempt, from, goal, (next) => {
       if (next.decision === from.decision)
-        return this.#stalls.sample(attempt, next, false) ?? this.swing(attempt, next, swings - 1);
+        return this.#stalls.sample(attempt, from, next, false) ?? this.swing(attempt, next, swings - 1);
       const decided = this.keepDecision(attempt, next);
       return decided && this.overturn(attempt, decided);
     });
@@ -51,6 +51,6 @@ export class ForkTries {
     const { next, ending, hasWon, views, used } = new Overturn(from, strategy, goal).play();
     countViews(attempt, next, used, views);
     if (ending !== null) return this.#judge.ending(attempt, ending, next);
-    return this.#judge.invariants(attempt, next) ?? (hasWon ? afterWin(next) : this.#stalls.sample(attempt, next, false));
+    return this.#judge.invariants(attempt, next) ?? (hasWon ? afterWin(next) : this.#stalls.sample(attempt, from, next, false));
   }
 }
