@@ -100,7 +100,7 @@ export const IDEAS = {
   "timer-attacks": {
     ...NO_OTHERS,
     portfolio: { slowLinks: [] },
-    timely: { beforeTimers: [0] },
+    timely: { darings: TABLE.timely.darings.slice(0, 2) },
   },
   "larger-clusters": {
     variants: { spareReplicas: 0, twoLiars: 0 },

@@ -165,6 +165,8 @@ export const spread = {
   /** For each kind of message: that it arrives if it speaks for no batch, and that the liars copy it. */
   neutral: ANY,
   copies: ANY,
+  /** That a replica gets such a copy only if it answers at once. */
+  justInTime: HIGH,
   /** How many lies are tried on a replica that has nothing to say, and that its timer then fires. */
   lies: [0, 1, 3],
   timeouts: ANY,
@@ -181,11 +183,19 @@ export const timely = {
   /** That it begins with the moves that have won an earlier view, and that it then changes one of them. */
   reuse: ANY,
   vary: LOW,
-  /** That the liars add a lie at a moment, and just before a timer fires. Most livelocks need one or two in a view. */
-  lies: [0, 0.1, 0.25, 0.5],
-  beforeTimers: [0, 0.2, 0.6],
-  /** That one kind of message is slow on some links, and that a liar then sends that kind at once. */
-  delays: [0, 0, 0.15, 0.4],
+  /**
+   * The new moves of a play. These are the chances of a lie at each moment, when the first replica enters the view, and
+   * just before a timer fires; and that one kind of message is slow on some links, or the proposal on all.
+   */
+  darings: [
+    // Most livelocks need one or two lies in a view, each at the right moment.
+    { lies: [0.1, 0.25, 0.5], beforeTimers: [0, 0.2, 0.6] },
+    { lies: [0, 0.1, 0.25], beforeTimers: [0, 0.2, 0.6], delays: [0.15, 0.4] },
+    // Ending a view before its proposal arrives, and keeping a view from ending.
+    { atEntry: [1], slowProposals: [0, 1, 1] },
+    { beforeTimers: [1] },
+  ] as readonly Readonly<Record<string, readonly number[]>>[],
+  /** That a liar sends a slow kind at once. */
   replace: ANY,
   /** Where a lie comes from (repertoire.ts). */
   sources: ["copy", "copy", "changed", "ahead", "certificate", "certificate", "timeout", "unasked"] as const,

@@ -7,6 +7,8 @@ import { textOf } from "./envelopes.js";
 import { fingerprintOf } from "./fingerprint.js";
 import { type Replayed, replayed, shortened } from "./replay.js";
 import { scriptOf, timelyScriptOf } from "./script.js";
+import { LassoShrinker } from "./timely/lasso.js";
+import type { Loop } from "./timely/loop.js";
 import { isUnfinished, lookOf, recoveryFrom } from "./timely/recovery.js";
 import type { Synchrony } from "./timely/synchrony.js";
 
@@ -104,8 +106,10 @@ function prefixesOf(history: History | null): readonly History[] {
 }
 
 /** For a timely run in which an adversary has prevented a decision in view after view, or in one endless view. */
-export function confirmLoop(end: Snapshot, moves: readonly Move[]): Confirmation {
-  return findingIn(loopScriptOf(end, moves));
+export function* confirmLoop(end: Snapshot, loop: Loop, period: number): Confirmation {
+  const { run, moves } = yield* new LassoShrinker(end, loop, period).shrink();
+  const short = yield* findingIn(timelyScriptOf(replayed(run), (end.synchrony as Synchrony).down, 0, moves));
+  return short ?? (moves === loop.moves ? null : yield* findingIn(loopScriptOf(end, loop.moves)));
 }
 
 export function loopScriptOf(end: Snapshot, moves: readonly Move[]): Plan {

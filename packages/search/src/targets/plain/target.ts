@@ -93,7 +93,7 @@ export class PlainTarget implements Target<Snapshot> {
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (attempt.variant === "deadEnds")
-      return attempt.random.chance(spread.ofNewRun) ? this.#stalls.spread(attempt, from) : this.#forks.swing(attempt, from);
+      return attempt.random.chance(spread.ofNewRun) ? this.#stalls.spread(attempt, from) : this.#forks.againstCertificate(attempt, from);
     if (from.history === null) return this.#playBeforeGst(attempt, from, overturn.swings.ofNewRun);
     if (attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + tries.inspect.every;

@@ -66,7 +66,7 @@ export class StallJudge implements LivenessJudge {
   }
 
   get isStalling(): boolean {
-    if (this.#core.length === 0) return false;
+    if (this.#core.length === 0 || this.#wait.emptyBatches > 0) return false;
     return this.count >= STALLING_TURNS * this.#plan.replicas || this.#now - this.#wait.beganAt > this.#limits.quietMs / 4;
   }
 

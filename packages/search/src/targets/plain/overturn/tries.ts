@@ -41,9 +41,21 @@ export class ForkTries {
     return this.#playAgainst(attempt, from, goal, (next) => {
       if (next.decision === from.decision)
         return this.#stalls.sample(attempt, from, next, false) ?? this.swing(attempt, next, swings - 1);
-      const decided = this.keepDecision(attempt, next);
-      return decided && this.overturn(attempt, decided);
+      const stall = this.#stalls.splitContested(attempt, from, next);
+      const decided = stall === null ? this.keepDecision(attempt, next) : null;
+      return stall ?? (decided && this.overturn(attempt, decided));
     });
+  }
+
+  /**
+   * Lets a batch get the votes of all phases, without showing the last ones to anybody, and then plays against it. If a
+   * protocol executes only after a further step, a broken lock ends in a stall, and never in a fork.
+   */
+  againstCertificate(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+    const { random } = attempt;
+    const { overturn } = attempt.tuning();
+    const first = againstFavourite(from, random, overturn, Math.max(1, from.roles.setting.phases.length - 1));
+    return first && this.#playAgainst(attempt, from, first, (next) => this.swing(attempt, next, 1));
   }
 
   #playAgainst(attempt: Try<Snapshot>, from: Snapshot, goal: Goal, afterWin: (next: Snapshot) => Finding | null): Finding | null {

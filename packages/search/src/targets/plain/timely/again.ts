@@ -43,15 +43,15 @@ export class LaterLie {
   #certificate(old: Certificate): Certificate {
     const { overheard, roles } = this.#cluster;
     const tally = Certificate.tallyOf(old);
-    const { view } = old.votes[0] as Envelope;
-    if (view < this.#oldest) return old;
+    const { view: before } = old.votes[0] as Envelope;
+    const view = before < this.#oldest ? before : before + this.#shift;
     const isNil = ({ digest }: Fields) => digest === null;
-    const groups = overheard.groupsOf(tally).filter(([vote]) => vote?.view === view + this.#shift && isNil(vote.message) === isNil(old));
+    const groups = overheard.groupsOf(tally).filter(([vote]) => vote?.view === view && isNil(vote.message) === isNil(old));
     const isSameBatch = ([vote]: readonly Envelope[]) => Number(vote?.message["digest"] === old["digest"]);
     for (const group of groups.sort((a, b) => isSameBatch(b) - isSameBatch(a))) {
       const correct = group.filter(({ from }, i) => !roles.liars.includes(from) && group.findIndex((each) => each.from === from) === i);
       const model = (correct[0] ?? (group[0] as Envelope)).message;
-      const own = roles.liars.map((liar) => this.#ownVote(liar, old, model, view + this.#shift));
+      const own = roles.liars.map((liar) => this.#ownVote(liar, old, model, view));
       const placeOf = ({ from }: Envelope) => (old.votes.findIndex((vote) => vote.from === from) + 1 || old.votes.length + 1);
       const votes = [...correct, ...own.filter((vote) => this.#cluster.isAccepted(vote))].sort((a, b) => placeOf(a) - placeOf(b));
       if (stakeIn(tally, votes, voterOf) < tally.needed) continue;

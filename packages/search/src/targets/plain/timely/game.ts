@@ -1,4 +1,4 @@
-import { range } from "@bft/core";
+import { mapFields, range } from "@bft/core";
 import type { Try } from "../../../driver/contract.js";
 import { leaderIn, type Snapshot } from "../cluster.js";
 import { countViews } from "../judge.js";
@@ -42,7 +42,7 @@ export class Game {
       const start = isRedone ? last.from : from;
       const known = isRedone ? sameAs(last) : random.chance(timely.reuse) ? this.#anyTactic(from) : null;
       const tactic = known && random.chance(timely.vary) ? varied(known, random, runningIn(from)) : known;
-      const daring = { lies: random.pick(timely.lies), beforeTimers: random.pick(timely.beforeTimers), delays: random.pick(timely.delays) };
+      const daring = { ...NO_DARING, ...mapFields(random.pick(timely.darings), (rates) => random.pick(rates)) };
       const played = this.#play(start, tactic, daring);
       if (isWon(played)) return played;
     }

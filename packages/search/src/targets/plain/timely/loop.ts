@@ -11,6 +11,9 @@ const TIMEOUTS_MIN = 8;
 /** A loop is at most so many periods of the leaders long. Two batches that change places need two. */
 const PERIODS_MAX = 2;
 
+/** All moves of a livelock. Its loop begins with the play `first`, and has `length` plays. */
+export type Loop = Readonly<{ moves: readonly Move[]; first: number; length: number }>;
+
 const worded = new WeakMap<Play, readonly Move[]>();
 
 /** The moves of a timely run as lines that are each carried out once. */
@@ -46,7 +49,7 @@ function linesOf({ told, slowed }: Play, end: Snapshot): readonly Move[] {
  * The moves of a timely run as a way in and a loop. Null unless its end has repeated the same moves, with numbers that
  * rise evenly, during two whole periods of the leaders.
  */
-export function folded(end: Snapshot, period: number): readonly Move[] | null {
+export function loopIn(end: Snapshot, period: number): Loop | null {
   const { plays } = end.synchrony as Synchrony;
   const isLongEnough = (first: number) => {
     const views = end.view - (plays[first] as Play).view;
@@ -60,7 +63,8 @@ export function folded(end: Snapshot, period: number): readonly Move[] | null {
     if (range(length, first).some((index) => risingAt(index) === undefined)) continue;
     while (first > 0 && goesOn(risingAt(first - 1), risingAt(first - 1 + length))) first -= 1;
     const loop = range(length, first).flatMap((index) => risingAt(index) as readonly Move[]);
-    if (isLongEnough(first)) return [...lines.slice(0, first).flat(), ...loop.map((move) => ({ ...move, repeats: true }))];
+    const moves = [...lines.slice(0, first).flat(), ...loop.map((move) => ({ ...move, repeats: true }))];
+    if (isLongEnough(first)) return { moves, first, length };
   }
   return null;
 }

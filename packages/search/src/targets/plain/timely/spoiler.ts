@@ -9,10 +9,10 @@ import { Repertoire } from "./repertoire.js";
 import type { Cue, Slowed, Told } from "./synchrony.js";
 import type { Tactic } from "./tactic.js";
 
-/** How often the adversary adds a move of its own: a lie at a moment or before a timer, and a delay of one kind. */
-export type Daring = Readonly<{ lies: number; beforeTimers: number; delays: number }>;
+/** How often the adversary adds moves of its own. tuning/plain.ts explains the fields. */
+export type Daring = Readonly<{ lies: number; atEntry: number; beforeTimers: number; delays: number; slowProposals: number }>;
 
-export const NO_DARING: Daring = { lies: 0, beforeTimers: 0, delays: 0 };
+export const NO_DARING: Daring = { lies: 0, atEntry: 0, beforeTimers: 0, delays: 0, slowProposals: 0 };
 
 type Link = (from: number, to: number) => boolean;
 
@@ -32,6 +32,7 @@ export class Spoiler implements TimelyAdversary {
   /** The kinds that the liars still want to send in place of the slow ones. */
   readonly #replaced = new Set<string>();
   #repertoire: Repertoire | null = null;
+  #hasEntered = false;
 
   constructor(network: TimelyNetwork, random: Random, tuning: Tuning, tactic: Tactic | null, daring: Daring) {
     this.#network = network;
@@ -59,6 +60,7 @@ export class Spoiler implements TimelyAdversary {
   #slowLinkFor(kind: string): Link | null {
     return getOrCreate(this.#slowLinks, kind, () => {
       const random = this.#random;
+      if (kind === this.#network.cluster.roles.setting.phases[0] && random.chance(this.#daring.slowProposals)) return () => true;
       if (!random.chance(this.#daring.delays)) return null;
       if (random.chance(this.#tuning.timely.replace)) this.#replaced.add(kind);
       const one = random.pick(this.#network.running);
@@ -76,8 +78,12 @@ export class Spoiler implements TimelyAdversary {
       }
       if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name)) this.#replace(cue, tell);
     }
-    const cue = cues.at(-1) as Cue;
-    const told = this.#random.chance(cue.kind === "before-timer" ? this.#daring.beforeTimers : this.#daring.lies) && this.#invent(cue);
+    const { lies, atEntry, beforeTimers } = this.#daring;
+    const entry = this.#hasEntered ? undefined : cues.find(({ kind }) => kind === "enters");
+    const cue = entry ?? (cues.at(-1) as Cue);
+    const rate = cue.kind === "before-timer" ? beforeTimers : Math.max(lies, entry === undefined ? 0 : atEntry);
+    this.#hasEntered ||= entry !== undefined;
+    const told = this.#random.chance(rate) && this.#invent(cue);
     if (told) tell(told);
   }
 
@@ -104,16 +110,18 @@ export class Spoiler implements TimelyAdversary {
     const { cluster } = this.#network;
     const [first] = lies as [Envelope];
     const liar = cluster.roles.liars.find((id) => id === cluster.leader && lies.length === 1) ?? first.from;
-    const moved = (shift: number) => {
-      const message = new LaterLie(cluster, before.view, shift).of(first.message);
-      return this.#lies.forger.withRightHashes(liar, message, first.view + shift);
-    };
     const shift = this.#shift;
-    const same = shift === 0 ? first : moved(shift);
+    const same = this.#lies.forger.withRightHashes(liar, new LaterLie(cluster, before.view, shift).of(first.message), first.view + shift);
     // To restart a timer once more, a lie often has to name a further view.
-    const isSpent = shift === 0 && cue.kind === "before-timer" && !this.#changes(cluster.node(cue.replica), lies);
-    const lie = isSpent ? (this.#lies.forger.inView(first, first.view + 1) ?? same) : same;
+    const isSpent = (each: Envelope) => shift === 0 && cue.kind === "before-timer" && !this.#changes(cluster.node(cue.replica), [each]);
+    const lie = same && isSpent(same) ? (this.#further(same, cue) ?? same) : same;
     return lie && { cue, lies: lies.length > 1 ? this.#lies.forger.fromAll(lie) : [lie], receivers };
+  }
+
+  #further(lie: Envelope, { replica }: Cue): Envelope | null {
+    const { heard } = this.#network.cluster.node(replica).state;
+    const latest = heard[lie.message.kind]?.findLast(({ from }) => from === lie.from) ?? lie;
+    return this.#lies.forger.inView(lie, latest.view + 1);
   }
 
   /** A liar's message can fill a quorum before the slow one arrives. */
@@ -130,7 +138,7 @@ export class Spoiler implements TimelyAdversary {
     const isForLater = random.chance(forLater);
     const tried = new Set<string>();
     for (let attempt = 0; attempt < attempts; attempt++) {
-      const node = cluster.node(cue.kind === "before-timer" ? cue.replica : random.pick(running));
+      const node = cluster.node(cue.kind === "before-timer" || random.pick([true, false]) ? cue.replica : random.pick(running));
       const lie = this.#lies.draw(node, now);
       if (lie === null || tried.has(`${node.id} ${lie.content}`) || !cluster.overheard.allows(lie)) continue;
       tried.add(`${node.id} ${lie.content}`);

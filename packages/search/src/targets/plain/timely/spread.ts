@@ -1,4 +1,4 @@
-import { getOrCreate } from "@bft/core";
+import { getOrCreate, groupBy } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
 import type { Random } from "@bft/lies";
 import type { Freedom } from "../../../driver/freedoms.js";
@@ -92,12 +92,10 @@ export class Spread {
     const { liars, setting } = cluster.roles;
     const { id } = node;
     const { length } = cluster.log;
-    for (const { envelope, to, author } of cluster.log.slice(0, said)) {
-      if (to === NOBODY || (to !== null && to !== id) || !this.#suits(envelope, camp)) continue;
-      const isCopied = this.#chooses(`copies of ${envelope.message.kind}`, this.#tuning.copies);
-      if (author !== id && cluster.isCorrect(author)) this.#offer(envelope, id);
-      for (const liar of isCopied ? liars : []) this.#offer(setting.envelope(liar, envelope.message, envelope.view), id);
-    }
+    const posts = cluster.log.slice(0, said).filter(({ envelope, to }) => to !== NOBODY && (to ?? id) === id && this.#suits(envelope, camp));
+    for (const { envelope, author } of posts) if (author !== id && cluster.isCorrect(author)) this.#offer(envelope, id);
+    for (const { message, view } of [...groupBy(posts, ({ envelope }) => envelope.content.slice(envelope.content.indexOf(" "))).values()].map(([{ envelope }]) => envelope))
+      if (this.#chooses(`copies of ${message.kind}`, this.#tuning.copies)) this.#offerLies(liars.map((liar) => setting.envelope(liar, message, view)), node);
     if (cluster.log.length === length && liars.length > 0) this.#lieTo(node, camp);
     const { nextTimer } = node;
     if (cluster.log.length > length || nextTimer === null || !this.#random.chance(camp === "nil" ? 1 : this.#tuning.timeouts)) return;
@@ -117,6 +115,15 @@ export class Spread {
       for (const each of lies) this.#offer(each, node.id);
       return;
     }
+  }
+
+  /** A vote that makes no difference yet would only help the replica once the faults have ended. */
+  #offerLies(lies: readonly Envelope[], node: PlainNode): void {
+    const accepted = lies.filter((lie) => this.#cluster.isAccepted(lie));
+    if (accepted.length === 0) return;
+    const trial = this.#chooses("just in time", this.#tuning.justInTime) ? node.tryOut(accepted, 0) : undefined;
+    if (trial === undefined || (trial !== null && trial.said.length > 0 && trial.node.executed === node.executed))
+      for (const lie of accepted) this.#offer(lie, node.id);
   }
 
   #offer(envelope: Envelope, to: number): void {

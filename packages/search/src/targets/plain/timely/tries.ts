@@ -1,7 +1,7 @@
 import { distinct, groupBy, range, stakeOf } from "@bft/core";
-import { type Move, sampleWithin, viewsMaxOf } from "@bft/sim";
+import { sampleWithin, viewsMaxOf } from "@bft/sim";
 import type { Try } from "../../../driver/contract.js";
-import type { Finding } from "../../../driver/finding.js";
+import { type Finding, findingIn } from "../../../driver/finding.js";
 import type { Allowed } from "../../../driver/options.js";
 import { LOYAL } from "../../../tuning/styles.js";
 import type { Changes } from "../../../tuning/table.js";
@@ -14,9 +14,9 @@ import type { Roles } from "../setting.js";
 import { type Cut, cutBeforeDecision, cutOf, drawCut } from "./cut.js";
 import { Spread } from "./spread.js";
 import { Game, type Played } from "./game.js";
-import { folded, movesOf } from "./loop.js";
+import { type Loop, loopIn, movesOf } from "./loop.js";
 import { isUnfinished, lookOf, recoveryFrom } from "./recovery.js";
-import { afterGst, failedLeadersIn, type Synchrony } from "./synchrony.js";
+import { afterGst, failedLeadersIn } from "./synchrony.js";
 
 /** The tries that look for dead ends and loops, in a timely network. */
 export class StallTries {
@@ -41,8 +41,8 @@ export class StallTries {
       if (played.ending !== "failed") return this.#afterEnding(attempt, played);
       const broken = this.#judge.invariants(attempt, next);
       if (broken !== null) return broken;
-      const moves = folded(next, game.period) ?? (isLong(next) ? movesOf(next).flat() : null);
-      if (moves !== null) return this.#suspectLoop(attempt, next, moves);
+      const loop = loopIn(next, game.period);
+      if (loop !== null || isLong(next)) return this.#suspectLoop(attempt, next, loop, game.period);
       if (isShort(next, game.period)) attempt.stalled(next, failedLeadersIn(next), cellOf(fingerprintOf(next)));
     }
     return null;
@@ -53,10 +53,11 @@ export class StallTries {
     return this.#judge.invariants(attempt, next) ?? this.checkRecovery(attempt, next, next.synchrony?.down);
   }
 
-  #suspectLoop(attempt: Try<Snapshot>, end: Snapshot, moves: readonly Move[]): Finding | null {
-    const { down } = end.synchrony as Synchrony;
-    const details = { script: () => loopScriptOf(end, moves) };
-    return this.checkRecovery(attempt, end, down) ?? this.#judge.suspect(attempt, "livelock", end, () => confirmLoop(end, moves), details);
+  /** Without a loop, the script has each move of each view. */
+  #suspectLoop(attempt: Try<Snapshot>, end: Snapshot, loop: Loop | null, period: number): Finding | null {
+    const details = { script: () => loopScriptOf(end, loop?.moves ?? movesOf(end).flat()) };
+    const confirm = () => (loop === null ? findingIn(details.script()) : confirmLoop(end, loop, period));
+    return this.checkRecovery(attempt, end, end.synchrony?.down) ?? this.#judge.suspect(attempt, "livelock", end, confirm, details);
   }
 
   /** Sometimes declares GST after the latest views, or in the middle of them. The liars then fall silent. */
@@ -64,7 +65,7 @@ export class StallTries {
     if (!this.#allowed.checksLiveness) return null;
     const { random } = attempt;
     const { recovery, cuts } = attempt.tuning().tries;
-    const contested = this.#splitContested(attempt, from, end);
+    const contested = this.splitContested(attempt, from, end);
     if (contested !== null) return contested;
     if (random.chance(isNew ? recovery.ofNew : recovery.ofKnown)) return this.#spreadOrCheck(attempt, end);
     if (!random.chance(cuts.rate)) return null;
@@ -79,8 +80,8 @@ export class StallTries {
    * If two batches have had enough votes, the replicas can be bound to different ones, even if none has executed yet.
    * The rarer such a contest is, the more often the adversary tries that.
    */
-  #splitContested(attempt: Try<Snapshot>, from: Snapshot, end: Snapshot): Finding | null {
-    const contest = contestIn(end);
+  splitContested(attempt: Try<Snapshot>, from: Snapshot, end: Snapshot): Finding | null {
+    const contest = this.#allowed.checksLiveness ? contestIn(end) : "";
     if (contest === "" || contest === contestIn(from)) return null;
     const { tries, times } = attempt.tuning().spread.contests;
     const seen = (this.#contests.get(contest) ?? 0) + 1;
