@@ -99,14 +99,17 @@ for (const [suffix, numRuns] of [
       fc.assert(law, { seed, numRuns });
     }
 
-    function forked(witness: number): ReplicaTraces {
+    function forked(witness: number, replies = true): ReplicaTraces {
       const traces = new ReplicaTraces(newCluster());
-      traces.execute(witness);
+      traces.execute(witness, replies);
       return traces;
     }
 
     describe("what was violated stays violated", () => {
       it("on replicas, as long as their traces show it", () => expectToStay("agreement", forked, AFTER_REPLICAS));
+
+      it("on replicas that have sent nothing since", () =>
+        expectToStay("agreement", (witness) => forked(witness, false), AFTER_REPLICAS));
 
       it("on replicas, for ever once a check has seen it", () => {
         function checked(witness: number): ReplicaTraces {

@@ -25,13 +25,13 @@ export class ReplicaTraces {
     for (const id of ALL) this.restart(id);
   }
 
-  /** The replica `dissenter` executes another batch than the others. */
-  execute(dissenter: number | null = null): void {
+  /** The replica `dissenter` executes another batch than the others. A replica can be silent after an empty batch. */
+  execute(dissenter: number | null = null, replies = true): void {
     this.#seq += 1;
     const batch = { seq: this.#seq, view: 0 };
     for (const id of ALL) {
       this.#add(id, { kind: "executed", ...batch, digest: id === dissenter ? "bb" : "aa", requests: [] });
-      this.#add(id, { kind: "replied", ...batch, id: "", client: 0, timestamp: 0, ordered: false, results: [] });
+      if (replies) this.#add(id, { kind: "replied", ...batch, id: "", client: 0, timestamp: 0, ordered: false, results: [] });
     }
   }
 

@@ -12,6 +12,8 @@ const kinds = (...all: EventKind[]): ReadonlySet<EventKind> => new Set(all);
 const CAN_BE_UNDONE = kinds("executed", "checkpoint-stable", "state-installed", "view-change-started", "view-entered");
 const ENDS_LIFE = kinds("started", "crashed", "disk-lost", "cluster-entered");
 const EVEN_OF_LIARS = kinds("broke", "behaves", "client-behaves", "client-restarted");
+/** These judge an execution without the replica's other events. */
+const ABOUT_EXECUTIONS = new Set(["agreement", "validity", "exactly-once"]);
 
 /**
  * Runs all checkers on one trace.
@@ -63,13 +65,28 @@ export class Checks {
     }
     // A new replica is correct, even if the previous replica with its id was a liar.
     const isNew = kind === "cluster-entered" && event.isNew;
-    if (ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null)) this.#held.delete(event.replica);
+    const isEnd = ENDS_LIFE.has(kind) || (kind === "behaves" && event.behaviour !== null);
+    const before = isEnd ? this.#dropHeld(event.replica) : null;
     // These events can undo executions. So earlier replies no longer prove that an execution is durable.
     // In a real trace, any start might follow a power failure.
     const hasLostPower = kind === "power-lost" || (kind === "started" && !this.#knowledge.facts.exactOrder);
     if (isNew || kind === "disk-lost" || hasLostPower) this.#replied.delete(event.replica);
-    if (this.#knowledge.lies(event.replica) && !isNew && !EVEN_OF_LIARS.has(kind)) return null;
-    return CAN_BE_UNDONE.has(kind) && this.#holds(event) ? null : this.#show(event);
+    if (this.#knowledge.lies(event.replica) && !isNew && !EVEN_OF_LIARS.has(kind)) return before;
+    const found = CAN_BE_UNDONE.has(kind) && this.#holds(event) ? null : this.#show(event);
+    return before ?? found;
+  }
+
+  /**
+   * A real replica traces an execution only after the records on which it rests are on disk (ADR 51).
+   * So a fork still counts if that replica stays silent until it stops, or begins to lie.
+   */
+  #dropHeld(replica: number): Violation | null {
+    const held = this.#held.get(replica) ?? [];
+    this.#held.delete(replica);
+    if (this.#knowledge.facts.exactOrder) return null;
+    const checkers = this.#checkers.filter(({ name }) => ABOUT_EXECUTIONS.has(name));
+    const executions = held.filter(({ kind }) => kind === "executed");
+    return firstOf(executions.flatMap((event) => checkers.map((checker) => checker.observe(event))));
   }
 
   #holds(event: Extract<TraceEvent, { readonly replica: number }>): boolean {

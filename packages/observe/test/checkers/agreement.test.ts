@@ -124,6 +124,13 @@ describe("the agreement checker", () => {
       expect(check(PARTIAL, replies(0, 0, 1, 1), before, crashes(0), B)).to.contain("agreement: replica 1 executed B");
     });
 
+    for (const end of [crashes(0), starts(0), lies(0)])
+      it(`counts on a real cluster, whose traces wait for the disk, even if the next event is "${end.kind}"`, () => {
+        const real = { ...PARTIAL, exactOrder: false };
+        expect(check(real, before, end, B)).to.contain("agreement: replica 1 executed B");
+        expect(check(real, B, before, end)).to.contain("agreement: replica 0 executed A");
+      });
+
     it("counts if the replica is still running at the end of the trace", () => {
       expect(check(PARTIAL, before, B)).to.contain("agreement: replica 0 executed A");
     });
