@@ -97,7 +97,7 @@ export const REPORT = v.object({
   notTried: list(text),
   notTested: list(text),
   /** Of each thread. The files are relative to the protocol's folder. */
-  unused: list(v.object({ messages: list(text), stretches: list(boundedStretch) })),
+  unused: list(v.object({ messages: list(text), stretches: list(boundedStretch), hasExecuted: v.optional(v.boolean()) })),
   /** Why this is no whole test. */
   obstacles: list(text),
   live: v.optional(LIVE),

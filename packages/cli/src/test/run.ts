@@ -143,8 +143,8 @@ function resultsOf(plan: Plan, findings: Findings, outcome: Outcome<Sighting, Hu
   };
 }
 
-export function relativeTo(folder: string, { messages, stretches }: Unused): Unused {
-  return { messages, stretches: stretches.map((each) => ({ ...each, file: path.relative(folder, each.file) })) };
+export function relativeTo(folder: string, { stretches, ...rest }: Unused): Unused {
+  return { ...rest, stretches: stretches.map((each) => ({ ...each, file: path.relative(folder, each.file) })) };
 }
 
 type Audience = Readonly<{ line: ProgressLine; stopped: () => boolean; tellFindings: () => void }>;

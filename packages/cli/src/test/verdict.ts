@@ -47,6 +47,8 @@ export interface Verdict
   readonly live?: Live;
 }
 
+const NOTHING_EXECUTED = "no run has put agreement to the test, because no replica has executed a batch";
+
 export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>, folder: string, failsIfShort = false): Verdict {
   const { reports, missing, strays = [], notes = [] } = gathered;
   const [{ test, shard, isProgram, notTested }] = reports;
@@ -69,6 +71,7 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     ...[...groupBy(missing, ({ why }) => why)].map(([why, some]) => missingText(some, why)),
     ...replays.map(({ file, outcome, reason }) => outcome === "unreadable" && `${file} cannot be replayed: ${reason}`),
     tried.views + tried.runs === 0 && missing.length === 0 && !hasFailedToStart && whyReplaysAreTooFew(replays),
+    tooShort === null && findings.every(({ known }) => known !== null) && hasNeverExecuted(reports) && NOTHING_EXECUTED,
     failsIfShort && tooShort !== null && `${TOO_SHORT}, and you have set --fail-if-short`,
   ]);
   const isInterrupted = reports.some((report) => report.isInterrupted);
@@ -107,6 +110,12 @@ export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>
     processorMs: sum(reports, ({ processorMs }) => processorMs),
     ...liveOfAll(reports),
   };
+}
+
+/** Without the checker `liveness`, or with a known stall, a protocol that decides nothing has no new finding. */
+function hasNeverExecuted(reports: readonly Report[]): boolean {
+  const threads = reports.flatMap(({ unused }) => unused);
+  return threads.length > 0 && threads.every(({ hasExecuted }) => hasExecuted === false);
 }
 
 function liveOfAll(reports: readonly Report[]): Pick<Verdict, "live"> {

@@ -28,6 +28,8 @@ import { Watch } from "./watch.js";
 export interface Unused {
   readonly messages: readonly string[];
   readonly stretches: readonly (Instrumented["stretches"][number] & { readonly index: number })[];
+  /** Whether any replica has called `execute` or `commit`. Missing if the module has no table of certificates. */
+  readonly hasExecuted?: boolean | undefined;
 }
 
 /** The module in a form whose variables can be read. */
@@ -47,6 +49,7 @@ export class SimulatedModule {
   readonly #stretches: Instrumented["stretches"];
   /** The kinds of messages that replicas have sent. */
   readonly #told = new Set<unknown>();
+  #hasExecuted = false;
   /** A classic always runs in this form, and another protocol only in the complete search. */
   readonly #exposed: () => ExposedModule;
   #instead: CustomProtocol["start"] | null = null;
@@ -105,7 +108,7 @@ export class SimulatedModule {
     if (isClassic(this.declared))
       return inspectable(protocol as unknown as Classic, this.#watch, this.#exposed()) as unknown as CustomProtocol;
     const start: CustomProtocol["start"] = (replica) => {
-      if (protocol.certificates !== undefined) this.#noteKinds(replica);
+      if (protocol.certificates !== undefined) this.#noteCalls(replica);
       return (this.#instead ?? protocol.start)(replica);
     };
     const asLiar: Interruptible["asLiar"] = (run) => this.#watch.briefly(run);
@@ -144,15 +147,21 @@ export class SimulatedModule {
     };
   }
 
-  #noteKinds(replica: Parameters<CustomProtocol["start"]>[0]): void {
-    const { tell, execute } = replica;
+  #noteCalls(replica: Parameters<CustomProtocol["start"]>[0] & { commit?(leader: unknown): void }): void {
+    const { tell, execute, commit } = replica;
     replica.tell = (message, to) => {
       this.#told.add(message?.kind);
       tell.call(replica, message, to);
     };
     replica.execute = (batch, because) => {
       this.#told.add(because?.kind);
+      this.#hasExecuted = true;
       execute.call(replica, batch, because);
+    };
+    if (commit === undefined) return;
+    replica.commit = (leader) => {
+      this.#hasExecuted = true;
+      commit.call(replica, leader);
     };
   }
 
@@ -163,6 +172,7 @@ export class SimulatedModule {
     return {
       messages: kinds.filter((kind) => !this.#told.has(kind)),
       stretches: this.#stretches.flatMap((each, index) => (this.#watch.ran[index] === 1 ? [] : { ...each, index })),
+      ...(certificates !== undefined && { hasExecuted: this.#hasExecuted }),
     };
   }
 

@@ -53,6 +53,16 @@ describe("the verdict of bft test", () => {
     expect(judged({ findings: [STALL] }, ID).outcome).to.equal("passed");
   });
 
+  it("gives no pass if no thread has seen a replica execute, unless the search was too short to tell", () => {
+    const thread = (hasExecuted: boolean) => ({ messages: [], stretches: [], hasExecuted });
+    const idle = { unused: [thread(false)], effort: { unit: "views", count: 1_000 } } as const;
+    expect(judged(idle).outcome).to.equal("incomplete");
+    expect(judged({ ...idle, findings: [STALL] }, ID).outcome, "a known stall").to.equal("incomplete");
+    expect(judged({ ...idle, unused: [thread(false), thread(true)] }).outcome).to.equal("passed");
+    expect(judged({ ...idle, effort: { unit: "views", count: 10 } }).outcome).to.equal("passed");
+    expect(judged({ ...idle, unused: [{ messages: [], stretches: [] }] }).outcome, "release 0.8.0").to.equal("passed");
+  });
+
   it("knows a finding that needs other faults only if the id has a star, and never one with another symptom", () => {
     const like = (change: Partial<Entry>) => ({ findings: [{ ...STALL, ...change, id: idOf({ ...STALL, ...change }) }] });
     const [id, related] = [idOf(STALL), like({ needs: ["restarts", "lies"] })];
