@@ -98,6 +98,16 @@ describe("bft test --mutants @long", function () {
     expect((await run(2, "merge", "mine.ts")).stderr).to.include("has changed since");
   });
 
+  it("searches other runs of the unchanged file in each shard, because the merge adds them up", async () => {
+    write("shards.ts", SOURCE);
+    const args = [...(await choosing("shards.ts", "replica.id === -3", "replica.id === -4")), "--work", "1"];
+    async function baselineOf(shard: string) {
+      const { views, workMs } = (await verdictOf(0, ...args, "--shard", shard)).baseline.searched;
+      return { views, workMs };
+    }
+    expect(await baselineOf("1/2")).not.to.deep.equal(await baselineOf("2/2"));
+  });
+
   it("lists first the survivor whose replicas act differently, and not the one with a needless check", async () => {
     write("order.ts", SOURCE);
     const args = [...(await choosing("order.ts", "replica.id === -3", '"valid" is not sent')), "--work", "15"];

@@ -1,7 +1,7 @@
 import path from "node:path";
 import { bundleWith } from "@bft/modules";
 import { type Budget, budgetFields, drawSeed } from "@bft/runner";
-import type { SearchOptions } from "@bft/search";
+import { type SearchOptions, seedFor } from "@bft/search";
 import type { Context } from "../command-line/command.js";
 import { type Shard, shardOf } from "../experiment/shard.js";
 import type { PinTexts } from "../sim/subject.js";
@@ -54,8 +54,10 @@ export async function runMutants(order: MutantsOrder, { output, signals, version
   output.note(openingText(protocol, own.length, jobs, schedule, unit));
   const original = { name: protocol, bundle: await bundleWith(protocol, source) };
   const seed = order.seed ?? drawSeed();
+  // Each shard searches the unchanged file, and must not repeat the runs of the others.
+  const ownSeed = shard === null ? seed : seedFor(seed, `shard ${shard.index}`);
   const passes = new Passes(
-    { original, texts, options: { ...faults, seed, bound: null }, known, kept, jobs, schedule, unit },
+    { original, texts, options: { ...faults, seed: ownSeed, bound: null }, known, kept, jobs, schedule, unit },
     stopped,
   );
   // All are built now, because the user might edit an imported file during the search.
