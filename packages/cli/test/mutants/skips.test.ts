@@ -91,6 +91,7 @@ describe("a skip comment", () => {
     "tell(m); // bft-mutants skip message-12: why": "skips no message-12: its code has no such copy",
     "tell(m); // bft-mutants skip mesage-bd92: why": "skips no mesage-bd92: its code has no such copy",
     "tell(m); // bft-mutants skip mesage-bd92 is resent": "skips no mesage-bd92: its code has no such copy",
+    "tell(m); // L42. bft-mutants skip: why": "skips nothing; write it as: // bft-mutants skip: the reason",
     "tell(m); // bft-mutants ignore": "skips nothing; write it as: // bft-mutants skip: the reason",
   }))
     it(`has no effect, and gets a warning, in ${JSON.stringify(source)}`, () => {

@@ -15,7 +15,8 @@ type Effect = Readonly<{ skipped: readonly Named[]; problems: readonly string[] 
 /** Whether a comment is about the code that begins here. */
 type Scope = (node: Node) => boolean;
 
-const MARK = /^[\s*/]*bft[- ]?mutants?\b/im;
+/** A comment that is meant for bft, even if it has a slip, or other words before it. */
+const MARK = /^[\s*/]*bft[- ]?mutants?\b|\bbft-mutants:?\s+skip\b/im;
 const SKIP = /^[\s*/]*bft-mutants:?\s+skip\b(.*)/ms;
 const KIND = `(?:${KINDS.join("|")})`;
 const IDS = new RegExp(`\\b${KIND}-[\\da-f]{${ID_DIGITS}}\\b`, "g");
