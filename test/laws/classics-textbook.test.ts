@@ -90,6 +90,15 @@ describe("the law that a classic in a textbook's words passes, or is told what t
     expect([code, stderr.includes("messages declares no scope")]).to.eql([2, true]);
   });
 
+  it("holds for a waitsForKind that names the kind of another round", async () => {
+    write("mine.ts", VOTES.replace('() => "vote"', '() => "other"'));
+    const { code, stdout } = await lab.run("test", "./mine.ts", "--budget=9m");
+    const text = stdout.replace(/\s+/g, " ");
+    expect(code, stdout).to.equal(1);
+    expect(text).to.contain('hint: in round 1, waitsForKind waits for "other", but correct replicas tell only "vote"');
+    expect(text, "more phases don't help replicas that are stuck").not.to.contain("--phases");
+  });
+
   it("has types for each way", async () => {
     await lab.ok("new", "protocol", "mine.ts", "--like", "dolev-strong");
     write(

@@ -36,12 +36,15 @@ export function checkedPromises(order: ClassicOrder, coverage: Coverage): readon
   return without(wantedPromises(order, coverage), ...coverage.untested);
 }
 
-/** Why a search without findings is no pass. Null if it has tested each promise, or was too short anyway. */
-export function untestedText(order: ClassicOrder, coverage: Coverage): string | null {
+/**
+ * Why a search without findings is no pass. Null if it has tested each promise, or was too short anyway.
+ * @param isStuck true if a run has broken termination, which more phases would not mend
+ */
+export function untestedText(order: ClassicOrder, coverage: Coverage, isStuck = false): string | null {
   const untested = wantedPromises(order, coverage).filter((promise) => coverage.untested.includes(promise));
   const effort = effortOfClassic(coverage);
   if (untested.length === 0 || (effort !== undefined && shortfallOf(effort) !== null)) return null;
-  const bound = coverage.phases === null ? "" : ` within ${counted(coverage.phases, "phase")}; raise --phases`;
+  const bound = coverage.phases === null || isStuck ? "" : ` within ${counted(coverage.phases, "phase")}; raise --phases`;
   return `no run has put ${listed(untested)} to the test, because too few replicas output${bound}`;
 }
 

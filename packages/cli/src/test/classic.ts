@@ -85,7 +85,7 @@ function coverageOf(subject: ClassicOrder, { coverage, unconfirmed }: ClassicSea
   // The search doesn't follow a run beyond an error of the rules.
   const isProof = coverage.isComplete && unconfirmed.length === 0 && !broken.includes("broke");
   const holds = isProof ? without(checkedPromises(subject, coverage), ...broken) : [];
-  const untested = broken.includes("broke") ? null : untestedText(subject, coverage);
+  const untested = broken.includes("broke") ? null : untestedText(subject, coverage, broken.includes("termination"));
   const unused = unusedIn(protocol);
   return {
     tried: { views: coverage.states, runs: coverage.samples, unconfirmed: unconfirmed.length, unexamined: 0 },

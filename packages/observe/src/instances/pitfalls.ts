@@ -1,4 +1,4 @@
-import { truthy } from "@bft/core";
+import { distinct, groupBy, listed, truthy } from "@bft/core";
 import {
   type Attack,
   type Classic,
@@ -8,6 +8,7 @@ import {
   holdsSignatures,
   includesSignature,
   judge,
+  kindAwaited,
   messageKey,
   play,
   possibleMessages,
@@ -31,7 +32,12 @@ export function pitfallsIn(classic: Classic, run: ObservedRun): readonly string[
     script: run.told,
     lastRound: run.loop?.last ?? run.round,
   };
-  return truthy([hiddenMessage(classic, attack), movedSignature(classic, run), wrongKind(classic, attack)]);
+  return truthy([
+    hiddenMessage(classic, attack),
+    movedSignature(classic, run),
+    wrongKind(classic, attack),
+    untoldKind(classic, run),
+  ]);
 }
 
 /** The broken promises, or else the error. */
@@ -116,6 +122,19 @@ function wrongKind(classic: Classic, attack: Attack): string | null {
     if (other === undefined)
       return `in round ${lie.round}, waitsFor has counted a "${lie.message.kind}" of liar ${lie.from}; to count only "${kind}" there, declare waitsForKind`;
     mended = other;
+  }
+  return null;
+}
+
+/** `waitsForKind` names a kind that no correct replica tells in that round, as if the rounds began with 0. */
+function untoldKind(classic: Classic, run: ClassicRun): string | null {
+  const truths = run.told.filter(({ from }) => !run.liars.includes(from));
+  for (const [round, told] of groupBy(truths, ({ round }) => round)) {
+    const awaited = kindAwaited(classic, run, round);
+    const kinds = distinct(told.map(({ message }) => message.kind));
+    if (awaited === null || kinds.includes(awaited)) continue;
+    const others = listed(kinds.map((kind) => `"${kind}"`));
+    return `in round ${round}, waitsForKind waits for "${awaited}", but correct replicas tell only ${others}`;
   }
   return null;
 }

@@ -11,6 +11,7 @@ export {
   checkedClassic,
   hasInput,
   isClassic,
+  kindAwaited,
   MAX_ROUNDS,
   replicasFor,
   roundsOf,
