@@ -32,6 +32,11 @@ describe("the law that no search is complete if a classic relies on state outsid
     });
   }
 
+  it("holds for a word as the index of a remembered list, and names that cause", () => {
+    const place = { set: "(my.votes ??= []).attack = 1", get: "my.votes?.attack" };
+    expect(verdictWith(place, "synchronous", true)).to.contain("a list keeps only its numbered items");
+  });
+
   it("holds for a random number that rarely matters", () => {
     expect(verdictWith({ set: "", get: "Math.random() === 0.5", isShared: true }, "synchronous", true)).to.equal("a sample");
   });

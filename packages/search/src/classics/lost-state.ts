@@ -19,7 +19,9 @@ import { Survivor } from "./survivor.js";
 
 const SNAPSHOTS_KEPT = 2_000;
 /** A step copies the memory, so only this can differ in it. */
-const SHARED_IN_MEMORY = "a list or object that two remembered fields share";
+const LOST_IN_COPY = "a shared object or a named item of a list";
+const HOW_COPIES_DIFFER =
+  "a list keeps only its numbered items, and a list or object that two remembered fields share becomes two copies";
 const NAMES_MAX = 3;
 
 /**
@@ -79,10 +81,8 @@ export class LostState {
   }
 
   misuse(): ClassicMisuse {
-    if (this.variables === SHARED_IN_MEMORY)
-      return new ClassicMisuse(
-        `the rules rely on a variable that is lost after each step: ${SHARED_IN_MEMORY} becomes two copies`,
-      );
+    if (this.variables === LOST_IN_COPY)
+      return new ClassicMisuse(`the rules rely on a variable that is lost after each step: ${HOW_COPIES_DIFFER}`);
     const examples = this.isSuspected ? `, such as ${this.variables}` : "";
     return new ClassicMisuse(
       `the rules rely on a variable that is lost after each step; keep all that changes in replica.remember${examples}`,
@@ -98,7 +98,7 @@ export class LostState {
         sum(contents, ({ length }) => length),
       );
       const changed = contents.findIndex((content, index) => content !== fresh[index]);
-      if (changed >= 0) this.#variables.add(changed === 0 ? SHARED_IN_MEMORY : (names[changed] as string));
+      if (changed >= 0) this.#variables.add(changed === 0 ? LOST_IN_COPY : (names[changed] as string));
     };
     const last = replica.rounds === 0 ? "advance" : "send";
     const rule = (rules as Partial<RoundRules & UponRules> | undefined)?.[last];
