@@ -78,8 +78,8 @@ export const campaign = {
 
 /** confirmations.ts. A piece is the simulator's work between two pauses: a few hundred messages. */
 export const confirmations = {
-  /** Enough for a hundred views of four replicas, so that most stalls are reported at once. */
-  piecesAtOnce: 100,
+  /** Enough for a hundred views of seven replicas, so that most stalls are reported at once. */
+  piecesAtOnce: 400,
   /** A piece takes about as long as this many tries. */
   triesPerPiece: 3,
   /** A further long run is saved as unconfirmed. */

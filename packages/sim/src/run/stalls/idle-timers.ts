@@ -1,16 +1,20 @@
 import { getOrCreate } from "@bft/core";
 
-/** A replica resends its messages at least once in 16 status intervals, so this is enough for two times. */
-const FIRINGS_MAX = 40;
-/** A protocol can count the ticks of a short timer. So its timers go on for longer, unless that takes so many. */
-const TICKS_MAX = 2_000;
-/** After so many firings in vain during one wait, a timer no longer starts anew with each piece of news. */
-const TIRED_AFTER = 150;
+/**
+ * How often a timer fires without news before it sleeps. A replica resends its messages at least once in 16 status
+ * intervals: once is enough while another timer will fire, and twice before a dead end. A protocol might count the
+ * ticks of a timer that sends nothing.
+ */
+const FIRINGS_MAX = { beforeAnother: 18, atLast: 40, ticks: 2_000 };
+/** After so many firings in vain during one wait, a timer no longer wakes with each piece of news. */
+const TIRED_AFTER = 72;
 
 interface Idle {
-  /** Since the latest news, and in the whole wait. */
+  /** Since the latest news. */
   firings: number;
+  /** The firings of the whole wait that have only resent something. */
   inVain: number;
+  hasSent: boolean;
   /** Set while the timer sleeps. */
   wake: (() => void) | null;
 }
@@ -19,9 +23,11 @@ interface Idle {
 export interface DueTimer {
   readonly key: string;
   /** True for a timer of the protocol, unless the cluster has been quiet for long. */
-  readonly mightCount: boolean;
-  /** Whether another timer of the protocol will fire, so that the cluster doesn't need this one to go on. */
+  readonly mightTick: boolean;
+  /** Whether a longer timer of the protocol will fire, so that the cluster doesn't need this one to go on. */
   hasStandIn(): boolean;
+  /** Returns whether the process has sent anything. */
+  fire(): boolean;
 }
 
 /**
@@ -31,51 +37,52 @@ export interface DueTimer {
 export class IdleTimers {
   readonly #timers = new Map<string, Idle>();
   readonly #later: (wake: () => void) => void;
-  #haveFired: Idle[] = [];
+  /** Those that have fired or fallen asleep since the latest news. */
+  readonly #touched = new Set<Idle>();
 
   /** @param later runs a task after the current one */
   constructor(later: (wake: () => void) => void) {
     this.#later = later;
   }
 
-  onDue({ key, mightCount, hasStandIn }: DueTimer, fire: () => void): void {
-    const idle = getOrCreate(this.#timers, key, (): Idle => ({ firings: 0, inVain: 0, wake: null }));
-    const isTired = idle.inVain >= TIRED_AFTER && !mightCount && hasStandIn();
-    const isIdle = idle.firings >= (mightCount ? TICKS_MAX : FIRINGS_MAX);
-    if (isIdle || (isTired && idle.firings > 0)) {
-      idle.wake = fire;
-      return;
-    }
-    if (idle.firings === 0) this.#haveFired.push(idle);
-    else idle.inVain += 1;
+  onDue(timer: DueTimer): void {
+    const idle = getOrCreate(this.#timers, timer.key, (): Idle => ({ firings: 0, inVain: 0, hasSent: false, wake: null }));
+    this.#touched.add(idle);
+    if (hasHadEnough(idle, timer)) idle.wake = () => this.#fire(idle, timer);
+    else this.#fire(idle, timer);
+  }
+
+  #fire(idle: Idle, timer: DueTimer): void {
+    const isRepeated = idle.firings > 0;
+    this.#touched.add(idle);
     idle.firings += 1;
     idle.wake = null;
-    fire();
+    idle.hasSent = timer.fire();
+    if (isRepeated && (idle.hasSent || !timer.mightTick)) idle.inVain += 1;
   }
 
   isAsleep(key: string): boolean {
-    return this.#timers.get(key)?.wake != null;
+    return (this.#timers.get(key)?.wake ?? null) !== null;
   }
 
   /** Whether the timer has had all its chances since the latest news. */
   isSpent(key: string): boolean {
-    return this.isAsleep(key) && (this.#timers.get(key)?.firings ?? 0) >= FIRINGS_MAX;
+    return this.isAsleep(key) && (this.#timers.get(key)?.firings ?? 0) >= FIRINGS_MAX.atLast;
   }
 
   /** Call this when something new has happened. @param wakesTired false if tired timers can sleep on */
   onNews(wakesTired: boolean): void {
-    const stillAsleep: Idle[] = [];
-    for (const idle of this.#haveFired) {
+    for (const idle of this.#touched) {
       idle.firings = 0;
-      if (idle.wake !== null && !wakesTired && idle.inVain >= TIRED_AFTER) stillAsleep.push(idle);
-      else this.#wake(idle);
+      if (idle.wake !== null && !wakesTired && idle.inVain >= TIRED_AFTER) continue;
+      this.#wake(idle);
+      this.#touched.delete(idle);
     }
-    this.#haveFired = stillAsleep;
   }
 
   /** Call this if no timer of the protocol is awake. */
-  wakeTired(): void {
-    for (const idle of this.#timers.values()) if (idle.firings < FIRINGS_MAX) this.#wake(idle);
+  giveLastChances(): void {
+    for (const idle of this.#touched) if (idle.firings < FIRINGS_MAX.atLast) this.#wake(idle);
   }
 
   /** Call this when a wait has ended. */
@@ -88,4 +95,10 @@ export class IdleTimers {
     if (idle.wake !== null) this.#later(idle.wake);
     idle.wake = null;
   }
+}
+
+function hasHadEnough({ firings, inVain, hasSent }: Idle, { mightTick, hasStandIn }: DueTimer): boolean {
+  if (mightTick && !hasSent) return firings >= FIRINGS_MAX.ticks;
+  if (firings >= FIRINGS_MAX.atLast) return true;
+  return firings >= (inVain >= TIRED_AFTER ? 1 : FIRINGS_MAX.beforeAnother) && hasStandIn();
 }

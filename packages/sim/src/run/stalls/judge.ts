@@ -176,12 +176,16 @@ export class StallJudge implements LivenessJudge {
   #onDue(process: number, name: string, fire: () => void): void {
     const isOfProtocol = this.#core.includes(process) && !isRuntimeTimer(name);
     const timer = isOfProtocol ? this.#world.replicas[process]?.timers.all().find((each) => each.name === name) : undefined;
-    const isShort = timer !== undefined && timer.ms < this.#plan.settings.statusIntervalMs;
-    const mightCount = isShort && this.#now - this.#newsAt < this.#limits.quietMs;
-    const hasStandIn = () => this.#awakeTimers().some((each) => each.due > this.#now && each.ms > (timer?.ms ?? 0));
-    this.#idle.onDue({ key: keyOf(process, name), mightCount, hasStandIn }, () => {
-      this.#firingMs = timer?.ms ?? 0;
-      fire();
+    this.#idle.onDue({
+      key: keyOf(process, name),
+      mightTick: isOfProtocol && this.#now - this.#newsAt < this.#limits.quietMs,
+      hasStandIn: () => this.#awakeTimers().some((each) => each.due > this.#now && each.ms > (timer?.ms ?? 0)),
+      fire: () => {
+        const { sent } = this.#world;
+        this.#firingMs = timer?.ms ?? 0;
+        fire();
+        return this.#world.sent > sent;
+      },
     });
   }
 
@@ -264,7 +268,7 @@ export class StallJudge implements LivenessJudge {
     const { since, longestMs } = wait.standstill;
     const awake = this.#awakeTimers();
     this.#settledAt ??= this.#world.lastArrival;
-    if (awake.length === 0) this.#idle.wakeTired();
+    if (awake.length === 0) this.#idle.giveLastChances();
     const isQuiet = this.#now >= Math.max(this.#newsAt + quietMs, this.#settledAt);
     const isSpent = ({ replica, name, due }: CoreTimer) => due >= HORIZON_MS || this.#idle.isSpent(keyOf(replica, name));
     if (isQuiet && this.#timers().every(isSpent)) return this.#rule(this.#atRest());

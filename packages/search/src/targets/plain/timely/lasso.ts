@@ -20,8 +20,9 @@ interface Lasso {
 /** A lasso as the steps and lines of a transcript. */
 export type Scripted = Readonly<{ run: Run; moves: readonly Move[] }>;
 
-/** This is about two seconds of work. The simulator can shrink the rest later. */
-const STEPS_MAX = 50_000;
+/** This is about a second of work. The simulator can shrink the rest later. */
+const STEPS_MAX = 30_000;
+const STEPS_PER_PAUSE = 2_000;
 
 /** Takes out the steps and moves that a livelock doesn't need. That is far quicker here than in the simulator. */
 export class LassoShrinker {
@@ -31,6 +32,7 @@ export class LassoShrinker {
   readonly #period: number;
   #lasso: Lasso;
   #steps = 0;
+  #pauseAt = 0;
 
   constructor(end: Snapshot, { moves, first, length }: Loop, period: number) {
     const { after, down, plays } = end.synchrony as Synchrony;
@@ -85,7 +87,10 @@ export class LassoShrinker {
   /** Keeps the change if the run still ends in a loop. */
   *#accepts(change: Partial<Lasso>): Pausable<boolean, null> {
     if (this.#steps > STEPS_MAX) return false;
-    yield null;
+    if (this.#steps > this.#pauseAt) {
+      this.#pauseAt = this.#steps + STEPS_PER_PAUSE;
+      yield null;
+    }
     const { lead, loop, run: wanted } = { ...this.#lasso, ...change };
     const { run, end, ending } = replayed(wanted);
     this.#steps += run.steps.length;

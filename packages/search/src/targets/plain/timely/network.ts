@@ -152,15 +152,16 @@ export class TimelyNetwork {
     if (this.#adversary === null || !this.cluster.isCorrect(step.to)) return this.#apply(step);
     const cue = { name: step.timer, replica: step.to, view: this.cluster.node(step.to).view };
     const before = { ...cue, kind: "before-timer" } as const;
-    if (!this.#seen.has(keyOf(before))) this.#offer([before]);
+    if (!this.#seen.has(keyOf(before))) this.#offer([before], () => this.#isDue(step));
     if (!this.#isDue(step)) return void (this.cluster.node(step.to).view === cue.view && this.#putOff.add(`${step.to} ${step.timer}`));
     this.#seen.add(keyOf(before));
     this.#apply(step);
     this.#note({ ...cue, kind: "after-timer" });
   }
 
-  #offer(cues: readonly Cue[]): void {
+  #offer(cues: readonly Cue[], isInTime = () => true): void {
     this.#adversary?.onCues(cues, (told) => {
+      if (!isInTime()) return;
       this.#told.push({ ...told, known: this.cluster.log.length });
       for (const to of told.receivers) for (const envelope of told.lies) this.#apply({ kind: "message", envelope, to, at: this.now });
     });
