@@ -6,6 +6,8 @@ export const tries = {
   depthMax: 14,
   /** To begin a new run. Otherwise, the first views would all be alike. */
   newRun: 0.1,
+  /** The same in the variant that looks for livelocks. Many of them need no way in. */
+  newLoop: 0.25,
   /** That a view is `FOCUSED`. */
   focus: ANY,
   /** That a view is `UNDISTURBED`, if its variant is about a later height. */
@@ -32,6 +34,8 @@ export const tries = {
   burst: 100,
   /** The shares of clusters with stakes or two liars grow during so many views, because few flaws need them. */
   slowStart: 1_500,
+  /** Most forks show early. During so many views, the share of the search for livelocks grows by this factor. */
+  lateLivelocks: { views: 8_000, factor: 4 },
   /** That a try looks whether the protocol keeps something outside of `remember()`. */
   probe: 0.01,
 };
@@ -185,15 +189,17 @@ export const timely = {
   vary: LOW,
   /**
    * The new moves of a play. These are the chances of a lie at each moment, when the first replica enters the view, and
-   * just before a timer fires; and that one kind of message is slow on some links, or the proposal on all.
+   * just before a timer fires; of one that puts the timer off; and that one kind of message is slow on some links, or the proposal on all.
    */
   darings: [
     // Most livelocks need one or two lies in a view, each at the right moment.
     { lies: [0.1, 0.25, 0.5], beforeTimers: [0, 0.2, 0.6] },
     { lies: [0, 0.1, 0.25], beforeTimers: [0, 0.2, 0.6], delays: [0.15, 0.4] },
+    // Hiding what one replica knows, while the liars fill the quorums.
+    { slowReplica: [1], beforeTimers: [0, 0.6, 1] },
     // Ending a view before its proposal arrives, and keeping a view from ending.
     { atEntry: [1], slowProposals: [0, 1, 1] },
-    { beforeTimers: [1] },
+    { holds: [1] },
   ] as readonly Readonly<Record<string, readonly number[]>>[],
   /** That a liar sends a slow kind at once. */
   replace: ANY,

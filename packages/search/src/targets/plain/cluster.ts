@@ -140,6 +140,12 @@ export class Cluster {
       if (node !== null) node.preferredRequest = (preferred[node.id] as number) ^ Number(node.index !== node.id);
   }
 
+  /** Begins a run: all nodes start, and get the requests. */
+  begin(random: Random): void {
+    this.drawRequestOrder(random);
+    for (const kind of ["start", "requests"] as const) for (const to of this.nodes.keys()) this.apply({ kind, to, at: 0 });
+  }
+
   /** The replica at this distance from the leader. */
   afterLeader(distance: number): number {
     return (this.leader + distance) % this.roles.setting.plan.replicas;

@@ -71,7 +71,7 @@ export class PlainTarget implements Target<Snapshot> {
         name,
         share: () => (variants[name] * this.#readinessOf(name, tries)) / costOf(allRoles),
         overturns: overturn.rate,
-        newRun: tries.newRun,
+        newRun: name === "livelocks" ? tries.newLoop : tries.newRun,
         livelocks: allowed.checksLiveness ? livelocksIn(name) : 0,
         begin: (random, { spread }) => {
           const ledByLiar = name === "deadEnds" && random.chance(spread.liarFirst) ? allRoles.filter(isLedByLiar) : [];
@@ -80,8 +80,10 @@ export class PlainTarget implements Target<Snapshot> {
       }));
   }
 
-  /** How much of its share a variant gets by now, from 0 to 1. */
-  #readinessOf(variant: keyof Tuning["variants"], { slowStart }: Tuning["tries"]): number {
+  /** How much of its share a variant gets by now. */
+  #readinessOf(variant: keyof Tuning["variants"], { slowStart, lateLivelocks }: Tuning["tries"]): number {
+    if (variant === "livelocks" && this.#checksLiveness)
+      return 1 + (lateLivelocks.factor - 1) * Math.min(1, this.#views / lateLivelocks.views) ** 2;
     if (variant === "restarting") return Number(this.#judge.hasHiddenState);
     return variant === "twoLiars" || variant === "unevenStakes" ? Math.min(1, this.#views / slowStart) : 1;
   }
@@ -94,6 +96,7 @@ export class PlainTarget implements Target<Snapshot> {
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (attempt.variant === "deadEnds")
       return attempt.random.chance(spread.ofNewRun) ? this.#stalls.spread(attempt, from) : this.#forks.againstCertificate(attempt, from);
+    if (from.history === null && attempt.seeksLivelock) return this.#stalls.spoilFromStart(attempt, from);
     if (from.history === null) return this.#playBeforeGst(attempt, from, overturn.swings.ofNewRun);
     if (attempt.views >= this.#nextInspection) {
       this.#nextInspection = attempt.views + tries.inspect.every;

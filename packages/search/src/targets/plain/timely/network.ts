@@ -11,6 +11,8 @@ import { type Cue, type Play, runningIn, type Slowed, type Synchrony, type Told 
 const EVENTS_MAX = 48;
 /** So many cues of each replica are remembered from one view to the next. */
 const SEEN_MAX = 12;
+/** Two lies that undo each other are enough to put a timer off for ever. */
+const POSTPONING_MAX = 2;
 
 /** `stuck`: nothing is left to happen. `failed`: a view has ended without a decision, or a lie has prolonged it. */
 export type TimelyEnding = Ending | "executed" | "finished" | "stuck" | "failed";
@@ -44,6 +46,7 @@ export class TimelyNetwork {
   readonly #putOff = new Set<string>();
   readonly #told: Play["told"][number][] = [];
   readonly #slowed: Slowed[] = [];
+  #postponing: readonly Envelope[];
   #adversary: TimelyAdversary | null = null;
   #cues: Cue[];
   #events = 0;
@@ -61,6 +64,7 @@ export class TimelyNetwork {
     this.#queue = [...from.pending];
     this.#cues = [...this.#synchrony.cues];
     this.#seen = new Set(this.#synchrony.seen);
+    this.#postponing = this.#synchrony.postponing;
     this.#idle = new IdleTimers(this.cluster);
   }
 
@@ -72,9 +76,14 @@ export class TimelyNetwork {
     const ending = this.#run();
     const play = { view: this.view, leader: this.cluster.leader, told: this.#told, slowed: this.#slowed, from: this.#from };
     const seen = [...this.#seen].slice(-SEEN_MAX * this.running.length);
-    const synchrony = { ...this.#synchrony, now: this.now, plays: [...this.#synchrony.plays, play], cues: this.#cues, seen };
+    const synchrony = { ...this.#synchrony, now: this.now, plays: [...this.#synchrony.plays, play], cues: this.#cues, seen, postponing: this.#postponing };
     const pending = [...this.#idle.wake(this.now), ...this.#queue].filter((step) => this.#isDue(step));
     return { next: this.cluster.close({ pending, view: this.#latestView, synchrony }), ending };
+  }
+
+  /** The latest lies that have put a timer off. */
+  get postponing(): readonly Envelope[] {
+    return this.#postponing;
   }
 
   get #latestView(): number {
@@ -153,10 +162,16 @@ export class TimelyNetwork {
     const cue = { name: step.timer, replica: step.to, view: this.cluster.node(step.to).view };
     const before = { ...cue, kind: "before-timer" } as const;
     if (!this.#seen.has(keyOf(before))) this.#offer([before], () => this.#isDue(step));
-    if (!this.#isDue(step)) return void (this.cluster.node(step.to).view === cue.view && this.#putOff.add(`${step.to} ${step.timer}`));
+    if (!this.#isDue(step)) return this.cluster.node(step.to).view === cue.view ? this.#onPutOff(step) : undefined;
     this.#seen.add(keyOf(before));
     this.#apply(step);
     this.#note({ ...cue, kind: "after-timer" });
+  }
+
+  #onPutOff({ to, timer }: Step & { readonly kind: "timer" }): void {
+    this.#putOff.add(`${to} ${timer}`);
+    const lie = this.#told.at(-1)?.lies[0] as Envelope;
+    this.#postponing = [...this.#postponing.filter(({ content }) => content !== lie.content), lie].slice(-POSTPONING_MAX);
   }
 
   #offer(cues: readonly Cue[], isInTime = () => true): void {

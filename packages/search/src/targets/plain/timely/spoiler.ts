@@ -5,14 +5,15 @@ import type { Envelope } from "../envelopes.js";
 import type { PlainNode } from "../node.js";
 import { LaterLie } from "./again.js";
 import type { TimelyAdversary, TimelyNetwork } from "./network.js";
+import { postponingLies, putsOff } from "./postponer.js";
 import { Repertoire } from "./repertoire.js";
 import type { Cue, Slowed, Told } from "./synchrony.js";
 import type { Tactic } from "./tactic.js";
 
 /** How often the adversary adds moves of its own. tuning/plain.ts explains the fields. */
-export type Daring = Readonly<{ lies: number; atEntry: number; beforeTimers: number; delays: number; slowProposals: number }>;
+export type Daring = Readonly<{ lies: number; atEntry: number; beforeTimers: number; holds: number; delays: number; slowReplica: number; slowProposals: number }>;
 
-export const NO_DARING: Daring = { lies: 0, atEntry: 0, beforeTimers: 0, delays: 0, slowProposals: 0 };
+export const NO_DARING: Daring = { lies: 0, atEntry: 0, beforeTimers: 0, holds: 0, delays: 0, slowReplica: 0, slowProposals: 0 };
 
 type Link = (from: number, to: number) => boolean;
 
@@ -28,6 +29,8 @@ export class Spoiler implements TimelyAdversary {
   readonly #daring: Daring;
   /** The lies of the tactic that are still to be told. */
   readonly #waiting: Told[];
+  /** All messages of this replica are slow. */
+  readonly #slowReplica: number | null;
   readonly #slowLinks = new Map<string, Link | null>();
   /** The kinds that the liars still want to send in place of the slow ones. */
   readonly #replaced = new Set<string>();
@@ -41,6 +44,7 @@ export class Spoiler implements TimelyAdversary {
     this.#tactic = tactic;
     this.#daring = daring;
     this.#waiting = [...(tactic?.told ?? [])];
+    this.#slowReplica = random.chance(daring.slowReplica) ? (random.pick(network.running) as number) : null;
   }
 
   get #shift(): number {
@@ -61,8 +65,9 @@ export class Spoiler implements TimelyAdversary {
     return getOrCreate(this.#slowLinks, kind, () => {
       const random = this.#random;
       if (kind === this.#network.cluster.roles.setting.phases[0] && random.chance(this.#daring.slowProposals)) return () => true;
-      if (!random.chance(this.#daring.delays)) return null;
+      if (this.#slowReplica === null && !random.chance(this.#daring.delays)) return null;
       if (random.chance(this.#tuning.timely.replace)) this.#replaced.add(kind);
+      if (this.#slowReplica !== null) return (from) => from === this.#slowReplica;
       const one = random.pick(this.#network.running);
       const fromOne: Link = (from) => from === one;
       return random.pick<Link>([fromOne, fromOne, fromOne, (_, to) => to === one, (_, to) => to !== one, () => true]);
@@ -78,12 +83,13 @@ export class Spoiler implements TimelyAdversary {
       }
       if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name)) this.#replace(cue, tell);
     }
-    const { lies, atEntry, beforeTimers } = this.#daring;
+    const { lies, atEntry, beforeTimers, holds } = this.#daring;
     const entry = this.#hasEntered ? undefined : cues.find(({ kind }) => kind === "enters");
     const cue = entry ?? (cues.at(-1) as Cue);
     const rate = cue.kind === "before-timer" ? beforeTimers : Math.max(lies, entry === undefined ? 0 : atEntry);
     this.#hasEntered ||= entry !== undefined;
-    const told = this.#random.chance(rate) && this.#invent(cue);
+    const isHeld = cue.kind === "before-timer" && this.#random.chance(holds);
+    const told = isHeld ? this.#postpone(cue) : this.#random.chance(rate) && this.#invent(cue);
     if (told) tell(told);
   }
 
@@ -112,16 +118,21 @@ export class Spoiler implements TimelyAdversary {
     const liar = cluster.roles.liars.find((id) => id === cluster.leader && lies.length === 1) ?? first.from;
     const shift = this.#shift;
     const same = this.#lies.forger.withRightHashes(liar, new LaterLie(cluster, before.view, shift).of(first.message), first.view + shift);
-    // To restart a timer once more, a lie often has to name a further view.
-    const isSpent = (each: Envelope) => shift === 0 && cue.kind === "before-timer" && !this.#changes(cluster.node(cue.replica), [each]);
-    const lie = same && isSpent(same) ? (this.#further(same, cue) ?? same) : same;
-    return lie && { cue, lies: lies.length > 1 ? this.#lies.forger.fromAll(lie) : [lie], receivers };
+    const told = same && { cue, lies: lies.length > 1 ? this.#lies.forger.fromAll(same) : [same], receivers };
+    if (told === null || shift !== 0 || cue.kind !== "before-timer") return told;
+    // To restart a timer once more, a lie often has to differ from the one before.
+    const isSpent = this.#network.postponing.length > 0 && !putsOff(cluster.node(cue.replica), cue.name, told.lies, this.#network.now);
+    return (isSpent && this.#postpone(cue)) || told;
   }
 
-  #further(lie: Envelope, { replica }: Cue): Envelope | null {
-    const { heard } = this.#network.cluster.node(replica).state;
-    const latest = heard[lie.message.kind]?.findLast(({ from }) => from === lie.from) ?? lie;
-    return this.#lies.forger.inView(lie, latest.view + 1);
+  #postpone(cue: Cue): Told | null {
+    const { cluster, now, postponing } = this.#network;
+    const node = cluster.node(cue.replica);
+    for (const lie of postponingLies(node, postponing, this.#lies, { attempts: this.#tuning.timely.attempts, now })) {
+      const lies = lie !== null && cluster.overheard.allows(lie) ? this.#lies.forger.fromAll(lie) : [];
+      if (lies.length > 0 && putsOff(node, cue.name, lies, now)) return { cue, lies, receivers: [cue.replica] };
+    }
+    return null;
   }
 
   /** A liar's message can fill a quorum before the slow one arrives. */

@@ -45,9 +45,8 @@ export class Spread {
     const cluster = this.#cluster;
     const random = this.#random;
     const { correct } = cluster.roles;
-    cluster.drawRequestOrder(random);
-    if (this.#from.history === null)
-      for (const kind of ["start", "requests"] as const) for (const to of cluster.nodes.keys()) cluster.apply({ kind, to, at: 0 });
+    if (this.#from.history === null) cluster.begin(random);
+    else cluster.drawRequestOrder(random);
     const camps = this.#drawCamps();
     for (let rounds = random.pick(this.#tuning.rounds); rounds > 0 && cluster.ending === null; rounds--) {
       const said = cluster.log.length;

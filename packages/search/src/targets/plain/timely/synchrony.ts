@@ -43,6 +43,8 @@ export interface Synchrony {
   /** The cues that the adversary has not seen yet, and the keys of those that have come lately. */
   readonly cues: readonly Cue[];
   readonly seen: readonly string[];
+  /** The latest lies that have put a timer off. */
+  readonly postponing: readonly Envelope[];
 }
 
 /** The network becomes timely: the running replicas resend their latest messages, and all others are lost. */
@@ -51,7 +53,7 @@ export function afterGst(from: Snapshot, down: readonly number[]): Snapshot {
   const pending = nodes
     .flatMap(({ timers }, to) => timers.flatMap(({ name, due, fired }): Step[] => (fired ? [] : [{ kind: "timer", timer: name, to, at: due }])))
     .sort((a, b) => a.at - b.at);
-  return { ...from, nodes, pending, synchrony: { after: from.history, now: GST_MS, down, plays: [], cues: [], seen: [] } };
+  return { ...from, nodes, pending, synchrony: { after: from.history, now: GST_MS, down, plays: [], cues: [], seen: [], postponing: [] } };
 }
 
 export function runningIn({ roles, synchrony }: Snapshot): readonly number[] {

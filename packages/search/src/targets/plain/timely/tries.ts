@@ -6,7 +6,7 @@ import type { Allowed } from "../../../driver/options.js";
 import { LOYAL } from "../../../tuning/styles.js";
 import type { Changes } from "../../../tuning/table.js";
 import { countOf } from "../ballots.js";
-import { executedIn, type Snapshot } from "../cluster.js";
+import { Cluster, executedIn, type Snapshot } from "../cluster.js";
 import { confirmLoop, confirmStall, loopScriptOf } from "../confirm.js";
 import { cellOf, fingerprintOf } from "../fingerprint.js";
 import { countViews, type Judge } from "../judge.js";
@@ -46,6 +46,13 @@ export class StallTries {
       if (isShort(next, game.period)) attempt.stalled(next, failedLeadersIn(next), cellOf(fingerprintOf(next)));
     }
     return null;
+  }
+
+  /** Many loops need no way in. */
+  spoilFromStart(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
+    const cluster = new Cluster(from, true);
+    cluster.begin(attempt.random);
+    return cluster.ending === null ? this.spoil(attempt, cluster.close({ pending: [], view: from.view, synchrony: null })) : null;
   }
 
   #afterEnding(attempt: Try<Snapshot>, { next, ending }: Played): Finding | null {
