@@ -6,11 +6,13 @@ import { orNull, type Statement } from "@bft/modules";
 import type { Evaluation, RuleCall } from "@bft/sim";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
-type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields"> & {
+type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields" | "tests" | "isTimed"> & {
   readonly fields: Map<string, unknown>;
   value: unknown;
   inputs: Running[];
   writers: Running[];
+  tests: Running[];
+  isTimed: boolean;
   readonly statement: Statement;
 };
 
@@ -47,6 +49,8 @@ export class Slicer {
       subject,
       fields: new Map(),
       value: undefined,
+      tests: [],
+      isTimed: false,
       ...used,
       source: () => getOrCreate(this.#sources, statement, () => this.#sourceOf(statement)),
     });
@@ -62,6 +66,7 @@ export class Slicer {
     this.#ended.push(running);
     this.#latest[sets] = running;
     if (isReturn) this.#onReturn(running);
+    if (running.role === "condition") this.#stack.at(-1)?.tests.push(running);
     for (const name of skips[value ? "false" : "true"]) this.calls.push({ did: "pass", name, stack: [running] });
     for (const name of skips[value ? "true" : "false"]) this.calls.push({ did: "skip", name, stack: [running] });
     return value;
@@ -97,6 +102,7 @@ export class Slicer {
       if (typeof rule !== "function") continue;
       const traced = (...args: readonly { readonly kind?: string }[]) => {
         enter();
+        if (name === "advance" || name === "onMessage") this.calls.push({ did: "run", name, stack: [] });
         const result: unknown = rule(...args);
         const isAccepted = name === "accepts" && Boolean(result);
         if (isAccepted) this.calls.push({ did: "accept", name: args[0]?.kind ?? "", stack: truthy([this.#returned]) });
@@ -132,6 +138,12 @@ export class Slicer {
       const votes = copy.certificates?.[name]?.votes;
       if (typeof votes === "function") votes(replica);
       return certificate(name, ...rest);
+    };
+    const waited = replica.waited.bind(replica);
+    replica.waited = (timer, ...rest) => {
+      for (const running of this.#stack) running.isTimed = true;
+      note("wait", timer);
+      return waited(timer, ...rest);
     };
     const rememberEach = replica.rememberEach.bind(replica);
     const place = ["view", "seq", ...Object.values(copy.words ?? {})];

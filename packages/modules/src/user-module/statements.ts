@@ -1,5 +1,13 @@
-import { distinct, getOrCreate, sum } from "@bft/core";
-import { type AnyNode, type Function as FunctionNode, parse } from "acorn";
+import { distinct, getOrCreate, sum, without } from "@bft/core";
+import {
+  type AnyNode,
+  type ForOfStatement,
+  type ForStatement,
+  type Function as FunctionNode,
+  type IfStatement,
+  parse,
+  type WhileStatement,
+} from "acorn";
 import { full, fullAncestor } from "acorn-walk";
 import MagicString from "magic-string";
 import { Places, type SourceLine, splitOrigin, withOrigin } from "./origin.js";
@@ -139,6 +147,7 @@ function isChoice(node: AnyNode): boolean {
 /** Answers questions that need the names in scope. */
 class Syntax {
   readonly #paths: ReadonlyMap<AnyNode, readonly AnyNode[]>;
+  readonly #reached = new Map<AnyNode, readonly AnyNode[]>();
   readonly #declared = new Map<AnyNode, Map<string, AnyNode>>();
 
   /** @param paths for each node, the nodes from the root down to it */
@@ -163,7 +172,11 @@ class Syntax {
 
   /** The parts of the node, and of all local functions that it can call. */
   #reach(node: AnyNode | null | undefined): readonly AnyNode[] {
-    const bodies = new Set(node ? [node] : []);
+    return node ? getOrCreate(this.#reached, node, () => this.#follow(node)) : [];
+  }
+
+  #follow(node: AnyNode): readonly AnyNode[] {
+    const bodies = new Set([node]);
     for (const body of bodies)
       for (const part of partsOf(body)) {
         const declaration = part.type === "CallExpression" ? this.declarationOf(part.callee) : undefined;
@@ -192,30 +205,39 @@ class Syntax {
 
   /** Whether the node is an early `return` or `continue` that does nothing else. */
   isGuard(node: AnyNode): boolean {
-    if (node.type !== "IfStatement" || node.alternate) return false;
-    const last = node.consequent.type === "BlockStatement" ? node.consequent.body.at(-1) : node.consequent;
-    return (last?.type === "ReturnStatement" || last?.type === "ContinueStatement") && !this.#acts(node.consequent);
+    return node.type === "IfStatement" && exitOf(node) !== null && !this.#acts(node.consequent);
   }
 
   skipsOf(node: AnyNode, inFunction: readonly AnyNode[]): Statement["skips"] {
     if (node.type !== "IfStatement") return { true: [], false: [] };
-    const rest = this.isGuard(node) ? inFunction.flatMap((each, i) => after(each, inFunction[i + 1])) : [];
+    const exit = exitOf(node);
+    const left = exit === "continue" ? inFunction.slice(inFunction.findLastIndex(isLoop)) : inFunction;
+    const rest = exit === null ? [] : left.flatMap((each, i) => after(each, left[i + 1]));
+    const sent = this.#kindsIn(node.consequent);
+    const passedOver = [node.alternate, ...rest].flatMap((each) => this.#kindsIn(each));
     const isTimeout = partsOf(node.test).some((part) => methodOf(part) === "waited");
     return {
-      true: [
-        ...[node.alternate, ...rest].flatMap((each) => this.#kindsIn(each)),
-        ...(rest.some((each) => this.#acts(each)) ? [""] : []),
-      ],
-      false: [...this.#kindsIn(node.consequent), ...(isTimeout ? [""] : [])],
+      true: [...without(distinct(passedOver), ...sent), ...(rest.some((each) => this.#acts(each)) ? [""] : [])],
+      false: [...sent, ...(isTimeout ? [""] : [])],
     };
   }
+}
+
+/** How an `if` without `else` leaves the code around it, if its condition is true. */
+function exitOf({ consequent, alternate }: IfStatement): "return" | "continue" | null {
+  const last = consequent.type === "BlockStatement" ? consequent.body.at(-1) : consequent;
+  if (alternate) return null;
+  return last?.type === "ReturnStatement" ? "return" : last?.type === "ContinueStatement" ? "continue" : null;
+}
+
+function isLoop(node: AnyNode): node is ForStatement | ForOfStatement | WhileStatement {
+  return node.type === "ForStatement" || node.type === "ForOfStatement" || node.type === "WhileStatement";
 }
 
 /** A loop often checks each item, and returns early. */
 function withLoopBodies(node: AnyNode): readonly AnyNode[] {
   if (node.type === "BlockStatement") return node.body.flatMap(withLoopBodies);
-  const isLoop = node.type === "ForStatement" || node.type === "ForOfStatement" || node.type === "WhileStatement";
-  return isLoop ? withLoopBodies(node.body) : [node];
+  return isLoop(node) ? withLoopBodies(node.body) : [node];
 }
 
 function before(block: AnyNode, child: AnyNode | undefined): readonly AnyNode[] {

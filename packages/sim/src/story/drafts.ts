@@ -82,13 +82,15 @@ export interface Loop {
 
 /** Asks for the lines of code behind a replica's latest such action up to `tick`. */
 export interface Question {
-  readonly did: "tell" | "execute" | "write" | "accept" | "skip" | "commit";
-  /** The kind of the message, the field, or the committed round. Empty for `execute`, and for a replica that waits. */
+  readonly did: "tell" | "execute" | "write" | "accept" | "skip" | "commit" | "wait";
+  /** The kind of the message, the field, the timer, or the committed round. Empty for `execute`, and for a replica that waits. */
   readonly name: string;
   /** Completes the heading "Why …". */
   readonly why: string;
   readonly replica: number;
   readonly tick: number;
+  /** For a `skip` in the past: the tick from which the replica could have acted. Its next step after `tick` gives up. */
+  readonly since?: number;
   readonly isAfterRestart?: boolean;
   /** The lines that mention these fields matter most. */
   readonly fields?: readonly string[];

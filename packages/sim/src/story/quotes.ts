@@ -4,6 +4,7 @@ import type { World } from "../world/world.js";
 import { type Draft, draft, type Question, WEIGHTS } from "./drafts.js";
 import type { Names } from "./names.js";
 import type { Execution } from "./notes.js";
+import { Obstacles } from "./obstacles.js";
 import type { Message, Plot } from "./plot.js";
 import { nearest, placeOf, type RuleCall } from "./slice.js";
 import type { Quote } from "./story.js";
@@ -86,44 +87,45 @@ function isAnswer({ reader }: Plot, { did, name, about }: Question, call: RuleCa
   return isInView && seq === about.seq && (typeof digest !== "string" || digest === about.digest);
 }
 
-/** The rules run again and again. A condition holds a replica back only until they get past it. */
-function lastingSkips(question: Question, calls: readonly RuleCall[]): readonly RuleCall[] {
-  const skips = new Map<string, RuleCall>();
-  for (const call of calls.filter(({ name }) => name === question.name)) {
-    const [condition] = call.stack;
-    const place = placeOf(condition?.source());
-    if (call.did === "skip") skips.set(place, call);
-    // In a loop, the same line can stop one item and let the next one through.
-    if (call.did === "pass" && skips.get(place)?.stack[0]?.subject === condition?.subject) skips.delete(place);
-  }
-  return [...skips.values()];
-}
-
 /** Runs the plan again, up to the last question. */
 function answersTo(plot: Plot, questions: readonly Question[], tracer: Tracer): ReadonlyMap<Question, readonly RuleCall[]> {
   const answers = new Map<Question, readonly RuleCall[]>();
-  const last = Math.max(0, ...questions.map((each) => each.tick));
+  const skips = questions.filter(({ did }) => did === "skip");
+  const obstacles = new Map(skips.map((question) => [question, new Obstacles(question.since !== undefined)]));
+  const last = Math.max(0, ...questions.map(({ tick, since }) => (since === undefined ? tick : tick + 1)));
+  trace(plot, tracer, last, (replica, tick, calls) => {
+    for (const question of questions.filter((each) => each.replica === replica && tick >= (each.since ?? 0))) {
+      if (question.since !== undefined && tick === question.tick + 1) obstacles.get(question)?.noteLast(calls);
+      if (tick > question.tick) continue;
+      obstacles.get(question)?.note(calls);
+      const first = calls.find((call) => isAnswer(plot, question, call));
+      if (first !== undefined) answers.set(question, [first]);
+    }
+  });
+  for (const [question, held] of obstacles) answers.set(question, held.skips(question.name));
+  return answers;
+}
+
+/** Runs the plan again up to the tick `last`, and gives `onStep` what the rules have done in each step. */
+export function trace(
+  { plan }: Plot,
+  tracer: Tracer,
+  last: number,
+  onStep: (replica: number, tick: number, calls: readonly RuleCall[]) => void,
+): void {
   let tick = 0;
   let world: World | undefined;
-  if (last === 0) return answers;
+  if (last === 0) return;
   tracer((calls) => {
-    simulate(plot.plan, () => {}, [], {
+    simulate(plan, () => {}, [], {
       onWorld(started) {
         world = started;
       },
       onStep({ replica }) {
-        const made = calls();
         tick += 1;
-        for (const question of questions) {
-          if (question.replica !== replica || question.tick < tick) continue;
-          const first = made.find((call) => isAnswer(plot, question, call));
-          const earlier = first === undefined ? (answers.get(question) ?? []) : [];
-          if (question.did === "skip") answers.set(question, lastingSkips(question, [...earlier, ...made]));
-          else if (first !== undefined) answers.set(question, [first]);
-        }
+        if (tick <= last) onStep(replica, tick, calls());
         if (tick === last) world?.end();
       },
     });
   });
-  return answers;
 }

@@ -35,12 +35,19 @@ export interface Evaluation {
   readonly conditions: readonly Evaluation[];
   /** The early returns before it that were not taken. */
   readonly guards: readonly Evaluation[];
+  /** The conditions in the functions that it calls. */
+  readonly tests: readonly Evaluation[];
+  /** True if it has asked a timer, itself or in a function that it calls. */
+  readonly isTimed: boolean;
 }
 
 /** What a protocol's rules have done, or have not done (`skip`), with the statement that is responsible. */
 export interface RuleCall extends Pick<Question, "name"> {
-  /** With `pass`, a condition that can skip something has let the rules go on. */
-  readonly did: Question["did"] | "pass";
+  /**
+   * With `pass`, a condition that can skip something has let the rules go on. With `run`, the rule `name` begins,
+   * which is `advance` or `onMessage`.
+   */
+  readonly did: Question["did"] | "pass" | "run";
   /** For `tell`, the message. For `execute`, its `seq`. */
   readonly about?: Fields | undefined;
   /** The statement, and those that have called its function. */
@@ -100,6 +107,7 @@ export function nearest(
   rival?: RuleCall,
 ): readonly Omit<Quote, "rank">[] {
   const { isAfterRestart = false, fields = [] } = question;
+  const isSkip = question.did === "skip";
   const distances = new Map<Evaluation, number>();
   const visit = (each: Evaluation, distance: number) => {
     if (distance > DISTANCES.most || distance >= (distances.get(each) ?? Number.POSITIVE_INFINITY)) return;
@@ -109,8 +117,12 @@ export function nearest(
       const choice = typeof input.value === "boolean" ? DISTANCES.predicate : isEvidence ? DISTANCES.evidence : DISTANCES.choice;
       visit(input, distance + (input.role === "plain" ? DISTANCES.plain : choice) + (isCommon(input) ? DISTANCES.common : 0));
     }
-    for (const writer of each.writers) visit(writer, distance + DISTANCES.memory + (isCommon(writer) ? DISTANCES.common : 0));
     for (const condition of each.conditions) visit(condition, distance + DISTANCES.condition);
+    // A function that returns nothing has only its conditions to explain that.
+    if (isSkip && each.value === undefined) for (const test of each.tests) visit(test, distance);
+    // Neither an earlier step nor an early return that was not taken holds a replica back.
+    if (isSkip) return;
+    for (const writer of each.writers) visit(writer, distance + DISTANCES.memory + (isCommon(writer) ? DISTANCES.common : 0));
     for (const guard of each.guards) visit(guard, distance + DISTANCES.guard);
   };
   for (const { stack } of calls) for (const [depth, each] of stack.entries()) visit(each, depth * DISTANCES.caller);
@@ -129,7 +141,7 @@ export function nearest(
     const shifts = truthy([
       each.role === "choice" && batches.length > 1 && DISTANCES.rivals,
       code.split(/\W+/).some((word) => fields.includes(word)) && DISTANCES.odd,
-      question.did !== "skip" && /replica\.(isBusy|waiting)/.test(code) && DISTANCES.busy,
+      !isSkip && /replica\.(isBusy|waiting)/.test(code) && DISTANCES.busy,
       typeof each.value === "number" && isCommon(each) && DISTANCES.trivial,
       code.startsWith("for (") || (each.role === "condition" && TRIVIAL.test(code))
         ? DISTANCES.trivial
@@ -147,7 +159,8 @@ export function nearest(
     each.role === "plain"
       ? typeof each.value === "boolean" || (written.has(each) && LOCK.test(each.source()?.code ?? ""))
       : each.role !== "volatile";
-  const telling = forgotten.length > 0 ? forgotten : [...distances].filter(([each]) => isTelling(each) && !isOtherKind(each));
+  const telling =
+    forgotten.length > 0 ? forgotten : [...distances].filter(([each]) => isTelling(each) && !isOtherKind(each, isSkip));
   const ranked = (telling.length > 0 ? telling : [...distances].slice(0, 1)).map(([each, distance]) => ({
     each,
     rank: rankOf(each, distance),
@@ -175,8 +188,10 @@ function aboutLeader({ disputed }: Question, commit: RuleCall | undefined): Read
 }
 
 /** A rule for another kind of message. */
-function isOtherKind({ role, value, source }: Evaluation): boolean {
-  return role === "condition" && !value && /^if \(([\w.]*kind [!=]== "[^"]*"( (&&|\|\|) )?)+\)/.test(source()?.code ?? "");
+function isOtherKind({ role, value, source }: Evaluation, isSkip: boolean): boolean {
+  return (
+    role === "condition" && (isSkip || !value) && /^if \(([\w.]*kind [!=]== "[^"]*"( (&&|\|\|) )?)+\)/.test(source()?.code ?? "")
+  );
 }
 
 /** A number is usually a view or a leader, unless it is a threshold, a lock, or the result of a choice. */

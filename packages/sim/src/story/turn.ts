@@ -49,14 +49,14 @@ export function failuresIn(plot: Plot, names: Names, { core, views }: Loop): rea
     const inView = plot.messages.filter((each) => each.view === view);
     const proposal = proposalIn(inView, core);
     const leader = plot.leaderOf(view);
-    const skipped = (replica: number, name: string, until: number): Question => {
-      const why = `${names.replica(replica, view)} sends no ${name} in ${names.view(view)}`;
-      return { why, replica, tick: until - 1, did: "skip", name };
+    const skipped = (replica: number, name: string, since: number, until: number, what = name): Question => {
+      const why = `${names.replica(replica, view)} sends no ${what} in ${names.view(view)}`;
+      return { why, replica, since, tick: until - 1, did: "skip", name };
     };
     const leaving = (replica: number) => plot.leaving(replica, view)?.tick ?? plot.end;
     if (proposal === undefined)
       return leader !== null && core.includes(leader) && plot.lacksProposal(view)
-        ? [skipped(leader, proposing, leaving(leader))]
+        ? [skipped(leader, proposing, 0, leaving(leader))]
         : [];
     const voteOf = (replica: number) => inView.find(({ from, phase }) => from === replica && phase === 1);
     const isMissing = (id: number) => (voteOf(id)?.digest ?? NIL) === NIL && !(plot.isProposalVote && id === proposal.from);
@@ -68,8 +68,10 @@ export function failuresIn(plot: Plot, names: Names, { core, views }: Loop): rea
     }
     // The replica can vote for nil or leave the view at once, or ignore the proposal until a timer fires.
     const answer = voteOf(refuser) ?? plot.leaving(refuser, view);
-    const isAtOnce = answer !== undefined && answer.tick === plot.arrival(proposal, refuser);
-    const refusal = isAtOnce ? whySent(names, answer) : skipped(refuser, voting, answer?.tick ?? plot.end);
+    const arrival = plot.arrival(proposal, refuser) ?? 0;
+    const what = voteOf(refuser) === undefined ? voting : `${voting}${names.forBatch(proposal) || " for the proposal"}`;
+    const refusal =
+      answer?.tick === arrival ? whySent(names, answer) : skipped(refuser, voting, arrival, answer?.tick ?? plot.end, what);
     return truthy([refusal, !plot.lies(proposal.from) && whySent(names, proposal)]);
   });
 }
