@@ -2,14 +2,14 @@ import { distinct, groupBy, range, runsOf, sum, truthy, viewName } from "@bft/co
 import { harmName } from "./counterfactual.js";
 import { type Draft, type Ending, type Loop, type Mark, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
-import { likenessText } from "./loop.js";
 import { claimSigns, idsText, isReport, TERMS, VERBS } from "./marks.js";
 import type { Names } from "./names.js";
 import { inTrueOrder } from "./order.js";
 import type { Plot } from "./plot.js";
 import { NIL } from "./reading.js";
+import { likenessText } from "./stalls/loop.js";
+import { absenceOf } from "./stalls/turn.js";
 import type { Grid, Row, Words } from "./story.js";
-import { absenceOf } from "./turn.js";
 import { type Chapter, summaryOf } from "./views.js";
 
 /** The grid summarizes views until it has at most so many lines, apart from the views that the cause refers to. */

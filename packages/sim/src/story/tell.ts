@@ -29,8 +29,8 @@ import { quotesOf, type Tracer } from "./quotes.js";
 import { recapOf } from "./recap.js";
 import { Recording } from "./record.js";
 import { rowsOf } from "./rows.js";
+import { stuckOf } from "./stalls/stuck.js";
 import type { Beat, Card, Scene, Story } from "./story.js";
-import { stuckOf } from "./stuck.js";
 import { type Chapter, chaptersOf, summaryOf } from "./views.js";
 
 /** A story should have at most so many rows of so many characters, besides the labels of its scenes. */

@@ -1,16 +1,16 @@
 import { ascending, capital, distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
-import { timeText } from "../base/time-text.js";
-import { isSteered } from "../plan/plan.js";
-import { hasCertificate, thresholdOf } from "./certificates.js";
-import { arrowsOf, type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
-import type { Locks } from "./locks.js";
+import { timeText } from "../../base/time-text.js";
+import { isSteered } from "../../plan/plan.js";
+import { hasCertificate, thresholdOf } from "../certificates.js";
+import { arrowsOf, type Draft, draft, type Ending, WEIGHTS } from "../drafts.js";
+import type { Locks } from "../locks.js";
+import { idsText } from "../marks.js";
+import { BARE, type Claim, ids, type Names, sendersOf } from "../names.js";
+import type { Fields } from "../notes.js";
+import type { Message, Plot } from "../plot.js";
+import { isStep, lastStepOf } from "../recap.js";
+import { isStillActive } from "../signature.js";
 import { likenessText, loopOf } from "./loop.js";
-import { idsText } from "./marks.js";
-import { BARE, type Claim, ids, type Names, sendersOf } from "./names.js";
-import type { Fields } from "./notes.js";
-import type { Message, Plot } from "./plot.js";
-import { isStep, lastStepOf } from "./recap.js";
-import { isStillActive } from "./signature.js";
 import { absenceOf, failuresIn, turnOf } from "./turn.js";
 
 /** A story has room for so many views in which replicas have got stuck. */

@@ -1,8 +1,8 @@
 import { capital, distinct, listed, range } from "@bft/core";
-import type { Loop } from "./drafts.js";
-import type { Locks } from "./locks.js";
-import { countText, type Names } from "./names.js";
-import type { Plot } from "./plot.js";
+import type { Loop } from "../drafts.js";
+import type { Locks } from "../locks.js";
+import { countText, type Names } from "../names.js";
+import type { Plot } from "../plot.js";
 
 /** A story has room for so many leaders. */
 const LEADERS_MAX = 6;

@@ -1,13 +1,13 @@
 import { capital, groupBy, truthy, without } from "@bft/core";
-import { hasCertificate, thresholdOf } from "./certificates.js";
-import { arrowsOf, type Draft, draft, type Loop, type Question, WEIGHTS } from "./drafts.js";
-import type { Locks } from "./locks.js";
-import { isReport } from "./marks.js";
-import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";
-import type { Message, Plot } from "./plot.js";
-import { whySent } from "./quotes.js";
-import { NIL } from "./reading.js";
-import { basisText } from "./talk.js";
+import { hasCertificate, thresholdOf } from "../certificates.js";
+import { arrowsOf, type Draft, draft, type Loop, type Question, WEIGHTS } from "../drafts.js";
+import type { Locks } from "../locks.js";
+import { isReport } from "../marks.js";
+import { countText, ids, idsDo, type Names, sendersOf } from "../names.js";
+import type { Message, Plot } from "../plot.js";
+import { whySent } from "../quotes.js";
+import { NIL } from "../reading.js";
+import { basisText } from "../talk.js";
 
 // If the views go on without a decision, each leader fails for a reason of its own. This tells one turn of them.
 
