@@ -7,7 +7,7 @@ const NEAR_RANK = 4;
 const NEAREST_RANK = 0;
 
 /**
- * The part of a story that `fits`. It always has the sentences about the cause. Then come the nearest lines of code,
+ * The part of a story that `fits`. It always has the sentences about the cause, or for a loop its picture. Then come the nearest lines of code,
  * the lists of messages, the picture of the views that the cause refers to, and the rest.
  */
 export function abridged(story: Story, fits: (part: Story) => boolean): Story {
@@ -18,10 +18,13 @@ export function abridged(story: Story, fits: (part: Story) => boolean): Story {
   const keyRows = keyViews.flatMap((view) => grid.rows.filter((row) => row.view === view));
   const views = scenes.filter(({ kind }) => kind === "views");
   const keyScenes = keyRows.flatMap((row) => views.filter(({ label }) => label === row.label));
-  const kept = new Set<object>();
+  const turn = grid.rows.filter((_, index) => story.loopRows.includes(index));
+  const kept = new Set<object>(turn);
+  const keptRows = () => grid.rows.filter((row) => kept.has(row));
   const part = (): Story => ({
     ...story,
-    grid: { ...grid, rows: grid.rows.filter((row) => kept.has(row)) },
+    grid: { ...grid, rows: keptRows() },
+    loopRows: keptRows().flatMap((row, index) => (turn.includes(row) ? index : [])),
     recap: recap.filter((each) => kept.has(each)),
     scenes: scenes.flatMap((scene) => {
       if (scene.kind === "views") return kept.has(scene) ? scene : [];

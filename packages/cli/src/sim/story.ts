@@ -37,9 +37,19 @@ export function storyVerdictLine(story: Story): Line {
 /** A finding takes 40 lines at most, unless its cause alone is longer. Commands add up to six to its story. */
 const STORY_LINES = 34;
 
-/** The headline, the cause with its lines of code, and as much of the picture as fits into `room` lines. */
-export function storyLines(story: Story, width = storyWidth(), room = STORY_LINES): readonly Line[] {
+/** One turn of a loop is its cause. A story grows by the lines that its picture takes beyond the `usual` ones. */
+const TURN_LINES = { usual: 12, most: 50 };
+
+/** The headline, the cause with its lines of code, and as much of the picture as fits into the `usual` lines. */
+export function storyLines(whole: Story, width = storyWidth(), usual = STORY_LINES): readonly Line[] {
   const linesOf = (part: Story) => [...headlineLines(part, width), ...bodyLines(part, width, false)];
+  const turn = gridLines(whole.grid, width)
+    .slice(1)
+    .filter((_, index) => whole.loopRows.includes(index))
+    .flat().length;
+  // A turn that is too long for its picture has a sentence for each view instead.
+  const story = turn > TURN_LINES.most ? { ...whole, loopRows: [] } : whole;
+  const room = turn > TURN_LINES.most ? usual : usual + Math.max(0, turn - TURN_LINES.usual);
   if (linesOf(story).length <= room) return linesOf(story);
   const lines = linesOf(abridged(story, (part) => linesOf(part).length < room));
   return [...lines, [span(shorten("This is the short form; bft sim replay --all shows every view and line.", width), "dim")]];
@@ -54,7 +64,8 @@ export function headlineLines({ headline, harm }: Story, width: number): readonl
   return sentenceLines([{ text: headline, tone: harm === null ? "fault" : "fatal" }], width);
 }
 
-export function bodyLines({ grid, scenes, recap }: Story, width: number, tellsViews: boolean): readonly Line[] {
+export function bodyLines({ grid, scenes, recap, loopRows }: Story, width: number, tellsViews: boolean): readonly Line[] {
+  const isTold = ({ isDrawn }: Beat) => !isDrawn || loopRows.length === 0;
   const [opening, ...others] = scenes;
   const views = others.filter(({ kind }) => kind === "views");
   const undrawn = recap.filter(({ view }) => view === null || !grid.rows.some((row) => row.view === view));
@@ -62,16 +73,23 @@ export function bodyLines({ grid, scenes, recap }: Story, width: number, tellsVi
   undrawn.sort((a, b) => placeOf(a) - placeOf(b) || Number(a.tone === "lie") - Number(b.tone === "lie"));
   const parts = [
     sentenceLines(opening?.beats ?? [], width),
-    grid.rows.length === 0 ? [] : [...gridLines(grid, width).flat(), ...legendLines(grid, width)],
+    grid.rows.length === 0 ? [] : [...pictureLines(grid, loopRows, width), ...legendLines(grid, width)],
     tellsViews || grid.rows.length === 0 ? viewLines(views, width) : [],
     undrawn.flatMap((each) => sentenceLines([each], width)),
     ...others
       .filter(({ kind }) => kind !== "views")
       .map(({ kind, beats }) =>
-        kind === "lines" ? quoteLines(beats, width) : beats.flatMap((beat) => sentenceLines([beat], width)),
+        kind === "lines" ? quoteLines(beats, width) : beats.filter(isTold).flatMap((beat) => sentenceLines([beat], width)),
       ),
   ];
   return parts.filter(({ length }) => length > 0).flatMap((lines, index) => (index === 0 ? lines : [[], ...lines]));
+}
+
+/** The sentences that lead to the first cells of a loop stand above the heading. */
+function pictureLines(grid: Story["grid"], loopRows: readonly number[], width: number): readonly Line[] {
+  const [heading = [], ...rows] = gridLines(grid, width);
+  const above = grid.rows.findIndex(({ label }, index) => label !== "" || !loopRows.includes(index));
+  return rows.toSpliced(Math.max(0, above), 0, heading).flat();
 }
 
 /** The verdict follows only if it says more than the headline. */

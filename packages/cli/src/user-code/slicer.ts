@@ -4,6 +4,7 @@ import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { orNull, type Statement } from "@bft/modules";
 import type { Evaluation, RuleCall } from "@bft/sim";
+import { Shortages } from "./shortages.js";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
 type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields" | "tests" | "isTimed"> & {
@@ -32,6 +33,12 @@ export class Slicer {
   #returned: Running | undefined;
   /** The statements that have ended since a rule was last called. */
   #ended: Running[] = [];
+  /** The left sides of the comparisons that have begun. */
+  readonly #sides: unknown[] = [];
+  readonly #shortages = new Shortages(
+    () => this.#stack.at(-1),
+    (shortage) => this.calls.push({ did: "lack", name: "", stack: this.#stack.toReversed(), shortage }),
+  );
 
   constructor(statements: readonly Statement[]) {
     this.#statements = statements;
@@ -72,6 +79,20 @@ export class Slicer {
     return value;
   }
 
+  /** This and `compared` see a count and its threshold (modules/src/user-module/thresholds.ts). */
+  side<T>(left: T): T {
+    this.#sides.push(left);
+    return left;
+  }
+
+  compared<T>(right: T, isCountFirst: boolean, mustExceed: boolean): T {
+    const left = this.#sides.pop();
+    const [count, threshold] = isCountFirst ? [left, right] : [right, left];
+    if (typeof count === "number" && typeof threshold === "number")
+      this.#shortages.onCount(count, mustExceed ? Math.floor(threshold) + 1 : Math.ceil(threshold));
+    return right;
+  }
+
   #onReturn(running: Running): void {
     const inputs = this.#stack.at(-1)?.inputs;
     this.#returned = running;
@@ -96,6 +117,7 @@ export class Slicer {
     };
     enter();
     const copy = load();
+    this.#shortages.overhear(replica, copy);
     this.#overhear(replica, copy);
     const rules = copy.start(replica);
     for (const [name, rule] of Object.entries(rules ?? {})) {
@@ -140,10 +162,18 @@ export class Slicer {
       return certificate(name, ...rest);
     };
     const waited = replica.waited.bind(replica);
-    replica.waited = (timer, ...rest) => {
+    const rounds = new Map<string, unknown>();
+    replica.waited = (timer, ms, round) => {
       for (const running of this.#stack) running.isTimed = true;
-      note("wait", timer);
-      return waited(timer, ...rest);
+      if (rounds.get(timer) !== round) note("wait", timer, { round, before: rounds.get(timer) });
+      rounds.set(timer, round);
+      return waited(timer, ms, round);
+    };
+    const fetch = replica.fetch.bind(replica);
+    replica.fetch = (digest, from) => {
+      const batch = fetch(digest, from);
+      if (batch === null) note("fetch", digest);
+      return batch;
     };
     const rememberEach = replica.rememberEach.bind(replica);
     const place = ["view", "seq", ...Object.values(copy.words ?? {})];

@@ -11,6 +11,7 @@ import {
 import { full, fullAncestor } from "acorn-walk";
 import MagicString from "magic-string";
 import { Places, type SourceLine, splitOrigin, withOrigin } from "./origin.js";
+import { probeThreshold } from "./thresholds.js";
 
 // What can be known about the statements of a user's protocol without running it. A story adds what they do in a run.
 
@@ -59,6 +60,7 @@ export function probed(built: string): Probed {
     return expression === undefined || source === null ? [] : { node, path, expression, source };
   });
   const text = new MagicString(code);
+  for (const node of paths.keys()) probeThreshold(node, text);
   // The inner statements come first, so the added text nests correctly.
   for (const [index, { node, path, expression }] of found.entries()) {
     const opening = `bftWatch.slicer.end(bftWatch.slicer.begin(${index}, ${subjectOf(path)}), (`;

@@ -1,8 +1,10 @@
+import type { TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { type Account, Ledger, rulesOf } from "@bft/observe/account";
 import type { Plan } from "../plan/plan.js";
 import { viewIn } from "../run/fruitless-views.js";
 import { simulate } from "../run/simulate.js";
+import type { World } from "../world/world.js";
 import type { Story } from "./story.js";
 
 /**
@@ -16,10 +18,17 @@ export function accountFor(plan: Plan, { seq, harm, liars, grid }: Story): Accou
   // This loads a user's module, without which the account would have the words of PBFT.
   if (protocolNamed(protocol).hasLinks) return null;
   const ledger = new Ledger(rulesOf(protocol, replicas, faults, "ordered", plan.stakes), new Set([seq]));
-  simulate(plan, (event) => {
+  let world: World | undefined;
+  const observe = (event: TraceEvent) => {
     const isOfLiar = "replica" in event && liars.includes(event.replica);
     isOver ||= !isOfLiar && (viewIn(event) ?? 0) > (last ?? Number.POSITIVE_INFINITY);
-    if (!isOver) ledger.observe(event);
+    if (isOver) world?.end();
+    else ledger.observe(event);
+  };
+  simulate(plan, observe, [], {
+    onWorld: (started) => {
+      world = started;
+    },
   });
   const account = ledger.accountOf(seq);
   // So `set x a` gets the letter A, as it has in the grid.

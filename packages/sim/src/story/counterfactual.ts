@@ -16,6 +16,8 @@ import type { Plot } from "./plot.js";
 const SPARE_STEPS = 3_000;
 /** All changed runs of one story share so many steps, because the user waits for them. */
 const STEPS_MAX = 50_000;
+/** The story of a loop ends after its first turns. A run that has left the loop needs few further steps. */
+const IN_LOOP = { spareSteps: 500, runs: 2 };
 /** After the faults, a cluster that stores nothing and enters no round in so many steps has come to rest. */
 const RESTING_STEPS = 1_000;
 const stepsSpent = new WeakMap<Plot, number>();
@@ -36,11 +38,14 @@ export function harmName({ violation }: Plot): string {
  * nothing about safety. A run that is cut short is not harmless, because the harm might only be late.
  */
 export function isHarmless(plot: Plot, plan: Plan, watcher: Omit<Watcher, "onStep">): boolean {
-  const { checker, isAtLimit } = plot.violation;
+  const { checker, isAtLimit, witness } = plot.violation;
+  const isLoop = witness?.kind === "loop";
+  const ownSteps = 2 * plot.end + (isLoop ? IN_LOOP.spareSteps : SPARE_STEPS);
+  const stepsMax = isLoop ? Math.min(STEPS_MAX, IN_LOOP.runs * ownSteps) : STEPS_MAX;
   let steps = stepsSpent.get(plot) ?? 0;
   // At a limit, each such run could wait for a program that hangs.
-  if (isAtLimit || steps >= STEPS_MAX) return false;
-  const lastStep = Math.min(STEPS_MAX, steps + 2 * plot.end + SPARE_STEPS);
+  if (isAtLimit || steps >= stepsMax) return false;
+  const lastStep = Math.min(stepsMax, steps + ownSteps);
   const all = [...new Checks(factsOf(plan)).names, ...invariantsOf(plan).map((each) => each.checker)];
   const others = all.filter((name) => name !== checker && (isLead(name) || harmOf(name) === "stall"));
   // An engine can make empty blocks without end. It is enough that all replicas have left the story's height behind.

@@ -1,3 +1,4 @@
+import type { RuleAction, RuleCall } from "./evaluations.js";
 import type { Claim, Names } from "./names.js";
 import type { Message, Plot } from "./plot.js";
 import type { Saying } from "./reading.js";
@@ -19,6 +20,8 @@ export interface Draft {
   /** What the grid shows of it. */
   readonly marks?: readonly Mark[];
   readonly quote?: Quote;
+  /** True if the picture of a loop's turn says the same. */
+  readonly isDrawn?: true;
   /** Only for crashes and restarts: the replicas that stop. */
   readonly stopped?: readonly number[];
 }
@@ -55,8 +58,24 @@ export interface Ending {
   readonly questions: readonly Question[];
   /** The steps at which the grid points. */
   readonly causes?: readonly Pointer[] | undefined;
+  /** The last row of the grid, which shows where the replicas have come to rest. */
+  readonly end?: Draft;
   /** Only for a stall in which the views go on. */
   readonly loop?: Loop;
+  /** Only for a stall whose witness is a loop. */
+  readonly turn?: Turn;
+}
+
+/** `lies` are the messages that a move has told. */
+export type TurnStep = Placed & Readonly<{ lies?: readonly Message["signed"][] }>;
+
+/** What the grid shows of a loop, besides the messages of its views. */
+export interface Turn {
+  readonly wayIn: string;
+  /** The adversary's moves. In a loop within one view, also the timers that they restart. */
+  readonly steps: readonly TurnStep[];
+  /** Says what is the same afterwards. */
+  readonly same: string;
 }
 
 /** Why a correct replica could take the step that has made the harm possible. */
@@ -82,7 +101,7 @@ export interface Loop {
 
 /** Asks for the lines of code behind a replica's latest such action up to `tick`. */
 export interface Question {
-  readonly did: "tell" | "execute" | "write" | "accept" | "skip" | "commit" | "wait";
+  readonly did: RuleAction;
   /** The kind of the message, the field, the timer, or the committed round. Empty for `execute`, and for a replica that waits. */
   readonly name: string;
   /** Completes the heading "Why …". */
@@ -91,6 +110,10 @@ export interface Question {
   readonly tick: number;
   /** For a `skip` in the past: the tick from which the replica could have acted. Its next step after `tick` gives up. */
   readonly since?: number;
+  /** The answer, if the rules have been traced already. */
+  readonly calls?: readonly RuleCall[];
+  /** True if neither earlier steps matter, nor early returns that were not taken. That is always so for a `skip`. */
+  readonly isDirect?: boolean;
   readonly isAfterRestart?: boolean;
   /** The lines that mention these fields matter most. */
   readonly fields?: readonly string[];

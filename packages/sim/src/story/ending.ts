@@ -7,11 +7,14 @@ import type { Names } from "./names.js";
 import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
 import type { Plot } from "./plot.js";
 
-/** Adds what any story can have: an odd lie, a broken invariant, and the input at which a replica has crashed. */
-export function completed(plot: Plot, names: Names, ending: Ending): Ending {
+/**
+ * Adds what any story can have: an odd lie, a broken invariant, and the input at which a replica has crashed.
+ * @param last further sentences at its end
+ */
+export function completed(plot: Plot, names: Names, ending: Ending, last: readonly Draft[]): Ending {
   const lie = oddLieOf(plot, names);
   const lies = lie?.drafts ?? ending.questions.map((each) => contentDraft(plot, names, each));
-  const drafts = truthy([...lies, brokenInvariantOf(plot, names), crashOf(plot, names), ...ending.drafts]);
+  const drafts = truthy([...lies, brokenInvariantOf(plot, names), crashOf(plot, names), ...ending.drafts, ...last]);
   return {
     ...ending,
     // The sentences about a stall describe a state, and not one event after another.

@@ -1,6 +1,6 @@
 import { distinct, groupBy, range, runsOf, sum, truthy, viewName } from "@bft/core";
 import { harmName } from "./counterfactual.js";
-import { type Draft, type Ending, type Loop, type Mark, WEIGHTS } from "./drafts.js";
+import { type Draft, type Ending, type Loop, type Mark, type Turn, type TurnStep, WEIGHTS } from "./drafts.js";
 import type { Locks } from "./locks.js";
 import { claimSigns, idsText, isReport, TERMS, VERBS } from "./marks.js";
 import type { Names } from "./names.js";
@@ -9,7 +9,7 @@ import type { Plot } from "./plot.js";
 import { NIL } from "./reading.js";
 import { likenessText } from "./stalls/loop.js";
 import { absenceOf } from "./stalls/turn.js";
-import type { Grid, Row, Words } from "./story.js";
+import type { Row, Story, Tone, Words } from "./story.js";
 import { type Chapter, summaryOf } from "./views.js";
 
 /** The grid summarizes views until it has at most so many lines, apart from the views that the cause refers to. */
@@ -17,28 +17,61 @@ const LINES_MAX = 30;
 /** More columns don't fit into 80 characters. */
 const COLUMNS_MAX = 6;
 
+/** The way into a loop gets fewer lines, because the turn matters more. */
+const WAY_IN_LINES = 14;
+
 /** A row before the replicas have their columns. `kind` is set if the row shows reports. */
 type Step = Words & Readonly<{ label: string; view?: number; marks: readonly Mark[] | null; kind?: string | undefined }>;
 
-export function gridOf(plot: Plot, names: Names, locks: Locks, chapters: readonly Chapter[], ending: Ending): Grid {
-  const { loop } = ending;
-  const changes = groupBy(locks.changes(), ({ view }) => view);
+export type Picture = Pick<Story, "grid" | "loopRows">;
+
+export function pictureOf(plot: Plot, names: Names, locks: Locks, chapters: readonly Chapter[], ending: Ending): Picture {
+  const { loop, turn } = ending;
+  const changes = groupBy([...locks.changes(), ...(loop === undefined ? [] : (turn?.steps ?? []))], ({ view }) => view);
   const stepsIn = (chapter: Chapter) => stepsOf(plot, names, chapter, changes.get(chapter.view) ?? [], ending);
   const last =
     chapters.findLast(({ weight }) => weight > WEIGHTS.routine || ending.label === "stuck")?.view ?? Number.POSITIVE_INFINITY;
   const before = chapters.filter(({ view }) => (loop === undefined ? view <= last : view < loop.next - loop.views.length));
-  const turn = chapters.filter(({ view }) => loop?.views.includes(view)).flatMap(stepsIn);
+  const inLoop = chapters.filter(({ view }) => loop?.views.includes(view)).flatMap(stepsIn);
+  const room = turn === undefined ? LINES_MAX - heightOf(inLoop) : WAY_IN_LINES;
+  const wayIn = turn === undefined ? [] : [note(turn.wayIn, "decision")];
+  const end = truthy([ending.end]).map(({ text, tone, marks = [] }) => ({
+    label: turn ? "by now" : "the end",
+    text,
+    tone,
+    marks,
+  }));
+  const again =
+    loop === undefined ? inOneView(names, turn) : aroundLoop(plot, names, locks, loop, turn, inTrueOrder(inLoop, plot.correct));
   const steps: readonly Step[] = [
-    ...inTrueOrder(shortened(plot, names, before, stepsIn, LINES_MAX - heightOf(turn)), plot.correct),
-    ...(loop === undefined ? [] : aroundLoop(plot, names, locks, loop, inTrueOrder(turn, plot.correct))),
-    ...ending.drafts.flatMap(({ text, tone, marks }) => (marks ? { label: "the end", text, tone, marks } : [])),
+    ...wayIn,
+    ...inTrueOrder(shortened(plot, names, before, stepsIn, room), plot.correct),
+    ...end,
+    ...again,
   ];
   const { columns, hidden } = columnsOf(plot, steps, ending);
-  const rows = steps.flatMap(({ marks, label, view = null, text, tone }): Row[] => {
-    const cells = marks && columns.map(({ replicas }) => cellOf(marks, replicas[0] ?? 0));
-    return cells?.every(({ length }) => length === 0) ? [] : [{ label, view, text, tone, cells }];
-  });
-  return { columns, rows, legend: legendOf(plot, names, steps, hidden) };
+  const cellsOf = ({ marks }: Step) => marks && columns.map(({ replicas }) => cellOf(marks, replicas[0] ?? 0));
+  const shown = steps.filter((step) => !cellsOf(step)?.every(({ length }) => length === 0));
+  const rows = shown.map(
+    (step): Row => ({ label: step.label, view: step.view ?? null, text: step.text, tone: step.tone, cells: cellsOf(step) }),
+  );
+  const ofLoop = turn === undefined ? [] : [...wayIn, ...again];
+  return {
+    grid: { columns, rows, legend: legendOf(plot, names, steps, hidden) },
+    loopRows: shown.flatMap((step, index) => (ofLoop.includes(step) ? index : [])),
+  };
+}
+
+function note(text: string, tone: Tone = "fatal"): Step {
+  return { label: "", text, tone, marks: null };
+}
+
+const ONE_TURN = "The loop, one turn:";
+
+function inOneView(names: Names, turn: Turn | undefined): readonly Step[] {
+  if (turn === undefined) return [];
+  const steps = turn.steps.map(({ view, text, tone, marks = null }) => ({ label: names.view(view), view, text, tone, marks }));
+  return [note(ONE_TURN, "decision"), ...steps, note(turn.same)];
 }
 
 function cellOf(marks: readonly Mark[], replica: number): readonly Words[] {
@@ -56,7 +89,7 @@ function stepsOf(
   names: Names,
   { view, drafts }: Chapter,
   changes: readonly Draft[],
-  { causes = [], label: end, voted = [] }: Ending,
+  { causes = [], label: end, voted = [], turn }: Ending,
 ): readonly Step[] {
   const label = names.view(view);
   // A mere timeout only shows that the view begins. But a stall can consist of just these.
@@ -67,7 +100,12 @@ function stepsOf(
     sent.some((one) => plot.isVote(one)) && (tick > opened || voted.includes(view));
   const hasMore = drafts.some((each) => each.sent !== undefined && !isBare(each));
   const lastTalk = plot.lacksProposal(view) ? drafts.findLast(({ sent }) => sent !== undefined) : undefined;
-  const all = [...drafts, ...changes].sort((a, b) => a.tick - b.tick);
+  // A row has all messages of its kind, so the move that has told one of them follows it.
+  const tickOf = (one: TurnStep | Draft) => {
+    const row = "lies" in one ? drafts.find(({ sent }) => sent?.some(({ signed }) => one.lies?.includes(signed))) : undefined;
+    return (row ?? one).tick;
+  };
+  const all = [...drafts, ...changes].sort((a, b) => tickOf(a) - tickOf(b));
   return all.flatMap((each): Step[] => {
     const { text, tone, marks, sent } = each;
     const here = causes.filter((cause) =>
@@ -77,7 +115,8 @@ function stepsOf(
             ({ replica, tick, isStart = true }) => sent === undefined && isStart && replica === cause.from && tick === cause.tick,
           ),
     );
-    if (marks === undefined) return tone === "fault" && end === "stuck" ? [{ label, view, text, tone, marks: null }] : [];
+    const isSentence = (tone === "fault" && end === "stuck") || turn?.steps.some((move) => move === each);
+    if (marks === undefined) return isSentence ? [{ label, view, text, tone, marks: null }] : [];
     if (isBare(each) && hasMore && !isTelling(each) && here.length === 0 && each !== lastTalk) return [];
     const pointers = here.map(({ from, tick }): Mark => {
       const index = marks.findLast((one) => one.replica === from && one.tick === tick)?.index;
@@ -132,7 +171,14 @@ function shortened(
 }
 
 /** One turn of the leaders, between the locks before it and those after it. */
-function aroundLoop(plot: Plot, names: Names, locks: Locks, loop: Loop, turn: readonly Step[]): readonly Step[] {
+function aroundLoop(
+  plot: Plot,
+  names: Names,
+  locks: Locks,
+  loop: Loop,
+  turn: Turn | undefined,
+  steps: readonly Step[],
+): readonly Step[] {
   const { core, views, next } = loop;
   const held = (label: string, view: number): Step => {
     const marks = core.flatMap((replica) => {
@@ -143,13 +189,12 @@ function aroundLoop(plot: Plot, names: Names, locks: Locks, loop: Loop, turn: re
     });
     return { label, text: `What the replicas remember when they enter ${names.view(view)}.`, tone: "plain", marks };
   };
-  const likeness = likenessText(plot, names, locks, loop);
-  const note = (text: string): Step => ({ label: "", text, tone: "fatal", marks: null });
+  const likeness = turn?.same ?? likenessText(plot, names, locks, loop);
   const [first = next] = views;
   return [
-    note(`Some ${plot.protocol.words.view}s after the faults:`),
+    turn === undefined ? note(`Some ${plot.protocol.words.view}s after the faults:`) : note(ONE_TURN, "decision"),
     held(names.view(first), first),
-    ...turn,
+    ...steps,
     held(names.view(next), next),
     ...(likeness === null ? [] : [note(likeness)]),
   ];

@@ -6,6 +6,7 @@ import { isSteered } from "../plan/plan.js";
 import type { Ending } from "./drafts.js";
 import { ids, type Names } from "./names.js";
 import type { Plot } from "./plot.js";
+import { witnessText } from "./stalls/ruling.js";
 
 const HEADLINES: Readonly<Record<Harm, (plot: Plot, names: Names, ending: Pick<Ending, "loop">) => string>> = {
   fork: forkText,
@@ -83,14 +84,18 @@ function stallText(plot: Plot, names: Names, { loop }: Pick<Ending, "loop">): st
   const since = `${timeText(violation.at - (healed?.at ?? 0))} of simulated time after the faults have ended`;
   const executed = plot.executions.map(({ replica }) => replica);
   const behind = violation.replicas.filter((id) => !executed.includes(id));
-  if (executed.length > 0 || waiting === undefined) {
-    const state =
-      behind.length === 0 || waiting !== undefined
-        ? "the cluster has not recovered"
-        : `${replicasText(behind)} still ${behind.length > 1 ? "lag" : "lags"} behind`;
-    return `A stall at ${names.seq()}: ${since}, ${state}.`;
+  const state =
+    behind.length === 0 || waiting !== undefined
+      ? "the cluster has not recovered"
+      : `${replicasText(behind)} still ${behind.length > 1 ? "lag" : "lags"} behind`;
+  const request =
+    executed.length > 0 || waiting === undefined ? null : operationsName(waiting.operations, waiting.operations.length);
+  const { witness } = violation;
+  if (witness !== undefined) {
+    const harm = request === null ? state : `${request} has no answer`;
+    return `A ${witness.kind === "loop" ? "livelock" : "stall"} at ${names.seq()}: ${harm}. ${witnessText(plot, witness)}`;
   }
-  const request = operationsName(waiting.operations, waiting.operations.length);
+  if (request === null) return `A stall at ${names.seq()}: ${since}, ${state}.`;
   const how = loop === undefined ? "" : ` One ${protocol.words.view} follows another, and none decides.`;
   return `A ${isSteered(plot.plan) ? "livelock" : "stall"} at ${names.seq()}: ${request} has no answer, even ${since}.${how}`;
 }

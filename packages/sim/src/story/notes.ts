@@ -1,6 +1,7 @@
 import type { Signed, TraceEvent } from "@bft/core";
 import type { EventOf } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
+import type { Move, TimedLie } from "../plan/moves.js";
 
 // What a `Recording` notes about a run.
 
@@ -62,6 +63,24 @@ export interface Execution extends Moment, Pick<EventOf<"executed">, "replica" |
   /** What a protocol of one file has given to `execute` as `because`. */
   readonly proof?: unknown;
   readonly reaction: Reaction | null;
+}
+
+/** A message has started a timer of a correct replica anew, while that timer was running. */
+export interface Restart extends Moment {
+  readonly replica: number;
+  readonly timer: string;
+  readonly ms: number;
+  readonly cause: Letter;
+  /** How often this timer has fired before. */
+  readonly firings: number;
+}
+
+/** A lie that a line of the adversary has told after the faults, in one of its turns. */
+export interface ToldMove extends Moment {
+  readonly move: Move & TimedLie;
+  readonly turn: number;
+  readonly letter: Letter;
+  readonly receiver: number;
 }
 
 export type Noted = TraceEvent & Moment;

@@ -1,4 +1,5 @@
-import { placeOf, type RuleCall } from "./slice.js";
+import type { RuleCall } from "./evaluations.js";
+import { placeOf } from "./slice.js";
 
 /**
  * What holds one replica back, as of its latest step. Each run of `advance` replaces the one before, which might have
@@ -7,6 +8,8 @@ import { placeOf, type RuleCall } from "./slice.js";
 export class Obstacles {
   #inAdvance: RuleCall[] = [];
   #onMessages: RuleCall[] = [];
+  /** The certificates that `onMessage` has asked for in vain. It asks again when the next vote comes. */
+  readonly #unformed = new Map<string, RuleCall>();
   #isAdvancing = false;
   /** The timed conditions that have come true since the memory last changed. Such a timer only repeats something. */
   readonly #repeating = new Set<string>();
@@ -22,6 +25,7 @@ export class Obstacles {
       if (call.did === "run") this.#onRun(call.name);
       if (call.did === "write") this.#onWrite();
       if (call.did === "pass") this.#onPass(call);
+      if (call.did === "lack" || call.did === "fetch") this.#onLack(call);
       if (call.did === "skip") (this.#isAdvancing ? this.#inAdvance : this.#onMessages).push(call);
     }
   }
@@ -36,9 +40,24 @@ export class Obstacles {
 
   /** The conditions that keep the replica from sending this kind of message. With an empty kind, from going on. */
   skips(kind: string): readonly RuleCall[] {
-    const all = [...this.#onMessages, ...this.#inAdvance].filter(({ did, name }) => did === "skip" && name === kind);
-    const latest = new Map(all.map((call) => [keyOf(call), call]));
-    return [...latest].flatMap(([key, call]) => (this.#repeating.has(key) ? [] : call));
+    const latest = new Map(this.#onMessages.map((call) => [keyOf(call), call]));
+    const all = [...latest.values(), ...this.#inAdvance].filter(({ did, name }) => did === "skip" && name === kind);
+    return all.filter((call) => !this.#repeating.has(keyOf(call)));
+  }
+
+  /** What the last run of `advance` has asked for in vain. */
+  get lacks(): readonly RuleCall[] {
+    return this.#inAdvance.filter(({ did }) => did !== "skip");
+  }
+
+  get unformed(): readonly RuleCall[] {
+    return [...this.#unformed.values()];
+  }
+
+  #onLack(call: RuleCall): void {
+    const { needs, fields } = call.shortage ?? {};
+    if (this.#isAdvancing) this.#inAdvance.push(call);
+    else if (typeof needs === "string") this.#unformed.set(`${needs} ${JSON.stringify(fields)}`, call);
   }
 
   #onRun(rule: string): void {
@@ -56,7 +75,9 @@ export class Obstacles {
     if (condition?.isTimed) this.#repeating.add(key);
     this.#onMessages = this.#onMessages.filter((call) => keyOf(call) !== key);
     // In a loop, the same line can stop one item and let the next one through.
-    this.#inAdvance = this.#inAdvance.filter((call) => keyOf(call) !== key || call.stack[0]?.subject !== condition?.subject);
+    const isPassed = (call: RuleCall) =>
+      call.did === "skip" && keyOf(call) === key && call.stack[0]?.subject === condition?.subject;
+    this.#inAdvance = this.#inAdvance.filter((call) => !isPassed(call));
   }
 }
 

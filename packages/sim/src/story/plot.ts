@@ -62,7 +62,8 @@ export class Plot {
   readonly #deadlines = new Map<string, number>();
   readonly #left = new Map<string, Message | undefined>();
 
-  constructor(plan: Plan, recording: Recording, violation: Violation) {
+  /** @param endsAt for a loop, whose later turns say nothing new */
+  constructor(plan: Plan, recording: Recording, violation: Violation, endsAt = Number.POSITIVE_INFINITY) {
     const until = <T extends { readonly at: number }>(all: readonly T[]) => all.filter(({ at }) => at <= this.endsAt);
     this.plan = plan;
     const { decisions, hasRounds } = recording.reports;
@@ -75,7 +76,7 @@ export class Plot {
     // The checkers judge an execution only once it is durable. By then, its rival can have come, too.
     const isDeferred =
       stakeOf(plan, this.liars) > (this.protocol.toleratesLies ? plan.faults : 0) && violation.checker !== "agreement";
-    this.endsAt = isDeferred ? violation.at + ROUNDING_MS : Number.POSITIVE_INFINITY;
+    this.endsAt = isDeferred ? violation.at + ROUNDING_MS : endsAt;
     this.end = recording.lastTickAt(this.endsAt);
     this.events = until(recording.events);
     this.#lives = this.events.flatMap((each) =>
@@ -260,6 +261,11 @@ export class Plot {
   viewAt(tick: number, replicas = this.correct): number {
     const views = replicas.flatMap((id) => this.sentBy(id).findLast((each) => each.tick < tick)?.view ?? []);
     return Math.max(...views, this.messages.find(({ from }) => !this.lies(from))?.view ?? 0);
+  }
+
+  /** The view in which a replica is at the end. Its messages can name later ones. */
+  standingOf(replica: number): number {
+    return this.reactions.findLast((each) => each.replica === replica)?.place?.view ?? 0;
   }
 
   /** The same for messages of one kind, view and batch, if they also agree in what a certificate needs. */

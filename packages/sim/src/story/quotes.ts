@@ -1,19 +1,13 @@
-import { groupBy, range, viewInEpoch } from "@bft/core";
-import { simulate } from "../run/simulate.js";
-import type { World } from "../world/world.js";
+import { distinct, groupBy, range, viewInEpoch } from "@bft/core";
 import { type Draft, draft, type Question, WEIGHTS } from "./drafts.js";
+import type { RuleCall } from "./evaluations.js";
 import type { Names } from "./names.js";
 import type { Execution } from "./notes.js";
 import { Obstacles } from "./obstacles.js";
 import type { Message, Plot } from "./plot.js";
-import { nearest, placeOf, type RuleCall } from "./slice.js";
+import { nearest, placeOf } from "./slice.js";
 import type { Quote } from "./story.js";
-
-/**
- * Watches the rules while `run` runs. `calls` returns those since the previous time.
- * The driver provides it, because this package cannot read files.
- */
-export type Tracer = (run: (calls: () => readonly RuleCall[]) => void) => void;
+import { type Tracer, trace } from "./trace.js";
 
 export function whySent(names: Names, message: Message): Question {
   const { from, view, tick, kind } = message;
@@ -46,7 +40,9 @@ const LINES_MAX = 7;
 
 /** A heading for each question that has an answer, and its lines in the order of the file. */
 export function quotesOf(plot: Plot, names: Names, questions: readonly Question[], tracer: Tracer): readonly Draft[] {
-  const answers = answersTo(plot, questions, tracer);
+  const open = questions.filter(({ calls }) => calls === undefined);
+  const known = questions.flatMap((question) => (question.calls === undefined ? [] : [[question, question.calls] as const]));
+  const answers = new Map([...known, ...answersTo(plot, open, tracer)]);
   const answered = questions.flatMap((question) => {
     const rival = question.disputed && questions.find((each) => each.disputed && each !== question);
     const fields = question.did === "accept" ? plot.certificates.map(({ name }) => name) : [];
@@ -55,7 +51,7 @@ export function quotesOf(plot: Plot, names: Names, questions: readonly Question[
   });
   // Several replicas often do the same for the same reason.
   const topicOf = (question: Question) =>
-    `${question.disputed ? question.replica : question.did} ${answers.get(question)?.map(({ stack }) => placeOf(stack[0]?.source()))}`;
+    `${question.disputed ? question.replica : question.did} ${distinct((answers.get(question) ?? []).map(({ stack }) => placeOf(stack[0]?.source())))}`;
   const topics = [...groupBy(answered, ({ question }) => topicOf(question)).values()].slice(0, QUESTIONS_MAX);
   const chosen = topics.map(([topic]) => ({ ...topic, lines: [] as Quote[] }));
   // The questions take turns, so each line stands where it is nearest. Two decisions repeat the lines where they part.
@@ -104,28 +100,4 @@ function answersTo(plot: Plot, questions: readonly Question[], tracer: Tracer): 
   });
   for (const [question, held] of obstacles) answers.set(question, held.skips(question.name));
   return answers;
-}
-
-/** Runs the plan again up to the tick `last`, and gives `onStep` what the rules have done in each step. */
-export function trace(
-  { plan }: Plot,
-  tracer: Tracer,
-  last: number,
-  onStep: (replica: number, tick: number, calls: readonly RuleCall[]) => void,
-): void {
-  let tick = 0;
-  let world: World | undefined;
-  if (last === 0) return;
-  tracer((calls) => {
-    simulate(plan, () => {}, [], {
-      onWorld(started) {
-        world = started;
-      },
-      onStep({ replica }) {
-        tick += 1;
-        if (tick <= last) onStep(replica, tick, calls());
-        if (tick === last) world?.end();
-      },
-    });
-  });
 }

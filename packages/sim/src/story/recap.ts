@@ -31,7 +31,7 @@ export function lastStepOf(plot: Plot, replica: number): Message | undefined {
 }
 
 /** The most important sentences first. */
-export function recapOf(plot: Plot, names: Names, { voted = [], odd = [], views, label, loop }: Ending): readonly Recap[] {
+export function recapOf(plot: Plot, names: Names, { voted = [], odd = [], views, label, loop, turn }: Ending): readonly Recap[] {
   const keyViews = distinct([...voted, ...views]).slice(0, VIEWS_MAX);
   const dated = plot.messages.filter(({ namesView }) => namesView);
   const rest = restOf(plot, dated);
@@ -39,9 +39,11 @@ export function recapOf(plot: Plot, names: Names, { voted = [], odd = [], views,
   const liesIn = (view: number | null) => liesRecap(plot, names, view, saidIn(view));
   const stepsIn = (view: number | null) => stepsRecap(plot, names, view, saidIn(view));
   const lying = distinct(dated.filter((each) => isTakenLie(plot, each)).map(({ view }) => view));
-  const others = without(lying, ...odd, ...keyViews);
+  // In a loop within one view, the same lies come in each turn, and name ever later views.
+  const repeatsLies = turn !== undefined && loop === undefined;
+  const others = repeatsLies ? [] : without(lying, ...odd, ...keyViews);
   const steps = [...keyViews, null].flatMap(stepsIn);
-  const lies = distinct([...odd, ...keyViews, null]).flatMap(liesIn);
+  const lies = distinct([...odd, ...keyViews, ...(repeatsLies ? [] : [null])]).flatMap(liesIn);
   // A stall has its cause at the beginning, and a fork near its end.
   const all =
     label === "stuck"

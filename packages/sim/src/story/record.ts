@@ -2,9 +2,11 @@ import { getOrCreate, messageIdOf, type Signed, type TraceEvent } from "@bft/cor
 import type { Action } from "../plan/plan.js";
 import type { Watcher } from "../run/simulate.js";
 import type { Step } from "../world/environment.js";
+import type { RunningTimer } from "../world/scheduler.js";
 import type { Flight, World } from "../world/world.js";
-import type { Execution, Letter, Moment, Noted, Reaction } from "./notes.js";
+import type { Execution, Letter, Moment, Noted, Reaction, Restart, ToldMove } from "./notes.js";
 import { Reports } from "./reports.js";
+import { AfterFaults } from "./stalls/after-faults.js";
 
 /** These messages only help replicas that are behind, and they make up most of a long run. */
 const HOUSEKEEPING: ReadonlySet<string> = new Set(["status", "checkpoint"]);
@@ -25,6 +27,7 @@ export class Recording implements Watcher {
   /** The latest step of each replica. */
   readonly lastSteps = new Map<number, Reaction>();
   readonly reports = new Reports();
+  #afterFaults: AfterFaults | null = null;
   readonly #byId = new Map<string, Letter>();
   readonly #honest = new Set<string>();
   readonly #broadcast = new WeakSet<Signed>();
@@ -52,8 +55,22 @@ export class Recording implements Watcher {
     return this.#world?.scripted.missed.has(action) === true;
   }
 
+  get moves(): readonly ToldMove[] {
+    return this.#afterFaults?.moves ?? [];
+  }
+
+  get restarts(): readonly Restart[] {
+    return this.#afterFaults?.restarts ?? [];
+  }
+
+  /** The timers of a replica that run at the end. */
+  timersOf(replica: number): readonly RunningTimer[] {
+    return this.#world?.replicas[replica]?.timers.all() ?? [];
+  }
+
   readonly onWorld = (world: World): void => {
     this.#world = world;
+    this.#afterFaults = world.plan.heal.withinMs === undefined ? new AfterFaults(world) : null;
   };
 
   readonly onStep = ({ process, replica, machine, input, honest: effects }: Step): void => {
@@ -77,6 +94,7 @@ export class Recording implements Watcher {
     const hasLocked = this.reports.note(process, input.kind === "start", effects);
     const isKept = hasLocked || news.length > 0 || input.kind === "start" || effects.some(({ kind }) => kind === "persist");
     const cause = input.kind === "timer-fired" ? input.timer : letter;
+    this.#afterFaults?.onStep(this.#now, replica, cause, effects);
     const remembered = isKept ? (machine.remembered?.() ?? this.reports.memoryOf(process)) : undefined;
     const place = isKept && this.#world?.protocol.placeOf === undefined ? placeOf(machine) : undefined;
     const reaction = { ...this.#now, replica, isCopy: process !== replica, cause, honest: news, remembered, place };

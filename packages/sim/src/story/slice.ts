@@ -1,5 +1,6 @@
 import { distinct, groupBy, isObject, listed, sum, truthy } from "@bft/core";
 import type { Question } from "./drafts.js";
+import type { Evaluation, RuleCall, Source } from "./evaluations.js";
 import { ids, type Names, votesWithin } from "./names.js";
 import type { Fields } from "./notes.js";
 import { isLink } from "./odd/traits.js";
@@ -7,54 +8,6 @@ import type { Quote } from "./story.js";
 
 // The lines of a protocol that have led to a step. This is dynamic slicing (Korel and Laski, 1988): from the statement
 // that acts, follow what it has read and the conditions under which it ran. A story has room only for the nearest ones.
-
-/** A line of a user's file. */
-export type Source = Omit<Quote, "value" | "rank">;
-
-/** A statement of a protocol, as it has run once. */
-export interface Evaluation {
-  /** Null if the statement is not in the user's files. */
-  source(): Source | null;
-  /**
-   * A `choice` compares, selects or counts, and `plain` only passes a value on. `volatile` is a variable that outlives
-   * the step, but not a restart.
-   */
-  readonly role: "condition" | "choice" | "plain" | "volatile";
-  /** How many statements read the variable that it sets. */
-  readonly readers: number;
-  readonly value: unknown;
-  /** The variable of its loop, or the first argument of its function. */
-  readonly subject: unknown;
-  /** The fields of the memory that it has read. */
-  readonly fields: ReadonlyMap<string, unknown>;
-  /** The statements that have set the variables which it reads, and the returns of the functions that it calls. */
-  readonly inputs: readonly Evaluation[];
-  /** The statements that have written the fields of the memory which it reads. */
-  readonly writers: readonly Evaluation[];
-  /** The conditions under which it stands. */
-  readonly conditions: readonly Evaluation[];
-  /** The early returns before it that were not taken. */
-  readonly guards: readonly Evaluation[];
-  /** The conditions in the functions that it calls. */
-  readonly tests: readonly Evaluation[];
-  /** True if it has asked a timer, itself or in a function that it calls. */
-  readonly isTimed: boolean;
-}
-
-/** What a protocol's rules have done, or have not done (`skip`), with the statement that is responsible. */
-export interface RuleCall extends Pick<Question, "name"> {
-  /**
-   * With `pass`, a condition that can skip something has let the rules go on. With `run`, the rule `name` begins,
-   * which is `advance` or `onMessage`.
-   */
-  readonly did: Question["did"] | "pass" | "run";
-  /** For `tell`, the message. For `execute`, its `seq`. */
-  readonly about?: Fields | undefined;
-  /** The statement, and those that have called its function. */
-  readonly stack: readonly Evaluation[];
-  /** For a commit: all that the rules have evaluated on their way to it. */
-  readonly before?: readonly Evaluation[];
-}
 
 /** How far a line is from the one that acts. The nearest ones are quoted. */
 const DISTANCES = {
@@ -83,6 +36,8 @@ const DISTANCES = {
   trivial: 3,
   /** A line about a disputed leader that has given both sides the same. */
   agreed: 2,
+  /** A function that returns nothing has declined to act. */
+  declining: -3,
   /** Whether requests wait matters only for a step that is not taken. */
   busy: 3,
   most: 5,
@@ -106,6 +61,7 @@ export function nearest(
   calls: readonly RuleCall[],
   rival?: RuleCall,
 ): readonly Omit<Quote, "rank">[] {
+  if (question.did === "wait") return calls.flatMap(restartOf);
   const { isAfterRestart = false, fields = [] } = question;
   const isSkip = question.did === "skip";
   const distances = new Map<Evaluation, number>();
@@ -121,7 +77,7 @@ export function nearest(
     // A function that returns nothing has only its conditions to explain that.
     if (isSkip && each.value === undefined) for (const test of each.tests) visit(test, distance);
     // Neither an earlier step nor an early return that was not taken holds a replica back.
-    if (isSkip) return;
+    if (isSkip || question.isDirect) return;
     for (const writer of each.writers) visit(writer, distance + DISTANCES.memory + (isCommon(writer) ? DISTANCES.common : 0));
     for (const guard of each.guards) visit(guard, distance + DISTANCES.guard);
   };
@@ -143,6 +99,7 @@ export function nearest(
       code.split(/\W+/).some((word) => fields.includes(word)) && DISTANCES.odd,
       !isSkip && /replica\.(isBusy|waiting)/.test(code) && DISTANCES.busy,
       typeof each.value === "number" && isCommon(each) && DISTANCES.trivial,
+      isSkip && each.value === undefined && code.startsWith("return") && DISTANCES.declining,
       code.startsWith("for (") || (each.role === "condition" && TRIVIAL.test(code))
         ? DISTANCES.trivial
         : COMPARING.test(code) && DISTANCES.comparing,
@@ -177,6 +134,13 @@ export function nearest(
   const isWithin = (one: Source) => quotes.some(({ line, code }) => line === one.line - 1 && code.endsWith(one.code));
   const lines = [...groupBy(quotes, placeOf).values()].map((all) => all.find(({ value }) => value !== null) ?? all[0]);
   return lines.filter((each) => !isWithin(each));
+}
+
+/** A timer starts anew if the last argument of `waited` changes. */
+function restartOf({ stack: [statement], about = {} }: RuleCall): readonly Omit<Quote, "rank">[] {
+  const source = statement?.source();
+  const [before, now] = [about["before"], about["round"]].map((each) => JSON.stringify(each));
+  return source ? [{ ...source, value: `the last argument of waited changes from ${before} to ${now}` }] : [];
 }
 
 /** The last evaluation of each line that was about the disputed leader or its round. */

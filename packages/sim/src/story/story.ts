@@ -20,6 +20,8 @@ export interface Story {
   /** True if `verdict` says more than the headline and the grid. */
   readonly needsVerdict: boolean;
   readonly grid: Grid;
+  /** If the witness is a loop: the index of the row with the way in, and of the rows that show one turn. Else empty. */
+  readonly loopRows: readonly number[];
   /** The views that the cause refers to, the most important first. */
   readonly keyViews: readonly number[];
   /** What was sent in the views that matter, and by liars, the most important first. It can stand in for the grid. */
@@ -49,6 +51,8 @@ export interface Scene {
 export interface Beat extends Words {
   /** Set if the beat is a line of the protocol's file. */
   readonly quote?: Quote;
+  /** Set if the story's `loopRows` say the same. */
+  readonly isDrawn?: true;
   readonly arrows: readonly Arrow[];
   /** Each replica's state after this beat. */
   readonly cards: readonly Card[];

@@ -11,6 +11,7 @@ import {
   VIEWS_PER_EPOCH,
   viewName,
 } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
 import { harmOf, type Violation } from "@bft/observe";
 import type { Plan } from "../plan/plan.js";
 import { simulate } from "../run/simulate.js";
@@ -20,17 +21,20 @@ import { type Draft, draft, type Ending, WEIGHTS } from "./drafts.js";
 import { completed } from "./ending.js";
 import { fatalOf } from "./fatal.js";
 import { glossaryOf } from "./glossary.js";
-import { gridOf } from "./grid.js";
+import { type Picture, pictureOf } from "./grid.js";
 import { headlineOf, needsVerdict } from "./headline.js";
 import { Locks } from "./locks.js";
 import { ids, Names } from "./names.js";
 import { Plot } from "./plot.js";
-import { quotesOf, type Tracer } from "./quotes.js";
+import { quotesOf } from "./quotes.js";
 import { recapOf } from "./recap.js";
 import { Recording } from "./record.js";
 import { rowsOf } from "./rows.js";
-import { stuckOf } from "./stalls/stuck.js";
+import { lassoOf } from "./stalls/lasso.js";
+import { timesOf } from "./stalls/ruling.js";
+import { type Evidence, stuckOf } from "./stalls/stuck.js";
 import type { Beat, Card, Scene, Story } from "./story.js";
+import type { Tracer } from "./trace.js";
 import { type Chapter, chaptersOf, summaryOf } from "./views.js";
 
 /** A story should have at most so many rows of so many characters, besides the labels of its scenes. */
@@ -47,10 +51,15 @@ export function storyOf(plan: Plan, tracer?: Tracer): Story | null {
 
 /** @param tracer with it, the plan runs once more, and the story quotes lines of the protocol */
 export function storyFrom(plan: Plan, recording: Recording, violation: Violation, tracer?: Tracer): Story {
-  const plot = new Plot(plan, recording, violation);
+  // The picture of a DAG has the rounds up to the last one.
+  const lasso = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
+  const plot = new Plot(plan, recording, violation, lasso?.endsAt);
   const names = new Names(plot);
   const { replicas, liars, protocol } = plot;
-  const { ending, grid, told } = protocol.hasLinks ? aboutDag(plot, names) : aboutViews(plot, names);
+  const times = timesOf(plot, recording);
+  const { ending, told, ...picture } = protocol.hasLinks
+    ? aboutDag(plot, names, times)
+    : aboutViews(plot, names, times, { lasso, tracer });
   const quotes = tracer === undefined ? [] : quotesOf(plot, names, ending.questions, tracer);
   const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
   const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : plot.viewAt(each.tick + 1, [each.from])));
@@ -63,7 +72,7 @@ export function storyFrom(plan: Plan, recording: Recording, violation: Violation
     harm: harmOf(violation.checker),
     headline: headlineOf(plot, names, ending),
     needsVerdict: needsVerdict(plot),
-    grid,
+    ...picture,
     keyViews: distinct([...marked, ...ending.views, ...(ending.loop?.views ?? ending.voted ?? [])]),
     recap: protocol.hasLinks ? [] : recapOf(plot, names, ending),
     scenes: scenesOf(plot, names, [...told, ...lines]),
@@ -73,14 +82,15 @@ export function storyFrom(plan: Plan, recording: Recording, violation: Violation
 }
 
 type Drafted = Omit<Scene, "beats"> & { readonly drafts: readonly Draft[] };
-type Outline = Readonly<{ ending: Ending; grid: Story["grid"]; told: readonly Drafted[] }>;
+type Outline = Picture & Readonly<{ ending: Ending; told: readonly Drafted[] }>;
 
-function aboutDag(plot: Plot, names: Names): Outline {
+function aboutDag(plot: Plot, names: Names, times: readonly Draft[]): Outline {
   const dag = dagScenesOf(plot, names);
-  const ending = completed(plot, names, dag.ending);
+  const ending = completed(plot, names, dag.ending, times);
   return {
     ending,
     grid: dag.grid,
+    loopRows: [],
     told: [
       { kind: "opening", label: "", drafts: dag.opening },
       { kind: "cause", ...ending },
@@ -88,12 +98,13 @@ function aboutDag(plot: Plot, names: Names): Outline {
   };
 }
 
-function aboutViews(plot: Plot, names: Names): Outline {
+function aboutViews(plot: Plot, names: Names, times: readonly Draft[], evidence: Evidence): Outline {
   const locks = new Locks(plot, names);
-  const endingOf = harmOf(plot.violation.checker) === "stall" ? stuckOf : fatalOf;
-  const ending = completed(plot, names, endingOf(plot, names, locks));
-  const chapters = chaptersOf(plot, names, ending.views);
-  return { ending, told: shortened(plot, names, chapters, ending), grid: gridOf(plot, names, locks, chapters, ending) };
+  const isStall = harmOf(plot.violation.checker) === "stall";
+  const ending = completed(plot, names, isStall ? stuckOf(plot, names, locks, evidence) : fatalOf(plot, names, locks), times);
+  const { lasso } = evidence;
+  const chapters = chaptersOf(plot, names, ending.views).filter(({ view }) => lasso?.kind !== "views" || view < lasso.next);
+  return { ending, told: shortened(plot, names, chapters, ending), ...pictureOf(plot, names, locks, chapters, ending) };
 }
 
 function scenesOf(plot: Plot, names: Names, told: readonly Drafted[]): readonly Scene[] {
@@ -103,8 +114,15 @@ function scenesOf(plot: Plot, names: Names, told: readonly Drafted[]): readonly 
     label,
     beats: drafts.map((each): Beat => {
       moments = moments.map((before, id) => momentOf(plot, each, id, before));
-      const { text, tone, arrows, quote } = each;
-      return { text, tone, arrows, ...(quote && { quote }), cards: moments.map((moment, id) => cardOf(plot, names, id, moment)) };
+      const { text, tone, arrows, quote, isDrawn } = each;
+      return {
+        text,
+        tone,
+        arrows,
+        ...(quote && { quote }),
+        ...(isDrawn && { isDrawn }),
+        cards: moments.map((moment, id) => cardOf(plot, names, id, moment)),
+      };
     }),
   }));
 }
@@ -208,7 +226,9 @@ function liarsText({ plan, liars }: Plot): string {
   const waysOf = (id: number) => {
     const named = [...plan.liars, ...later].flatMap(({ replica, behaviour }) => (replica === id ? (behaviour ?? []) : []));
     // A search writes all messages of its liars into the script.
-    const isScripted = plan.actions.some((each) => each.kind === "tell" && each.replica === id);
+    const isScripted =
+      plan.actions.some((each) => each.kind === "tell" && each.replica === id) ||
+      plan.heal.moves?.some((each) => each.kind === "lie" && each.liars.includes(id));
     const twin = plan.twins.includes(id) && "it runs as two copies with one key";
     return distinct(truthy([twin, ...named.filter((name) => !isScripted || name !== "silent")])).join(", ");
   };

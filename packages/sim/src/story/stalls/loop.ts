@@ -26,7 +26,7 @@ export function loopOf(plot: Plot, names: Names, locks: Locks, core: readonly nu
   return { core, views: range(Math.max(0, highest - first)).map((i) => first + i), next: highest, likeness: null };
 }
 
-function likenessOf(names: Names, locks: Locks, core: readonly number[], view: number, length: number): Loop["likeness"] {
+export function likenessOf(names: Names, locks: Locks, core: readonly number[], view: number, length: number): Loop["likeness"] {
   const claimsBefore = (at: number) =>
     core.flatMap((id) => names.claimsIn(locks.before(id, at)).map((claim) => ({ ...claim, id })));
   const [before, after] = [claimsBefore(view), claimsBefore(view + length)];

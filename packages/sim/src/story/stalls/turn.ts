@@ -1,6 +1,6 @@
 import { capital, groupBy, truthy, without } from "@bft/core";
 import { hasCertificate, thresholdOf } from "../certificates.js";
-import { arrowsOf, type Draft, draft, type Loop, type Question, WEIGHTS } from "../drafts.js";
+import { arrowsOf, type Draft, draft, type Loop, type Placed, type Question, WEIGHTS } from "../drafts.js";
 import type { Locks } from "../locks.js";
 import { isReport } from "../marks.js";
 import { countText, ids, idsDo, type Names, sendersOf } from "../names.js";
@@ -24,18 +24,18 @@ export function absenceOf(plot: Plot, replica: number, tick = plot.end): string 
 }
 
 /** One sentence for each view of the turn. */
-export function turnOf(plot: Plot, names: Names, locks: Locks, { core, views }: Loop): readonly Draft[] {
+export function turnOf(plot: Plot, names: Names, locks: Locks, { core, views }: Loop): readonly Placed[] {
   const messages = groupBy(plot.messages, ({ view }) => view);
-  const drafts = views.map((view) => {
+  return views.flatMap((view) => {
     const inView = messages.get(view) ?? [];
     const proposal = proposalIn(inView, core);
     const text =
       proposal === undefined ? idleText(plot, names, view, inView) : proposalText(plot, names, locks, core, proposal, inView);
     const shown = inView.filter(({ phase }) => phase === (proposal === undefined ? null : 1));
     const tick = Math.max(0, ...shown.map((each) => each.tick));
-    return text && draft(`${capital(names.view(view))}: ${text}.`, "plain", WEIGHTS.vital, tick, arrowsOf(plot, names, shown));
+    const arrows = arrowsOf(plot, names, shown);
+    return text ? { ...draft(`${capital(names.view(view))}: ${text}.`, "plain", WEIGHTS.vital, tick, arrows), view } : [];
   });
-  return truthy([...drafts, streakOf(plot, messages)]);
 }
 
 function proposalIn(inView: readonly Message[], core: readonly number[]): Message | undefined {
@@ -118,13 +118,13 @@ function proposalText(
 }
 
 /** A chain decides only after some certified blocks in a row. This counts the views in a row that can certify one. */
-function streakOf(plot: Plot, messages: ReadonlyMap<number, readonly Message[]>): Draft | null {
+export function streakOf(plot: Plot): Draft | null {
   if (plot.messages.every(({ seq }) => seq === null || seq === plot.seq)) return null;
   const has = (id: number, vote: Message) =>
     plot.stakeBehind(plot.had(vote, id, plot.end)) >= thresholdOf(plot, vote).stake || hasCertificate(plot, vote, id, plot.end);
   const hasQuorum = (vote: Message) => vote.phase === 1 && plot.correct.some((id) => has(id, vote));
   const streaks = new Map<number, number>();
-  for (const [view, all] of [...messages].sort(([a], [b]) => a - b))
+  for (const [view, all] of [...groupBy(plot.messages, ({ view }) => view)].sort(([a], [b]) => a - b))
     if (all.some(hasQuorum)) streaks.set(view, (streaks.get(view - 1) ?? 0) + 1);
   const most = Math.max(0, ...streaks.values());
   const text = `At most ${countText(most)} ${plot.protocol.words.view}s in a row bring a quorum of votes to a correct replica.`;

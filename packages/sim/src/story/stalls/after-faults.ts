@@ -1,0 +1,62 @@
+import { type Effect, isRuntimeTimer } from "@bft/core";
+import { inTurn } from "../../plan/moves.js";
+import type { Telling } from "../../plan/plan.js";
+import type { World } from "../../world/world.js";
+import type { Letter, Moment, Restart, ToldMove } from "../notes.js";
+
+/** The part of a `Recording` that a loop needs: the lies of the adversary's lines, and the timers that messages restart. */
+export class AfterFaults {
+  readonly moves: ToldMove[] = [];
+  readonly restarts: Restart[] = [];
+  readonly #world: World;
+  /** A map's iterator also sees later entries, as long as it has never run out. */
+  readonly #tellings: Iterator<Telling>;
+  #seen = 0;
+  readonly #running = new Set<string>();
+  readonly #firings = new Map<string, number>();
+
+  constructor(world: World) {
+    this.#world = world;
+    this.#tellings = world.scripted.told.keys();
+  }
+
+  onStep(now: Moment, replica: number, cause: Letter | string | null, effects: readonly Effect[]): void {
+    const letter = cause instanceof Object ? cause : null;
+    for (; this.#seen < this.#world.scripted.told.size; this.#seen++) {
+      const telling: Telling = this.#tellings.next().value;
+      if (letter?.from === telling.replica && replica === telling.receiver) this.#noteMove(now, telling, letter);
+    }
+    if (typeof cause === "string") this.#onFired(`${replica} ${cause}`);
+    for (const effect of effects) {
+      if (effect.kind === "cancel-timer") this.#running.delete(`${replica} ${effect.timer}`);
+      if (effect.kind !== "start-timer" || isRuntimeTimer(effect.timer)) continue;
+      const key = `${replica} ${effect.timer}`;
+      const firings = this.#firings.get(key) ?? 0;
+      if (letter !== null && this.#running.has(key))
+        this.restarts.push({ ...now, replica, timer: effect.timer, ms: effect.delayMs, cause: letter, firings });
+      this.#running.add(key);
+    }
+  }
+
+  #onFired(key: string): void {
+    this.#running.delete(key);
+    this.#firings.set(key, (this.#firings.get(key) ?? 0) + 1);
+  }
+
+  #noteMove(now: Moment, telling: Telling, letter: Letter): void {
+    const { receiver } = telling;
+    const wording = JSON.stringify("wording" in telling && telling.wording);
+    for (const [move, { nextTurn }] of this.#world.adversary?.lines ?? []) {
+      const turn = nextTurn - 1;
+      if (move.kind !== "lie" || !move.receivers.includes(receiver) || JSON.stringify(inTurn(move.wording, turn)) !== wording)
+        continue;
+      // Two lines can tell the same lie.
+      const last = this.moves.findLast(
+        (each) => each.move === move && each.receiver === receiver && each.letter.from === letter.from,
+      );
+      if (last?.turn === turn || !move.liars.includes(letter.from)) continue;
+      this.moves.push({ ...now, move, turn, letter, receiver });
+      return;
+    }
+  }
+}

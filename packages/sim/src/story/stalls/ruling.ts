@@ -1,0 +1,46 @@
+import { capital, truthy } from "@bft/core";
+import type { Violation, Witness } from "@bft/observe";
+import { timeText } from "../../base/time-text.js";
+import { HORIZON_MS, limitsOf } from "../../run/stalls/limits.js";
+import { type Draft, draft, WEIGHTS } from "../drafts.js";
+import { countText } from "../names.js";
+import type { Plot } from "../plot.js";
+import type { Recording } from "../record.js";
+import { turnIn } from "./lasso.js";
+
+// Why the judge of a run without a deadline has ended it. Some of that is only in the words of run/stalls/rulings.ts.
+
+const FIRST_SENTENCE = /^.*?\.(?= |$)/s;
+const SHORT_TIMEOUTS = /The timeouts stay at [^.]*\./;
+const STILL_DECIDING = /^the replicas (decide|have executed) /;
+
+/** The headline's second sentence. */
+export function witnessText({ plan, protocol, violation }: Plot, witness: Witness): string {
+  const { view } = protocol.words;
+  if (witness.kind === "dead-end") return "It is a dead end: all messages arrive and the timers fire, but no replica advances.";
+  if (witness.kind === "none")
+    return `${capital(FIRST_SENTENCE.exec(violation.what)?.[0] ?? "")} There is no witness that this goes on for ever.`;
+  if (witness.views === 0) return `It is a loop within one ${view}: messages restart a timer again and again.`;
+  const { length } = turnIn(plan, witness);
+  return `It is a loop of ${countText(length)} ${view}${length > 1 ? "s, none of which decides" : ", which doesn't decide"}.`;
+}
+
+/** True if the replicas go on executing batches, only not the one that matters. */
+export function isStillDeciding({ witness, what }: Violation): boolean {
+  return witness?.kind === "none" && STILL_DECIDING.test(what);
+}
+
+/** Timeouts that are too short for the links, and timers that never fire. */
+export function timesOf(plot: Plot, recording: Recording): readonly Draft[] {
+  const { plan, violation, correct } = plot;
+  if (violation.witness === undefined) return [];
+  const timers = correct.flatMap((replica) => recording.timersOf(replica).map((timer) => ({ ...timer, replica })));
+  const endless = timers.find(({ due }) => due >= HORIZON_MS);
+  const delay = timeText(limitsOf(plan).delayMs);
+  const texts = truthy([
+    SHORT_TIMEOUTS.exec(violation.what)?.[0],
+    endless &&
+      `The timer "${endless.name}" of replica ${endless.replica} is set to ${timeText(endless.ms)}, so the run doesn't wait for it. A message takes up to ${delay}.`,
+  ]);
+  return texts.map((text) => draft(text, "fatal", WEIGHTS.vital, plot.end));
+}

@@ -1,0 +1,59 @@
+import { groupBy, truthy } from "@bft/core";
+import { timeText } from "../../base/time-text.js";
+import { draft, type Mark, type Question, WEIGHTS } from "../drafts.js";
+import { countText, ids, type Names } from "../names.js";
+import type { Plot } from "../plot.js";
+import type { Tracer } from "../trace.js";
+import type { Part } from "./at-rest.js";
+import { deadEndOf } from "./dead-end.js";
+import type { Standstill } from "./lasso.js";
+import { liesOf, lieText } from "./moves.js";
+import { wayInText } from "./way-in.js";
+
+/** A loop within one view. The replicas wait as in a dead end, and messages put off the timer that would free them. */
+export function standstillOf(
+  plot: Plot,
+  names: Names,
+  core: readonly number[],
+  lasso: Standstill,
+  tracer: Tracer | undefined,
+): Part {
+  const { restarts, moves, ms, turns, hasFired } = lasso;
+  const [first] = restarts;
+  const view = plot.standingOf(first.replica);
+  const rest = deadEndOf(plot, names, core, tracer);
+  const restarted = [...groupBy(restarts, ({ cause }) => cause).values()].map((all) => {
+    const [{ cause, tick, timer }] = all;
+    const lie = lieText(plot, names, cause, view);
+    const kind = plot.reader.read(cause.signed, plot.seq)?.kind ?? cause.signed.kind;
+    const marks = [
+      { replica: cause.from, text: `sends ${kind}`, tone: plot.lies(cause.from) ? "lie" : "plain" } as const,
+      ...all.map((each): Mark => ({ replica: each.replica, text: `restarts "${each.timer}"`, tone: "fatal" })),
+    ];
+    const sender = `${plot.lies(cause.from) ? "liar" : "replica"} ${cause.from}`;
+    const receivers = all.filter((each) => each.timer === timer).map(({ replica }) => replica);
+    const text = `The ${lie} from ${sender} restarts the timer "${timer}" of ${ids(receivers)}.`;
+    const arrows = receivers.map((to) => ({ from: cause.from, to, kind, batch: null, isInTime: true }));
+    return { ...draft(text, "fatal", WEIGHTS.vital, tick, arrows), marks, view };
+  });
+  const again = `${timeText(ms)} later, the replicas remember the same, and the next turn begins.`;
+  const count = `The run has ${countText(turns)} such turns${hasFired ? "" : `, and the timer "${first.timer}" of ${first.replica} fires in none of them`}.`;
+  const question: Question = {
+    why: `replica ${first.replica} restarts its timer "${first.timer}"`,
+    replica: first.replica,
+    tick: first.tick,
+    did: "wait",
+    name: first.timer,
+  };
+  const steps = [...liesOf(plot, names, moves, view), ...restarted].sort((a, b) => a.tick - b.tick);
+  return {
+    ...rest,
+    drafts: truthy([
+      ...rest.drafts,
+      ...steps.map((each) => ({ ...each, isDrawn: true as const })),
+      draft(count, "fatal", WEIGHTS.vital, plot.end),
+    ]),
+    questions: [question, ...rest.questions],
+    turn: { wayIn: wayInText(plot, names, []), steps, same: again },
+  };
+}
