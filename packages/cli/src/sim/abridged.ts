@@ -7,8 +7,8 @@ const NEAR_RANK = 4;
 const NEAREST_RANK = 0;
 
 /**
- * The part of a story that `fits`. It always has the sentences about the cause, or for a loop its picture. Then come the nearest lines of code,
- * the lists of messages, the picture of the views that the cause refers to, and the rest.
+ * The part of a story that `fits`. It always has the sentences about the cause, and the turn of a loop. Then come the
+ * nearest lines of code, the lists of messages, the picture of the views that the cause refers to, and the rest.
  */
 export function abridged(story: Story, fits: (part: Story) => boolean): Story {
   const { grid, scenes, keyViews, recap } = story;

@@ -102,13 +102,16 @@ export interface Loop {
 /** Asks for the lines of code behind a replica's latest such action up to `tick`. */
 export interface Question {
   readonly did: RuleAction;
-  /** The kind of the message, the field, the timer, or the committed round. Empty for `execute`, and for a replica that waits. */
+  /**
+   * The kind of the message, the field, the timer, or the committed round.
+   * Empty for `execute`, and for a replica that waits.
+   */
   readonly name: string;
   /** Completes the heading "Why …". */
   readonly why: string;
   readonly replica: number;
   readonly tick: number;
-  /** For a `skip` in the past: the tick from which the replica could have acted. Its next step after `tick` gives up. */
+  /** For a `skip` in the past: since when the replica could have acted. In the step after `tick`, it gives up. */
   readonly since?: number;
   /** The answer, if the rules have been traced already. */
   readonly calls?: readonly RuleCall[];

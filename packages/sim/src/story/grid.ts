@@ -34,7 +34,7 @@ export function pictureOf(plot: Plot, names: Names, locks: Locks, chapters: read
   const before = chapters.filter(({ view }) => (loop === undefined ? view <= last : view < loop.next - loop.views.length));
   const inLoop = chapters.filter(({ view }) => loop?.views.includes(view)).flatMap(stepsIn);
   const room = turn === undefined ? LINES_MAX - heightOf(inLoop) : WAY_IN_LINES;
-  const wayIn = turn === undefined ? [] : [note(turn.wayIn, "decision")];
+  const wayIn = turn === undefined ? [] : [note(turn.wayIn, "plain")];
   const end = truthy([ending.end]).map(({ text, tone, marks = [] }) => ({
     label: turn ? "by now" : "the end",
     text,

@@ -50,8 +50,11 @@ export function quotesOf(plot: Plot, names: Names, questions: readonly Question[
     return all.length === 0 ? [] : { question, all };
   });
   // Several replicas often do the same for the same reason.
-  const topicOf = (question: Question) =>
-    `${question.disputed ? question.replica : question.did} ${distinct((answers.get(question) ?? []).map(({ stack }) => placeOf(stack[0]?.source())))}`;
+  const topicOf = (question: Question) => {
+    const calls = answers.get(question) ?? [];
+    const reasons = calls.some(({ did }) => did === "skip") ? calls.filter(({ did }) => did === "skip") : calls;
+    return `${question.disputed ? question.replica : question.did} ${distinct(reasons.map(({ stack }) => placeOf(stack[0]?.source())))}`;
+  };
   const topics = [...groupBy(answered, ({ question }) => topicOf(question)).values()].slice(0, QUESTIONS_MAX);
   const chosen = topics.map(([topic]) => ({ ...topic, lines: [] as Quote[] }));
   // The questions take turns, so each line stands where it is nearest. Two decisions repeat the lines where they part.

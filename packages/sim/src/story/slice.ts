@@ -140,7 +140,7 @@ export function nearest(
 function restartOf({ stack: [statement], about = {} }: RuleCall): readonly Omit<Quote, "rank">[] {
   const source = statement?.source();
   const [before, now] = [about["before"], about["round"]].map((each) => JSON.stringify(each));
-  return source ? [{ ...source, value: `the last argument of waited changes from ${before} to ${now}` }] : [];
+  return source ? [{ ...source, value: `a new wait: the last argument of waited changes from ${before} to ${now}` }] : [];
 }
 
 /** The last evaluation of each line that was about the disputed leader or its round. */

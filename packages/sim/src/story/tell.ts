@@ -102,9 +102,15 @@ function aboutViews(plot: Plot, names: Names, times: readonly Draft[], evidence:
   const locks = new Locks(plot, names);
   const isStall = harmOf(plot.violation.checker) === "stall";
   const ending = completed(plot, names, isStall ? stuckOf(plot, names, locks, evidence) : fatalOf(plot, names, locks), times);
-  const { lasso } = evidence;
-  const chapters = chaptersOf(plot, names, ending.views).filter(({ view }) => lasso?.kind !== "views" || view < lasso.next);
+  const chapters = chaptersOf(plot, names, ending.views).filter(({ view }) => view <= lastViewOf(plot, evidence));
   return { ending, told: shortened(plot, names, chapters, ending), ...pictureOf(plot, names, locks, chapters, ending) };
+}
+
+/** The story of a loop ends with its turn. In a loop within one view, only lies name the later ones. */
+function lastViewOf(plot: Plot, { lasso }: Evidence): number {
+  if (lasso === null) return Number.POSITIVE_INFINITY;
+  if (lasso.kind === "views") return lasso.next - 1;
+  return Math.max(plot.viewAt(plot.end + 1), ...plot.correct.map((id) => plot.standingOf(id)));
 }
 
 function scenesOf(plot: Plot, names: Names, told: readonly Drafted[]): readonly Scene[] {

@@ -4,7 +4,7 @@ import type { Telling } from "../../plan/plan.js";
 import type { World } from "../../world/world.js";
 import type { Letter, Moment, Restart, ToldMove } from "../notes.js";
 
-/** The part of a `Recording` that a loop needs: the lies of the adversary's lines, and the timers that messages restart. */
+/** What a `Recording` notes for a loop: the adversary's lies, and the timers that messages restart. */
 export class AfterFaults {
   readonly moves: ToldMove[] = [];
   readonly restarts: Restart[] = [];

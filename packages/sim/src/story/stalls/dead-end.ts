@@ -83,14 +83,13 @@ function waitText(plot: Plot, names: Names, said: readonly Said[], wait: Wait): 
   });
   const shareOf = ({ has, needs }: Ballot) =>
     plot.plan.stakes ? `stake ${has} of ${needs}` : `${countText(has)} of ${countText(needs)}`;
-  const fromOf = ({ senders }: Ballot) => (senders.join() === `${wait.replica}` ? "its own" : `from ${ids(senders)}`);
+  const fromOf = ({ senders }: Ballot) => `from ${ids(senders)}`;
+  const whose = first.senders.join() === `${wait.replica}` ? "its own" : fromOf(first);
   const leader = plot.leaderOf(wait.view ?? 0);
   const proposer = leader === null ? "" : ` from ${names.replica(leader, wait.view ?? 0)}`;
   if (wait.isProposal) return [subjectOf(names, wait) + proposer, ...excuses].join("; ");
   if (second === undefined)
-    return [`${subjectOf(names, wait, forText(names, first))}: it has ${shareOf(first)}, ${fromOf(first)}`, ...excuses].join(
-      "; ",
-    );
+    return [`${subjectOf(names, wait, forText(names, first))}: it has ${shareOf(first)}, ${whose}`, ...excuses].join("; ");
   const shares = wait.ballots.slice(0, BALLOTS_MAX).map((ballot) => {
     const what = forText(names, ballot) || (first.digest === null ? "" : " in all");
     return `${shareOf(ballot)}${what} (${fromOf(ballot)})`;
@@ -98,7 +97,7 @@ function waitText(plot: Plot, names: Names, said: readonly Said[], wait: Wait): 
   return [`${subjectOf(names, wait)}: it has ${listed(shares)}`, ...excuses].join("; ");
 }
 
-/** The correct replicas whose messages are in none of the ballots. Those that are absent get a sentence of their own. */
+/** The correct replicas whose messages are in none of the ballots. Absent ones get their own sentence. */
 function excusesOf(plot: Plot, names: Names, said: readonly Said[], wait: Wait): readonly Excuse[] {
   const { replica, kind, view, ballots, isProposal } = wait;
   const counted = ballots.flatMap(({ senders, digest }) => (digest === null && ballots[0]?.digest !== null ? [] : senders));

@@ -22,7 +22,7 @@ export function lapOf(plot: Plot, names: Names, locks: Locks, core: readonly num
   const moves = movesIn(plot, names, lap);
   const held = core.flatMap((replica) => heldBy(plot, names, locks, replica, first));
   const wayIn = wayInText(plot, names, held);
-  const inTurn = [...turnOf(plot, names, locks, loop), ...moves].sort((a, b) => a.view - b.view || a.tick - b.tick);
+  const inTurn = [...turnOf(plot, names, locks, loop), ...moves].sort((a, b) => a.view - b.view);
   const drawn = [draft(wayIn, "plain", WEIGHTS.vital, 0), ...inTurn, draft(same, "fatal", WEIGHTS.vital, plot.end)];
   const count = `The run has ${countText(turns)} such turns in a row.`;
   const drafts = truthy([

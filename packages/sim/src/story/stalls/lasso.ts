@@ -6,7 +6,8 @@ import { situationOf } from "../../run/stalls/repetition.js";
 import type { Restart, ToldMove } from "../notes.js";
 import type { Recording } from "../record.js";
 
-// Which part of a run is one turn of its loop. The witness says when the memory repeats, and the plan when the moves do.
+// Which part of a run is one turn of its loop. The witness says when the memory repeats, and the plan when the
+// moves do.
 
 /** A turn through the views from `first` to before `next`. The run has so many `turns` from there on. */
 export interface Lap {

@@ -72,7 +72,7 @@ function delaysIn(plot: Plot, first: number, next: number): readonly Placed[] {
       ([from, some]) => `from ${from} to ${ids(some.map(({ id }) => id))}`,
     );
     const [{ message, ms }] = all;
-    const text = `The ${message.kind} ${listed(distinct(links))} takes ${timeText(ms)}.`;
+    const text = `Every ${message.kind} ${listed(distinct(links))} takes ${timeText(ms)}.`;
     return { ...draft(text, "fault", WEIGHTS.vital, message.tick + 0.1), view: message.view };
   });
 }

@@ -109,7 +109,7 @@ function lastVoteOf(plot: Plot, said: readonly Said[], replica: number): readonl
   return [{ ...own, fields, senders, has, needs, call: null }];
 }
 
-/** Of the ballots with the same senders and batch, the one that needs least. A count of all comes last, if it adds any. */
+/** For the same senders and batch, the ballot that needs least. A count of all votes comes last, if it adds any. */
 function nearest(ballots: readonly Ballot[]): readonly Ballot[] {
   const keyOf = ({ senders, digest }: Ballot) => `${senders.toSorted()} ${digest}`;
   const byNeed = ballots.toSorted((a, b) => a.needs - b.needs);
