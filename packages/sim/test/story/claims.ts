@@ -19,6 +19,8 @@ interface Sent {
   readonly digest: string | null;
 }
 
+type Named = Readonly<{ digest: string; operations: readonly string[]; count?: number }>;
+
 function sentIn(plan: Plan, events: readonly TraceEvent[]): readonly Sent[] {
   const words = wordsOf(plan.protocol);
   return events.flatMap((event): Sent[] => {
@@ -32,8 +34,104 @@ function sentIn(plan: Plan, events: readonly TraceEvent[]): readonly Sent[] {
   });
 }
 
-/** Returns each sentence part that it has checked, with the result. */
-export function claimsIn(story: Story, plan: Plan, events: readonly TraceEvent[]): readonly (readonly [string, boolean])[] {
+const COUNTS = ["none", "one", "two", "three", "four", "five", "six", "seven", "eight", "nine"];
+const countIn = (text = "") => (COUNTS.includes(text) ? COUNTS.indexOf(text) : Number(text));
+
+/** Notes whether each match of the pattern in a sentence holds. */
+type Each = (pattern: string, holds: (...parts: string[]) => boolean) => void;
+
+interface Run {
+  readonly plan: Plan;
+  readonly events: readonly TraceEvent[];
+  readonly sent: readonly Sent[];
+  hasGot(replica: number, message: Sent): boolean;
+  isNamed(digest: string | null, name?: string): boolean;
+}
+
+/** The sentences about what replicas wait for, and who could send it. */
+function checkDeadEnd({ plan, sent, hasGot, isNamed }: Run, text: string, each: Each): void {
+  const alike = (kind: string, view?: string) => sent.filter((one) => one.kind === kind && (view ?? one.view) === one.view);
+  each(`^The votes are split: (${IDS}) have all sent (\\S+?)(?: in \\w+ (\\d+))?, and no certificate`, (ids, kind, view) => {
+    const sides = [...groupBy(alike(kind, view), ({ digest }) => digest).values()];
+    const areFew = sides.every((side) => distinct(side.map(({ from }) => from)).length < plan.replicas - plan.faults);
+    return sides.length > 1 && areFew && idsIn(ids).every((id) => alike(kind, view).some(({ from }) => from === id));
+  });
+  const subject = `^(?:Replica|Each of) (${IDS}) (?:also )?waits for (?!the batch)([a-z-]+)(?: for (?:("[^"]*")|nil|a no-op))?(?: in \\w+ (\\d+))?`;
+  const [, who, kind, wanted, view] = new RegExp(subject).exec(text) ?? [];
+  if (kind === undefined) return;
+  const [waiters, all] = [idsIn(who), alike(kind, view)];
+  const of = (id: number) => all.filter(({ from }) => from === id);
+  each(`(\\w+) of (\\w+)(?: for ("[^"]*"))?(?:, | \\()(?:from (${IDS})|its own)`, (has, needs, name = wanted as string, ids) =>
+    waiters.every((waiter) => {
+      const got = all.filter((one) => hasGot(waiter, one) && isNamed(one.digest, name));
+      const senders = distinct(got.map(({ from }) => from)).sort();
+      return (
+        `${senders}` === `${ids === undefined ? waiter : idsIn(ids)}` &&
+        senders.length === countIn(has) &&
+        countIn(has) < countIn(needs)
+      );
+    }),
+  );
+  each(` from [a-z ]+ (\\d+)[;.]`, (leader) => waiters.every((waiter) => !of(Number(leader)).some((one) => hasGot(waiter, one))));
+  each(`; (${IDS}) ha(?:s|ve) (?:sent none|gone on to)`, (ids) => idsIn(ids).every((id) => of(id).length === 0));
+  each(`; (${IDS}) ha(?:s|ve) sent one for ("[^"]*") instead`, (ids, name) =>
+    idsIn(ids).every((id) => of(id).length > 0 && of(id).every(({ digest }) => isNamed(digest, name) && name !== wanted)),
+  );
+  each(`; (${IDS}) ha(?:s|ve) sent one, (?:which was lost|but only to)`, (ids) =>
+    idsIn(ids).every((id) => of(id).length > 0 && of(id).every((one) => waiters.every((waiter) => !hasGot(waiter, one)))),
+  );
+}
+
+/** The sentences about the way into a loop, the adversary's moves, and the number of turns. */
+function checkLoop({ plan, events, sent, hasGot, isNamed }: Run, headline: string, each: Each): void {
+  const healed = events.findLastIndex(({ kind }) => kind === "healed");
+  const [before, after] = [sentIn(plan, events.slice(0, healed)), sentIn(plan, events.slice(healed))];
+  const highestIn = (some: readonly Sent[]) =>
+    Math.max(0, ...some.filter(({ from }) => plan.heal.core.includes(from)).map(({ view }) => Number(view)));
+  const firings = (id: string, timer: string) =>
+    events.slice(healed).filter((one) => one.kind === "timer-fired" && one.replica === Number(id) && one.timer === timer).length;
+  each(`faults end in \\w+ (\\d+)\\.`, (view) => highestIn(before) === Number(view));
+  each(
+    `(?:liar \\d+ sends|, and) ([a-z-]+)(?: of \\w+ (\\d+))?(?: for ("[^"]*"))? to (${IDS})(?=\\.|, and)`,
+    (kind, view, name, ids) => {
+      const lies = after.filter((one) => !plan.heal.core.includes(one.from) && one.kind === kind && isNamed(one.digest, name));
+      return idsIn(ids).every((id) => lies.some((one) => (view ?? one.view) === one.view && hasGot(id, one)));
+    },
+  );
+  each(`^Just after (\\d+)'s timer "([^"]*)" fires`, (id, timer) => firings(id, timer) > 0);
+  each(`^When (\\d+) sends ([a-z-]+),`, (id, kind) => after.some((one) => one.from === Number(id) && one.kind === kind));
+  each(`^Every ([a-z-]+) from (\\d+) to (\\d+) takes (\\d+) ms`, (kind, from, to, ms) => {
+    const timeOf = (id: string, what: string) =>
+      events.find(
+        (one) =>
+          one.kind === what &&
+          "id" in one &&
+          one.id === id &&
+          (what === "sent" || ("replica" in one && one.replica === Number(to))),
+      )?.at;
+    const tookMs = ({ id }: Sent) => Math.round((timeOf(id, "took") ?? 0) - (timeOf(id, "sent") ?? 0));
+    return after.some((one) => one.kind === kind && one.from === Number(from) && tookMs(one) === Number(ms));
+  });
+  each(`^The ([a-z-]+) .*from liar (\\d+) restarts the timer "[^"]*" of (${IDS})`, (kind, liar, ids) =>
+    idsIn(ids).every((id) => after.some((one) => one.kind === kind && one.from === Number(liar) && hasGot(id, one))),
+  );
+  each(`the timer "([^"]*)" of (\\d+) fires in none of them`, (timer, id) => firings(id, timer) === 0);
+  each(`^The run has (\\w+) such turns in a row`, (turns) => {
+    const views = countIn(/a loop of (\w+)/.exec(headline)?.[1]);
+    return highestIn(sent) >= countIn(turns) * views && !events.slice(healed).some(({ kind }) => kind === "executed");
+  });
+}
+
+/**
+ * Returns each sentence part that it has checked, with the result.
+ * @param unnamed the batches of scripted liars, for which a trace has no names
+ */
+export function claimsIn(
+  story: Story,
+  plan: Plan,
+  events: readonly TraceEvent[],
+  unnamed: readonly Named[] = [],
+): readonly (readonly [string, boolean])[] {
   const sent = sentIn(plan, events);
   const arrivals = groupBy(
     events.flatMap((each) => (each.kind === "took" || each.kind === "dropped" ? each : [])),
@@ -42,21 +140,24 @@ export function claimsIn(story: Story, plan: Plan, events: readonly TraceEvent[]
   const hasGot = (replica: number, { id, from }: Sent) =>
     from === replica || (arrivals.get(id) ?? []).some((each) => each.replica === replica);
   const names = new Map(
-    events
-      .flatMap((each) => (each.kind === "sent" ? (each.batches ?? []) : []))
-      .map(({ digest, operations, count }) => [digest, operationsName(operations, count)]),
+    [...unnamed, ...events.flatMap((each) => (each.kind === "sent" ? (each.batches ?? []) : []))].map(
+      ({ digest, operations, count }) => [digest, operationsName(operations, count ?? operations.length)],
+    ),
   );
+  const isNamed = (digest: string | null, name?: string) => name === undefined || names.get(digest ?? "") === name;
+  const run = { plan, events, sent, hasGot, isNamed };
   const proposal = wordsOf(plan.protocol).phases[0]?.name;
   const liars = lyingReplicas(plan);
   const seq = Number(/ (\d+): \d+ replicas/.exec(story.scenes[0]?.beats[0]?.text ?? "")?.[1]);
   const claims: (readonly [string, boolean])[] = [];
   for (const { label, beats } of story.scenes)
     for (const { text } of beats) {
-      const each = (pattern: string, holds: (...parts: string[]) => boolean) => {
+      const each: Each = (pattern, holds) => {
         for (const [whole, ...parts] of text.matchAll(new RegExp(pattern, "g")))
           claims.push([`${label}: ${whole}`, holds(...parts)]);
       };
-      const isNamed = (digest: string | null, name?: string) => name === undefined || names.get(digest ?? "") === name;
+      if (label === "stuck") checkDeadEnd(run, text, each);
+      if (label === "stuck" && story.loopRows.length > 0) checkLoop(run, story.headline, each);
       each(`^Replica (\\d+) executes ("[^"]*"(?=[,.]))?`, (id, name) =>
         events.some(
           (one) => one.kind === "executed" && one.replica === Number(id) && one.seq === seq && isNamed(one.digest, name),

@@ -1,24 +1,12 @@
 import { sum, type TraceEvent } from "@bft/core";
-import { drawPlan, type Plan, Recording, rowsOf, STORY_SIZE, type Story, simulate, storyFrom, storyOf } from "@bft/sim";
+import { drawPlan, type Plan, rowsOf, STORY_SIZE, type Story, simulate, storyOf } from "@bft/sim";
 import { expect } from "chai";
 import { added, planOf } from "../flaws/play.js";
 import { FORKS, type Proof, STALLS } from "../flaws/proofs.js";
 import { SmallEngine } from "../program/small-engine.js";
 import { protocolOf } from "../program/support.js";
 import { claimsIn } from "./claims.js";
-
-function told(plan: Plan) {
-  const events: TraceEvent[] = [];
-  const recording = new Recording();
-  const observe = (event: TraceEvent) => {
-    events.push(event);
-    recording.observe(event);
-  };
-  const { violation } = simulate(plan, observe, [], recording);
-  if (violation === null) expect.fail("the run has no violation");
-  const story = storyFrom(plan, recording, violation);
-  return { story, claims: claimsIn(story, plan, events) };
-}
+import { told } from "./told.js";
 
 const sentencesOf = ({ scenes }: Story) => scenes.flatMap(({ label, beats }) => beats.map(({ text }) => `${label}: ${text}`));
 

@@ -1,0 +1,195 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { parseTranscript, type Story } from "@bft/sim";
+import { expect } from "chai";
+import { inProject } from "../../../../test/support/project.js";
+import { textsIn, trueStory } from "../../../sim/test/story/told.js";
+import { sourceOf } from "../../src/flaws/source.js";
+import { storyLines } from "../../src/sim/story.js";
+import { lineText, lineWidth } from "../../src/terminal/line.js";
+import { allowCustomModules, loadOwnProtocol, tracerFor } from "../../src/user-code/custom-code.js";
+
+/** Decides one batch in view 0, which replica 0 leads. It has no way out if that fails. */
+const BALLOT = `const about = { view: "number", seq: "number", digest: "digest" };
+export default {
+  title: "Ballot",
+  tolerates: "lies",
+  clientsAsk: "all",
+  phases: ["propose", "vote", "decide"],
+  messages: { propose: { ...about, batch: "batch" }, vote: about, decide: about, hint: { view: "number" } },
+  certificates: { votes: { of: "vote", same: ["view", "seq", "digest"] } },
+  start(replica) {
+    const my = replica.remember({ vote: null, isDeciding: false });
+    let repeats = 0;
+    return {
+      advance() {
+        replica.leader = 0;
+        if (my.isDeciding) {
+          const decides = replica.heard({ ...my.vote, kind: "decide" });
+          const batch = decides.size >= replica.quorum && replica.fetch(my.vote.digest);
+          if (batch && replica.executed === 0) replica.execute(batch);
+          return;
+        }
+        if (replica.waited("repeat", 5000, repeats)) repeats += 1;
+        const proposal = replica.heard({ kind: "propose", view: 0 }).get(0);
+        if (proposal && my.vote === null) {
+          my.vote = { view: 0, seq: 1, digest: proposal.digest };
+          replica.tell({ kind: "vote", ...my.vote });
+        }
+        const votes = my.vote && replica.certificate("votes", my.vote);
+        if (votes) {
+          my.isDeciding = true;
+          replica.tell({ kind: "decide", ...my.vote });
+        }
+      },
+    };
+  },
+};
+`;
+
+const about = (x: string) => `view: 0, seq: 1, digest: <digest of set x ${x}>`;
+const propose = (x: string, to: number) => `liar 0 tells ${to}: propose {${about(x)}, batch: <batch of set x ${x}>}`;
+const ALL_FOR_A = [1, 2, 3].map((to) => propose("a", to));
+/** Only replica 1 gets a certificate, and replica 3 no proposal. */
+const HIDDEN = [propose("a", 1), propose("a", 2), `liar 0 tells 1: vote {${about("a")}}`];
+
+function transcriptOf(lines: readonly string[], { deadline = "", moves = "" } = {}): string {
+  const submits = ['client 0 submits "set x a"', 'client 1 submits "set x b"'];
+  const script = [...submits, ...lines, `end of faults; 1, 2, 3 must finish${deadline}; clients are idle`];
+  const timed = script.map((line, index) => `  ${10 * index} ms  ${line}`);
+  return [
+    "protocol: ./mine.ts",
+    "liars: 0 silent",
+    "without: bounded-wait",
+    "script:",
+    ...timed,
+    moves,
+    "expect: liveness violated",
+  ].join("\n");
+}
+
+describe("the story of a stall in a user's protocol", () => {
+  let folder: string;
+  before(() => {
+    folder = mkdtempSync(path.join(tmpdir(), "bft-stalls-"));
+    allowCustomModules();
+  });
+  after(() => rmSync(folder, { recursive: true }));
+
+  function storyIn(source: string, transcript: string): Story {
+    const file = path.join(mkdtempSync(path.join(folder, "run-")), "mine.ts");
+    writeFileSync(file, source);
+    loadOwnProtocol(file);
+    const parsed = parseTranscript(transcript.replace(/^protocol: .*/m, () => `protocol: ${file}`));
+    return parsed.ok ? trueStory(parsed.transcript.plan, tracerFor(file)) : expect.fail(parsed.error);
+  }
+
+  const lastRowOf = ({ grid }: Story) => grid.rows.at(-1)?.cells?.map((cell) => cell.map(({ text }) => text).join(", "));
+
+  it("says what each replica waits for, who could send it, and which line keeps that one from sending it", () => {
+    const story = storyIn(BALLOT, transcriptOf(HIDDEN));
+    expect(textsIn(story, "cause")).to.deep.equal([
+      'Replica 1 waits for decide for "set x a" in view 0: it has one of three, its own; 2 and 3 have sent none.',
+      'Replica 2 waits for vote for "set x a" in view 0: it has two of three, from 1 and 2; 3 has sent none.',
+      "Replica 3 waits for propose in view 0 from lying leader 0.",
+      "Leader 0 is silent.",
+      'Replica 1 remembers vote = "set x a" of view 0 and isDeciding.',
+      'Replica 2 remembers vote = "set x a" of view 0.',
+    ]);
+    expect(textsIn(story, "lines")).to.deep.equal([
+      'Why replica 3 sends no vote for "set x a" in view 0:',
+      'mine.ts:22: const proposal = replica.heard({ kind: "propose", view: 0 }).get(0);',
+      "mine.ts:23: if (proposal && my.vote === null) … gives false",
+      'Why replica 2 sends no decide for "set x a" in view 0:',
+      'mine.ts:27: const votes = my.vote && replica.certificate("votes", my.vote); gives null',
+      "mine.ts:28: if (votes) … gives false",
+    ]);
+    expect(lastRowOf(story)).to.deep.equal([
+      "is silent",
+      "WAITS for decide, a: 1 of 3",
+      "WAITS for vote, a: 2 of 3",
+      "WAITS for propose",
+    ]);
+  });
+
+  it("says that the votes are split, and why nobody votes again", () => {
+    const story = storyIn(BALLOT, transcriptOf([propose("a", 1), propose("a", 2), propose("b", 3)]));
+    expect(textsIn(story, "cause").slice(0, 3)).to.deep.equal([
+      'Each of 1 and 2 waits for vote for "set x a" in view 0: it has two of three, from 1 and 2; 3 has sent one for "set x b" instead.',
+      'Replica 3 waits for vote for "set x b" in view 0: it has one of three, its own; 1 and 2 have sent one for "set x a" instead.',
+      "The votes are split: 1, 2 and 3 have all sent vote in view 0, and no certificate of them can form without a further one.",
+    ]);
+    expect(textsIn(story, "lines")).to.deep.equal([
+      'Why replica 3 sends no vote for "set x a" in view 0:',
+      'mine.ts:22: const proposal = replica.heard({ kind: "propose", view: 0 }).get(0); gives "set x b" of view 0',
+      'mine.ts:23: if (proposal && my.vote === null) … gives false, with vote = "set x b" of view 0',
+    ]);
+  });
+
+  for (const [comparison, needs] of [
+    ["decides.size > replica.quorum", "four"],
+    ["replica.quorum + 2 <= replica.stakeOf(decides.keys())", "five"],
+    ["!(decides.size <= replica.faults + 2)", "four"],
+  ] as const)
+    it(`learns from ${comparison} that a replica needs ${needs} messages`, () => {
+      const story = storyIn(BALLOT.replace("decides.size >= replica.quorum", comparison), transcriptOf(ALL_FOR_A));
+      expect(textsIn(story, "cause")[0]).to.equal(
+        `Each of 1, 2 and 3 waits for decide for "set x a" in view 0: it has three of ${needs}, from 1, 2 and 3.`,
+      );
+      expect(textsIn(story, "lines").join("\n")).to.include(comparison);
+    });
+
+  it("says which batch the replicas fetch in vain", () => {
+    const story = storyIn(BALLOT.replace("fetch(my.vote.digest)", 'fetch("f".repeat(64))'), transcriptOf(ALL_FOR_A));
+    expect(textsIn(story, "cause")[0]).to.equal("Each of 1, 2 and 3 waits for the batch ffffffff, which nobody hands to it.");
+  });
+
+  it("quotes no line that a replica has reached only in earlier steps, and no timer that keeps firing", () => {
+    const story = storyIn(BALLOT, transcriptOf(HIDDEN, { deadline: " within 60000 ms" }));
+    expect(story.headline).to.equal(
+      'A stall at sequence number 1: "set x a" has no answer, even 60 s of simulated time after the faults have ended.',
+    );
+    expect(textsIn(story, "lines")).to.deep.equal([
+      "Why replica 1 does nothing more:",
+      "mine.ts:15: if (my.isDeciding) … gives true",
+    ]);
+  });
+
+  it("quotes the call that restarts a timer, with the argument that has changed", () => {
+    const source = BALLOT.replace("5000, repeats", '5000, replica.heard({ kind: "hint" }).get(0)?.view');
+    const moves = "repeat:\n  just before 1's timer repeat fires in view 0, liar 0 tells 1, 2, 3: hint {view: 1+k}";
+    const story = storyIn(source, transcriptOf([], { moves }));
+    expect(textsIn(story, "lines").slice(0, 2)).to.deep.equal([
+      'Why replica 1 restarts its timer "repeat":',
+      'mine.ts:21: if (replica.waited("repeat", 5000, replica.heard({ kind: "hint" }).get(0)?.view)) repeats += 1; gives a new wait: the last argument of waited changes from 1 to 2',
+    ]);
+  });
+
+  describe("whose rounds go on @long", () => {
+    let story: Story;
+    before(() => {
+      const kept = readFileSync(inProject("packages", "cli", "src", "flaws", "runs", "tendermint-draft.txt"), "utf8");
+      story = storyIn(sourceOf("tendermint-draft", false), kept.replace(/ within \d+ ms/, ""));
+    });
+
+    it("says which vote is missing if a replica votes for nil, and quotes no timer that then fires", () => {
+      const lines = textsIn(story, "lines").map((line) => line.replace(/^mine.ts:\d+: /, ""));
+      expect(lines[0]).to.match(/^Why replica 1 sends no prevote for "set x b" in round \d+:$/);
+      expect(lines).to.include('if (answer !== undefined) return vote("prevote", answer); gives false');
+      expect(lines.join("\n")).not.to.include("isOver");
+    });
+
+    for (const width of [80, 100])
+      it(`keeps the whole turn and a line of code in its short form of ${width} columns`, () => {
+        const lines = storyLines(story, width);
+        const text = lines.map(lineText).join("\n");
+        const labels = story.loopRows.flatMap((index) => story.grid.rows[index]?.label || []);
+        for (const label of labels) expect(text).to.match(new RegExp(`^${label} `, "m"));
+        expect(new Set(labels).size).to.equal(5);
+        expect(text).to.match(/^The way in: .*^The loop, one turn:$.* begins like round .*^Why replica 1 /ms);
+        expect(text).not.to.match(/^Round \d+: /m);
+        expect(Math.max(...lines.map(lineWidth))).to.be.at.most(width);
+      });
+  });
+});
