@@ -4,13 +4,16 @@ import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { orNull, type Statement } from "@bft/modules";
 import type { Evaluation, RuleCall } from "@bft/sim";
+import { Shortages } from "./shortages.js";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
-type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields"> & {
+type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields" | "tests" | "isTimed"> & {
   readonly fields: Map<string, unknown>;
   value: unknown;
   inputs: Running[];
   writers: Running[];
+  tests: Running[];
+  isTimed: boolean;
   readonly statement: Statement;
 };
 
@@ -30,6 +33,12 @@ export class Slicer {
   #returned: Running | undefined;
   /** The statements that have ended since a rule was last called. */
   #ended: Running[] = [];
+  /** The left sides of the comparisons that have begun. */
+  readonly #sides: unknown[] = [];
+  readonly #shortages = new Shortages(
+    () => this.#stack.at(-1),
+    (shortage) => this.calls.push({ did: "lack", name: "", stack: this.#stack.toReversed(), shortage }),
+  );
 
   constructor(statements: readonly Statement[]) {
     this.#statements = statements;
@@ -47,6 +56,8 @@ export class Slicer {
       subject,
       fields: new Map(),
       value: undefined,
+      tests: [],
+      isTimed: false,
       ...used,
       source: () => getOrCreate(this.#sources, statement, () => this.#sourceOf(statement)),
     });
@@ -62,9 +73,24 @@ export class Slicer {
     this.#ended.push(running);
     this.#latest[sets] = running;
     if (isReturn) this.#onReturn(running);
+    if (running.role === "condition") this.#stack.at(-1)?.tests.push(running);
     for (const name of skips[value ? "false" : "true"]) this.calls.push({ did: "pass", name, stack: [running] });
     for (const name of skips[value ? "true" : "false"]) this.calls.push({ did: "skip", name, stack: [running] });
     return value;
+  }
+
+  /** This and `compared` see a count and its threshold (modules/src/user-module/thresholds.ts). */
+  side<T>(left: T): T {
+    this.#sides.push(left);
+    return left;
+  }
+
+  compared<T>(right: T, isCountFirst: boolean, mustExceed: boolean): T {
+    const left = this.#sides.pop();
+    const [count, threshold] = isCountFirst ? [left, right] : [right, left];
+    if (typeof count === "number" && typeof threshold === "number")
+      this.#shortages.onCount(count, mustExceed ? Math.floor(threshold) + 1 : Math.ceil(threshold));
+    return right;
   }
 
   #onReturn(running: Running): void {
@@ -91,12 +117,14 @@ export class Slicer {
     };
     enter();
     const copy = load();
+    this.#shortages.overhear(replica, copy);
     this.#overhear(replica, copy);
     const rules = copy.start(replica);
     for (const [name, rule] of Object.entries(rules ?? {})) {
       if (typeof rule !== "function") continue;
       const traced = (...args: readonly { readonly kind?: string }[]) => {
         enter();
+        if (name === "advance" || name === "onMessage") this.calls.push({ did: "run", name, stack: [] });
         const result: unknown = rule(...args);
         const isAccepted = name === "accepts" && Boolean(result);
         if (isAccepted) this.calls.push({ did: "accept", name: args[0]?.kind ?? "", stack: truthy([this.#returned]) });
@@ -132,6 +160,20 @@ export class Slicer {
       const votes = copy.certificates?.[name]?.votes;
       if (typeof votes === "function") votes(replica);
       return certificate(name, ...rest);
+    };
+    const waited = replica.waited.bind(replica);
+    const rounds = new Map<string, unknown>();
+    replica.waited = (timer, ms, round) => {
+      for (const running of this.#stack) running.isTimed = true;
+      if (rounds.get(timer) !== round) note("wait", timer, { round, before: rounds.get(timer) });
+      rounds.set(timer, round);
+      return waited(timer, ms, round);
+    };
+    const fetch = replica.fetch.bind(replica);
+    replica.fetch = (digest, from) => {
+      const batch = fetch(digest, from);
+      if (batch === null) note("fetch", digest);
+      return batch;
     };
     const rememberEach = replica.rememberEach.bind(replica);
     const place = ["view", "seq", ...Object.values(copy.words ?? {})];

@@ -1,18 +1,13 @@
-import { groupBy, range, viewInEpoch } from "@bft/core";
-import { simulate } from "../run/simulate.js";
-import type { World } from "../world/world.js";
+import { distinct, groupBy, range, viewInEpoch } from "@bft/core";
 import { type Draft, draft, type Question, WEIGHTS } from "./drafts.js";
+import type { RuleCall } from "./evaluations.js";
 import type { Names } from "./names.js";
 import type { Execution } from "./notes.js";
+import { Obstacles } from "./obstacles.js";
 import type { Message, Plot } from "./plot.js";
-import { nearest, placeOf, type RuleCall } from "./slice.js";
+import { nearest, placeOf } from "./slice.js";
 import type { Quote } from "./story.js";
-
-/**
- * Watches the rules while `run` runs. `calls` returns those since the previous time.
- * The driver provides it, because this package cannot read files.
- */
-export type Tracer = (run: (calls: () => readonly RuleCall[]) => void) => void;
+import { type Tracer, trace } from "./trace.js";
 
 export function whySent(names: Names, message: Message): Question {
   const { from, view, tick, kind } = message;
@@ -45,7 +40,9 @@ const LINES_MAX = 7;
 
 /** A heading for each question that has an answer, and its lines in the order of the file. */
 export function quotesOf(plot: Plot, names: Names, questions: readonly Question[], tracer: Tracer): readonly Draft[] {
-  const answers = answersTo(plot, questions, tracer);
+  const open = questions.filter(({ calls }) => calls === undefined);
+  const known = questions.flatMap((question) => (question.calls === undefined ? [] : [[question, question.calls] as const]));
+  const answers = new Map([...known, ...answersTo(plot, open, tracer)]);
   const answered = questions.flatMap((question) => {
     const rival = question.disputed && questions.find((each) => each.disputed && each !== question);
     const fields = question.did === "accept" ? plot.certificates.map(({ name }) => name) : [];
@@ -53,8 +50,11 @@ export function quotesOf(plot: Plot, names: Names, questions: readonly Question[
     return all.length === 0 ? [] : { question, all };
   });
   // Several replicas often do the same for the same reason.
-  const topicOf = (question: Question) =>
-    `${question.disputed ? question.replica : question.did} ${answers.get(question)?.map(({ stack }) => placeOf(stack[0]?.source()))}`;
+  const topicOf = (question: Question) => {
+    const calls = answers.get(question) ?? [];
+    const reasons = calls.some(({ did }) => did === "skip") ? calls.filter(({ did }) => did === "skip") : calls;
+    return `${question.disputed ? question.replica : question.did} ${distinct(reasons.map(({ stack }) => placeOf(stack[0]?.source())))}`;
+  };
   const topics = [...groupBy(answered, ({ question }) => topicOf(question)).values()].slice(0, QUESTIONS_MAX);
   const chosen = topics.map(([topic]) => ({ ...topic, lines: [] as Quote[] }));
   // The questions take turns, so each line stands where it is nearest. Two decisions repeat the lines where they part.
@@ -86,44 +86,21 @@ function isAnswer({ reader }: Plot, { did, name, about }: Question, call: RuleCa
   return isInView && seq === about.seq && (typeof digest !== "string" || digest === about.digest);
 }
 
-/** The rules run again and again. A condition holds a replica back only until they get past it. */
-function lastingSkips(question: Question, calls: readonly RuleCall[]): readonly RuleCall[] {
-  const skips = new Map<string, RuleCall>();
-  for (const call of calls.filter(({ name }) => name === question.name)) {
-    const [condition] = call.stack;
-    const place = placeOf(condition?.source());
-    if (call.did === "skip") skips.set(place, call);
-    // In a loop, the same line can stop one item and let the next one through.
-    if (call.did === "pass" && skips.get(place)?.stack[0]?.subject === condition?.subject) skips.delete(place);
-  }
-  return [...skips.values()];
-}
-
 /** Runs the plan again, up to the last question. */
 function answersTo(plot: Plot, questions: readonly Question[], tracer: Tracer): ReadonlyMap<Question, readonly RuleCall[]> {
   const answers = new Map<Question, readonly RuleCall[]>();
-  const last = Math.max(0, ...questions.map((each) => each.tick));
-  let tick = 0;
-  let world: World | undefined;
-  if (last === 0) return answers;
-  tracer((calls) => {
-    simulate(plot.plan, () => {}, [], {
-      onWorld(started) {
-        world = started;
-      },
-      onStep({ replica }) {
-        const made = calls();
-        tick += 1;
-        for (const question of questions) {
-          if (question.replica !== replica || question.tick < tick) continue;
-          const first = made.find((call) => isAnswer(plot, question, call));
-          const earlier = first === undefined ? (answers.get(question) ?? []) : [];
-          if (question.did === "skip") answers.set(question, lastingSkips(question, [...earlier, ...made]));
-          else if (first !== undefined) answers.set(question, [first]);
-        }
-        if (tick === last) world?.end();
-      },
-    });
+  const skips = questions.filter(({ did }) => did === "skip");
+  const obstacles = new Map(skips.map((question) => [question, new Obstacles(question.since !== undefined)]));
+  const last = Math.max(0, ...questions.map(({ tick, since }) => (since === undefined ? tick : tick + 1)));
+  trace(plot, tracer, last, (replica, tick, calls) => {
+    for (const question of questions.filter((each) => each.replica === replica && tick >= (each.since ?? 0))) {
+      if (question.since !== undefined && tick === question.tick + 1) obstacles.get(question)?.noteLast(calls);
+      if (tick > question.tick) continue;
+      obstacles.get(question)?.note(calls);
+      const first = calls.find((call) => isAnswer(plot, question, call));
+      if (first !== undefined) answers.set(question, [first]);
+    }
   });
+  for (const [question, held] of obstacles) answers.set(question, held.skips(question.name));
   return answers;
 }

@@ -1,13 +1,13 @@
 import { capital, groupBy, truthy, without } from "@bft/core";
-import { hasCertificate, thresholdOf } from "./certificates.js";
-import { arrowsOf, type Draft, draft, type Loop, type Question, WEIGHTS } from "./drafts.js";
-import type { Locks } from "./locks.js";
-import { isReport } from "./marks.js";
-import { countText, ids, idsDo, type Names, sendersOf } from "./names.js";
-import type { Message, Plot } from "./plot.js";
-import { whySent } from "./quotes.js";
-import { NIL } from "./reading.js";
-import { basisText } from "./talk.js";
+import { hasCertificate, thresholdOf } from "../certificates.js";
+import { arrowsOf, type Draft, draft, type Loop, type Placed, type Question, WEIGHTS } from "../drafts.js";
+import type { Locks } from "../locks.js";
+import { isReport } from "../marks.js";
+import { countText, ids, idsDo, type Names, sendersOf } from "../names.js";
+import type { Message, Plot } from "../plot.js";
+import { whySent } from "../quotes.js";
+import { NIL } from "../reading.js";
+import { basisText } from "../talk.js";
 
 // If the views go on without a decision, each leader fails for a reason of its own. This tells one turn of them.
 
@@ -24,18 +24,18 @@ export function absenceOf(plot: Plot, replica: number, tick = plot.end): string 
 }
 
 /** One sentence for each view of the turn. */
-export function turnOf(plot: Plot, names: Names, locks: Locks, { core, views }: Loop): readonly Draft[] {
+export function turnOf(plot: Plot, names: Names, locks: Locks, { core, views }: Loop): readonly Placed[] {
   const messages = groupBy(plot.messages, ({ view }) => view);
-  const drafts = views.map((view) => {
+  return views.flatMap((view) => {
     const inView = messages.get(view) ?? [];
     const proposal = proposalIn(inView, core);
     const text =
       proposal === undefined ? idleText(plot, names, view, inView) : proposalText(plot, names, locks, core, proposal, inView);
     const shown = inView.filter(({ phase }) => phase === (proposal === undefined ? null : 1));
     const tick = Math.max(0, ...shown.map((each) => each.tick));
-    return text && draft(`${capital(names.view(view))}: ${text}.`, "plain", WEIGHTS.vital, tick, arrowsOf(plot, names, shown));
+    const arrows = arrowsOf(plot, names, shown);
+    return text ? { ...draft(`${capital(names.view(view))}: ${text}.`, "plain", WEIGHTS.vital, tick, arrows), view } : [];
   });
-  return truthy([...drafts, streakOf(plot, messages)]);
 }
 
 function proposalIn(inView: readonly Message[], core: readonly number[]): Message | undefined {
@@ -49,14 +49,14 @@ export function failuresIn(plot: Plot, names: Names, { core, views }: Loop): rea
     const inView = plot.messages.filter((each) => each.view === view);
     const proposal = proposalIn(inView, core);
     const leader = plot.leaderOf(view);
-    const skipped = (replica: number, name: string, until: number): Question => {
-      const why = `${names.replica(replica, view)} sends no ${name} in ${names.view(view)}`;
-      return { why, replica, tick: until - 1, did: "skip", name };
+    const skipped = (replica: number, name: string, since: number, until: number, what = name): Question => {
+      const why = `${names.replica(replica, view)} sends no ${what} in ${names.view(view)}`;
+      return { why, replica, since, tick: until - 1, did: "skip", name };
     };
     const leaving = (replica: number) => plot.leaving(replica, view)?.tick ?? plot.end;
     if (proposal === undefined)
       return leader !== null && core.includes(leader) && plot.lacksProposal(view)
-        ? [skipped(leader, proposing, leaving(leader))]
+        ? [skipped(leader, proposing, 0, leaving(leader))]
         : [];
     const voteOf = (replica: number) => inView.find(({ from, phase }) => from === replica && phase === 1);
     const isMissing = (id: number) => (voteOf(id)?.digest ?? NIL) === NIL && !(plot.isProposalVote && id === proposal.from);
@@ -68,8 +68,10 @@ export function failuresIn(plot: Plot, names: Names, { core, views }: Loop): rea
     }
     // The replica can vote for nil or leave the view at once, or ignore the proposal until a timer fires.
     const answer = voteOf(refuser) ?? plot.leaving(refuser, view);
-    const isAtOnce = answer !== undefined && answer.tick === plot.arrival(proposal, refuser);
-    const refusal = isAtOnce ? whySent(names, answer) : skipped(refuser, voting, answer?.tick ?? plot.end);
+    const arrival = plot.arrival(proposal, refuser) ?? 0;
+    const what = voteOf(refuser) === undefined ? voting : `${voting}${names.forBatch(proposal) || " for the proposal"}`;
+    const refusal =
+      answer?.tick === arrival ? whySent(names, answer) : skipped(refuser, voting, arrival, answer?.tick ?? plot.end, what);
     return truthy([refusal, !plot.lies(proposal.from) && whySent(names, proposal)]);
   });
 }
@@ -116,13 +118,13 @@ function proposalText(
 }
 
 /** A chain decides only after some certified blocks in a row. This counts the views in a row that can certify one. */
-function streakOf(plot: Plot, messages: ReadonlyMap<number, readonly Message[]>): Draft | null {
+export function streakOf(plot: Plot): Draft | null {
   if (plot.messages.every(({ seq }) => seq === null || seq === plot.seq)) return null;
   const has = (id: number, vote: Message) =>
     plot.stakeBehind(plot.had(vote, id, plot.end)) >= thresholdOf(plot, vote).stake || hasCertificate(plot, vote, id, plot.end);
   const hasQuorum = (vote: Message) => vote.phase === 1 && plot.correct.some((id) => has(id, vote));
   const streaks = new Map<number, number>();
-  for (const [view, all] of [...messages].sort(([a], [b]) => a - b))
+  for (const [view, all] of [...groupBy(plot.messages, ({ view }) => view)].sort(([a], [b]) => a - b))
     if (all.some(hasQuorum)) streaks.set(view, (streaks.get(view - 1) ?? 0) + 1);
   const most = Math.max(0, ...streaks.values());
   const text = `At most ${countText(most)} ${plot.protocol.words.view}s in a row bring a quorum of votes to a correct replica.`;
