@@ -61,7 +61,6 @@ function transcriptOf(lines: readonly string[], { deadline = "", moves = "" } = 
   return [
     "protocol: ./mine.ts",
     "liars: 0 silent",
-    "without: bounded-wait",
     "script:",
     ...timed,
     moves,

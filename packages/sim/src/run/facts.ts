@@ -60,6 +60,7 @@ function isTimely(plan: Plan): boolean {
   return (
     settings.began === undefined &&
     allKeepRunning &&
+    heal.moves === undefined &&
     network.drop === 0 &&
     network.late === 0 &&
     settings.clockRates.every((rate) => rate === 1)

@@ -17,6 +17,10 @@ export interface LivenessJudge {
   readonly isStalling: boolean;
   watch(world: World): void;
   observe(event: TraceEvent): void;
+  /** Whether the run goes on after this violation, because a stall could explain it. */
+  defers?(found: Violation): boolean;
+  /** The first of those. It counts if there is no stall. */
+  readonly deferred?: Violation | null;
   /** Call this at the end of the run, with what the checkers have found then. */
   judge(found: Violation | null): Violation | null;
 }

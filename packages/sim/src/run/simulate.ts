@@ -103,6 +103,7 @@ export function* simulating(
     history.observe(event);
     coverage.observe(event);
     violation = checks.observe(event);
+    if (violation !== null && fruitless.defers?.(violation)) violation = null;
     fruitless.observe(event);
     if (violation !== null || fruitless.isHopeless) world.end();
   };
@@ -117,10 +118,15 @@ export function* simulating(
   for (const _ of world.running(() => recover(world))) yield { plan, isStalling: fruitless.isStalling };
   const { replicas, clients, delivered } = world;
   const simulatedMs = world.scheduler.now;
+  function atEnd(): Violation | null {
+    const found = checks.finish(simulatedMs);
+    return found !== null && fruitless.defers?.(found) ? atEnd() : found;
+  }
   violation ??=
     world.breach ??
     counted(tooManyMessages(world)) ??
-    counted(fruitless.judge(checks.finish(simulatedMs))) ??
+    counted(fruitless.judge(atEnd())) ??
+    fruitless.deferred ??
     counted(unservedHeir(world)) ??
     counted(clientOrder(history.order.after(0), clients, simulatedMs)) ??
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??

@@ -96,6 +96,8 @@ export class World implements Environment {
   withholds: Environment["withholds"];
   /** Can put off a timer that is due. Set this before the run begins. */
   holdsTimer: Environment["onDue"] | undefined;
+  /** Can take over a breach, so that the run goes on. */
+  defers: ((breach: Violation) => boolean) | undefined;
   /** Null until the faults have ended, and if the plan has no moves. */
   adversary: Adversary | null = null;
   /** When the last message that is on its way arrives. */
@@ -501,7 +503,9 @@ export class World implements Environment {
 
   violated(replica: number, { checker, what }: Breach): void {
     if (this.plan.without?.includes(checker)) return;
-    this.breach ??= { checker, at: this.scheduler.now, what: `replica ${replica} ${what}.`, replicas: [replica], seq: null };
+    const breach = { checker, at: this.scheduler.now, what: `replica ${replica} ${what}.`, replicas: [replica], seq: null };
+    if (this.defers?.(breach)) return;
+    this.breach ??= breach;
     this.end();
   }
 

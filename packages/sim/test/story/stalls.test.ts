@@ -47,7 +47,6 @@ function planWith(habits: Habits, moves = "", settings = ""): Plan {
   addProtocol(name, turning(habits));
   const parsed = parseTranscript(`protocol: ${name}
 liars: 3 silent
-without: bounded-wait
 ${settings}
 script:
   0 ms  client 0 submits "set x a"

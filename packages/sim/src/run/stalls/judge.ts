@@ -20,6 +20,8 @@ const PASSED_OVER_MIN = 100;
 /** A quiet cluster gets this many times as long, in which it usually turns out to be in a dead end. */
 const QUIET_FACTOR = 16;
 const RESTARTS_KEPT = 64;
+/** A cluster that stalls breaks these rules, too: its answers are late, and its memory can grow with each view. */
+const SYMPTOMS = ["bounded-wait", "log-bytes"];
 
 type CoreTimer = RunningTimer & Readonly<{ replica: number }>;
 
@@ -30,6 +32,7 @@ const keyOf = (process: number, timer: string) => `${process} ${timer}`;
  * does for the first time: a message, an execution, or a timer that a message has restarted.
  */
 export class StallJudge implements LivenessJudge {
+  deferred: Violation | null = null;
   readonly #plan: Plan;
   readonly #limits: Limits;
   readonly #liars: readonly number[];
@@ -81,6 +84,7 @@ export class StallJudge implements LivenessJudge {
       onStep?.(step);
       if (this.#core.includes(step.process)) this.#onStep(step);
     };
+    world.defers = (breach) => this.defers(breach);
     world.holdsTimer = (process, timer, fire) => (this.#core.length === 0 ? fire() : this.#onDue(process, timer, fire));
   }
 
@@ -93,6 +97,12 @@ export class StallJudge implements LivenessJudge {
     if (event.kind === "state-installed" || event.kind === "cluster-entered") return this.#beginWait();
     const view = viewIn(event);
     if (view !== undefined && !this.#wait.seen.has(view)) this.#onView(view, event.replica);
+  }
+
+  defers(found: Violation): boolean {
+    if (!SYMPTOMS.includes(found.checker) || this.#plan.without?.includes("liveness")) return false;
+    this.deferred ??= found;
+    return true;
   }
 
   judge(found: Violation | null): Violation | null {
@@ -176,6 +186,7 @@ export class StallJudge implements LivenessJudge {
   #onDue(process: number, name: string, fire: () => void): void {
     const isOfProtocol = this.#core.includes(process) && !isRuntimeTimer(name);
     const timer = isOfProtocol ? this.#world.replicas[process]?.timers.all().find((each) => each.name === name) : undefined;
+    this.#wait.standstill.longestMs = Math.max(this.#wait.standstill.longestMs, timer?.ms ?? 0);
     this.#idle.onDue({
       key: keyOf(process, name),
       mightTick: isOfProtocol && this.#now - this.#newsAt < this.#limits.quietMs,

@@ -27,16 +27,23 @@ export function fruitlessViews({ views, count, emptyBatches }: Wait, words: Word
   const situations = views.flatMap(({ situation }) => situation ?? []);
   const loop = emptyBatches > 0 ? null : loopIn(situations, words.seq);
   const timeoutMs = Math.max(...views.slice(views.length >> 1).map((each) => each.timeoutMs));
-  const isTooShort = timeoutMs > 0 && timeoutMs < DELAYS_PER_VIEW * delayMs;
-  const times = isTooShort && `The timeouts stay at ${timeText(timeoutMs)}, and a message takes up to ${timeText(delayMs)}.`;
+  const short = timeoutMs > 0 && timeoutMs < DELAYS_PER_VIEW * delayMs && { shortTimeoutMs: timeoutMs };
+  const times = short && shortTimeoutText(timeoutMs, delayMs);
   const none =
     emptyBatches > 0
       ? `the replicas decide ${emptyBatches} batches without a new request.`
       : `no decision in ${count} ${words.view}s, although the faults have ended.`;
-  if (loop === null) return { witness: { kind: "none" }, what: truthy([none, times, NO_WITNESS]).join(" "), fruitlessViews: count };
+  if (loop === null) {
+    const witness: Witness = { kind: "none", ...(emptyBatches > 0 && { isDeciding: true }), ...short };
+    return { witness, what: truthy([none, times, NO_WITNESS]).join(" "), fruitlessViews: count };
+  }
   const [first, again] = [loop.from, loop.from + loop.views].map(viewName);
   const same = `In ${words.view} ${again}, the replicas remember the same as in ${words.view} ${first}, apart from the numbers of the latest ${words.view}s, and so on for ${loop.turns} turns.`;
-  return { witness: loop, what: truthy([`livelock: ${none}`, same, times]).join(" "), fruitlessViews: count };
+  return { witness: { ...loop, ...short }, what: truthy([`livelock: ${none}`, same, times]).join(" "), fruitlessViews: count };
+}
+
+export function shortTimeoutText(timeoutMs: number, delayMs: number): string {
+  return `The timeouts stay at ${timeText(timeoutMs)}, and a message takes up to ${timeText(delayMs)}.`;
 }
 
 export function endlessView({ standstill, count }: Wait, words: Words, { timeouts }: Limits): Ruling {
@@ -49,5 +56,5 @@ export function endlessView({ standstill, count }: Wait, words: Words, { timeout
 
 export function passedOver({ quietMs }: Limits): Ruling {
   const what = `the replicas have executed later requests for ${timeText(quietMs)}, but have not finished. ${NO_WITNESS}`;
-  return { witness: { kind: "none" }, what, fruitlessViews: 0 };
+  return { witness: { kind: "none", isDeciding: true }, what, fruitlessViews: 0 };
 }

@@ -2,17 +2,16 @@ import { capital, truthy } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
 import { timeText } from "../../base/time-text.js";
 import { HORIZON_MS, limitsOf } from "../../run/stalls/limits.js";
+import { shortTimeoutText } from "../../run/stalls/rulings.js";
 import { type Draft, draft, WEIGHTS } from "../drafts.js";
 import { countText } from "../names.js";
 import type { Plot } from "../plot.js";
 import type { Recording } from "../record.js";
 import { turnIn } from "./lasso.js";
 
-// Why the judge of a run without a deadline has ended it. Some of that is only in the words of run/stalls/rulings.ts.
+// Why the judge of a run without a deadline has ended it.
 
 const FIRST_SENTENCE = /^.*?\.(?= |$)/s;
-const SHORT_TIMEOUTS = /The timeouts stay at [^.]*\./;
-const STILL_DECIDING = /^the replicas (decide|have executed) /;
 
 /** The headline's second sentence. */
 export function witnessText({ plan, protocol, violation }: Plot, witness: Witness): string {
@@ -26,21 +25,22 @@ export function witnessText({ plan, protocol, violation }: Plot, witness: Witnes
 }
 
 /** True if the replicas go on executing batches, only not the one that matters. */
-export function isStillDeciding({ witness, what }: Violation): boolean {
-  return witness?.kind === "none" && STILL_DECIDING.test(what);
+export function isStillDeciding({ witness }: Violation): boolean {
+  return witness?.kind === "none" && witness.isDeciding === true;
 }
 
 /** Timeouts that are too short for the links, and timers that never fire. */
 export function timesOf(plot: Plot, recording: Recording): readonly Draft[] {
   const { plan, violation, correct } = plot;
-  if (violation.witness === undefined) return [];
+  const { witness } = violation;
+  if (witness === undefined) return [];
   const timers = correct.flatMap((replica) => recording.timersOf(replica).map((timer) => ({ ...timer, replica })));
   const endless = timers.find(({ due }) => due >= HORIZON_MS);
-  const delay = timeText(limitsOf(plan).delayMs);
+  const { delayMs } = limitsOf(plan);
   const texts = truthy([
-    SHORT_TIMEOUTS.exec(violation.what)?.[0],
+    witness.kind !== "dead-end" && witness.shortTimeoutMs !== undefined && shortTimeoutText(witness.shortTimeoutMs, delayMs),
     endless &&
-      `The timer "${endless.name}" of replica ${endless.replica} is set to ${timeText(endless.ms)}, so the run doesn't wait for it. A message takes up to ${delay}.`,
+      `The timer "${endless.name}" of replica ${endless.replica} is set to ${timeText(endless.ms)}, so the run doesn't wait for it. A message takes up to ${timeText(delayMs)}.`,
   ]);
   return texts.map((text) => draft(text, "fatal", WEIGHTS.vital, plot.end));
 }
