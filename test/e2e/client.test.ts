@@ -77,6 +77,11 @@ describe("the client library @long", () => {
       expect({ code, stdout }).to.deep.equal({ code: 0, stdout: "ok no-quorum no-quorum closed ok" });
     });
 
+  it("works in a test's sandbox that lacks the symbols of `using`", async () => {
+    const sandboxed = fileURLToPath(new URL("../support/sandbox-program.js", import.meta.url));
+    expect(await lab.node(sandboxed, lab.cluster)).to.include({ code: 0, stdout: "ok", stderr: "" });
+  });
+
   it("handles 100 concurrent calls", async () => {
     const keys = Array.from({ length: 100 }, (_, i) => `many-${i}`);
     await Promise.all(keys.map((key) => cluster.submit(`set ${key} ${key}`)));
