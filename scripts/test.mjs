@@ -23,10 +23,8 @@ async function test(selection) {
   const counts = await runMocha(selection);
   if (counts.skipped > 0) for (const advice of adviceFor(files)) say(advice);
   const withLong = kind === "quick" ? files.filter(hasLongTests).length : 0;
-  if (withLong > 0)
-    say(
-      `${withLong} of these files also have long tests, which did not run; run them with: ${isWhole ? "npm run test:long" : "--long"}`,
-    );
+  const command = isWhole ? "npm run test:long" : ["npm test -- --long", ...process.argv.slice(2)].join(" ");
+  if (withLong > 0) say(`long tests in ${withLong} ${withLong === 1 ? "file" : "files"} did not run; run them with: ${command}`);
   return { ...counts, failed: counts.failed + (await checks) };
 }
 

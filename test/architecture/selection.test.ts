@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { expect } from "chai";
 import { inProject } from "../support/project.js";
 
@@ -31,6 +31,12 @@ describe("the choice of tests", () => {
       stdio: "pipe",
     });
     expect(printed).to.match(/^[1-9]\d{1,2} passed, 0 failed\n$/);
+  });
+
+  it("names the whole command for the long tests, because npm keeps a bare --long for itself @long", () => {
+    const options = { cwd: inProject("packages", "gateway"), encoding: "utf8" } as const;
+    const { stderr } = spawnSync("npm", ["test", "--silent", "--", "test"], options);
+    expect(stderr).to.match(/^long tests in \d+ files? did not run; run them with: npm test -- --long test$/m);
   });
 
   it("leaves out no test of a named file, or with a matching title", () => {
