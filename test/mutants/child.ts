@@ -129,7 +129,7 @@ function ending({ endMs = Number.MAX_VALUE, messagesMax = Number.MAX_VALUE }: Li
 
 function hurried(plan: Plan): Plan {
   const { delayMsMax } = plan.network;
-  if (delayMsMax > DELAY_MS_MAX) return plan;
+  if (delayMsMax > DELAY_MS_MAX || plan.heal.withinMs === undefined) return plan;
   const withinMs = Math.min(plan.heal.withinMs, HEALED_WITHIN_MS + HEALED_WITHIN_DELAYS * delayMsMax);
   return { ...plan, heal: { ...plan.heal, withinMs } };
 }

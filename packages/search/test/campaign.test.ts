@@ -33,7 +33,7 @@ function triesOf(target: Target<unknown>, seed: number, leads: readonly Route[],
           return attempt.reached(state, score);
         };
         target.play(from, { ...attempt, reached });
-        return { cycle: null } as Finding;
+        return {} as Finding;
       },
     }),
   );
@@ -60,7 +60,7 @@ describe("the route of a finding", () => {
 
 describe("suspicions that look like a finding", () => {
   it("get a share of the time, while others are always examined", () => {
-    const finding = { cycle: null } as Finding;
+    const finding = {} as Finding;
     const repeats = new Repeats();
     const isExamined = (look: string) => {
       const found = repeats.examine(look, () => finding);

@@ -21,7 +21,6 @@ import { rewound } from "../src/targets/plain/overturn/rewind.js";
 import { replayed } from "../src/targets/plain/replay.js";
 import { scriptOf } from "../src/targets/plain/script.js";
 import { Setting } from "../src/targets/plain/setting.js";
-import { awaitsTimer } from "../src/targets/plain/synchronous.js";
 import { TUNING } from "../src/tuning/table.js";
 
 function added(name: string, protocol: unknown): string {
@@ -69,7 +68,7 @@ function overturned(setting: Setting, seed: number): Snapshot {
 
 /** Returns how many batches the replicas have executed. */
 function expectSameInSimulator(end: Snapshot, seed: number): number {
-  const plan = scriptOf(replayedTo(end), { down: [], withinMs: 0 }, 0);
+  const plan = scriptOf(replayedTo(end), [], 0);
   const { correct, setting } = end.roles;
   const real = correct.map((): string[] => []);
   const said = new Set<string>();
@@ -78,7 +77,7 @@ function expectSameInSimulator(end: Snapshot, seed: number): number {
     const fields = setting.protocol.plain?.read(message) ?? {};
     if (message.kind === "own" && correct.includes(signer.id)) said.add(gistOf(signer.id, fields));
   };
-  simulate({ ...plan, heal: { ...plan.heal, core: [] } }, onEvent, [], { onFlight });
+  simulate({ ...plan, heal: { ...plan.heal, core: [], withinMs: 0 } }, onEvent, [], { onFlight });
   const executed = correct.map((id) => end.nodes[id]?.executed.map(({ digest }) => digest));
   const posts = end.log.filter(({ author, to }) => correct.includes(author) && to !== author && to !== NOBODY);
   expect(real, `seed ${seed}`).to.deep.equal(executed);
@@ -158,17 +157,6 @@ describe("the search view by view", () => {
     expect(lies).to.not.have.length(0);
     const { run } = replayed({ roles: (ends[0] as Snapshot).roles, firsts: [], steps: lies });
     expect(run.steps).to.deep.equal([]);
-  });
-
-  it("takes quick views for no livelock while a timer has run through a whole turn of the leaders", () => {
-    const roles = { setting: new Setting({ protocol: "hotstuff", f: 1 }), liars: [], correct: [0, 1, 2, 3] };
-    const synchrony = { after: null, now: 300, ends: [60, 120, 180, 240, 300], strategies: [], down: [], hurry: null };
-    const withTimerSince = (at: number) => {
-      const timers = [{ name: "copy", round: 0, ms: 1_000, due: at + 1_000, fired: false }];
-      const snapshot = beginningOf(roles);
-      return { ...snapshot, synchrony, nodes: snapshot.nodes.with(2, { ...INITIAL_STATE, timers }) };
-    };
-    expect([50, 70].map((at) => awaitsTimer(withTimerSince(at)))).to.deep.equal([true, false]);
   });
 
   it("finds a fork, always the same one, and its transcript repeats it", () => {
@@ -256,13 +244,14 @@ describe("the search view by view", () => {
     expect(found?.plan.actions.map(({ kind }) => kind)).to.include("restart");
   });
 
-  it("confirms a livelock in a network whose delays the simulator itself bounds @long", () => {
+  it("confirms a livelock as a loop of a few moves, in a timely network @long", () => {
     // With a third request, the toy's replicas don't agree on the order, and simply stall.
     const { found } = searched(added("following", toy({ follows: true })), 30_000, { withoutIdeas: ["later-heights"] });
     expect(found?.violation.checker).to.equal("liveness");
-    const { network, heal, actions } = (found as Finding).plan;
-    expect(network.delayMsMax).to.equal(DELAY_MS_MAX);
-    expect(new Set(actions.filter(({ at }) => at > heal.at).map(({ kind }) => kind))).to.deep.equal(new Set(["deliver", "tell"]));
-    expect(found?.cycle).to.not.equal(null);
+    const { heal, actions } = (found as Finding).plan;
+    expect(found?.violation.witness?.kind).to.equal("loop");
+    expect(actions.filter(({ at }) => at > heal.at)).to.deep.equal([]);
+    expect(heal.moves?.filter(({ kind, repeats }) => kind === "lie" && repeats)).to.have.length.within(1, 4);
+    for (const move of heal.moves ?? []) if (move.kind === "delay") expect(move.ms).to.be.at.most(DELAY_MS_MAX);
   });
 });

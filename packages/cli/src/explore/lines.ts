@@ -1,6 +1,6 @@
 import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { listed, truthy, without } from "@bft/core";
-import { protocolNamed, wordsOf } from "@bft/core/protocols";
+import { protocolNamed } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { harmOf, invariantIn } from "@bft/observe";
 import type { Budget } from "@bft/runner";

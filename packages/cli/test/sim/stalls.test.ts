@@ -58,14 +58,7 @@ function transcriptOf(lines: readonly string[], { deadline = "", moves = "" } = 
   const submits = ['client 0 submits "set x a"', 'client 1 submits "set x b"'];
   const script = [...submits, ...lines, `end of faults; 1, 2, 3 must finish${deadline}; clients are idle`];
   const timed = script.map((line, index) => `  ${10 * index} ms  ${line}`);
-  return [
-    "protocol: ./mine.ts",
-    "liars: 0 silent",
-    "script:",
-    ...timed,
-    moves,
-    "expect: liveness violated",
-  ].join("\n");
+  return ["protocol: ./mine.ts", "liars: 0 silent", "script:", ...timed, moves, "expect: liveness violated"].join("\n");
 }
 
 describe("the story of a stall in a user's protocol", () => {

@@ -94,8 +94,8 @@ export const liars = {
   eager: LOW,
   /** That a twin gets all messages of one kind. One that misses some reports less than it could. */
   hearsAll: HIGH,
-  /** That votes wait for the receiver's timer, before GST and after it. After GST, timing is the liars' only weapon. */
-  lateness: { asynchronous: RARE, synchronous: [0.4, 0.8] },
+  /** That votes wait for the receiver's timer. */
+  lateness: RARE,
   /** The share of that for other messages. A late proposal is only a missing one. */
   latenessOfOthers: ANY,
   /** That a late lie comes just before the timeout, and not just after it. Only then can it still change a lock. */

@@ -92,7 +92,8 @@ export const IDEAS = {
   },
   "timely-adversary": {
     tries: { synchronous: 0, livelocks: 0 },
-    liars: { lateness: { asynchronous: 0, synchronous: [0] } },
+    variants: { livelocksOfTwo: 0 },
+    liars: { lateness: 0 },
     machines: { synchronous: 0 },
     dag: { aims: { livelock: 0 } },
     programs: {},
@@ -100,10 +101,16 @@ export const IDEAS = {
   "timer-attacks": {
     ...NO_OTHERS,
     portfolio: { slowLinks: [] },
-    timely: { darings: TABLE.timely.darings.slice(0, 2) },
+    timely: { darings: TABLE.timely.darings.slice(0, 3), openings: [] },
+  },
+  spreading: {
+    ...NO_OTHERS,
+    tries: { cuts: { rate: 0 } },
+    variants: { deadEnds: 0 },
+    spread: { ofKnown: 0, afterViews: 0, contests: { times: 0 } },
   },
   "larger-clusters": {
-    variants: { spareReplicas: 0, twoLiars: 0 },
+    variants: { spareReplicas: 0, twoLiars: 0, livelocksOfTwo: 0 },
     machines: { variants: { larger: 0 } },
     dag: { variants: { spareReplicas: 0, twoLiars: 0 } },
     programs: { setting: { larger: 0 } },

@@ -6,8 +6,8 @@ export const tries = {
   depthMax: 14,
   /** To begin a new run. Otherwise, the first views would all be alike. */
   newRun: 0.1,
-  /** The same in the variant that looks for livelocks. Many of them need no way in. */
-  newLoop: 0.25,
+  /** The same in the variants that look for livelocks. Many need no way in, above all those that need two liars. */
+  newLoop: { livelocks: 0.25, livelocksOfTwo: 0.7 },
   /** That a view is `FOCUSED`. */
   focus: ANY,
   /** That a view is `UNDISTURBED`, if its variant is about a later height. */
@@ -60,6 +60,8 @@ export const variants = {
   unevenStakes: 1,
   /** f = 2, with liars that work together. */
   twoLiars: 2,
+  /** The same cluster, for livelocks. Two liars can reach a threshold that one can't. */
+  livelocksOfTwo: 1,
   /** Only for a protocol that keeps something outside of `remember()`: replicas restart in every view. */
   restarting: 10,
 };
@@ -176,6 +178,8 @@ export const spread = {
   timeouts: ANY,
 };
 
+type Darings = readonly Readonly<Record<string, readonly number[]>>[];
+
 /** plain/timely: the adversary after GST. */
 export const timely = {
   /** Without an adversary, a cluster must decide before each replica has had this many turns as the leader. */
@@ -198,9 +202,13 @@ export const timely = {
     // Hiding what one replica knows, while the liars fill the quorums.
     { slowReplica: [1], beforeTimers: [0, 0.6, 1] },
     // Ending a view before its proposal arrives, and keeping a view from ending.
-    { atEntry: [1], slowProposals: [0, 1, 1] },
+    { hurries: [1], slowProposals: [0, 1, 1] },
     { holds: [1] },
-  ] as readonly Readonly<Record<string, readonly number[]>>[],
+  ] as Darings,
+  /** Further ones for a run without a way in, in which only timers can be attacked. */
+  openings: [{ hurries: [1], slowProposals: [0, 1, 1] }, { hurries: [1], slowProposals: [1] }, { holds: [1] }] as Darings,
+  /** That liars who hurry a view first try what they would say after a timeout. */
+  earlyTimeout: HIGH,
   /** That a liar sends a slow kind at once. */
   replace: ANY,
   /** Where a lie comes from (repertoire.ts). */

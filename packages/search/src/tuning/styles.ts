@@ -21,7 +21,7 @@ export const FOCUSED: Changes = {
     oneSourceEach: 1,
     eager: HIGH,
     hearsAll: 1,
-    lateness: { asynchronous: 0 },
+    lateness: 0,
   },
   forgeries: { rates: [0, LOW], ofProposals: 0, talkative: 0 },
   restarts: { within: 0 },

@@ -1,5 +1,4 @@
 import { isObject, mapFields } from "@bft/core";
-import type { Ids } from "./plan.js";
 import { NAME, nameIn, type Wording } from "./wording.js";
 
 // What an adversary does after the faults have ended. It can no longer lose a message or fire a timer. Its moves wait
@@ -20,10 +19,23 @@ export type Occasion = Readonly<
 >;
 
 /** Each of the `liars` signs this message, which arrives at once. */
-export type TimedLie = Readonly<{ kind: "lie"; occasion: Occasion; liars: Ids; receivers: Ids; wording: Wording }>;
+export type TimedLie = Readonly<{
+  kind: "lie";
+  occasion: Occasion;
+  liars: readonly number[];
+  receivers: readonly number[];
+  wording: Wording;
+}>;
 
 /** These messages take `ms`, however often they are sent. A message that names no view has that of its sender. */
-export type Delay = Readonly<{ kind: "delay"; message: string; view: Rising; from: Ids; to: Ids; ms: number }>;
+export type Delay = Readonly<{
+  kind: "delay";
+  message: string;
+  view: Rising;
+  from: readonly number[];
+  to: readonly number[];
+  ms: number;
+}>;
 
 /** One line of an adversary. If it `repeats`, it is carried out once for each k, and otherwise only once. */
 export type Move = (TimedLie | Delay) & { readonly repeats: boolean };

@@ -159,9 +159,12 @@ export function* simulating(
 /** @throws RangeError if the protocol needs a deadline */
 function judgeFor(plan: Plan): LivenessJudge {
   const { withinMs, moves, resends, core } = plan.heal;
-  if (simProtocolNamed(plan.protocol).core.usesRuntime) return withinMs === undefined ? new StallJudge(plan) : new FruitlessViews(plan);
+  if (simProtocolNamed(plan.protocol).core.usesRuntime)
+    return withinMs === undefined ? new StallJudge(plan) : new FruitlessViews(plan);
   if (withinMs === undefined && core.length > 0)
-    throw new RangeError(`${plan.protocol} is no protocol of one file, so it needs a deadline, such as "must finish within 20000 ms"`);
+    throw new RangeError(
+      `${plan.protocol} is no protocol of one file, so it needs a deadline, such as "must finish within 20000 ms"`,
+    );
   if (moves !== undefined || resends)
     throw new RangeError(`${plan.protocol} is no protocol of one file, so nothing can be scripted after the end of faults`);
   return new FruitlessViews(plan);

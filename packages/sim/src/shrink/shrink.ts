@@ -54,7 +54,10 @@ export function* shrinkSteps(plan: Plan, violation: Violation, runsMax: number, 
   const brief = briefly(plan);
   if (brief === null) return yield* reduceAndScript(whole, runsMax, probes);
   const { withinMs } = plan.heal;
-  const inFull = ({ heal: { isHasty: _, ...heal }, ...rest }: Plan) => ({ ...rest, heal: withinMs ? { ...heal, withinMs } : heal });
+  const inFull = ({ heal: { isHasty: _, ...heal }, ...rest }: Plan) => ({
+    ...rest,
+    heal: withinMs ? { ...heal, withinMs } : heal,
+  });
   const hasty = reduceAndScript({ ...whole, plan: brief }, runsMax - 1, probes);
   const small = yield* withBest(hasty, (best) => ({ best: plan, unproven: inFull(best) }));
   const candidate = inFull(small.plan);

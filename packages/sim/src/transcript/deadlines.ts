@@ -2,7 +2,7 @@ import { isRuntimeTimer } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { outlastsFaults, withoutDeadline } from "../plan/plan.js";
 import type { World } from "../world/world.js";
-import { type Observed, misfitIn, missedLines } from "./misfit.js";
+import { misfitIn, missedLines, type Observed } from "./misfit.js";
 import type { Transcript } from "./transcript.js";
 
 // A deadline that a person has written keeps its meaning. One that a search has written only stood for "for ever".

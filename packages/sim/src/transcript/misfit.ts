@@ -43,7 +43,9 @@ function idleMove({ report: { plan }, watcher, drops }: Observed): Misfit | null
   const [first = null] = moves.flatMap((move, index) => {
     const { uses = 0, missed = null, told = [] } = adversary.lines.get(move) ?? {};
     const isPast = (move.kind === "lie" ? move.occasion : move).view.first < adversary.lastView;
-    const isMalformed = told.flatMap((lie) => scripted.told.get(lie) ?? []).some((lie) => drops.get(messageIdOf(lie)) === "malformed");
+    const isMalformed = told
+      .flatMap((lie) => scripted.told.get(lie) ?? [])
+      .some((lie) => drops.get(messageIdOf(lie)) === "malformed");
     const idle = move.kind === "lie" ? "this moment never comes" : `nobody sends this ${move.message}`;
     const reason = isMalformed ? MALFORMED : uses === 0 && (isPast || !isAnyUsed) ? idle : missed;
     return reason === null ? [] : { action: plan.actions.length + 1 + index, reason };

@@ -22,7 +22,9 @@ const OCCASIONS: Readonly<Record<Occasion["kind"], string>> = {
 };
 const LIE = `, liars? (?<liars>${IDS}) tells? (?<receivers>${IDS}): (?<wording>${WORDING.source})`;
 const LIES = Object.entries(OCCASIONS).map(([kind, start]) => ({ kind, pattern: new RegExp(`^${start}${LIE}$`, "s") }));
-const DELAY = new RegExp(`^every (?<message>${KIND.source}) of ${VIEW} from (?<from>${IDS}) to (?<to>${IDS}) takes (?<ms>\\S+) ms$`);
+const DELAY = new RegExp(
+  `^every (?<message>${KIND.source}) of ${VIEW} from (?<from>${IDS}) to (?<to>${IDS}) takes (?<ms>\\S+) ms$`,
+);
 
 const EXAMPLES = [
   "when 0 enters view 1+4k, liar 3 tells 0, 1: vote {view: 1+4k}",
@@ -39,7 +41,7 @@ export function writeMoves(moves: readonly Move[]): readonly string[] {
   });
 }
 
-export function writeMove(move: Move): string {
+function writeMove(move: Move): string {
   if (move.kind === "delay")
     return `every ${move.message} of view ${risingText(move.view)} from ${idList(move.from)} to ${idList(move.to)} takes ${move.ms} ms`;
   const who = move.liars.length > 1 ? `liars ${idList(move.liars)} tell` : `liar ${idList(move.liars)} tells`;
@@ -80,7 +82,14 @@ function readLie(text: string, repeats: boolean): Move | null {
     const { replica, name, view = "", liars = "", receivers = "", wording = "" } = pattern.exec(text)?.groups ?? {};
     if (replica === undefined) continue;
     const occasion = { kind, replica: Number(replica), view: readRising(view), ...(name !== undefined && { name }) } as Occasion;
-    return { kind: "lie", occasion, liars: readIds(liars), receivers: readIds(receivers), wording: readWording(wording, true), repeats };
+    return {
+      kind: "lie",
+      occasion,
+      liars: readIds(liars),
+      receivers: readIds(receivers),
+      wording: readWording(wording, true),
+      repeats,
+    };
   }
   return null;
 }

@@ -127,7 +127,11 @@ export function parseTranscript(text: string): ParsedTranscript {
     const isTheirs = SETTINGS.every(({ name, usual }) => usual !== undefined || given.has(name));
     const isFound = records.course !== undefined || purpose.startsWith("unconfirmed: this run looked wrong");
     const hasUsualDeadline = isTheirs && isFound && (heal.withinMs ?? 0) >= HEALED_WITHIN_MS;
-    return { ok: true, transcript: { purpose, plan, violated, ...records, ...(hasUsualDeadline && { hasUsualDeadline }) }, scriptLines };
+    return {
+      ok: true,
+      transcript: { purpose, plan, violated, ...records, ...(hasUsualDeadline && { hasUsualDeadline }) },
+      scriptLines,
+    };
   } catch (error) {
     if (!(error instanceof Unreadable)) throw error;
     return { ok: false, line: lines.number, error: `line ${lines.number}: ${error.message}` };
@@ -205,7 +209,10 @@ function readSettings(lines: Lines): Readonly<{ head: Head; given: ReadonlySet<s
 }
 
 function missingText(name: string, { protocol, inputs }: Head): string {
-  const why = name === "replicas" && inputs === undefined ? `the size of ${clipped(protocol)} is unknown, because it is a program or cannot be loaded` : `the setting ${name} is missing`;
+  const why =
+    name === "replicas" && inputs === undefined
+      ? `the size of ${clipped(protocol)} is unknown, because it is a program or cannot be loaded`
+      : `the setting ${name} is missing`;
   return `${why}; add a line such as "${name}: …" above the script`;
 }
 
@@ -264,7 +271,8 @@ function readMoves(lines: Lines, plan: Plan, scriptLines: number[]): readonly Mo
     const move = readMove(line, repeats);
     checkIds("replica", replicasIn(move), plan.replicas);
     const honest = move.kind === "lie" ? move.liars.find((id) => !liars.includes(id)) : undefined;
-    if (honest !== undefined) throw new Unreadable(`replica ${honest} is no liar; add a line such as "liars: ${honest} silent" above the script`);
+    if (honest !== undefined)
+      throw new Unreadable(`replica ${honest} is no liar; add a line such as "liars: ${honest} silent" above the script`);
     moves.push(move);
     scriptLines.push(lines.number);
   }

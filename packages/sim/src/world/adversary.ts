@@ -2,7 +2,8 @@ import { getOrCreate, type Signed, viewInEpoch } from "@bft/core";
 import { type Delay, inTurn, type Move, type Occasion, type TimedLie, turnAt } from "../plan/moves.js";
 import type { Telling } from "../plan/plan.js";
 import type { Step } from "./environment.js";
-import type { World } from "./world.js";
+import type { Scheduler } from "./scheduler.js";
+import type { SimReplica } from "./sim-replica.js";
 
 /** How far a line has got. `missed` is the first reason for which one of its lies could not be made. */
 export interface LineState {
@@ -12,6 +13,15 @@ export interface LineState {
   missed: string | null;
   /** The lies of its first turn. */
   readonly told: Telling[];
+}
+
+/** What the adversary needs of the world. */
+interface Stage {
+  readonly executed: number;
+  readonly replicas: readonly SimReplica[];
+  readonly scheduler: Scheduler;
+  readonly scripted: { readonly missed: { get(telling: Telling): string | undefined } };
+  carryOut(telling: Telling): void;
 }
 
 type LieMove = Move & TimedLie;
@@ -25,11 +35,11 @@ export class Adversary {
   /** The highest view that a correct replica has reached before the first execution. */
   lastView = 0;
   readonly #executedBefore: number;
-  readonly #world: World;
+  readonly #world: Stage;
   readonly #lies: readonly LieMove[];
   readonly #delays: readonly (Move & Delay)[];
 
-  constructor(world: World, moves: readonly Move[]) {
+  constructor(world: Stage, moves: readonly Move[]) {
     this.#world = world;
     this.#executedBefore = world.executed;
     this.#lies = moves.filter((move) => move.kind === "lie");

@@ -451,7 +451,8 @@ export class World implements Environment {
     else if (this.scripted.needsMessages)
       this.scripted.add(sent, (id) => this.#deliver(id, { from, to: replicaPrincipal(id), signed: sent }, sender.cluster));
     if (from.role === "replica") this.sent += 1;
-    if (to.role === "replica") this.#lastMessages?.note(process, to.id, sent, this.#slotOf(sent), () => this.send(sender, to, sent));
+    if (to.role === "replica")
+      this.#lastMessages?.note(process, to.id, sent, this.#slotOf(sent), () => this.send(sender, to, sent));
     // A liar can address a client that does not exist.
     const client = to.role === "client" ? this.clients[to.id] : null;
     if (client === undefined) return;
@@ -478,8 +479,7 @@ export class World implements Environment {
       };
       const stopped = topic && this.gates.fateOf(process, target, topic, sent, arrive);
       const delayMs = client === null ? (this.adversary?.delayOf(process, target, signed, view) ?? null) : null;
-      if (delayMs !== null) this.scheduler.after(delayMs, arrive);
-      const delayed = delayMs === null ? null : sentAt + delayMs;
+      const delayed = delayMs === null ? null : this.network.sendSlowly(process, target, delayMs, arrive);
       const fate =
         delayed ?? stopped ?? this.network.send(process, target, signed.kind, arrive, place ? { ...about, place } : about);
       if (typeof fate === "string") this.#tellFate(envelope, fate);

@@ -33,7 +33,7 @@ describe("a script that is written by hand", () => {
 
   it("gets a valid example for a line that only begins like an action", () => {
     for (const example of EXAMPLES) {
-      expect(readHeal(0, example) ?? readUntimedActions(example, 4)[0]).to.be.an("object");
+      expect(readHeal(0, example, []) ?? readUntimedActions(example, 4)[0]).to.be.an("object");
       expect(() => readUntimedActions(`${example.split(" ")[0]} it`, 4)).to.throw(example);
     }
   });

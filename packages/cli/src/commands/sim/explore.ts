@@ -12,7 +12,16 @@ import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { violationLines } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
-import { cycleOf, foundText, harmFields, hasSearched, nextSteps, notTriedIn, shortfallIn, subjectText } from "../../explore/lines.js";
+import {
+  cycleOf,
+  foundText,
+  harmFields,
+  hasSearched,
+  nextSteps,
+  notTriedIn,
+  shortfallIn,
+  subjectText,
+} from "../../explore/lines.js";
 import { deadlineFor } from "../../explore/running.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";

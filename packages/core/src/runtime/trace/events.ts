@@ -294,13 +294,10 @@ const WORLD_EVENTS = {
   /**
    * `core` lists the replicas that are connected and correct from now on. Every request must finish.
    */
-  healed: kind(
-    { core: list(natural), withinMs: optional(time) },
-    ({ core, withinMs }) => {
-      const deadline = withinMs === undefined ? "" : ` within ${Math.round(withinMs * 1000) / 1000} ms`;
-      return `the network heals; ${idList(core)} must finish${deadline}`;
-    },
-  ),
+  healed: kind({ core: list(natural), withinMs: optional(time) }, ({ core, withinMs }) => {
+    const deadline = withinMs === undefined ? "" : ` within ${Math.round(withinMs * 1000) / 1000} ms`;
+    return `the network heals; ${idList(core)} must finish${deadline}`;
+  }),
   delivered: kind({ id: text, from: text, to: text, message: text }, ({ from, to, message }) => `${from} -> ${to}: ${message}`),
   lost: kind(
     { id: text, from: text, to: text, message: text, because: text },

@@ -47,7 +47,7 @@ export class AsynchronousView {
     this.#before = from.nodes.map(() => []);
     this.#after = from.nodes.map(() => []);
     this.#firings = from.nodes.map(() => 0);
-    const lateness = strategy.tuning.liars.lateness.asynchronous;
+    const { lateness } = strategy.tuning.liars;
     const options = { strategy, sides: this.#network.sides, lateness };
     this.#liars = new Liars(this.#cluster, options, (lie, to, timing) => this.#sendLie(lie, to, timing));
     const { present } = this.#network;

@@ -8,7 +8,7 @@ import { PlainNode } from "./node.js";
 import { INITIAL_STATE, type NodeState } from "./node-state.js";
 import { Overheard } from "./overheard.js";
 import type { Roles } from "./setting.js";
-import type { Synchrony } from "./timely/synchrony.js";
+import type { SynchronyOf } from "./timely/plays.js";
 
 /** One input of the node with the index `to`. The time `at` counts only once the network is timely. */
 export type Step = Readonly<{ to: number; at: number }> &
@@ -35,7 +35,7 @@ export interface Snapshot {
   /** The next view to play. */
   readonly view: number;
   /** Null until the network is timely. */
-  readonly synchrony: Synchrony | null;
+  readonly synchrony: SynchronyOf<Snapshot, History> | null;
   /** The messages that a correct replica has sent only because it has forgotten something in a restart. */
   readonly brokenPromises: readonly Envelope[];
   readonly brokenInvariants: Broken;

@@ -60,7 +60,9 @@ export function* confirmEnding(end: Snapshot, ending: Ending): Confirmation {
   const whole = repeated(end, shows);
   if (whole === null) return null;
   const short = shortened(whole, shows);
-  return (yield* simulated((stepMs) => scriptOf(short, [], stepMs))) ?? (yield* simulated((stepMs) => scriptOf(whole, [], stepMs)));
+  return (
+    (yield* simulated((stepMs) => scriptOf(short, [], stepMs))) ?? (yield* simulated((stepMs) => scriptOf(whole, [], stepMs)))
+  );
 }
 
 /** For a run that has broken a user's invariant. */
@@ -75,8 +77,7 @@ export function confirmInvariant(end: Snapshot, checker: string): Finding | null
 
 /** For a snapshot from which the cluster doesn't decide, even if nobody disturbs it. Its run keeps the `look`. */
 export function* confirmStall(from: Snapshot, down: readonly number[], look?: string): Confirmation {
-  const stallOf = ({ end, ending }: Replayed) =>
-    ending === null && isUnfinished(end) ? recoveryFrom(end, down).stalled : null;
+  const stallOf = ({ end, ending }: Replayed) => (ending === null && isUnfinished(end) ? recoveryFrom(end, down).stalled : null);
   const confirm = (run: Replayed) => simulated((stepMs) => timelyScriptOf(run, down, stepMs));
   const whole = repeated(from, (run) => stallOf(run) !== null);
   const stall = whole && stallOf(whole);

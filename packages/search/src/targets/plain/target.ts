@@ -64,14 +64,14 @@ export class PlainTarget implements Target<Snapshot> {
     this.#stalls = new StallTries(allowed, this.#judge);
     this.#forks = new ForkTries(this.#judge, this.#stalls);
     this.#nextInspection = tries.inspect.after;
-    const livelocksIn = (name: string) => (name === "livelocks" ? tries.livelocks : tries.synchronous);
+    const livelocksIn = (name: string) => (isForLivelocks(name) ? tries.livelocks : tries.synchronous);
     this.variants = [...variantsOf(pins, allowed)]
       .filter(([, allRoles]) => allRoles.length > 0)
       .map(([name, allRoles]) => ({
         name,
         share: () => (variants[name] * this.#readinessOf(name, tries)) / costOf(allRoles),
         overturns: overturn.rate,
-        newRun: name === "livelocks" ? tries.newLoop : tries.newRun,
+        newRun: isForLivelocks(name) ? tries.newLoop[name] : tries.newRun,
         livelocks: allowed.checksLiveness ? livelocksIn(name) : 0,
         begin: (random, { spread }) => {
           const ledByLiar = name === "deadEnds" && random.chance(spread.liarFirst) ? allRoles.filter(isLedByLiar) : [];
@@ -82,10 +82,11 @@ export class PlainTarget implements Target<Snapshot> {
 
   /** How much of its share a variant gets by now. */
   #readinessOf(variant: keyof Tuning["variants"], { slowStart, lateLivelocks }: Tuning["tries"]): number {
-    if (variant === "livelocks" && this.#checksLiveness)
-      return 1 + (lateLivelocks.factor - 1) * Math.min(1, this.#views / lateLivelocks.views) ** 2;
     if (variant === "restarting") return Number(this.#judge.hasHiddenState);
-    return variant === "twoLiars" || variant === "unevenStakes" ? Math.min(1, this.#views / slowStart) : 1;
+    const isLate = isForLivelocks(variant) && this.#checksLiveness;
+    const growth = isLate ? (lateLivelocks.factor - 1) * Math.min(1, this.#views / lateLivelocks.views) ** 2 : 0;
+    const isLarge = variant === "twoLiars" || variant === "unevenStakes";
+    return (1 + growth) * (isLarge ? Math.min(1, this.#views / slowStart) : 1);
   }
 
   play(from: Snapshot, attempt: Try<Snapshot>): Finding | null {
@@ -95,7 +96,9 @@ export class PlainTarget implements Target<Snapshot> {
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (attempt.variant === "deadEnds")
-      return attempt.random.chance(spread.ofNewRun) ? this.#stalls.spread(attempt, from) : this.#forks.againstCertificate(attempt, from);
+      return attempt.random.chance(spread.ofNewRun)
+        ? this.#stalls.spread(attempt, from)
+        : this.#forks.againstCertificate(attempt, from);
     if (from.history === null && attempt.seeksLivelock) return this.#stalls.spoilFromStart(attempt, from);
     if (from.history === null) return this.#playBeforeGst(attempt, from, overturn.swings.ofNewRun);
     if (attempt.views >= this.#nextInspection) {
@@ -109,7 +112,7 @@ export class PlainTarget implements Target<Snapshot> {
   }
 
   #playBeforeGst(attempt: Try<Snapshot>, from: Snapshot, swingRate: number): Finding | null {
-    const swings = attempt.variant !== "livelocks" && attempt.random.chance(swingRate);
+    const swings = !isForLivelocks(attempt.variant) && attempt.random.chance(swingRate);
     return swings ? this.#forks.swing(attempt, from) : this.#playAsynchronous(attempt, from);
   }
 
@@ -131,7 +134,7 @@ export class PlainTarget implements Target<Snapshot> {
       return attempt.inspect(inspect(next));
     }
     const depth = next.history?.depth ?? 0;
-    const hasDecided = next.decision !== from.decision && attempt.variant !== "livelocks";
+    const hasDecided = next.decision !== from.decision && !isForLivelocks(attempt.variant);
     if (hasDecided && random.chance(tuning.overturn.rewoundViews / depth)) this.#forks.keepDecision(attempt, next);
     if (depth > depthMax || next.roles.correct.every((id) => isDone(next, id))) return this.#judge.invariants(attempt, next);
     const score = scoreOf(next, attempt.tuning().score);
@@ -147,6 +150,10 @@ export class PlainTarget implements Target<Snapshot> {
     if (broken.some((each) => ballotOf(roles.setting, each) !== null))
       this.#breaking = [strategy, ...this.#breaking].slice(0, strategy.tuning.archive.bucketMax);
   }
+}
+
+function isForLivelocks(variant: string): variant is "livelocks" | "livelocksOfTwo" {
+  return variant === "livelocks" || variant === "livelocksOfTwo";
 }
 
 function isLedByLiar(roles: Roles): boolean {
@@ -166,7 +173,7 @@ function drawStyle({ random, tuning, variant }: Try<Snapshot>, { roles, nodes }:
   const isEarly = roles.correct.some((id) => (nodes[id]?.executed.length ?? 0) < roles.setting.decidedBefore);
   if (isEarly && random.chance(undisturbed)) return UNDISTURBED;
   if (roles.restarts === true) return RESTARTING;
-  return variant !== "livelocks" && random.chance(focus) ? FOCUSED : undefined;
+  return !isForLivelocks(variant) && random.chance(focus) ? FOCUSED : undefined;
 }
 
 /** Whether the replica has executed all requests, or more batches than that should take. */

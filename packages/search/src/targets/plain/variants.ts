@@ -13,6 +13,7 @@ export function variantsOf(pins: Pins, { liars, mayGrow, checksLiveness }: Allow
   const spare = pins.replicas === undefined && pins.stakes === undefined ? [1, 2] : [];
   // With one liar fewer, a correct replica can stop for good.
   const counts = mayGrow && liars > 0 ? [liars + 1, liars] : [];
+  const larger = counts.length > 0 ? possible({ ...pins, f: faults + 1 }) : null;
   const uneven = mayGrow && usual.protocol.acceptsStakes === true ? unevenStakes(replicas).flatMap(withNeighboursSwapped) : [];
   const rolesFor = (setting: Setting | null) => rolesWith(setting, setting === null ? 0 : mostFaulty(setting.plan));
   return new Map([
@@ -24,7 +25,8 @@ export function variantsOf(pins: Pins, { liars, mayGrow, checksLiveness }: Allow
     ["pipelined", usual.module.window === true ? rolesWith(possible({ ...pins, pipeline: 2 }), liars) : []],
     ["secondHeight", rolesWith(possible(pins, 1), liars)],
     ["unevenStakes", uneven.flatMap((stakes) => rolesFor(possible({ ...pins, stakes })))],
-    ["twoLiars", counts.flatMap((count) => rolesWith(possible({ ...pins, f: faults + 1 }), count))],
+    ["twoLiars", counts.flatMap((count) => rolesWith(larger, count))],
+    ["livelocksOfTwo", checksLiveness ? rolesWith(larger, liars + 1) : []],
     // What the search forgets between two views, a real replica forgets in a restart. So such runs can be repeated.
     ["restarting", rolesWith(usual, liars).map((roles) => ({ ...roles, restarts: true }))],
   ]);

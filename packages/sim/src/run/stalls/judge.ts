@@ -201,7 +201,9 @@ export class StallJudge implements LivenessJudge {
   }
 
   #timers(): readonly CoreTimer[] {
-    return this.#core.flatMap((replica) => this.#world.replicas[replica]?.timers.all().map((each) => ({ ...each, replica })) ?? []);
+    return this.#core.flatMap(
+      (replica) => this.#world.replicas[replica]?.timers.all().map((each) => ({ ...each, replica })) ?? [],
+    );
   }
 
   /** The timers of the protocol that will fire. */

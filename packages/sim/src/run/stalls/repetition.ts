@@ -42,7 +42,8 @@ function isSigned([vote]: readonly unknown[]): boolean {
  */
 export function loopIn(situations: readonly Situation[], seqField: string): Extract<Witness, { kind: "loop" }> | null {
   const lengths = range(Math.floor((situations.length - 1) / TURNS_MIN), 1);
-  const leaderPeriod = lengths.find((length) => firstLikeLater(situations, length, (a, b) => a.leader === b.leader) !== null) ?? 1;
+  const leaderPeriod =
+    lengths.find((length) => firstLikeLater(situations, length, (a, b) => a.leader === b.leader) !== null) ?? 1;
   for (const length of lengths.filter((each) => each % leaderPeriod === 0)) {
     const first = firstLikeLater(situations, length, (a, b) => isShifted(a, b, seqField));
     const [from, again] = first === null ? [] : [situations[first], situations[first + length]];
@@ -71,7 +72,10 @@ function isShifted(earlier: Situation, later: Situation, seqField: string): bool
     earlier.shape === later.shape &&
     later.numbers.every(({ field, value }, i) => {
       const growth = value - (earlier.numbers[i]?.value ?? 0);
-      return growth === 0 || growth === shift || (field === seqField && growth > 0 && growth < shift);
+      // When the first replica enters a view, another one can be a step ahead of where it was last time, or behind.
+      return (
+        growth === 0 || Math.abs(growth - shift) <= Math.min(1, shift) || (field === seqField && growth > 0 && growth < shift)
+      );
     })
   );
 }

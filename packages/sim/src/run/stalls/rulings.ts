@@ -25,7 +25,9 @@ export function deadEnd(wait: Wait, endless: Readonly<{ replica: number; name: s
 
 export function fruitlessViews({ views, count, emptyBatches }: Wait, words: Words, { delayMs }: Limits): Ruling {
   const situations = views.flatMap(({ situation }) => situation ?? []);
-  const loop = emptyBatches > 0 ? null : loopIn(situations, words.seq);
+  // In the later half, the judge fires timers early, and that can change the order of messages.
+  const earlier = situations.slice(0, situations.length >> 1);
+  const loop = emptyBatches > 0 ? null : (loopIn(situations, words.seq) ?? loopIn(earlier, words.seq));
   const timeoutMs = Math.max(...views.slice(views.length >> 1).map((each) => each.timeoutMs));
   const short = timeoutMs > 0 && timeoutMs < DELAYS_PER_VIEW * delayMs && { shortTimeoutMs: timeoutMs };
   const times = short && shortTimeoutText(timeoutMs, delayMs);

@@ -100,7 +100,12 @@ export class Names {
 
 /** The end of a batch's name, such as `set x a`. */
 export function batchText({ commands }: Batch): string {
-  return commands.flatMap(({ operations }) => operations).join("; ").slice(0, OPERATIONS_SHOWN) || "nothing";
+  return (
+    commands
+      .flatMap(({ operations }) => operations)
+      .join("; ")
+      .slice(0, OPERATIONS_SHOWN) || "nothing"
+  );
 }
 
 /** The same for equal batches, hashes or links. Null for all other values. */

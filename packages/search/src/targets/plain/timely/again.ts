@@ -49,10 +49,12 @@ export class LaterLie {
     const groups = overheard.groupsOf(tally).filter(([vote]) => vote?.view === view && isNil(vote.message) === isNil(old));
     const isSameBatch = ([vote]: readonly Envelope[]) => Number(vote?.message["digest"] === old["digest"]);
     for (const group of groups.sort((a, b) => isSameBatch(b) - isSameBatch(a))) {
-      const correct = group.filter(({ from }, i) => !roles.liars.includes(from) && group.findIndex((each) => each.from === from) === i);
+      const correct = group.filter(
+        ({ from }, i) => !roles.liars.includes(from) && group.findIndex((each) => each.from === from) === i,
+      );
       const model = (correct[0] ?? (group[0] as Envelope)).message;
       const own = roles.liars.map((liar) => this.#ownVote(liar, old, model, view));
-      const placeOf = ({ from }: Envelope) => (old.votes.findIndex((vote) => vote.from === from) + 1 || old.votes.length + 1);
+      const placeOf = ({ from }: Envelope) => old.votes.findIndex((vote) => vote.from === from) + 1 || old.votes.length + 1;
       const votes = [...correct, ...own.filter((vote) => this.#cluster.isAccepted(vote))].sort((a, b) => placeOf(a) - placeOf(b));
       if (stakeIn(tally, votes, voterOf) < tally.needed) continue;
       this.#follow(old, model);
@@ -88,7 +90,9 @@ export class LaterLie {
     const moved = mapFields(named, (part, field) => {
       if (typeof part !== "number") return part;
       if (field === setting.seqField) return part + this.#growth;
-      return (field === setting.viewField || VIEW_LIKE.test(field)) && part >= Math.max(0, this.#oldest) ? part + this.#shift : part;
+      return (field === setting.viewField || VIEW_LIKE.test(field)) && part >= Math.max(0, this.#oldest)
+        ? part + this.#shift
+        : part;
     });
     return rehashed(setting, moved);
   }
@@ -98,14 +102,17 @@ export class LaterLie {
     if (this.#renamed.has(name) || name.length < 32) return this.#renamed.get(name) ?? name;
     const { log, roles } = this.#cluster;
     const toldIn = this.#oldest + roles.setting.plan.replicas;
-    const said = log.flatMap(({ envelope, author }) => (envelope.view >= this.#oldest && roles.correct.includes(author) ? envelope : []));
+    const said = log.flatMap(({ envelope, author }) =>
+      envelope.view >= this.#oldest && roles.correct.includes(author) ? envelope : [],
+    );
     const source = said.findLast(({ view, message }) => view <= toldIn && Object.values(message).includes(name));
     const field = source && Object.keys(source.message).find((each) => source.message[each] === name);
     if (source === undefined || field === undefined) return name;
     const later = said.filter(
       ({ view, message }) => view === source.view + this.#shift && message.kind === source.message.kind && message[field],
     );
-    const heir = later.find(({ message }) => message[field] === name) ?? later.find(({ from }) => from === source.from) ?? later[0];
+    const heir =
+      later.find(({ message }) => message[field] === name) ?? later.find(({ from }) => from === source.from) ?? later[0];
     if (heir !== undefined) this.#follow(source.message, heir.message);
     return heir?.message[field] ?? name;
   }

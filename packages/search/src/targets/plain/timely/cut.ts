@@ -18,7 +18,9 @@ export function drawCut(from: Snapshot, end: Snapshot, random: Random): Cut {
   const until = random.below(said.length) + 1;
   const lastUntil = (id: number) => said.slice(0, until).findLast(({ author }) => author === id);
   const isAtOnce = random.pick([true, false]);
-  const posts = correct.flatMap((id): Post | readonly Post[] => (isAtOnce ? lastUntil(id) : random.pick(byAuthor.get(id) ?? [])) ?? []);
+  const posts = correct.flatMap(
+    (id): Post | readonly Post[] => (isAtOnce ? lastUntil(id) : random.pick(byAuthor.get(id) ?? [])) ?? [],
+  );
   const lasts = posts.map(({ envelope }) => envelope);
   return { lasts, name: nameOf(lasts) };
 }
@@ -26,7 +28,9 @@ export function drawCut(from: Snapshot, end: Snapshot, random: Random): Cut {
 /** Stops each replica after its last message before the run's latest decision. */
 export function cutBeforeDecision(from: Snapshot, end: Snapshot): Cut {
   const steps = stepsOf(end.history, from.history);
-  const earlier = new Set<object | null>(steps.slice(0, end.decision === from.decision ? undefined : steps.indexOf(end.decision as Step)));
+  const earlier = new Set<object | null>(
+    steps.slice(0, end.decision === from.decision ? undefined : steps.indexOf(end.decision as Step)),
+  );
   const lasts = end.roles.correct.flatMap(
     (id) => end.log.findLast(({ author, envelope }) => author === id && earlier.has(envelope.cause))?.envelope ?? [],
   );

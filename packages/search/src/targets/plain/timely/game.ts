@@ -34,7 +34,8 @@ export class Game {
   explore(from: Snapshot): Played | null {
     const { random } = this.#attempt;
     const { timely } = this.#attempt.tuning();
-    const { plays } = from.synchrony as Synchrony;
+    const { plays, after } = from.synchrony as Synchrony;
+    const isOpening = plays.length === 0 && after?.depth === 1 && timely.openings.length > 0;
     for (let count = 0; count < timely.plays; count++) {
       const last = plays.at(-1);
       // Another way to win the view before can leave the replicas in a worse state.
@@ -42,7 +43,8 @@ export class Game {
       const start = isRedone ? last.from : from;
       const known = isRedone ? sameAs(last) : random.chance(timely.reuse) ? this.#anyTactic(from) : null;
       const tactic = known && random.chance(timely.vary) ? varied(known, random, runningIn(from)) : known;
-      const daring = { ...NO_DARING, ...mapFields(random.pick(timely.darings), (rates) => random.pick(rates)) };
+      const darings = isOpening && count > 0 ? timely.openings : timely.darings;
+      const daring = { ...NO_DARING, ...mapFields(random.pick(darings), (rates) => random.pick(rates)) };
       const played = this.#play(start, tactic, daring);
       if (isWon(played)) return played;
     }
@@ -53,8 +55,14 @@ export class Game {
   repeat(from: Snapshot): Played | null {
     const { plays } = from.synchrony as Synchrony;
     const hasMoves = ({ told, slowed }: Play) => told.length + slowed.length > 0;
-    const inPlace = plays.filter(({ view }) => (from.view - view) % this.period === 0).slice(-2).reverse();
-    const lately = plays.filter((play) => hasMoves(play) && !inPlace.includes(play)).slice(-2).reverse();
+    const inPlace = plays
+      .filter(({ view }) => (from.view - view) % this.period === 0)
+      .slice(-2)
+      .reverse();
+    const lately = plays
+      .filter((play) => hasMoves(play) && !inPlace.includes(play))
+      .slice(-2)
+      .reverse();
     const isLedByLiar = !runningIn(from).includes(leaderIn(from));
     const tactics = [
       ...inPlace.map(sameAs),

@@ -24,7 +24,8 @@ export class IdleTimers {
     const key = `${step.to} ${step.timer}`;
     if (this.#haveFired.has(key)) this.#said ??= new Set(this.#cluster.log.map(({ envelope }) => envelope.content));
     this.#haveFired.add(key);
-    const isIdle = (this.#used.get(key) ?? 0) >= 1 || (!this.#cluster.isCorrect(step.to) && this.#said !== null && this.#used.has(key));
+    const isIdle =
+      (this.#used.get(key) ?? 0) >= 1 || (!this.#cluster.isCorrect(step.to) && this.#said !== null && this.#used.has(key));
     if (isIdle) this.#asleep.push(step);
     else if (!this.#cluster.isCorrect(step.to)) this.#used.set(key, 0);
     return isIdle;

@@ -67,7 +67,8 @@ export class LassoShrinker {
   *#fewerMoves(part: "lead" | "loop"): Pausable<void, null> {
     for (const index of this.#lasso[part].keys()) {
       const tactic = () => this.#lasso[part][index] as Tactic;
-      const change = (fields: Partial<Tactic>) => this.#accepts({ [part]: this.#lasso[part].with(index, { ...tactic(), ...fields }) });
+      const change = (fields: Partial<Tactic>) =>
+        this.#accepts({ [part]: this.#lasso[part].with(index, { ...tactic(), ...fields }) });
       if (!hasMoves(tactic()) || (yield* change({ told: [], slowed: [] }))) continue;
       for (const kind of distinct(tactic().slowed.map((each) => each.kind)))
         yield* change({ slowed: tactic().slowed.filter((each) => each.kind !== kind) });
@@ -95,7 +96,11 @@ export class LassoShrinker {
     const { run, end, ending } = replayed(wanted);
     this.#steps += run.steps.length;
     let snapshot = afterGst(end, this.#down);
-    for (let index = 0; ending === null && index < lead.length + TUNING.timely.turnsMax * Math.max(this.#period, loop.length); index++) {
+    for (
+      let index = 0;
+      ending === null && index < lead.length + TUNING.timely.turnsMax * Math.max(this.#period, loop.length);
+      index++
+    ) {
       const network = new TimelyNetwork(snapshot, false);
       const tactic = lead[index] ?? (loop[(index - lead.length) % loop.length] as Tactic);
       const played = network.play(new Spoiler(network, new Random(0), TUNING, tactic, NO_DARING));

@@ -60,6 +60,8 @@ export function loopIn(end: Snapshot, period: number): Loop | null {
   for (const length of range(Math.min(PERIODS_MAX * period, plays.length >> 1), 1)) {
     const risingAt = (index: number) => rising(lines[index], lines[index + length]);
     let first = plays.length - 2 * length;
+    const views = end.view - (plays[first + length] as Play).view;
+    if (views % period !== 0 && period % views !== 0) continue;
     if (range(length, first).some((index) => risingAt(index) === undefined)) continue;
     while (first > 0 && goesOn(risingAt(first - 1), risingAt(first - 1 + length))) first -= 1;
     const loop = range(length, first).flatMap((index) => risingAt(index) as readonly Move[]);
@@ -77,7 +79,8 @@ function goesOn(earlier: unknown, later: unknown): boolean {
 
 /** `a` with a rising number wherever `b` has a higher one. Undefined if they differ in another way. */
 function rising(a: unknown, b: unknown, field = ""): unknown {
-  if (typeof a === "number" && typeof b === "number" && b > a && !IDS.includes(field)) return { [RISING]: { first: a, step: b - a } };
+  if (typeof a === "number" && typeof b === "number" && b > a && !IDS.includes(field))
+    return { [RISING]: { first: a, step: b - a } };
   if (field === NAME && typeof a === "string" && typeof b === "string") return risingName(a, b);
   if (typeof a !== "object" || a === null || typeof b !== "object" || b === null) return a === b ? a : undefined;
   if (Object.keys(a).join() !== Object.keys(b).join()) return undefined;
@@ -98,5 +101,7 @@ function risingName(a: string, b: string): string | undefined {
   if (a === b) return a;
   const [one, other] = [a, b].map((name) => /^(.* )(\d+)( from \d+)$/.exec(name)?.slice(1) ?? []) as [string[], string[]];
   const step = Number(other[1]) - Number(one[1]);
-  return one[0] === other[0] && one[2] === other[2] && step > 0 ? `${one[0]}${risingText({ first: Number(one[1]), step })}${one[2]}` : undefined;
+  return one[0] === other[0] && one[2] === other[2] && step > 0
+    ? `${one[0]}${risingText({ first: Number(one[1]), step })}${one[2]}`
+    : undefined;
 }

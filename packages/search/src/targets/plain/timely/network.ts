@@ -5,7 +5,8 @@ import { DELAY_MS_MAX } from "../../../driver/plan.js";
 import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../cluster.js";
 import type { Envelope, Post } from "../envelopes.js";
 import { IdleTimers } from "./idle-timers.js";
-import { type Cue, type Play, runningIn, type Slowed, type Synchrony, type Told } from "./synchrony.js";
+import type { Cue, Slowed, Told } from "./plays.js";
+import { type Play, runningIn, type Synchrony } from "./synchrony.js";
 
 /** For each pair of nodes. A view that needs more counts as stuck. */
 const EVENTS_MAX = 48;
@@ -46,6 +47,8 @@ export class TimelyNetwork {
   readonly #putOff = new Set<string>();
   readonly #told: Play["told"][number][] = [];
   readonly #slowed: Slowed[] = [];
+  /** Like a TCP connection, a link keeps its order. So messages wait behind a slow one. */
+  readonly #busyUntil = new Map<string, number>();
   #postponing: readonly Envelope[];
   #adversary: TimelyAdversary | null = null;
   #cues: Cue[];
@@ -62,6 +65,9 @@ export class TimelyNetwork {
     this.view = this.#latestView;
     this.now = this.#synchrony.now;
     this.#queue = [...from.pending];
+    for (const step of from.pending)
+      if (step.kind === "message" && step.at - (step.sentAt ?? step.at) > 1)
+        this.#busyUntil.set(`${step.envelope.from} ${step.to}`, step.at);
     this.#cues = [...this.#synchrony.cues];
     this.#seen = new Set(this.#synchrony.seen);
     this.#postponing = this.#synchrony.postponing;
@@ -76,7 +82,14 @@ export class TimelyNetwork {
     const ending = this.#run();
     const play = { view: this.view, leader: this.cluster.leader, told: this.#told, slowed: this.#slowed, from: this.#from };
     const seen = [...this.#seen].slice(-SEEN_MAX * this.running.length);
-    const synchrony = { ...this.#synchrony, now: this.now, plays: [...this.#synchrony.plays, play], cues: this.#cues, seen, postponing: this.#postponing };
+    const synchrony = {
+      ...this.#synchrony,
+      now: this.now,
+      plays: [...this.#synchrony.plays, play],
+      cues: this.#cues,
+      seen,
+      postponing: this.#postponing,
+    };
     const pending = [...this.#idle.wake(this.now), ...this.#queue].filter((step) => this.#isDue(step));
     return { next: this.cluster.close({ pending, view: this.#latestView, synchrony }), ending };
   }
@@ -150,9 +163,14 @@ export class TimelyNetwork {
     if (this.#adversary === null || step.kind !== "message" || step.sentAt !== step.at - 1) return false;
     const { message, view, from } = step.envelope;
     const slowed = { kind: message.kind, view, from, to: step.to };
-    if (!this.#adversary.isSlow(slowed)) return false;
-    this.#slowed.push(slowed);
-    this.#enqueue({ ...step, at: step.sentAt + DELAY_MS_MAX });
+    const link = `${from} ${step.to}`;
+    if (this.#adversary.isSlow(slowed)) {
+      this.#slowed.push(slowed);
+      this.#busyUntil.set(link, step.sentAt + DELAY_MS_MAX);
+    }
+    const at = this.#busyUntil.get(link) ?? 0;
+    if (at <= step.at) return false;
+    this.#enqueue({ ...step, at });
     return true;
   }
 
@@ -178,7 +196,8 @@ export class TimelyNetwork {
     this.#adversary?.onCues(cues, (told) => {
       if (!isInTime()) return;
       this.#told.push({ ...told, known: this.cluster.log.length });
-      for (const to of told.receivers) for (const envelope of told.lies) this.#apply({ kind: "message", envelope, to, at: this.now });
+      for (const to of told.receivers)
+        for (const envelope of told.lies) this.#apply({ kind: "message", envelope, to, at: this.now });
     });
   }
 

@@ -30,7 +30,11 @@ export function recoveryFrom(from: Snapshot, down: readonly number[]): Recovery 
     if (requestsIn(next) > requestsIn(snapshot)) answeredIn = views;
     const goesOn = ending === "failed" || ending === "executed";
     if (!goesOn || views - answeredIn >= viewsMax)
-      return { stalled: goesOn || (ending === "stuck" && lacksRequests(next)) ? next : null, views, failedLeaders: failedLeaders ?? views };
+      return {
+        stalled: goesOn || (ending === "stuck" && lacksRequests(next)) ? next : null,
+        views,
+        failedLeaders: failedLeaders ?? views,
+      };
     snapshot = next;
   }
 }
@@ -48,7 +52,8 @@ function requestsIn(snapshot: Snapshot): number {
 
 /** A rough picture of a stall: whether its views go on, and else what the correct replicas have said last. */
 export function lookOf(stalled: Snapshot): string {
-  if ((stalled.synchrony?.plays.length ?? 0) >= TUNING.timely.turnsMax * stalled.roles.setting.plan.replicas) return "views go on";
+  if ((stalled.synchrony?.plays.length ?? 0) >= TUNING.timely.turnsMax * stalled.roles.setting.plan.replicas)
+    return "views go on";
   const kinds = runningIn(stalled).map((id) => stalled.log.findLast(({ author }) => author === id)?.envelope.message.kind);
   return distinct(kinds).sort().join();
 }

@@ -23,10 +23,10 @@ export class Repertoire {
   }
 
   /** A lie for a replica in this view. @param kind the kind that it should have, if any */
-  draw({ view, leader }: PlainNode, now: number, kind?: string): Envelope | null {
+  draw(node: PlainNode, now: number, kind?: string): Envelope | null {
     const random = this.#random;
-    const { liars } = this.#cluster.roles;
-    const liar = liars.find((id) => id === leader) ?? random.pick(liars);
+    const { view } = node;
+    const liar = this.#liarFor(node);
     switch (kind === undefined ? random.pick(this.#tuning.timely.sources) : random.pick(["copy", "copy", "changed"] as const)) {
       case "copy":
         return this.#copy(liar, view, kind);
@@ -41,10 +41,15 @@ export class Repertoire {
       case "certificate":
         return this.forger.aroundCertificate(liar, view);
       case "timeout":
-        return this.#afterTimeout(liar, now);
+        return this.afterTimeout(node, now);
       case "unasked":
         return this.forger.unasked(liar, view);
     }
+  }
+
+  #liarFor({ leader }: PlainNode): number {
+    const { liars } = this.#cluster.roles;
+    return liars.find((id) => id === leader) ?? this.#random.pick(liars);
   }
 
   /** What a replica or a twin has said lately. Each kind is as likely as any other. */
@@ -71,8 +76,9 @@ export class Repertoire {
   }
 
   /** What the liar's twin would say if its next timers fired now, perhaps with false memory. */
-  #afterTimeout(liar: number, now: number): Envelope | null {
+  afterTimeout(receiver: PlainNode, now: number): Envelope | null {
     const random = this.#random;
+    const liar = this.#liarFor(receiver);
     const twin = this.#cluster.nodes[liar];
     if (!twin?.nextTimer) return null;
     const copy = new PlainNode(this.#cluster.roles.setting, liar, liar, twin.savedState());

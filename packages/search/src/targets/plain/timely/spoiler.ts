@@ -5,15 +5,23 @@ import type { Envelope } from "../envelopes.js";
 import type { PlainNode } from "../node.js";
 import { LaterLie } from "./again.js";
 import type { TimelyAdversary, TimelyNetwork } from "./network.js";
+import type { Cue, Slowed, Told } from "./plays.js";
 import { postponingLies, putsOff } from "./postponer.js";
 import { Repertoire } from "./repertoire.js";
-import type { Cue, Slowed, Told } from "./synchrony.js";
 import type { Tactic } from "./tactic.js";
 
 /** How often the adversary adds moves of its own. tuning/plain.ts explains the fields. */
-export type Daring = Readonly<{ lies: number; atEntry: number; beforeTimers: number; holds: number; delays: number; slowReplica: number; slowProposals: number }>;
+export type Daring = Readonly<{
+  lies: number;
+  hurries: number;
+  beforeTimers: number;
+  holds: number;
+  delays: number;
+  slowReplica: number;
+  slowProposals: number;
+}>;
 
-export const NO_DARING: Daring = { lies: 0, atEntry: 0, beforeTimers: 0, holds: 0, delays: 0, slowReplica: 0, slowProposals: 0 };
+export const NO_DARING: Daring = { lies: 0, hurries: 0, beforeTimers: 0, holds: 0, delays: 0, slowReplica: 0, slowProposals: 0 };
 
 type Link = (from: number, to: number) => boolean;
 
@@ -35,7 +43,7 @@ export class Spoiler implements TimelyAdversary {
   /** The kinds that the liars still want to send in place of the slow ones. */
   readonly #replaced = new Set<string>();
   #repertoire: Repertoire | null = null;
-  #hasEntered = false;
+  #hasBegun = false;
 
   constructor(network: TimelyNetwork, random: Random, tuning: Tuning, tactic: Tactic | null, daring: Daring) {
     this.#network = network;
@@ -57,7 +65,8 @@ export class Spoiler implements TimelyAdversary {
   }
 
   isSlow({ kind, view, from, to }: Slowed): boolean {
-    const isMeant = (each: Slowed) => each.kind === kind && each.view + this.#shift === view && each.from === from && each.to === to;
+    const isMeant = (each: Slowed) =>
+      each.kind === kind && each.view + this.#shift === view && each.from === from && each.to === to;
     return this.#tactic?.slowed.some(isMeant) === true || this.#slowLinkFor(kind)?.(from, to) === true;
   }
 
@@ -81,16 +90,22 @@ export class Spoiler implements TimelyAdversary {
         const again = this.#again(told, cue);
         if (again !== null) tell(again);
       }
-      if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name)) this.#replace(cue, tell);
+      if (cue.kind === "sends" && this.#slowLinkFor(cue.name) !== null && this.#replaced.delete(cue.name))
+        this.#replace(cue, tell);
     }
-    const { lies, atEntry, beforeTimers, holds } = this.#daring;
-    const entry = this.#hasEntered ? undefined : cues.find(({ kind }) => kind === "enters");
-    const cue = entry ?? (cues.at(-1) as Cue);
-    const rate = cue.kind === "before-timer" ? beforeTimers : Math.max(lies, entry === undefined ? 0 : atEntry);
-    this.#hasEntered ||= entry !== undefined;
-    const isHeld = cue.kind === "before-timer" && this.#random.chance(holds);
-    const told = isHeld ? this.#postpone(cue) : this.#random.chance(rate) && this.#invent(cue);
+    const told = this.#dare(cues);
     if (told) tell(told);
+  }
+
+  #dare(cues: readonly Cue[]): Told | null {
+    const random = this.#random;
+    const { lies, hurries, beforeTimers, holds } = this.#daring;
+    const isFirst = !this.#hasBegun;
+    const cue = (isFirst && cues.find(({ kind }) => kind === "enters")) || (cues.at(-1) as Cue);
+    this.#hasBegun = true;
+    if (cue.kind === "before-timer")
+      return random.chance(holds) ? this.#postpone(cue) : random.chance(beforeTimers) ? this.#invent(cue) : null;
+    return isFirst && random.chance(hurries) ? this.#hurry(cue) : random.chance(lies) ? this.#invent(cue) : null;
   }
 
   #takeWaitingFor(cue: Cue): readonly Told[] {
@@ -117,11 +132,16 @@ export class Spoiler implements TimelyAdversary {
     const [first] = lies as [Envelope];
     const liar = cluster.roles.liars.find((id) => id === cluster.leader && lies.length === 1) ?? first.from;
     const shift = this.#shift;
-    const same = this.#lies.forger.withRightHashes(liar, new LaterLie(cluster, before.view, shift).of(first.message), first.view + shift);
+    const same = this.#lies.forger.withRightHashes(
+      liar,
+      new LaterLie(cluster, before.view, shift).of(first.message),
+      first.view + shift,
+    );
     const told = same && { cue, lies: lies.length > 1 ? this.#lies.forger.fromAll(same) : [same], receivers };
     if (told === null || shift !== 0 || cue.kind !== "before-timer") return told;
     // To restart a timer once more, a lie often has to differ from the one before.
-    const isSpent = this.#network.postponing.length > 0 && !putsOff(cluster.node(cue.replica), cue.name, told.lies, this.#network.now);
+    const isSpent =
+      this.#network.postponing.length > 0 && !putsOff(cluster.node(cue.replica), cue.name, told.lies, this.#network.now);
     return (isSpent && this.#postpone(cue)) || told;
   }
 
@@ -131,6 +151,19 @@ export class Spoiler implements TimelyAdversary {
     for (const lie of postponingLies(node, postponing, this.#lies, { attempts: this.#tuning.timely.attempts, now })) {
       const lies = lie !== null && cluster.overheard.allows(lie) ? this.#lies.forger.fromAll(lie) : [];
       if (lies.length > 0 && putsOff(node, cue.name, lies, now)) return { cue, lies, receivers: [cue.replica] };
+    }
+    return null;
+  }
+
+  /** Tells all replicas something that makes one of them speak, if it can what the liars would say after a timeout. */
+  #hurry(cue: Cue): Told | null {
+    const { cluster, running, now } = this.#network;
+    const node = cluster.node(cue.replica);
+    const isEager = this.#random.chance(this.#tuning.timely.earlyTimeout);
+    for (let attempt = 0; attempt < this.#tuning.timely.attempts; attempt++) {
+      const lie = isEager && attempt % 2 === 0 ? this.#lies.afterTimeout(node, now) : this.#lies.draw(node, now);
+      const lies = lie !== null && cluster.overheard.allows(lie) ? this.#lies.forger.fromAll(lie) : [];
+      if (lies.length > 0 && this.#changes(node, lies)) return { cue, lies, receivers: running };
     }
     return null;
   }
@@ -156,7 +189,13 @@ export class Spoiler implements TimelyAdversary {
       const lies = this.#lies.forger.fromAll(lie);
       if (!isForLater && !this.#changes(node, lies)) continue;
       const others = without(running, node.id);
-      const receivers = random.pick([[node.id], [node.id], running, running, [node.id, ...random.sample(others, random.below(others.length))]]);
+      const receivers = random.pick([
+        [node.id],
+        [node.id],
+        running,
+        running,
+        [node.id, ...random.sample(others, random.below(others.length))],
+      ]);
       return { cue, lies, receivers: ascending(receivers) };
     }
     return null;

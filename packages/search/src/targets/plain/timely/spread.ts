@@ -64,7 +64,9 @@ export class Spread {
     const isLoyal = random.chance(this.#tuning.loyal);
     const camps: Camp[] = [];
     for (const [place, id] of random.sample(roles.correct, roles.correct.length).entries()) {
-      const last = isLoyal ? log.findLast(({ author, envelope }) => author === id && this.#sideOf(envelope) !== undefined) : undefined;
+      const last = isLoyal
+        ? log.findLast(({ author, envelope }) => author === id && this.#sideOf(envelope) !== undefined)
+        : undefined;
       camps[id] = (last && this.#sideOf(last.envelope)) ?? (all[place % all.length] as Camp);
     }
     return camps;
@@ -76,7 +78,9 @@ export class Spread {
 
   #suits(envelope: Envelope, camp: Camp): boolean {
     const side = this.#sideOf(envelope);
-    return side === undefined ? camp === "nil" || this.#chooses(`neutral ${envelope.message.kind}`, this.#tuning.neutral) : side === camp;
+    return side === undefined
+      ? camp === "nil" || this.#chooses(`neutral ${envelope.message.kind}`, this.#tuning.neutral)
+      : side === camp;
   }
 
   /** The same choice holds for the whole play. */
@@ -91,13 +95,22 @@ export class Spread {
     const { liars, setting } = cluster.roles;
     const { id } = node;
     const { length } = cluster.log;
-    const posts = cluster.log.slice(0, said).filter(({ envelope, to }) => to !== NOBODY && (to ?? id) === id && this.#suits(envelope, camp));
+    const posts = cluster.log
+      .slice(0, said)
+      .filter(({ envelope, to }) => to !== NOBODY && (to ?? id) === id && this.#suits(envelope, camp));
     for (const { envelope, author } of posts) if (author !== id && cluster.isCorrect(author)) this.#offer(envelope, id);
-    for (const { message, view } of [...groupBy(posts, ({ envelope }) => envelope.content.slice(envelope.content.indexOf(" "))).values()].map(([{ envelope }]) => envelope))
-      if (this.#chooses(`copies of ${message.kind}`, this.#tuning.copies)) this.#offerLies(liars.map((liar) => setting.envelope(liar, message, view)), node);
+    for (const { message, view } of [
+      ...groupBy(posts, ({ envelope }) => envelope.content.slice(envelope.content.indexOf(" "))).values(),
+    ].map(([{ envelope }]) => envelope))
+      if (this.#chooses(`copies of ${message.kind}`, this.#tuning.copies))
+        this.#offerLies(
+          liars.map((liar) => setting.envelope(liar, message, view)),
+          node,
+        );
     if (cluster.log.length === length && liars.length > 0) this.#lieTo(node, camp);
     const { nextTimer } = node;
-    if (cluster.log.length > length || nextTimer === null || !this.#random.chance(camp === "nil" ? 1 : this.#tuning.timeouts)) return;
+    if (cluster.log.length > length || nextTimer === null || !this.#random.chance(camp === "nil" ? 1 : this.#tuning.timeouts))
+      return;
     this.#apply({ kind: "timer", timer: nextTimer.name, to: id, at: 0 });
   }
 
@@ -108,7 +121,15 @@ export class Spread {
     for (let count = this.#random.pick(this.#tuning.lies) + Number(roles.liars.includes(leader)); count > 0; count--) {
       const isProposal = roles.liars.includes(node.leader ?? -1) && this.#random.pick([true, false, count === 1]);
       const drawn = this.#repertoire.draw(node, 0, isProposal ? roles.setting.phases[0] : undefined);
-      const lie = drawn === null || this.#suits(drawn, camp) ? drawn : forger.justified(drawn.from, drawn.message, drawn.view, (each) => typeof camp === "object" && camp.of(each) === "for");
+      const lie =
+        drawn === null || this.#suits(drawn, camp)
+          ? drawn
+          : forger.justified(
+              drawn.from,
+              drawn.message,
+              drawn.view,
+              (each) => typeof camp === "object" && camp.of(each) === "for",
+            );
       const lies = lie === null ? [] : forger.fromAll(lie);
       if (lies.length === 0 || (node.tryOut(lies, 0)?.said.length ?? 0) === 0) continue;
       for (const each of lies) this.#offer(each, node.id);

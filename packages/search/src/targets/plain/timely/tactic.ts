@@ -1,7 +1,8 @@
 import { distinct, without } from "@bft/core";
 import type { Random } from "@bft/lies";
 import type { Roles } from "../setting.js";
-import type { Play, Slowed, Told } from "./synchrony.js";
+import type { Slowed, Told } from "./plays.js";
+import type { Play } from "./synchrony.js";
 
 /** What an adversary has done in an earlier view, and wants to do again. */
 export interface Tactic {

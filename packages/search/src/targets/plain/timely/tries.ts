@@ -12,10 +12,10 @@ import { cellOf, fingerprintOf } from "../fingerprint.js";
 import { countViews, type Judge } from "../judge.js";
 import type { Roles } from "../setting.js";
 import { type Cut, cutBeforeDecision, cutOf, drawCut } from "./cut.js";
-import { Spread } from "./spread.js";
 import { Game, type Played } from "./game.js";
 import { type Loop, loopIn, movesOf } from "./loop.js";
 import { isUnfinished, lookOf, recoveryFrom } from "./recovery.js";
+import { Spread } from "./spread.js";
 import { afterGst, failedLeadersIn } from "./synchrony.js";
 
 /** The tries that look for dead ends and loops, in a timely network. */
@@ -64,7 +64,9 @@ export class StallTries {
   #suspectLoop(attempt: Try<Snapshot>, end: Snapshot, loop: Loop | null, period: number): Finding | null {
     const details = { script: () => loopScriptOf(end, loop?.moves ?? movesOf(end).flat()) };
     const confirm = () => (loop === null ? findingIn(details.script()) : confirmLoop(end, loop, period));
-    return this.checkRecovery(attempt, end, end.synchrony?.down) ?? this.#judge.suspect(attempt, "livelock", end, confirm, details);
+    return (
+      this.checkRecovery(attempt, end, end.synchrony?.down) ?? this.#judge.suspect(attempt, "livelock", end, confirm, details)
+    );
   }
 
   /** Sometimes declares GST after the latest views, or in the middle of them. The liars then fall silent. */
@@ -77,7 +79,9 @@ export class StallTries {
     if (random.chance(isNew ? recovery.ofNew : recovery.ofKnown)) return this.#spreadOrCheck(attempt, end);
     if (!random.chance(cuts.rate)) return null;
     const timesOf = ({ name }: Cut) => this.#cuts.get(name) ?? 0;
-    const cut = range(cuts.drawn).map(() => drawCut(from, end, random)).reduce((a, b) => (timesOf(b) < timesOf(a) ? b : a));
+    const cut = range(cuts.drawn)
+      .map(() => drawCut(from, end, random))
+      .reduce((a, b) => (timesOf(b) < timesOf(a) ? b : a));
     this.#cuts.set(cut.name, timesOf(cut) + 1);
     const state = cutOf(from, end, cut);
     return state && this.#spreadOrCheck(attempt, state);
@@ -102,7 +106,9 @@ export class StallTries {
   }
 
   #spreadOrCheck(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
-    return attempt.random.chance(attempt.tuning().spread.afterViews) ? this.spread(attempt, from) : this.checkRecovery(attempt, from);
+    return attempt.random.chance(attempt.tuning().spread.afterViews)
+      ? this.spread(attempt, from)
+      : this.checkRecovery(attempt, from);
   }
 
   /** Drives the replicas apart, and then lets the liars fall silent. */
@@ -139,7 +145,9 @@ export class StallTries {
 function contestIn(snapshot: Snapshot): string {
   const rivals = groupBy(countOf(snapshot).full, ({ kind, seq }) => `${kind} ${seq}`);
   const contested = [...rivals.values()].filter((ballots) => ballots.some(({ batch }) => batch !== ballots[0].batch));
-  return distinct(contested.map(([{ kind }]) => kind)).sort().join();
+  return distinct(contested.map(([{ kind }]) => kind))
+    .sort()
+    .join();
 }
 
 /** Whether a request waits, and all correct replicas have executed the same. */

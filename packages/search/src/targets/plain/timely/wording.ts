@@ -26,7 +26,13 @@ export function wordingOf({ message: { kind, ...fields } }: Envelope, { roles, l
     const names = (fields: Fields) => Object.keys(fields).find((field) => fields[field] === text);
     const source = log
       .slice(0, known)
-      .find((post) => correct.includes(post.author) && isPublic(post) && typeof post.envelope.namedView === "number" && names(post.envelope.message));
+      .find(
+        (post) =>
+          correct.includes(post.author) &&
+          isPublic(post) &&
+          typeof post.envelope.namedView === "number" &&
+          names(post.envelope.message),
+      );
     if (source === undefined) return { [HASH]: worded(preimage) };
     const { message, view, from } = source.envelope;
     return { [NAME]: `${names(message)} in ${message.kind} ${setting.viewField} ${view} from ${from}` };
@@ -40,7 +46,9 @@ export function wordingOf({ message: { kind, ...fields } }: Envelope, { roles, l
       return { $kind, $from: from, ...mapFields(shown, worded) };
     };
     const alike = groupBy(votes.map(wordsOf), (vote) => JSON.stringify({ ...vote, $from: null }));
-    return [...alike.values()].map((same) => (same.length === 1 ? same[0] : { ...same[0], $from: same.map(({ $from }) => $from) }));
+    return [...alike.values()].map((same) =>
+      same.length === 1 ? same[0] : { ...same[0], $from: same.map(({ $from }) => $from) },
+    );
   }
 
   return { kind, fields: mapFields(fields, worded) };
