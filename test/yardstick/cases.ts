@@ -8,8 +8,12 @@ import { edited, evaluated } from "../mutants/modules.js";
 import type { Edit } from "../mutants/mutant.js";
 import { inProject } from "../support/project.js";
 
-/** A protocol of one file with one small change. `about` says what a search needs to find it. */
-export type Flawed = Edit & Readonly<{ name: string; protocol: string; about: string; what: string }>;
+/**
+ * A protocol of one file with one small change. `about` says what a search needs to find it, and `without` names
+ * the checkers that don't suit the protocol.
+ */
+export type Flawed = Edit &
+  Readonly<{ name: string; protocol: string; about: string; what: string; without?: readonly string[] }>;
 
 /** Something that the search should find. Nobody may tune the search with a case that `isHeldOut`. */
 export type Case = Readonly<{

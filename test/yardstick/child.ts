@@ -94,11 +94,8 @@ async function searchPlanted(): Promise<Result> {
 }
 
 function searchFlawed(): Promise<Result> {
-  return searchModule(
-    moduleOf(FLAWED.find(({ name }) => name === subject.name) as Flawed, contender.checkout),
-    {},
-    { mayGrow: true },
-  );
+  const flawed = FLAWED.find(({ name }) => name === subject.name) as Flawed;
+  return searchModule(moduleOf(flawed, contender.checkout), flawed.without ? { without: flawed.without } : {}, { mayGrow: true });
 }
 
 // V8 gets the flags that the checkout's own command gives it.

@@ -8,7 +8,7 @@ import { distinct, groupBy, range } from "@bft/core";
 import { IDEAS, type Idea } from "@bft/search";
 import { inProject } from "../support/project.js";
 import { CASES, type Case, SAMPLE } from "./cases.js";
-import { type Contender, cellOf, comparisonOf, type Result, rowOf, type Trial } from "./table.js";
+import { type Contender, cellOf, comparisonOf, harmOf, isSlower, type Result, rowOf, type Trial } from "./table.js";
 
 /** Even if nothing is found, one contender then needs at most about an hour of one core. */
 const FULL = { seeds: 3, limitSeconds: 10 };
@@ -105,7 +105,7 @@ const print = (line: string) => process.stdout.write(`${line}\n`);
 print(`Found, and the processor time (geometric mean). A miss counts as ${limitMs / 1_000} s.`);
 for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "held out" : "for tuning"))) {
   const titles = contenders.map((contender) => contender.title);
-  const totals = contenders.map((): Result[] => []);
+  const rows: Row[] = [];
   print(`\n${rowOf(title, titles)}`);
   for (const subject of group) {
     // The contenders take turns, so a busy moment of the machine hits all of them.
@@ -113,14 +113,26 @@ for (const [title, group] of groupBy(cases, ({ isHeldOut }) => (isHeldOut ? "hel
       seeds.flatMap((seed) => contenders.map((contender) => ({ subject, contender, seed, limitMs, untilHarm, explores }))),
     );
     const columns = contenders.map((_, i) => results.filter((_, index) => index % contenders.length === i));
-    for (const [i, column] of columns.entries()) totals[i]?.push(...column);
+    rows.push({ name: subject.name, columns });
     const leads = columns[0]?.flatMap(({ leadMs }) =>
       leadMs === undefined ? [] : `a lead after ${(leadMs / 1_000).toFixed(1)} s`,
     );
     const how = [...distinct(columns[0]?.flatMap(({ found }) => found ?? []) ?? []), ...(leads ?? [])].join("; ");
     print(`${rowOf(`  ${subject.name}`, columns.map(cellOf))}   ${how}`.trimEnd());
   }
-  print(rowOf(`all ${title}`, totals.map(cellOf)));
-  const [ours = [], ...others] = totals;
-  for (const [i, theirs] of others.entries()) print(`  ${titles[i + 1]} takes ${comparisonOf(ours, theirs)}`);
+  printSum(`all ${title}`, rows);
+  for (const [harm, some] of groupBy(rows, ({ columns }) => harmOf(columns.flat()))) printSum(`${harm} ${title}`, some);
+}
+
+/** The results of one case, with a column for each contender. */
+type Row = Readonly<{ name: string; columns: readonly (readonly Result[])[] }>;
+
+function printSum(title: string, rows: readonly Row[]): void {
+  const totals = contenders.map((_, i) => rows.flatMap(({ columns }) => columns[i] ?? []));
+  print(rowOf(title, totals.map(cellOf)));
+  for (const [i, { title: other }] of [...contenders.entries()].slice(1)) {
+    print(`  ${other} takes ${comparisonOf(totals[0] ?? [], totals[i] ?? [])}`);
+    const slower = rows.filter(({ columns }) => isSlower(columns[0] ?? [], columns[i] ?? [])).map(({ name }) => name);
+    if (slower.length > 0 && !title.startsWith("all")) print(`    slower here, or found less often: ${slower.join(", ")}`);
+  }
 }

@@ -24,8 +24,28 @@ export type Result = Readonly<{ ms: number; found: string | null; leadMs?: numbe
 /** `2/3 4.1 s`: how often something was found, and the geometric mean of the times. */
 export function cellOf(results: readonly Result[]): string {
   const found = results.filter((result) => result.found !== null);
-  const meanMs = Math.exp(sum(results, ({ ms }) => Math.log(ms)) / results.length);
-  return `${found.length}/${results.length} ${(meanMs / 1_000).toFixed(1).padStart(5)} s`;
+  return `${found.length}/${results.length} ${(meanMsOf(results) / 1_000).toFixed(1).padStart(5)} s`;
+}
+
+function meanMsOf(results: readonly Result[]): number {
+  return Math.exp(sum(results, ({ ms }) => Math.log(ms)) / results.length);
+}
+
+/** A case is a stall if most of its findings are. */
+export function harmOf(results: readonly Result[]): "stalls" | "forks and others" | "never found" {
+  const found = results.flatMap((result) => result.found ?? []);
+  if (found.length === 0) return "never found";
+  return 2 * found.filter((each) => each.startsWith("liveness")).length > found.length ? "stalls" : "forks and others";
+}
+
+/** A case is named if it takes this many times as long, and a second more. That can be chance, so try more seeds. */
+const SLOWER = { factor: 1.5, ms: 1_000 };
+
+/** Whether a case is found less often, or clearly later. */
+export function isSlower(ours: readonly Result[], theirs: readonly Result[]): boolean {
+  const misses = (results: readonly Result[]) => sum(results, ({ found }) => Number(found === null));
+  const [now, before] = [meanMsOf(ours), meanMsOf(theirs)];
+  return misses(ours) > misses(theirs) || now >= Math.max(SLOWER.factor * before, before + SLOWER.ms);
 }
 
 const TITLE_WIDTH = 54;

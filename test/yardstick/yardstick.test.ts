@@ -7,7 +7,7 @@ import { expect } from "chai";
 import { MUTANTS } from "../mutants/catalogue/index.js";
 import { inProject } from "../support/project.js";
 import { CASES, FLAWED, type Flawed, moduleOf, SAMPLE } from "./cases.js";
-import { cellOf, comparisonOf } from "./table.js";
+import { cellOf, comparisonOf, harmOf, isSlower } from "./table.js";
 
 describe("the search's benchmark", () => {
   it("has cases that exist and that bft accepts, and holds a third of them out", () => {
@@ -27,12 +27,15 @@ describe("the search's benchmark", () => {
     while (found === null && search.views < 10_000) found = search.next();
     const { violation, plan } = found as Finding;
     expect(violation.checker).to.equal("liveness");
-    expect(plan.actions.filter(({ at, kind }) => kind === "tell" && at > plan.heal.at)).to.have.length.of.at.least(32);
+    expect(violation.witness).to.include({ kind: "loop", views: 0 });
+    expect(plan.heal.moves).to.have.length.within(1, 12);
   }).timeout(600_000);
 
   for (const [name, what, isStall] of [
     ["hotstuff-joins-two-timeouts", "two liars that end each view early", true],
     ["minimmit-any-block-cancels-timer", "a liar that cancels the timers of the others", true],
+    ["gossip-eager-jump", "a liar that completes a certificate for the next round, in every round", true],
+    ["twothree-no-second-vote", "votes that are split so that no certificate can form", true],
     ["hotstuff-timeout-certificate-unlocks", "a proposal that gets votes against a lock", false],
     ["jolteon-volatile-timeout", "a vote after a timeout that a restart has erased", false],
     ["jolteon-compares-heights", "a block that extends an old certificate, and names it by a hash", false],
@@ -49,8 +52,9 @@ describe("the search's benchmark", () => {
   ] as const)
     it(`finds ${what} @long`, () => {
       const protocol = `./found-${name}.js`;
-      addProtocol(protocol, moduleOf(FLAWED.find((each) => each.name === name) as Flawed) as CustomProtocol);
-      const search = viewSearchFor({ protocol, f: 1 }, { seed: 1, mayGrow: true });
+      const flawed = FLAWED.find((each) => each.name === name) as Flawed;
+      addProtocol(protocol, moduleOf(flawed) as CustomProtocol);
+      const search = viewSearchFor({ protocol, f: 1, without: flawed.without ?? [] }, { seed: 1, mayGrow: true });
       let found: Finding | null = null;
       while (found === null && search.views < 10_000) found = search.next();
       expect(found).not.to.equal(null);
@@ -70,6 +74,20 @@ describe("the search's benchmark", () => {
     expect(comparisonOf(ours, times(50, 800, 50, 800))).to.match(/^2.00 .*: unclear$/);
     expect(comparisonOf(ours, times(99, 101, 99, 101))).to.match(/: the same$/);
     expect(comparisonOf(times(100), times(50))).to.equal("0.50 times as long: unclear");
+  });
+
+  it("sums up forks and stalls apart, and names a case that has become slower", () => {
+    const result = (ms: number, found: string | null = "liveness, view-by-view") => [{ ms, found }];
+    expect([result(1), result(1, "agreement, complete"), result(1, null)].map(harmOf)).to.deep.equal([
+      "stalls",
+      "forks and others",
+      "never found",
+    ]);
+    expect([result(4_000), result(2_500), result(2_100, null)].map((ours) => isSlower(ours, result(2_000)))).to.deep.equal([
+      true,
+      false,
+      true,
+    ]);
   });
 
   it("counts a miss with the whole limit", () => {

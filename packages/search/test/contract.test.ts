@@ -72,7 +72,7 @@ describe("the contract of the searches", () => {
     const plan = planFor({ protocol: "raft" }, []);
     const violation = { checker: "liveness", at: 0, what: "", replicas: [], seq: null };
     function* slowly() {
-      for (let piece = 0; piece < 500; piece++) yield;
+      for (let piece = 0; piece < 600; piece++) yield;
       return { plan, violation };
     }
     let tries = 0;

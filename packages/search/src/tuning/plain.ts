@@ -192,8 +192,9 @@ export const timely = {
   reuse: ANY,
   vary: LOW,
   /**
-   * The new moves of a play. These are the chances of a lie at each moment, when the first replica enters the view, and
-   * just before a timer fires; of one that puts the timer off; and that one kind of message is slow on some links, or the proposal on all.
+   * The new moves of a play, as chances. A lie can come at any moment (`lies`), as soon as the view begins (`hurries`),
+   * just before a timer fires (`beforeTimers`), or to put that timer off (`holds`). Slow can be one kind of message on
+   * some links (`delays`), all messages of one replica, or the proposal.
    */
   darings: [
     // Most livelocks need one or two lies in a view, each at the right moment.

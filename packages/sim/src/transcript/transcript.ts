@@ -123,7 +123,7 @@ export function parseTranscript(text: string): ParsedTranscript {
     const plan = { ...settings, ...script, heal: moves.length === 0 ? heal : { ...heal, moves } };
     const violated = readVerdict(lines);
     const records = readRecords(lines);
-    // Those releases wrote all settings, and a course or their own purpose. Nothing below their least deadline is theirs.
+    // Those releases wrote all settings, a course or their own purpose, and never a shorter deadline.
     const isTheirs = SETTINGS.every(({ name, usual }) => usual !== undefined || given.has(name));
     const isFound = records.course !== undefined || purpose.startsWith("unconfirmed: this run looked wrong");
     const hasUsualDeadline = isTheirs && isFound && (heal.withinMs ?? 0) >= HEALED_WITHIN_MS;

@@ -61,7 +61,7 @@ export interface Network {
   readonly passages: Passages;
   /** Calls `arrive` once for each copy that gets through. */
   send(from: number, to: number, kind: string, arrive: () => void, about?: About): Fate;
-  /** The message takes `ms`. Later ones on its link wait for it, unless the plan lets them overtake. */
+  /** The message takes `ms`. Later ones on its link wait for it. */
   sendSlowly(from: number, to: number, ms: number, arrive: () => void): number;
   cut(from: Ids, to: Ids, isPartition?: boolean): void;
   /** For `ms`, no message from or to the process arrives, even if the message is already in transit. */
@@ -130,7 +130,7 @@ export function networkOf(seed: number, processes: number, planned: NetworkPlan,
     passages,
     sendSlowly(from, to, ms, arrive) {
       const link = linkOf(from, to);
-      link.lastDue = Math.max(scheduler.now + ms, plan.reorder ? 0 : link.lastDue);
+      link.lastDue = Math.max(scheduler.now + ms, link.lastDue);
       scheduler.at(link.lastDue, arrive);
       return link.lastDue;
     },

@@ -1,60 +1,13 @@
 import type { TraceEvent } from "@bft/core";
-import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { type Plan, parseTranscript, type Story, simulate } from "@bft/sim";
+import { type Story, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { withoutDeadline } from "../../src/plan/plan.js";
 import { turnIn } from "../../src/story/stalls/lasso.js";
 import { added, planOf } from "../flaws/play.js";
 import { type Proof, STALLS } from "../flaws/proofs.js";
+import { planWith } from "../run/turning.js";
 import { claimsIn } from "./claims.js";
 import { textsIn, told, trueStory } from "./told.js";
-
-interface Habits {
-  readonly msIn?: (view: number) => number;
-  /** If true, no memory comes twice. */
-  readonly counts?: boolean;
-  /** If true, each new `hint` of replica 3 restarts the timer. */
-  readonly trusts?: boolean;
-}
-
-/** Its replicas go from view to view, and tell the others so. They never decide. */
-function turning({ msIn = () => 1_000, counts = false, trusts = false }: Habits): CustomProtocol {
-  return {
-    tolerates: "lies",
-    clientsAsk: "all",
-    messages: { next: { view: "number" }, hint: { view: "number" } },
-    certificates: {},
-    start(replica) {
-      const my = replica.remember({ view: 0, sum: 0 });
-      return {
-        advance() {
-          replica.view = my.view;
-          const hint = trusts && replica.heard({ kind: "hint" }).get(3)?.["view"];
-          if (!replica.isBusy || !replica.waited("view", msIn(my.view), `${my.view} ${hint}`)) return;
-          Object.assign(my, { view: my.view + 1, sum: counts ? my.sum + 1_000 : 0 });
-          // One voice is enough, and keeps the test quick.
-          if (replica.id === 0) replica.tell({ kind: "next", view: my.view }, 1);
-        },
-      };
-    },
-  };
-}
-
-let protocols = 0;
-
-function planWith(habits: Habits, moves = "", settings = ""): Plan {
-  const name = `./turning-${protocols++}.js`;
-  addProtocol(name, turning(habits));
-  const parsed = parseTranscript(`protocol: ${name}
-liars: 3 silent
-${settings}
-script:
-  0 ms  client 0 submits "set x a"
-  5 ms  end of faults; 0, 1, 2 must finish; clients are idle
-${moves}
-expect: liveness violated`);
-  return parsed.ok ? parsed.transcript.plan : expect.fail(parsed.error);
-}
 
 const flawed = (name: string) => withoutDeadline(planOf(added(name, false), STALLS[name] as Proof));
 

@@ -39,8 +39,6 @@ describe("a transcript", () => {
       "twins: 3",
       "clock rates: 1 0.95 1 1.05",
       "delay to: 20.5 ms",
-      "compact log: no",
-      "digests per step: 1",
       '      0 ms  client 0 submits "set x 1", "say \\"hi\\", \\\\ or\\nnot"',
       '    0.5 ms  client 1 reads "get x"',
       "    100 ms  kill 2 after 3 effects, 1 record torn",
@@ -138,13 +136,7 @@ describe("a transcript with a mistake", () => {
     ["seed: 99999999999999999999", "seed: 42", lineOf("seed"), /whole number/],
     ["sneed: 42", "seed: 42", lineOf("seed"), /"sneed: 42" is not a setting; the settings are: purpose, seed, protocol/],
     ["seed: 42\nseed: 42", "seed: 42", lineOf("seed") + 1, /seed is already in line 3; remove one of the two lines/],
-    ["", "seed: 42\n", lineOf("script:") - 1, /settings are missing above the script: seed/],
-    [
-      "",
-      "purpose: shows all that there is",
-      lineOf("script:"),
-      /missing above the script: purpose; add a line such as "purpose: …"/,
-    ],
+    ["", "protocol: pbft\n", lineOf("script:") - 1, /the setting protocol is missing/],
     ["purpose:", "purpose: shows all that there is", 1, /purpose must be one line that says what the scenario shows/],
     ["purpose: again\nseed: 42", "seed: 42", lineOf("seed"), /purpose is already in line 1; remove one/],
     ["replicas: 1000000000", "replicas: 4", lineOf("replicas"), /replicas must be from 1 to 1000/],
@@ -153,9 +145,9 @@ describe("a transcript with a mistake", () => {
     ["drop: -1", "drop: 0.25", lineOf("drop"), /drop must be a number such as 20 or 0.5/],
     ["delay to: 20", "delay to: 20.5 ms", lineOf("delay to"), /delay to must be a time such as 20 ms, got "20"/],
     [
-      "delay from: 30 ms",
-      "delay from: 1 ms",
-      lineOf("delay to"),
+      "delay from: 30 ms\ndelay to",
+      "delay to",
+      lineOf("delay to") + 1,
       /delay to: it must not be less than delay from, which is 30 ms/,
     ],
     ["reads: slow", "reads: fast", lineOf("reads:"), /reads must be ordered or fast, got "slow"/],
@@ -176,7 +168,6 @@ describe("a transcript with a mistake", () => {
       lineOf("restart"),
       /"explode" is not a fault; available faults: kill, .*; a transcript can also contain: client … submits/,
     ],
-    ["client 5 reads", "client 1 reads", lineOf('reads "'), /client 5 does not exist; this plan has clients 0 to 1/],
     ["reads get x", 'reads "get x"', lineOf('reads "'), /operations must be JSON strings .* such as "set x 1"/],
     ['reads "get x" "get y"', 'reads "get x"', lineOf('reads "'), /with commas between them/],
     ['reads "\\q"', 'reads "get x"', lineOf('reads "'), /must be JSON strings.*quotation mark/],
@@ -199,7 +190,7 @@ describe("a transcript with a mistake", () => {
       "expect: peace",
       "expect: agreement violated",
       lineOf("expect:"),
-      /a line such as "expect: agreement violated" after the script, got "expect: peace"/,
+      /a line such as "expect: agreement violated", "once:" or "repeat:" after the end of faults, got "expect: peace"/,
     ],
     ["track:", "trace:", lineOf("trace:"), /"trace:" or the end of the file, got "track:"/],
   ];
@@ -213,6 +204,14 @@ describe("a transcript with a mistake", () => {
     });
   }
 
+  it("is rejected if it names more clients than its settings have", () => {
+    const text = TEXT.replace("client 1 reads", "client 5 reads");
+    expect(parseTranscript(text)).to.have.nested.property("transcript.plan.clients", 6);
+    expect(parseTranscript(`clients: 2\n${text}`))
+      .to.have.property("error")
+      .that.matches(/client 5 does not exist; this plan has clients 0 to 1/);
+  });
+
   it("is rejected if it ends too early", () => {
     const upTo = (text: string) => parseTranscript(lines.slice(0, lineOf(text)).join("\n"));
     expect(upTo("reorder"))
@@ -221,9 +220,6 @@ describe("a transcript with a mistake", () => {
     expect(upTo("cut client"))
       .to.have.property("error")
       .that.matches(/the end of faults is missing/);
-    expect(upTo("end of faults"))
-      .to.have.property("error")
-      .that.matches(/the verdict is missing; write "expect: holds"/);
     expect(parseTranscript("")).to.deep.include({ ok: false, line: 1 });
   });
 

@@ -131,7 +131,7 @@ export class Forger {
     });
   }
 
-  /** A message around a certificate that the liars can form. It takes the fields that it shares with the certificate. */
+  /** A message around a certificate that the liars can form. It takes the fields that both have. */
   aroundCertificate(liar: number, view: number): Envelope | null {
     const random = this.#random;
     const { table, viewField, batches } = this.#setting;

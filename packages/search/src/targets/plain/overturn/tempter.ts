@@ -50,7 +50,7 @@ export class Tempter {
     return best;
   }
 
-  /** The liars' votes for nil or for a rival, in place of this one. A replica can need any votes to give up on a view. */
+  /** The liars' votes for nil or a rival, in place of this one. A replica can need any votes to give up on a view. */
   dissentFrom(vote: Envelope): readonly Envelope[] {
     const { setting, liars } = this.#cluster.roles;
     if (liars.length === 0 || ballotOf(setting, vote) === null) return [];

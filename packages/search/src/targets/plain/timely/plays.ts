@@ -15,7 +15,7 @@ export type Told = Readonly<{ cue: Cue; lies: readonly Envelope[]; receivers: re
 /** These messages have been slow. */
 export type Slowed = Readonly<{ kind: string; view: number; from: number; to: number }>;
 
-/** A part of a timely run, and what the adversary has done in it. It is one view, or one timeout that a lie has put off. */
+/** What the adversary has done in one view of a timely run, or in one timeout that a lie has put off. */
 export interface PlayOf<State> {
   /** The latest view of a correct replica when it began, and its leader. */
   readonly view: number;

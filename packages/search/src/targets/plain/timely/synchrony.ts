@@ -3,7 +3,7 @@ import type { History, Snapshot, Step } from "../cluster.js";
 import type { PlayOf, SynchronyOf } from "./plays.js";
 
 /** GST, the time at which the network becomes timely. All timers that run then count as started at 0. */
-export const GST_MS = 1;
+const GST_MS = 1;
 
 export type Play = PlayOf<Snapshot>;
 export type Synchrony = SynchronyOf<Snapshot, History>;

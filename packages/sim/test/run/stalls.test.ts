@@ -1,0 +1,70 @@
+import { simulate } from "@bft/sim";
+import { expect } from "chai";
+import { type Habits, planWith } from "./turning.js";
+
+const HOUR_MS = 3_600_000;
+const HINTS = `repeat for k = 0, 1, 2, ...:
+  just before 0's timer view fires in view 0, liar 3 tells 0, 1, 2: hint {view: 1+k}`;
+
+function stallOf(...plan: Parameters<typeof planWith>) {
+  const { violation } = simulate(planWith(...plan));
+  expect(violation?.checker).to.equal("liveness");
+  return violation ?? expect.fail();
+}
+
+function expectAnswer(habits: Habits, moves = ""): void {
+  const { violation, stats } = simulate(planWith(habits, moves, "without: bounded-wait"));
+  expect([violation, stats.answered]).to.deep.equal([null, 1]);
+}
+
+describe("a run without a deadline", () => {
+  it("fails in a dead end, in which no timer is left", () => {
+    const { witness, what } = stallOf({ restsIn: 2 });
+    expect(witness).to.deep.equal({ kind: "dead-end" });
+    expect(what).to.match(/^dead end: .* request 0\/1 .* still has no answer/);
+  });
+
+  it("fails in a loop after 100 views, and says which views are alike", () => {
+    const { witness, what } = stallOf({});
+    expect(witness).to.include({ kind: "loop", views: 1 });
+    expect(what).to.match(/^livelock: no decision in 100 views, .* In view \d+, the replicas remember the same as in view \d+/);
+  });
+
+  it("says that it has no witness if no situation repeats", () => {
+    const { witness, what } = stallOf({ counts: true });
+    expect(witness).to.deep.equal({ kind: "none" });
+    expect(what).to.match(/^no decision in 100 views, [^.]*\. There is no witness/);
+  });
+
+  it("fails in a loop within one view if a liar puts a timer off for ever", () => {
+    expect(stallOf({ trusts: true, decidesIn: 1 }, HINTS).witness).to.include({ kind: "loop", views: 0 });
+    expectAnswer({ decidesIn: 1 }, HINTS);
+  });
+
+  it("names both times if the timeouts stay below the delay of the links", () => {
+    const { what } = stallOf({ msIn: () => 20 }, "", "delay from: 60 ms");
+    expect(what).to.include("The timeouts stay at 20 ms, and a message takes up to 60 ms.");
+  });
+
+  it("waits for a timer of a month", () => expectAnswer({ msIn: () => 720 * HOUR_MS, decidesIn: 3 }));
+
+  it("waits for timeouts that double for 25 views", () => expectAnswer({ msIn: (view) => 1_000 * 2 ** view, decidesIn: 25 }));
+
+  it("goes on beyond 100 views while the timeouts grow", () => expectAnswer({ msIn: (view) => view + 1, decidesIn: 130 }));
+
+  it("takes quick views for no stall while a long timer runs", () => expectAnswer({ msIn: () => 1, decidesAfterMs: HOUR_MS }));
+
+  it("ends although the timeouts double for ever", () => {
+    expect(stallOf({ msIn: (view) => 1_000 * 2 ** view }).witness?.kind).to.equal("loop");
+  });
+
+  it("reports a late answer only if it does come", () => {
+    const timely = "status interval: 100 ms";
+    expect(simulate(planWith({ msIn: () => HOUR_MS, decidesIn: 1 }, "", timely)).violation?.checker).to.equal("bounded-wait");
+    expect(stallOf({ restsIn: 0 }, "", timely).witness).to.deep.equal({ kind: "dead-end" });
+  });
+
+  it("ends without a violation if liveness is left out", () => {
+    expect(simulate(planWith({}, "", "without: liveness, bounded-wait")).violation).to.equal(null);
+  });
+});

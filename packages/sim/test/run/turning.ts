@@ -1,0 +1,61 @@
+import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
+import { type Plan, parseTranscript } from "@bft/sim";
+import { expect } from "chai";
+
+export interface Habits {
+  readonly msIn?: (view: number) => number;
+  /** If true, no memory comes twice. */
+  readonly counts?: boolean;
+  /** If true, each new `hint` of replica 3 restarts the timer. */
+  readonly trusts?: boolean;
+  /** From this view on, the replicas execute what they have. */
+  readonly decidesIn?: number;
+  /** They also do so once they have been busy for so long. */
+  readonly decidesAfterMs?: number;
+  /** In this view, they stop for good. */
+  readonly restsIn?: number;
+}
+
+/** Its replicas go from view to view, and one tells another so. */
+function turning(habits: Habits): CustomProtocol {
+  const { msIn = () => 1_000, counts = false, trusts = false, decidesIn = Number.POSITIVE_INFINITY, decidesAfterMs } = habits;
+  return {
+    tolerates: "lies",
+    clientsAsk: "all",
+    messages: { next: { view: "number" }, hint: { view: "number" } },
+    certificates: {},
+    start(replica) {
+      const my = replica.remember({ view: 0, sum: 0 });
+      return {
+        advance() {
+          replica.view = my.view;
+          if (!replica.isBusy) return;
+          const isLate = decidesAfterMs !== undefined && replica.waited("patience", decidesAfterMs, 0);
+          const batch = my.view >= decidesIn || isLate ? replica.take() : null;
+          if (batch !== null) return replica.execute(batch);
+          const hint = trusts && replica.heard({ kind: "hint" }).get(3)?.["view"];
+          if (my.view === habits.restsIn || !replica.waited("view", msIn(my.view), `${my.view} ${hint}`)) return;
+          Object.assign(my, { view: my.view + 1, sum: counts ? my.sum + 1_000 : 0 });
+          // One voice is enough, and keeps the test quick.
+          if (replica.id === 0) replica.tell({ kind: "next", view: my.view }, 1);
+        },
+      };
+    },
+  };
+}
+
+let protocols = 0;
+
+export function planWith(habits: Habits, moves = "", settings = "", deadline = ""): Plan {
+  const name = `./turning-${protocols++}.js`;
+  addProtocol(name, turning(habits));
+  const parsed = parseTranscript(`protocol: ${name}
+liars: 3 silent
+${settings}
+script:
+  0 ms  client 0 submits "set x a"
+  5 ms  end of faults; 0, 1, 2 must finish${deadline}; clients are idle
+${moves}
+expect: liveness violated`);
+  return parsed.ok ? parsed.transcript.plan : expect.fail(parsed.error);
+}
