@@ -2,7 +2,8 @@ import { stakeOf, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import type { World } from "../world/world.js";
-import { takeLonger, viewsMaxOf } from "./stalls/limits.js";
+import { takeLonger } from "./stalls/growth.js";
+import { viewsMaxOf } from "./stalls/limits.js";
 
 /** A run looks like a stall after so many turns of each leader without a decision, or this share of its time limit. */
 export const STALLING_TURNS = 2;

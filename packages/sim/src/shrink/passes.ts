@@ -182,7 +182,9 @@ function atTimes(plan: Plan, time: (at: number, index: number) => number): Chang
 }
 
 function* fewerLiars(best: Best): Pass {
-  yield* fewer(best, "liars");
+  const isNeeded = (replica: number) => best.plan.heal.moves?.some((move) => move.kind === "lie" && move.liars.includes(replica));
+  for (const change of fewer(best, "liars"))
+    if (best.plan.liars.every((liar) => change.liars?.includes(liar) || !isNeeded(liar.replica))) yield change;
   for (const copy of [...best.plan.twins.keys()].reverse()) yield withoutProcesses(best.plan, [best.plan.replicas + copy]);
   yield* fewer(best, "lyingClients");
   for (const [index, { replica }] of best.plan.liars.entries())

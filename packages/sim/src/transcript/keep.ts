@@ -14,7 +14,9 @@ export function keptTranscript(purpose: string, found: Plan, violation: Violatio
     const watcher = new CourseWatcher(plan);
     const { report, trace } = tracedRun(plan, (_, onEvent) => simulate(plan, onEvent, [], watcher));
     const course = report.violation?.checker === violation.checker && watcher.courseTo(report.violation);
-    return { purpose, plan, violated: violation.checker, trace, ...(course && { course }) };
+    // The events of a stall go on for 100 views, and its witness says more.
+    const events = report.violation?.witness === undefined ? trace : null;
+    return { purpose, plan, violated: violation.checker, trace: events, ...(course && { course }) };
   };
   if (!found.actions.some(({ kind }) => kind === "deliver" || kind === "tell")) return keep(found);
   const worded = keep(inWords(found));

@@ -62,10 +62,17 @@ function brokenAssumption({ instance }: SimulationReport): Misfit | null {
 
 /** The first line with a field that its message lacks. That is a typing error, unless the protocol has changed. */
 export function ignoredFieldIn({ report, watcher }: Observed): Misfit | null {
-  const { scripted, adversary } = watcher.world as World;
-  const { ignored } = scripted;
-  const reasonFor = (action: UntimedAction) =>
-    ignored.has(action) ? `there is no field ${clipped(ignored.get(action) ?? "")}, so the replay ignores it` : null;
+  const world = watcher.world as World;
+  const { ignored } = world.scripted;
+  return firstLineWith(report, world, (action) =>
+    ignored.has(action) ? `there is no field ${clipped(ignored.get(action) ?? "")}, so the replay ignores it` : null,
+  );
+}
+
+type ReasonFor = (action: UntimedAction) => string | null;
+
+/** Looks at the script, and at the lies that its moves have told. */
+function firstLineWith(report: SimulationReport, { adversary }: World, reasonFor: ReasonFor): Misfit | null {
   const { actions, heal } = report.plan;
   const inMoves = (heal.moves ?? []).flatMap((move, index) => {
     const [reason] = (adversary?.lines.get(move)?.told ?? []).flatMap((lie) => reasonFor(lie) ?? []);
@@ -74,7 +81,7 @@ export function ignoredFieldIn({ report, watcher }: Observed): Misfit | null {
   return [...linesWith(report, reasonFor), ...inMoves][0] ?? null;
 }
 
-function linesWith({ plan }: SimulationReport, reasonFor: (action: UntimedAction) => string | null): readonly Misfit[] {
+function linesWith({ plan }: SimulationReport, reasonFor: ReasonFor): readonly Misfit[] {
   return plan.actions.flatMap((each, action) => {
     const reason = reasonFor(each);
     return reason === null ? [] : [{ action, reason }];
@@ -128,8 +135,9 @@ function withoutCourse({ plan, violated, trace }: Transcript): Misfit | null {
 
 /** A lie that has failed might only have an outdated form, which a real liar would correct. */
 function doubtfulLie({ report, watcher, drops }: Observed): Misfit | null {
-  const { scripted, protocol } = watcher.world as World;
-  const [first = null] = linesWith(report, (action) => {
+  const world = watcher.world as World;
+  const { scripted, protocol } = world;
+  return firstLineWith(report, world, (action) => {
     const lie = action.kind === "tell" ? scripted.told.get(action) : undefined;
     if (lie === undefined) return null;
     const field = scripted.incomplete?.action === action ? scripted.incomplete.field : scripted.fieldMissingIn(lie);
@@ -143,7 +151,6 @@ function doubtfulLie({ report, watcher, drops }: Observed): Misfit | null {
     );
     return dropped === "refused" && hasFixedHash ? "this lie is refused, perhaps only because a hash in it is outdated" : null;
   });
-  return first;
 }
 
 /** If the script still applies, and only the check is missing, returns the part of a misfit's reason that says so. */

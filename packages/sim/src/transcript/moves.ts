@@ -17,13 +17,13 @@ const REPLICA = /(?<replica>\d{1,9})/.source;
 const OCCASIONS: Readonly<Record<Occasion["kind"], string>> = {
   enters: `when ${REPLICA} enters ${VIEW}`,
   sends: `when ${REPLICA} sends (?<name>${KIND.source}) in ${VIEW}`,
-  "before-timer": `just before ${REPLICA}'s timer (?<name>.{1,100}?) fires in ${VIEW}`,
-  "after-timer": `just after ${REPLICA}'s timer (?<name>.{1,100}?) fires in ${VIEW}`,
+  "before-timer": `just before ${REPLICA}['’]s timer (?<name>.{1,100}?) fires in ${VIEW}`,
+  "after-timer": `just after ${REPLICA}['’]s timer (?<name>.{1,100}?) fires in ${VIEW}`,
 };
 const LIE = `, liars? (?<liars>${IDS}) tells? (?<receivers>${IDS}): (?<wording>${WORDING.source})`;
 const LIES = Object.entries(OCCASIONS).map(([kind, start]) => ({ kind, pattern: new RegExp(`^${start}${LIE}$`, "s") }));
 const DELAY = new RegExp(
-  `^every (?<message>${KIND.source}) of ${VIEW} from (?<from>${IDS}) to (?<to>${IDS}) takes (?<ms>\\S+) ms$`,
+  `^every (?<message>${KIND.source}) of ${VIEW} from (?<from>${IDS}) to (?<to>${IDS}) takes (?<ms>\\S+?) ?ms$`,
 );
 
 const EXAMPLES = [
@@ -59,12 +59,18 @@ function occasionText(occasion: Occasion): string {
 /** Whether the lines below this one repeat. Null if it begins no block. */
 export function readBlock(line: string): boolean | null {
   if (line === ONCE) return false;
-  return /^repeat(?: for k\b.*)?:$/.test(line) ? true : null;
+  if (!/^repeat\b.*:$/.test(line)) return null;
+  if (/^repeat(?: for k ?= ?0, ?1,(?: ?2,)? ?(?:\.\.\.|…))?:$/.test(line)) return true;
+  return refuse(`a loop starts with k = 0 and never ends, so this line must be '${REPEAT}'`, line);
 }
 
-export function readMove(text: string, repeats: boolean): Move {
+/** People also write `k` for 0+k, and `2k+1` for 1+2k. Strings and names stay as they are. */
+const K_FIRST = /"(?:[^"\\]|\\.)*"|<[^>]*>|(?<=: |\b(?:in|enters|of) [a-z]+ )(\d{0,9})k(?:\+(\d{1,15}))?\b(?!:)/g;
+
+export function readMove(written: string, repeats: boolean): Move {
+  const text = written.replace(K_FIRST, (all, step?: string, first = "0") => (step === undefined ? all : `${first}+${step}k`));
   const move = readDelay(text, repeats) ?? readLie(text, repeats);
-  if (move === null) refuse(`this line must look like ${EXAMPLES.map((each) => `'${each}'`).join(" or ")}`, text);
+  if (move === null) refuse(`this line must look like ${EXAMPLES.map((each) => `'${each}'`).join(" or ")}`, written);
   const rises = JSON.stringify(move).includes(RISING) || text.replace(/"(?:[^"\\]|\\.)*"/g, "").match(RISING_TEXT) !== null;
   if (rises && !repeats) throw new Unreadable(`only a line below "${REPEAT}" can have k in its numbers`);
   return move;

@@ -118,15 +118,19 @@ export function parseTranscript(text: string): ParsedTranscript {
   try {
     const { head, given } = readSettings(lines);
     const { purpose, ...settings } = head;
-    const { scriptLines, heal, ...script } = readScript(lines, settings, given.has("clients"));
+    const { scriptLines, heal, endsBeforeStart, ...script } = readScript(lines, settings, given.has("clients"));
     const moves = readMoves(lines, { ...settings, ...script }, scriptLines);
     const plan = { ...settings, ...script, heal: moves.length === 0 ? heal : { ...heal, moves } };
     const violated = readVerdict(lines);
     const records = readRecords(lines);
-    // Those releases wrote all settings, a course or their own purpose, and never a shorter deadline.
+    // Those releases wrote all settings, and a course or their own purpose. Only a livelock had a shorter deadline.
     const isTheirs = SETTINGS.every(({ name, usual }) => usual !== undefined || given.has(name));
     const isFound = records.course !== undefined || purpose.startsWith("unconfirmed: this run looked wrong");
-    const hasUsualDeadline = isTheirs && isFound && (heal.withinMs ?? 0) >= HEALED_WITHIN_MS;
+    const hasUsualDeadline = isTheirs && isFound && (endsBeforeStart || (heal.withinMs ?? 0) >= HEALED_WITHIN_MS);
+    if (endsBeforeStart && !isTheirs) {
+      lines.number = scriptLines[script.actions.length] ?? 0;
+      throw new Unreadable("the faults cannot end before 0 ms");
+    }
     return {
       ok: true,
       transcript: { purpose, plan, violated, ...records, ...(hasUsualDeadline && { hasUsualDeadline }) },
@@ -221,7 +225,7 @@ function readScript(
   lines: Lines,
   plan: Plan,
   hasClients: boolean,
-): Pick<Plan, "actions" | "heal" | "clients"> & { scriptLines: number[] } {
+): Pick<Plan, "actions" | "heal" | "clients"> & { scriptLines: number[]; endsBeforeStart: boolean } {
   const { replicas, twins } = plan;
   const processes = replicas + twins.length;
   let { clients } = plan;
@@ -245,7 +249,7 @@ function readScript(
     if (heal !== null) {
       const { core, deaf = [], trials = [] } = heal;
       checkIds("replica", [...core, ...deaf, ...trials.flatMap(processesOf)], processes);
-      return { actions, heal, clients, scriptLines: [...scriptLines, lines.number] };
+      return { actions, heal, clients, scriptLines: [...scriptLines, lines.number], endsBeforeStart: isBeforeStart };
     }
     for (const untimed of readUntimedActions(text, replicas)) {
       if (untimed.kind === "grow") processesMax = COUNT_MAX;

@@ -60,8 +60,27 @@ describe("a run without a deadline", () => {
 
   it("reports a late answer only if it does come", () => {
     const timely = "status interval: 100 ms";
-    expect(simulate(planWith({ msIn: () => HOUR_MS, decidesIn: 1 }, "", timely)).violation?.checker).to.equal("bounded-wait");
+    expect(simulate(planWith({ msIn: () => 10_000, decidesIn: 20 }, "", timely)).violation?.checker).to.equal("bounded-wait");
     expect(stallOf({ restsIn: 0 }, "", timely).witness).to.deep.equal({ kind: "dead-end" });
+  });
+
+  it("has no hidden deadline for a protocol that chooses long timeouts or counts ticks", () => {
+    for (const habits of [
+      { msIn: () => HOUR_MS, decidesIn: 1 },
+      { restsIn: 0, decidesAfterTicks: 15_000 },
+    ]) {
+      const { violation, stats } = simulate(planWith(habits, "", "status interval: 100 ms"));
+      expect([violation, stats.answered]).to.deep.equal([null, 1]);
+    }
+  });
+
+  it("fails in a dead end although a timer ticks for ever", () => {
+    expect(stallOf({ restsIn: 0, decidesAfterTicks: Number.POSITIVE_INFINITY }).witness).to.deep.equal({ kind: "dead-end" });
+  });
+
+  it("waits for short timeouts that double only every 128 views", () => {
+    const habits = { msIn: (view: number) => 20 * 2 ** Math.floor(view / 128), decidesIn: 500 };
+    expect(simulate(planWith(habits, "", "delay from: 60 ms\nwithout: bounded-wait")).violation).to.equal(null);
   });
 
   it("ends without a violation if liveness is left out", () => {

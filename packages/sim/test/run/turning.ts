@@ -12,6 +12,8 @@ export interface Habits {
   readonly decidesIn?: number;
   /** They also do so once they have been busy for so long. */
   readonly decidesAfterMs?: number;
+  /** Or once they have counted so many ticks of 10 ms. */
+  readonly decidesAfterTicks?: number;
   /** In this view, they stop for good. */
   readonly restsIn?: number;
 }
@@ -26,12 +28,20 @@ function turning(habits: Habits): CustomProtocol {
     certificates: {},
     start(replica) {
       const my = replica.remember({ view: 0, sum: 0 });
+      let ticks = 0;
+      function hasTicked(count: number): boolean {
+        while (replica.waited("tick", 10, ticks)) ticks += 1;
+        return ticks >= count;
+      }
       return {
         advance() {
           replica.view = my.view;
           if (!replica.isBusy) return;
           const isLate = decidesAfterMs !== undefined && replica.waited("patience", decidesAfterMs, 0);
-          const batch = my.view >= decidesIn || isLate ? replica.take() : null;
+          const batch =
+            my.view >= decidesIn || isLate || (habits.decidesAfterTicks && hasTicked(habits.decidesAfterTicks))
+              ? replica.take()
+              : null;
           if (batch !== null) return replica.execute(batch);
           const hint = trusts && replica.heard({ kind: "hint" }).get(3)?.["view"];
           if (my.view === habits.restsIn || !replica.waited("view", msIn(my.view), `${my.view} ${hint}`)) return;

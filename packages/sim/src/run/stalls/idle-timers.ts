@@ -2,10 +2,11 @@ import { getOrCreate } from "@bft/core";
 
 /**
  * How often a timer fires without news before it sleeps. A replica resends its messages at least once in 16 status
- * intervals: once is enough while another timer will fire, and twice before a dead end. A protocol might count the
- * ticks of a timer that sends nothing.
+ * intervals: once is enough while another timer will fire, and twice before a dead end.
  */
-const FIRINGS_MAX = { beforeAnother: 18, atLast: 40, ticks: 2_000 };
+const FIRINGS_MAX = { beforeAnother: 18, atLast: 40 };
+/** A protocol might count the firings of a timer. They are cheap if it sends nothing. */
+const TICKS_MAX = { beforeAnother: 2_000, sending: 400 };
 /** After so many firings in vain during one wait, a timer no longer wakes with each piece of news. */
 const TIRED_AFTER = 72;
 
@@ -22,8 +23,8 @@ interface Idle {
 /** What `IdleTimers` must know about a timer that is due. */
 export interface DueTimer {
   readonly key: string;
-  /** True for a timer of the protocol, unless the cluster has been quiet for long. */
-  readonly mightTick: boolean;
+  /** How many of its firings the protocol might count. Zero for a timer of the runtime or a client. */
+  readonly ticks: number;
   /** Whether a longer timer of the protocol will fire, so that the cluster doesn't need this one to go on. */
   hasStandIn(): boolean;
   /** Returns whether the process has sent anything. */
@@ -58,7 +59,13 @@ export class IdleTimers {
     idle.firings += 1;
     idle.wake = null;
     idle.hasSent = timer.fire();
-    if (isRepeated && (idle.hasSent || !timer.mightTick)) idle.inVain += 1;
+    if (isRepeated && (idle.hasSent || timer.ticks === 0)) idle.inVain += 1;
+  }
+
+  /** Whether the timer fires again and again, and sends nothing. */
+  isTicking(key: string): boolean {
+    const { firings = 0, hasSent = false } = this.#timers.get(key) ?? {};
+    return firings > FIRINGS_MAX.beforeAnother && !hasSent;
   }
 
   isAsleep(key: string): boolean {
@@ -97,8 +104,8 @@ export class IdleTimers {
   }
 }
 
-function hasHadEnough({ firings, inVain, hasSent }: Idle, { mightTick, hasStandIn }: DueTimer): boolean {
-  if (mightTick && !hasSent) return firings >= FIRINGS_MAX.ticks;
-  if (firings >= FIRINGS_MAX.atLast) return true;
+function hasHadEnough({ firings, inVain, hasSent }: Idle, { ticks, hasStandIn }: DueTimer): boolean {
+  if (ticks > 0 && !hasSent) return firings >= ticks || (firings >= TICKS_MAX.beforeAnother && hasStandIn());
+  if (firings >= Math.max(FIRINGS_MAX.atLast, Math.min(ticks, TICKS_MAX.sending))) return true;
   return firings >= (inVain >= TIRED_AFTER ? 1 : FIRINGS_MAX.beforeAnother) && hasStandIn();
 }

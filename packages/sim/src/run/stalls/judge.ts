@@ -5,16 +5,15 @@ import type { Step } from "../../world/environment.js";
 import type { RunningTimer } from "../../world/scheduler.js";
 import type { World } from "../../world/world.js";
 import { type LivenessJudge, STALLING_TURNS, viewIn } from "../fruitless-views.js";
+import { mightOutgrow } from "./growth.js";
 import { IdleTimers } from "./idle-timers.js";
-import { HORIZON_MS, type Limits, limitsOf, takeLonger } from "./limits.js";
+import { HORIZON_MS, type Limits, limitsOf } from "./limits.js";
 import { type Situation, situationOf } from "./repetition.js";
-import { DELAYS_PER_VIEW, deadEnd, endlessView, fruitlessViews, passedOver, type Ruling } from "./rulings.js";
+import { deadEnd, endlessView, fruitlessViews, passedOver, type Ruling } from "./rulings.js";
 import { Wait } from "./wait.js";
 
 /** The pause between two looks at the cluster: a share of the time since the latest news, and at least so long. */
 const LOOK = { share: 1 / 4, ms: 5_000 };
-/** Timeouts that grow slowly, and are still too short for the links, get this many times as many views. */
-const SLOW_GROWTH_FACTOR = 10;
 /** A cluster that passes a request over must do so in at least so many batches. */
 const PASSED_OVER_MIN = 100;
 /** A quiet cluster gets this many times as long, in which it usually turns out to be in a dead end. */
@@ -22,6 +21,8 @@ const QUIET_FACTOR = 16;
 const RESTARTS_KEPT = 64;
 /** A cluster that stalls breaks these rules, too: its answers are late, and its memory can grow with each view. */
 const SYMPTOMS = ["bounded-wait", "log-bytes"];
+/** `bounded-wait` allows for a timer of so many timeouts, and for twice as many with each view. */
+const USUAL_TIMEOUTS = 4;
 
 type CoreTimer = RunningTimer & Readonly<{ replica: number }>;
 
@@ -32,7 +33,6 @@ const keyOf = (process: number, timer: string) => `${process} ${timer}`;
  * does for the first time: a message, an execution, or a timer that a message has restarted.
  */
 export class StallJudge implements LivenessJudge {
-  deferred: Violation | null = null;
   readonly #plan: Plan;
   readonly #limits: Limits;
   readonly #liars: readonly number[];
@@ -53,11 +53,18 @@ export class StallJudge implements LivenessJudge {
   #passedOverMs = 0;
   /** The duration of the timer that fires at this moment. */
   #firingMs = 0;
+  #symptom: Violation | null = null;
+  /** The protocol counts ticks, or has chosen timeouts for which `bounded-wait` doesn't allow. */
+  #hasOwnTimes = false;
 
   constructor(plan: Plan) {
     this.#plan = plan;
     this.#limits = limitsOf(plan);
     this.#liars = lyingReplicas(plan);
+  }
+
+  get deferred(): Violation | null {
+    return this.#hasOwnTimes && this.#symptom?.checker === "bounded-wait" ? null : this.#symptom;
   }
 
   get isHopeless(): boolean {
@@ -82,6 +89,7 @@ export class StallJudge implements LivenessJudge {
     this.#world = world;
     world.onStep = (step) => {
       onStep?.(step);
+      this.#hasOwnTimes ||= !this.#liars.includes(step.replica) && this.#startsLongTimer(step);
       if (this.#core.includes(step.process)) this.#onStep(step);
     };
     world.defers = (breach) => this.defers(breach);
@@ -101,7 +109,7 @@ export class StallJudge implements LivenessJudge {
 
   defers(found: Violation): boolean {
     if (!SYMPTOMS.includes(found.checker) || this.#plan.without?.includes("liveness")) return false;
-    this.deferred ??= found;
+    if (this.deferred === null) this.#symptom = found;
     return true;
   }
 
@@ -173,6 +181,17 @@ export class StallJudge implements LivenessJudge {
     if (standstill.restarts.length > RESTARTS_KEPT) standstill.restarts.shift();
   }
 
+  #startsLongTimer({ honest, machine }: Step): boolean {
+    const usualMs = USUAL_TIMEOUTS * this.#plan.settings.viewChangeTimeoutMs;
+    return honest.some(
+      (effect) =>
+        effect.kind === "start-timer" &&
+        effect.delayMs > usualMs &&
+        !isRuntimeTimer(effect.timer) &&
+        effect.delayMs > usualMs * 2 ** viewInEpoch(machine.inspect().view),
+    );
+  }
+
   #isFromLiar({ signer }: Signed): boolean {
     return signer.role === "replica" && this.#liars.includes(signer.id);
   }
@@ -186,10 +205,15 @@ export class StallJudge implements LivenessJudge {
   #onDue(process: number, name: string, fire: () => void): void {
     const isOfProtocol = this.#core.includes(process) && !isRuntimeTimer(name);
     const timer = isOfProtocol ? this.#world.replicas[process]?.timers.all().find((each) => each.name === name) : undefined;
-    this.#wait.standstill.longestMs = Math.max(this.#wait.standstill.longestMs, timer?.ms ?? 0);
+    const { standstill } = this.#wait;
+    standstill.longestMs = Math.max(standstill.longestMs, timer?.ms ?? 0);
+    if (timer !== undefined && this.#idle.isTicking(keyOf(process, name))) {
+      standstill.tickMs = Math.max(standstill.tickMs, timer.ms);
+      this.#hasOwnTimes = true;
+    }
     this.#idle.onDue({
       key: keyOf(process, name),
-      mightTick: isOfProtocol && this.#now - this.#newsAt < this.#limits.quietMs,
+      ticks: isOfProtocol ? this.#limits.ticks : 0,
       hasStandIn: () => this.#awakeTimers().some((each) => each.due > this.#now && each.ms > (timer?.ms ?? 0)),
       fire: () => {
         const { sent } = this.#world;
@@ -234,17 +258,8 @@ export class StallJudge implements LivenessJudge {
     wait.views.push({ at: this.#now, situation, timeoutMs: 0 });
     if (wait.count % this.#plan.replicas === 0) this.#idle.onNews(true);
     if (2 * wait.count >= most) this.#world.scheduler.after(0, () => this.#hurry(wait, most));
-    if (wait.count >= most && !this.#mightOutgrow(most)) this.#rule(fruitlessViews(wait, this.#words, this.#limits));
-  }
-
-  /** A longer timeout might help. */
-  #mightOutgrow(most: number): boolean {
-    const latest = this.#wait.views.slice(-most);
-    if (this.#plan.heal.isHasty) return false;
-    if (takeLonger(latest.map(({ at }) => at))) return true;
-    const longestIn = (views: typeof latest) => Math.max(...views.map(({ timeoutMs }) => timeoutMs));
-    const [earlier, later] = [longestIn(latest.slice(0, most >> 1)), longestIn(latest.slice(most >> 1))];
-    return later > earlier && later < DELAYS_PER_VIEW * this.#limits.delayMs && this.count < SLOW_GROWTH_FACTOR * most;
+    const isOver = wait.count >= most && (this.#plan.heal.isHasty || !mightOutgrow(wait.views, most, this.#limits));
+    if (isOver) this.#rule(fruitlessViews(wait, this.#words, this.#limits));
   }
 
   /**
@@ -276,9 +291,9 @@ export class StallJudge implements LivenessJudge {
   }
 
   #look(): void {
-    const { quietMs, timeouts } = this.#limits;
+    const { quietMs, timeouts, ticks } = this.#limits;
     const wait = this.#wait;
-    const { since, longestMs } = wait.standstill;
+    const { since, longestMs, tickMs } = wait.standstill;
     const awake = this.#awakeTimers();
     this.#settledAt ??= this.#world.lastArrival;
     if (awake.length === 0) this.#idle.giveLastChances();
@@ -286,7 +301,8 @@ export class StallJudge implements LivenessJudge {
     const isSpent = ({ replica, name, due }: CoreTimer) => due >= HORIZON_MS || this.#idle.isSpent(keyOf(replica, name));
     if (isQuiet && this.#timers().every(isSpent)) return this.#rule(this.#atRest());
     const timeoutMs = Math.max(longestMs, ...awake.map(({ ms }) => ms));
-    const isEndless = this.#now - since >= Math.max(isQuiet ? QUIET_FACTOR * quietMs : quietMs, timeouts * timeoutMs);
+    const enoughMs = Math.max(quietMs, timeouts * timeoutMs, ticks * tickMs);
+    const isEndless = this.#now - since >= (isQuiet ? Math.max(QUIET_FACTOR * quietMs, 2 * enoughMs) : enoughMs);
     if (isEndless || this.#now >= 2 * HORIZON_MS) return this.#rule(endlessView(wait, this.#words, this.#limits));
     this.#lookLater();
   }

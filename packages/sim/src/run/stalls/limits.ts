@@ -8,8 +8,10 @@ import { HEALED_WITHIN_MS } from "../../random-plans/random-plan.js";
 const VIEWS = 100;
 /** Liars can put a timer off, or replicas can time out again and again in one view. */
 const TIMEOUTS = 100;
-/** For trying changes to a known stall: turns of the leaders, and timeouts. */
-const HASTY = { turns: 6, timeouts: 12 };
+/** A protocol can count the ticks of one short timer, instead of starting a long one. */
+const TICKS = 20_000;
+/** For trying changes to a known stall: turns of the leaders, timeouts and ticks. */
+const HASTY = { turns: 6, timeouts: 12, ticks: 2_000 };
 /** Batches without a new request can follow each other quickly, while the waiting one is still on its way. */
 const EMPTY_FACTOR = 5;
 /** A quiet cluster gets the time of so many messages, and of so many intervals of its replicas and clients. */
@@ -25,6 +27,8 @@ export interface Limits {
   readonly viewsWithEmptyBatches: number;
   /** The timeouts in one view after which it fails. */
   readonly timeouts: number;
+  /** How often in a row a timer of the protocol fires although it sends nothing. */
+  readonly ticks: number;
   /** Nothing is a dead end until the cluster has been quiet for so long. */
   readonly quietMs: number;
   /** The longest time that a message takes after the faults. */
@@ -36,20 +40,11 @@ export function limitsOf({ protocol, replicas, network, settings, heal }: Plan):
   const intervalMs = Math.max(settings.statusIntervalMs, settings.clientRetryMs);
   const quietMs = Math.max(HEALED_WITHIN_MS, QUIET.delays * delayMs, QUIET.intervals * intervalMs);
   const views = heal.isHasty ? HASTY.turns * replicas : viewsMaxOf(protocol, replicas);
-  const timeouts = heal.isHasty ? HASTY.timeouts : TIMEOUTS;
-  return { views, viewsWithEmptyBatches: EMPTY_FACTOR * views, timeouts, quietMs, delayMs };
+  const { timeouts, ticks } = heal.isHasty ? HASTY : { timeouts: TIMEOUTS, ticks: TICKS };
+  return { views, viewsWithEmptyBatches: EMPTY_FACTOR * views, timeouts, ticks, quietMs, delayMs };
 }
 
 /** Where replicas compete for the lead, each uses up views of its own, and only chance ends their duel. */
 export function viewsMaxOf(protocol: string, replicas: number): number {
   return protocolNamed(protocol).toleratesLies ? Math.max(VIEWS, 4 * replicas) : VIEWS * replicas;
-}
-
-/** If the later half of the views has taken this much longer than the earlier half, the timeouts still grow. */
-const GROWTH = 1.25;
-
-/** @param times at which the latest views have begun */
-export function takeLonger(times: readonly number[]): boolean {
-  const [first = 0, middle = 0, last = 0] = [times[0], times[times.length >> 1], times.at(-1)];
-  return last - middle > GROWTH * (middle - first);
 }

@@ -1,6 +1,7 @@
 import { truthy, viewName } from "@bft/core";
 import type { Witness } from "@bft/observe";
 import { timeText } from "../../base/time-text.js";
+import { shortTimeoutsIn } from "./growth.js";
 import type { Limits } from "./limits.js";
 import { loopIn } from "./repetition.js";
 import type { Wait } from "./wait.js";
@@ -11,9 +12,6 @@ export type Ruling = Readonly<{ witness: Witness; what: string; fruitlessViews: 
 /** A protocol's words for a view and a sequence number. */
 type Words = Readonly<{ view: string; seq: string }>;
 
-/** A view needs a few messages in a row. Timeouts below so many delays are worth a sentence. */
-export const DELAYS_PER_VIEW = 8;
-
 const NO_WITNESS = "There is no witness that this goes on for ever.";
 
 /** @param endless a timer that would fire only after the horizon */
@@ -23,14 +21,14 @@ export function deadEnd(wait: Wait, endless: Readonly<{ replica: number; name: s
   return { witness: { kind: "dead-end" }, what, fruitlessViews: wait.count };
 }
 
-export function fruitlessViews({ views, count, emptyBatches }: Wait, words: Words, { delayMs }: Limits): Ruling {
+export function fruitlessViews({ views, count, emptyBatches }: Wait, words: Words, limits: Limits): Ruling {
   const situations = views.flatMap(({ situation }) => situation ?? []);
   // In the later half, the judge fires timers early, and that can change the order of messages.
   const earlier = situations.slice(0, situations.length >> 1);
-  const loop = emptyBatches > 0 ? null : (loopIn(situations, words.seq) ?? loopIn(earlier, words.seq));
-  const timeoutMs = Math.max(...views.slice(views.length >> 1).map((each) => each.timeoutMs));
-  const short = timeoutMs > 0 && timeoutMs < DELAYS_PER_VIEW * delayMs && { shortTimeoutMs: timeoutMs };
-  const times = short && shortTimeoutText(timeoutMs, delayMs);
+  const timeouts = shortTimeoutsIn(views, limits);
+  const loop = emptyBatches > 0 || timeouts?.areGrowing ? null : (loopIn(situations, words.seq) ?? loopIn(earlier, words.seq));
+  const short = timeouts !== null && !timeouts.areGrowing && { shortTimeoutMs: timeouts.ms };
+  const times = timeouts && shortTimeoutText(timeouts.ms, limits.delayMs, timeouts.areGrowing);
   const none =
     emptyBatches > 0
       ? `the replicas decide ${emptyBatches} batches without a new request.`
@@ -44,8 +42,8 @@ export function fruitlessViews({ views, count, emptyBatches }: Wait, words: Word
   return { witness: { ...loop, ...short }, what: truthy([`livelock: ${none}`, same, times]).join(" "), fruitlessViews: count };
 }
 
-export function shortTimeoutText(timeoutMs: number, delayMs: number): string {
-  return `The timeouts stay at ${timeText(timeoutMs)}, and a message takes up to ${timeText(delayMs)}.`;
+export function shortTimeoutText(timeoutMs: number, delayMs: number, areGrowing = false): string {
+  return `The timeouts ${areGrowing ? "have grown to only" : "stay at"} ${timeText(timeoutMs)}, and a message takes up to ${timeText(delayMs)}.`;
 }
 
 export function endlessView({ standstill, count }: Wait, words: Words, { timeouts }: Limits): Ruling {
