@@ -1,8 +1,7 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
 
 /**
  * Decides one batch, with votes outside its phases. It has two mistakes: a replica votes final after a fallback skip,
@@ -100,13 +99,9 @@ const STALL = [
 ];
 
 function transcriptOf(liar: number, drop: number, lines: readonly string[], checker: string): string {
-  const manual = readFileSync(inProject("docs/transcripts.md"), "utf8");
-  const settings = (/^seed: 1.*?^script:/ms.exec(manual)?.[0] ?? "")
-    .replace("./mine.ts", "./slots.js")
-    .replace("2 silent", `${liar} silent\nwithout: finality`)
-    .replace("drop: 0", `drop: ${drop}`);
+  const settings = ["protocol: ./slots.js", `liars: ${liar} silent`, "without: finality", `drop: ${drop}`];
   const script = ['client 0 submits "set x a"', 'client 1 submits "set x b"', ...lines].map((line, at) => `  ${at} ms  ${line}`);
-  return ["purpose: a test", settings, ...script, `expect: ${checker} violated\n`].join("\n");
+  return [...settings, "script:", ...script, `expect: ${checker} violated\n`].join("\n");
 }
 
 describe("the story of a protocol with votes outside its phases @long", () => {
