@@ -38,7 +38,7 @@ describe("bft test on real processes", function () {
 
   async function test(code: number, ...args: readonly string[]) {
     const result = await lab.run("test", ...args, "--json");
-    expect(result.code, result.stdout + result.stderr).to.equal(code);
+    expect(result.code, `bft test ${args.join(" ")}\n${result.stdout}\n${result.stderr}`).to.equal(code);
     return JSON.parse(result.stdout);
   }
 
@@ -105,6 +105,14 @@ describe("bft test on real processes", function () {
   it("runs on bft's own replicas @long", async () => {
     const { live, folder } = await test(0, "raft", "--live", ...BRIEFLY, "--faults", "kill-all");
     expect([folder, live.episodes, live.faults["kill-all"]]).to.eql(["bft-test/live-raft", 1, 1]);
+  });
+
+  it("plays one episode, even if the budget is over before the search begins @long", async () => {
+    // Two milliseconds pass between any two readings of the clock, as they can on a busy machine.
+    write("busy.cjs", "const { uptime } = process; let lost = 0; process.uptime = () => uptime() + (lost += 0.002);");
+    lab.env["NODE_OPTIONS"] = `--require ${JSON.stringify(at("busy.cjs"))}`;
+    const { live } = await test(0, ...NODE, ...BRIEFLY, "--faults", "kill-all");
+    expect([live.episodes, live.faults["kill-all"]]).to.eql([1, 1]);
   });
 
   for (const stage of ["set-up", "start"])

@@ -77,7 +77,7 @@ export class LiveTest {
     await this.#guarded(async () => {
       for (const file of keptFilesIn(folder).scenarios) this.#replays.push({ file, ...(await this.#replay(file)) });
     });
-    if (budgetMs > 0) await this.#search();
+    if (budgetMs > 0 && this.#obstacles.length === 0) await this.#search();
     const isInterrupted = this.#stopping.signal.aborted;
     await this.#guarded(() => this.#examine());
     return this.#report(isInterrupted);
@@ -144,7 +144,8 @@ export class LiveTest {
       return `${time} · ${fresh} new, ${entries.length - fresh} known · ${counted(episodes, "episode")}, ${counted(requests, "request")}${ending}`;
     };
     const work = async (job: number) => {
-      for (let count = 0; !isOver(); count++)
+      // On a busy machine, a small budget can be over before the first run has begun.
+      for (let count = 0; count === 0 || !isOver(); count++)
         await this.#searchOnce(seedFor(this.#seed, `${shard?.index ?? 1} ${job} ${count}`), isOver);
     };
     await Promise.all(range(jobs).map((job) => this.#guarded(() => work(job))));
