@@ -1,4 +1,4 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { range } from "@bft/core";
 import { ClusterClient, loadCluster } from "@bft/replica";
@@ -96,5 +96,19 @@ describe("a request that outlives its call @long", function () {
     expect(await fateOf(cluster.submit("get x"))).to.equal("replaced false");
     expect(await cluster.submit("get x")).to.equal(null);
     await lab.ok("check", "--within", "45s");
+  });
+
+  it("doesn't make two calls fail, if the first one finds the new cluster", async () => {
+    await start("--protocol", "raft");
+    await lab.down();
+    expect(await abortLate("set x 1")).to.equal("aborted true");
+    const next = join(lab.dir, "next");
+    await lab.create({ dir: next });
+    // Nothing is awaited from here to the call, so the client's timer can't find the new cluster first.
+    rmSync(lab.cluster, { recursive: true });
+    renameSync(next, lab.cluster);
+    expect(await fateOf(cluster.submit("get x"))).to.equal("replaced false");
+    const [value] = await Promise.all([fateOf(cluster.submit("get x")), lab.up()]);
+    expect(value).to.equal(null);
   });
 });

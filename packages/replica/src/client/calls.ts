@@ -136,9 +136,12 @@ export class Calls {
         for (const queue of queues) while (this.#client.canSubmit && isDue(queue)) void this.#sendNext(queue);
       }
     } catch (error) {
-      this.#failWaiting(error);
+      // An open request can bring the same news first. The calls that wait now were then made after it.
+      const isTold = error instanceof ReplacedError && error.clusterId === this.#toldOf;
+      if (!isTold) this.#failWaiting(error);
     }
     this.#isSending = false;
+    if (queues.some(isDue)) this.#sendSoon();
   }
 
   async #sendNext(queue: CallQueue<OpenCall>): Promise<void> {
