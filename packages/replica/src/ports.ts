@@ -27,35 +27,77 @@ const FREE_PORTS = { first: 15_000, count: 17_000 } as const;
  * A free port next to a used one might belong to a stopped replica.
  */
 const DISTANCE = 16;
+
+/**
+ * Nothing listens on chosen ports until the replicas start. So a search reserves them, in blocks of this size, by
+ * listening on one lock port for each block. The lock ports follow `FREE_PORTS`, and end below 32768.
+ */
+const BLOCK_SIZE = 40;
+const BLOCKS = FREE_PORTS.count / BLOCK_SIZE;
+const FIRST_LOCK_PORT = FREE_PORTS.first + FREE_PORTS.count;
 const RESERVED_MS = 20_000;
 
 type PortFlag = "--port" | "--metrics";
 
 export async function freePorts(count: number, taken: readonly number[] = [], flag: PortFlag = "--port"): Promise<number[]> {
-  const start = randomInt(FREE_PORTS.count);
   const avoided = new Set(taken);
-  for (const distance of [DISTANCE, 0]) {
-    let inRow = 0;
-    for (let i = 0; i < FREE_PORTS.count; i++) {
-      const offset = (start + i) % FREE_PORTS.count;
-      const port = FREE_PORTS.first + offset;
-      // The search has wrapped around, so this port does not follow the previous one.
-      if (offset === 0) inRow = 0;
-      const isFree = !avoided.has(port) && (await whyTaken(port)) === null;
-      inRow = isFree ? inRow + 1 : 0;
-      if (inRow < count + 2 * distance) continue;
-      if (distance > 0) await reserve(port - distance - count);
-      return range(count, port - distance - count + 1);
-    }
-  }
+  const ports = (await reservedPorts(count, avoided)) ?? (await anyFreePorts(count, avoided));
+  if (ports !== null) return ports;
   throw new ClusterError("port-busy", `there are no ${count} consecutive free ports; choose some with ${flag}`);
 }
 
-/** Occupies a neighbour of the chosen ports, so that other searches avoid them until the replicas listen. */
-async function reserve(port: number): Promise<void> {
+/** Finds ports with free neighbours, and keeps other searches away from them for a while. */
+async function reservedPorts(count: number, avoided: ReadonlySet<number>): Promise<number[] | null> {
+  const width = count + 2 * DISTANCE;
+  const blockCount = Math.ceil(width / BLOCK_SIZE);
+  const start = randomInt(BLOCKS);
+  for (let i = 0; i < BLOCKS; i++) {
+    const block = (start + i) % BLOCKS;
+    const ports = range(width, FREE_PORTS.first + block * BLOCK_SIZE);
+    if (block + blockCount > BLOCKS || ports.some((port) => avoided.has(port))) continue;
+    const locks = await Promise.all(range(blockCount, block).map(lock));
+    const release = () => {
+      for (const server of locks) server?.close();
+    };
+    // The locks come first, because a probe occupies its port for a moment.
+    if (!locks.includes(null) && (await areFree(ports))) {
+      setTimeout(release, RESERVED_MS).unref();
+      return ports.slice(DISTANCE, DISTANCE + count);
+    }
+    release();
+  }
+  return null;
+}
+
+/** Null if another search has reserved this block. */
+async function lock(block: number): Promise<Server | null> {
   const server = createServer((socket) => socket.destroy()).unref();
-  setTimeout(() => server.close(), RESERVED_MS).unref();
-  await listening(server.listen(port, LOOPBACK)).catch(() => undefined);
+  try {
+    await listening(server.listen(FIRST_LOCK_PORT + block, LOOPBACK));
+    return server;
+  } catch {
+    return null;
+  }
+}
+
+async function areFree(ports: readonly number[]): Promise<boolean> {
+  for (const port of ports) if ((await whyTaken(port)) !== null) return false;
+  return true;
+}
+
+async function anyFreePorts(count: number, avoided: ReadonlySet<number>): Promise<number[] | null> {
+  const start = randomInt(FREE_PORTS.count);
+  let inRow = 0;
+  for (let i = 0; i < FREE_PORTS.count; i++) {
+    const offset = (start + i) % FREE_PORTS.count;
+    const port = FREE_PORTS.first + offset;
+    // The search has wrapped around, so this port does not follow the previous one.
+    if (offset === 0) inRow = 0;
+    const isFree = !avoided.has(port) && (await whyTaken(port)) === null;
+    inRow = isFree ? inRow + 1 : 0;
+    if (inRow === count) return range(count, port - count + 1);
+  }
+  return null;
 }
 
 export async function givenPorts(basePort: number, count: number, flag: PortFlag = "--port"): Promise<readonly number[]> {

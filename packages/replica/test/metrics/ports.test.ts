@@ -94,14 +94,14 @@ describe("freePorts", () => {
     ).to.have.length(4);
   });
 
-  it("avoids ports that it has just returned, even if nothing listens there yet", async () => {
-    const first = await freePorts(4);
-    const [base = 0] = first;
-    // Only the ports around the first ones are left, and a range far from them.
-    const far = base < 23_000 ? 25_000 : 16_000;
-    const taken = allPorts.filter((port) => (port < base - 16 || port > base + 19) && (port < far || port >= far + 500));
-    for (let i = 0; i < 10; i++) expect((await freePorts(1, taken))[0]).to.be.within(far, far + 500);
-  });
+  for (const count of [4, 200])
+    it(`avoids ${count} ports that it has just returned, even if nothing listens there yet`, async () => {
+      const [base = 0] = await freePorts(count);
+      // Only the ports around the first ones are left, and a range far from them, with room for other tests too.
+      const [from, to] = base < 23_000 ? [25_000, 30_000] : [15_000, 20_000];
+      const taken = allPorts.filter((port) => (port < base - 16 || port >= base + count + 16) && (port < from || port >= to));
+      for (let i = 0; i < 10; i++) expect((await freePorts(1, taken))[0]).to.be.within(from, to);
+    });
 });
 
 function listening(port: number): Promise<Server> {
