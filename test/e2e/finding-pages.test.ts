@@ -73,9 +73,11 @@ describe("the pages about findings @long", () => {
     });
   });
 
-  it("a repair makes the finding stale, and the written transcript fails only with the bug", () => {
+  it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
     const planting = exampleOf("stories.md").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
     const page = exampleOf("transcripts.md").replace(/^bft test \.\/mine\.ts$/m, "$& --budget 3s --jobs 1");
-    expect(follow(planting + page).at(-1)).to.include("wrong-polka.txt --protocol ./buggy.ts");
+    const commands = follow(planting + page);
+    expect(commands.join("\n")).to.include("wrong-polka.txt --protocol ./buggy.ts");
+    expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts --strict");
   });
 });
