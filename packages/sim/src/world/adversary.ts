@@ -25,11 +25,14 @@ interface Stage {
 }
 
 type LieMove = Move & TimedLie;
-type Due = Readonly<{ move: LieMove; turn: number }>;
+/** One turn of a line that lies. */
+export type Due = Readonly<{ move: LieMove; turn: number }>;
 
 /** Plays the moves of a plan after the faults have ended (plan/moves.ts). */
 export class Adversary {
   readonly lines = new Map<Move, LineState>();
+  /** The line and turn of each lie. `nextTurn` can't tell that: the first receiver's answer can begin the next turn. */
+  readonly origins = new WeakMap<Telling, Due>();
   /** The latest view of each correct replica. */
   readonly views = new Map<number, number>();
   /** The highest view that a correct replica has reached before the first execution. */
@@ -128,6 +131,7 @@ export class Adversary {
     for (const receiver of move.receivers)
       for (const replica of move.liars) {
         const telling: Telling = { kind: "tell", replica, receiver, wording };
+        this.origins.set(telling, { move, turn });
         this.#world.carryOut(telling);
         state.missed ??= this.#world.scripted.missed.get(telling) ?? null;
         if (state.uses === 1) state.told.push(telling);

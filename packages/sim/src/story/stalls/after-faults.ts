@@ -1,5 +1,4 @@
 import { type Effect, isRuntimeTimer } from "@bft/core";
-import { inTurn } from "../../plan/moves.js";
 import type { Telling } from "../../plan/plan.js";
 import type { World } from "../../world/world.js";
 import type { Letter, Moment, Restart, ToldMove } from "../notes.js";
@@ -44,19 +43,7 @@ export class AfterFaults {
   }
 
   #noteMove(now: Moment, telling: Telling, letter: Letter): void {
-    const { receiver } = telling;
-    const wording = JSON.stringify("wording" in telling && telling.wording);
-    for (const [move, { nextTurn }] of this.#world.adversary?.lines ?? []) {
-      const turn = nextTurn - 1;
-      if (move.kind !== "lie" || !move.receivers.includes(receiver) || JSON.stringify(inTurn(move.wording, turn)) !== wording)
-        continue;
-      // Two lines can tell the same lie.
-      const last = this.moves.findLast(
-        (each) => each.move === move && each.receiver === receiver && each.letter.from === letter.from,
-      );
-      if (last?.turn === turn || !move.liars.includes(letter.from)) continue;
-      this.moves.push({ ...now, move, turn, letter, receiver });
-      return;
-    }
+    const origin = this.#world.adversary?.origins.get(telling);
+    if (origin !== undefined) this.moves.push({ ...now, ...origin, letter, receiver: telling.receiver });
   }
 }
