@@ -7,6 +7,9 @@ import type { Plot } from "../plot.js";
 /** A story has room for so many leaders. */
 const LEADERS_MAX = 6;
 
+/** The story compares the locks in two views. The judge compares the whole memory in many views. */
+const NO_WITNESS = "That alone is no witness: all that the replicas remember would have to repeat, turn after turn.";
+
 /** The first turn after the faults that ends as it began, best one that all later turns repeat. Else the last turn. */
 export function loopOf(plot: Plot, names: Names, locks: Locks, core: readonly number[], highest: number): Loop {
   const length = Math.min(plot.replicas, LEADERS_MAX);
@@ -49,7 +52,7 @@ export function likenessOf(names: Names, locks: Locks, core: readonly number[], 
 
 /** Says what is the same after the turn. It names the fields, because they might be no locks. */
 export function likenessText(
-  { protocol }: Plot,
+  { protocol, violation }: Plot,
   names: Names,
   locks: Locks,
   { core, views, next, likeness }: Loop,
@@ -65,5 +68,6 @@ export function likenessText(
     renamed: `the same pattern of ${fields}, only ${later} and for other batches`,
     split: `different batches in ${fields}`,
   }[likeness];
-  return `${capital(names.view(next))} begins like ${names.view(next - views.length)}, with ${what}.`;
+  const alike = `${capital(names.view(next))} begins like ${names.view(next - views.length)}, with ${what}.`;
+  return violation.witness?.kind === "none" ? `${alike} ${NO_WITNESS}` : alike;
 }
