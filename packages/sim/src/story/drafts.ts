@@ -72,7 +72,7 @@ export type TurnStep = Placed & Readonly<{ lies?: readonly Message["signed"][] }
 /** What the grid shows of a loop, besides the messages of its views. */
 export interface Turn {
   readonly wayIn: string;
-  /** The adversary's moves. In a loop within one view, also the timers that they restart. */
+  /** The adversary's moves, and the skipped views. In a loop within one view, the timers that the moves restart. */
   readonly steps: readonly TurnStep[];
   /** Says what is the same afterwards. */
   readonly same: string;
@@ -117,6 +117,8 @@ export interface Question {
   readonly calls?: readonly RuleCall[];
   /** True if neither earlier steps matter, nor early returns that were not taken. That is always so for a `skip`. */
   readonly isDirect?: boolean;
+  /** True if only the statements of the `calls` matter, and not what they have read. */
+  readonly isBrief?: boolean;
   readonly isAfterRestart?: boolean;
   /** The lines that mention these fields matter most. */
   readonly fields?: readonly string[];

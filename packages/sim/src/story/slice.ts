@@ -68,6 +68,7 @@ export function nearest(
   const visit = (each: Evaluation, distance: number) => {
     if (distance > DISTANCES.most || distance >= (distances.get(each) ?? Number.POSITIVE_INFINITY)) return;
     distances.set(each, distance);
+    if (question.isBrief) return;
     for (const input of each.inputs) {
       const isEvidence = names.mentionsIn(input.value).length > 0 || [input.value].flat().some(isLink);
       const choice = typeof input.value === "boolean" ? DISTANCES.predicate : isEvidence ? DISTANCES.evidence : DISTANCES.choice;

@@ -4,6 +4,7 @@ import type { RuleCall } from "../evaluations.js";
 import { countText, ids, type Names, sendersOf } from "../names.js";
 import { Obstacles } from "../obstacles.js";
 import type { Plot } from "../plot.js";
+import { placeOf } from "../slice.js";
 import { type Tracer, trace } from "../trace.js";
 import { absentOf, lastMarksOf, memoryText, type Part, positions, viewsAtRest, waitingText } from "./at-rest.js";
 import { absenceOf } from "./turn.js";
@@ -97,7 +98,10 @@ function waitText(plot: Plot, names: Names, said: readonly Said[], wait: Wait): 
   return [`${subjectOf(names, wait)}: it has ${listed(shares)}`, ...excuses].join("; ");
 }
 
-/** The correct replicas whose messages are in none of the ballots. Absent ones get their own sentence. */
+/**
+ * The correct replicas whose messages are in none of the ballots, or only in a count of all votes. Absent ones get
+ * their own sentence.
+ */
 function excusesOf(plot: Plot, names: Names, said: readonly Said[], wait: Wait): readonly Excuse[] {
   const { replica, kind, view, ballots, isProposal } = wait;
   const counted = ballots.flatMap(({ senders, digest }) => (digest === null && ballots[0]?.digest !== null ? [] : senders));
@@ -106,8 +110,12 @@ function excusesOf(plot: Plot, names: Names, said: readonly Said[], wait: Wait):
     : without(plot.correct, ...counted);
   return candidates.flatMap((sender): Excuse[] => {
     const own = said.filter((each) => each.from === sender && each.kind === kind && (view ?? each.view) === each.view);
-    const fitting = own.findLast((each) => ballots.some((ballot) => fits(each, ballot)));
-    if (fitting !== undefined) return [{ sender, text: `sent one, ${fateText(plot, fitting, replica)}`, withholds: false }];
+    const lacking = ballots.filter(({ senders }) => !senders.includes(sender));
+    const fitting = own.findLast((each) => lacking.some((ballot) => fits(each, ballot)));
+    if (fitting !== undefined) {
+      const fate = lacking.length < ballots.length ? "which counts only towards the total" : fateText(plot, fitting, replica);
+      return [{ sender, text: `sent one, ${fate}`, withholds: false }];
+    }
     if (absenceOf(plot, sender) !== null) return [];
     const other = own.findLast(({ seq }) => (ballots[0]?.seq ?? seq) === seq);
     const reached = plot.standingOf(sender);
@@ -198,5 +206,36 @@ function questionsOf(
       const fetches = obstacles.lacks.filter(({ did }) => did === "fetch");
       return question(replica, "", "does nothing more", fetches.length > 0 ? fetches : truthy([own[0]?.ballots[0]?.call]));
     });
-  return [...[...groupBy(withheld, ({ why }) => why).values()].map(([first]) => first), ...stopped];
+  const questions = [...[...groupBy(withheld, ({ why }) => why).values()].map(([first]) => first), ...stopped];
+  return withCounts(plot, names, core, waits, questions);
+}
+
+/**
+ * Adds the lines that count what the replicas wait for, unless one of the `questions` has them. Suppose that all
+ * correct replicas have voted, and a count is still too low. Then its threshold is the first suspect.
+ */
+function withCounts(
+  plot: Plot,
+  names: Names,
+  core: readonly number[],
+  waits: readonly Wait[],
+  questions: readonly Question[],
+): readonly Question[] {
+  const lineOf = ({ stack }: RuleCall) => placeOf(stack[0]?.source());
+  const asked = questions.flatMap(({ calls = [] }) => calls.map(lineOf));
+  const counts = waits.flatMap((wait) => {
+    const { replica, ballots, isProposal } = wait;
+    const full = ballots.filter(({ senders }) => without(core, ...senders).length === 0);
+    const suspects = full.length > 0 ? full : ballots;
+    const calls = truthy(suspects.map(({ call }) => call)).filter((call) => !asked.includes(lineOf(call)));
+    if (isProposal || calls.length === 0) return [];
+    const subject = subjectOf(names, wait);
+    const why = `replica ${replica} still waits for ${subject}`;
+    const question: Question = { why, replica, tick: plot.end, did: "skip", name: "", calls, isBrief: true };
+    return { subject, question, isFull: full.length > 0 };
+  });
+  const fullFirst = counts.toSorted((a, b) => Number(b.isFull) - Number(a.isFull));
+  const chosen = [...groupBy(fullFirst, ({ subject }) => subject).values()].map(([first]) => first);
+  const [before, after] = [chosen.filter(({ isFull }) => isFull), chosen.filter(({ isFull }) => !isFull)];
+  return [...before.map(({ question }) => question), ...questions, ...after.map(({ question }) => question)];
 }
