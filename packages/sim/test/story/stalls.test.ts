@@ -61,7 +61,7 @@ describe("the story of a loop", () => {
       'A livelock at height 1: "set x a" has no answer. It is a loop of four rounds, none of which decides.',
     );
     expect(turnOf(story).filter((row) => /^:|lockedDigest =/.test(row))).to.deep.equal([
-      ': The way in: 1 sets lockedDigest to "set x a" in round 0; 2 sets lockedDigest to "set x b" in round 1; 1 and 3 set polka to "set x b" by round 3. The faults end in round 1.',
+      ': The way in: 1 sets lockedDigest to "set x a" in round 0; 2 sets lockedDigest to "set x b" in round 1. The faults end in round 1. After that, 1 and 3 set polka to "set x b" by round 3.',
       ": The loop, one turn:",
       "round 5:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",
       "round 9:  | valid = b, polka = b@1, lockedDigest = a | lockedDigest = b, polka = b@1 | valid = b, polka = b@1",

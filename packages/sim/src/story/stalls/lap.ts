@@ -4,6 +4,7 @@ import type { Locks } from "../locks.js";
 import { countText, type Names } from "../names.js";
 import type { Plot } from "../plot.js";
 import { absentOf, type Part } from "./at-rest.js";
+import { departuresIn, skipsOf, withDeparture } from "./departures.js";
 import type { Lap } from "./lasso.js";
 import { likenessOf, likenessText } from "./loop.js";
 import { movesIn } from "./moves.js";
@@ -19,7 +20,8 @@ export function lapOf(plot: Plot, names: Names, locks: Locks, core: readonly num
   const same =
     likenessText(plot, names, locks, loop) ??
     `${capital(names.view(next))} begins like ${names.view(first)}: the replicas remember the same, apart from the numbers of ${view}s.`;
-  const moves = movesIn(plot, names, lap);
+  const departures = departuresIn(plot, loop);
+  const moves = [...movesIn(plot, names, lap), ...skipsOf(plot, names, departures)];
   const held = core.flatMap((replica) => heldBy(plot, names, locks, replica, first));
   const wayIn = wayInText(plot, names, held);
   const inTurn = [...turnOf(plot, names, locks, loop), ...moves].sort((a, b) => a.view - b.view);
@@ -31,7 +33,8 @@ export function lapOf(plot: Plot, names: Names, locks: Locks, core: readonly num
     streakOf(plot),
     draft(count, "fatal", WEIGHTS.vital, plot.end),
   ]);
-  const questions = failuresIn(plot, names, loop).map((question) => ({ ...question, isDirect: true }));
+  const asked = withDeparture(plot, names, departures, failuresIn(plot, names, loop));
+  const questions = asked.map((question) => ({ ...question, isDirect: true }));
   const views = held.map(({ setIn }) => setIn);
   return { drafts, views, loop, turn: { wayIn, steps: moves, same }, questions };
 }
@@ -44,6 +47,6 @@ function heldBy(plot: Plot, names: Names, locks: Locks, replica: number, view: n
     const change = claim && plot.changesOf(replica, claim.name).findLast(({ tick }) => tick < until);
     if (claim === undefined || change === undefined) return [];
     const vote = plot.sentBy(replica).find(({ tick, phase }) => tick === change.tick && phase !== null);
-    return { replica, claim, setIn: vote?.view ?? plot.viewAt(change.tick, [replica]) };
+    return { replica, claim, setIn: vote?.view ?? plot.viewAt(change.tick, [replica]), tick: change.tick };
   });
 }
