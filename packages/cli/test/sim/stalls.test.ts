@@ -1,10 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { parseTranscript, type Story } from "@bft/sim";
+import { type Plan, parseTranscript, type Story, type Tracer } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { textsIn, trueStory } from "../../../sim/test/story/told.js";
+import { textsIn, told, trueStory } from "../../../sim/test/story/told.js";
 import { sourceOf } from "../../src/flaws/source.js";
 import { storyLines } from "../../src/sim/story.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
@@ -48,6 +48,30 @@ export default {
 };
 `;
 
+/** Never decides. One hint of replica 0 is enough to take a replica to a later view. */
+const EAGER = `export default {
+  tolerates: "lies",
+  clientsAsk: "all",
+  messages: { next: { view: "number" }, hint: { view: "number" } },
+  certificates: {},
+  start(replica) {
+    const my = replica.remember({ view: 0 });
+    function enter(view) {
+      my.view = view;
+      replica.tell({ kind: "next", view });
+    }
+    return {
+      advance() {
+        replica.view = my.view;
+        const hint = replica.heard({ kind: "hint" }).get(0);
+        if (hint && hint.view > my.view) return enter(hint.view);
+        if (replica.isBusy && replica.waited("view", 1000, my.view)) enter(my.view + 1);
+      },
+    };
+  },
+};
+`;
+
 const about = (x: string) => `view: 0, seq: 1, digest: <digest of set x ${x}>`;
 const propose = (x: string, to: number) => `liar 0 tells ${to}: propose {${about(x)}, batch: <batch of set x ${x}>}`;
 const ALL_FOR_A = [1, 2, 3].map((to) => propose("a", to));
@@ -69,13 +93,15 @@ describe("the story of a stall in a user's protocol", () => {
   });
   after(() => rmSync(folder, { recursive: true }));
 
-  function storyIn(source: string, transcript: string): Story {
+  function runOf(source: string, transcript: string): readonly [Plan, Tracer | undefined] {
     const file = path.join(mkdtempSync(path.join(folder, "run-")), "mine.ts");
     writeFileSync(file, source);
     loadOwnProtocol(file);
     const parsed = parseTranscript(transcript.replace(/^protocol: .*/m, () => `protocol: ${file}`));
-    return parsed.ok ? trueStory(parsed.transcript.plan, tracerFor(file)) : expect.fail(parsed.error);
+    return parsed.ok ? [parsed.transcript.plan, tracerFor(file)] : expect.fail(parsed.error);
   }
+
+  const storyIn = (source: string, transcript: string) => trueStory(...runOf(source, transcript));
 
   const lastRowOf = ({ grid }: Story) => grid.rows.at(-1)?.cells?.map((cell) => cell.map(({ text }) => text).join(", "));
 
@@ -96,6 +122,8 @@ describe("the story of a stall in a user's protocol", () => {
       'Why replica 2 sends no decide for "set x a" in view 0:',
       'mine.ts:27: const votes = my.vote && replica.certificate("votes", my.vote); gives null',
       "mine.ts:28: if (votes) … gives false",
+      "Why replica 1 still waits for decide in view 0:",
+      "mine.ts:17: const batch = decides.size >= replica.quorum && replica.fetch(my.vote.digest); gives false",
     ]);
     expect(lastRowOf(story)).to.deep.equal([
       "is silent",
@@ -116,7 +144,67 @@ describe("the story of a stall in a user's protocol", () => {
       'Why replica 3 sends no vote for "set x a" in view 0:',
       'mine.ts:22: const proposal = replica.heard({ kind: "propose", view: 0 }).get(0); gives "set x b" of view 0',
       'mine.ts:23: if (proposal && my.vote === null) … gives false, with vote = "set x b" of view 0',
+      "Why replica 1 still waits for vote in view 0:",
+      'mine.ts:27: const votes = my.vote && replica.certificate("votes", my.vote); gives null',
     ]);
+  });
+
+  describe("that also counts all votes", () => {
+    const count = 'if (replica.heard({ kind: "vote", view: 0 }).size > replica.quorum) return;';
+    const source = BALLOT.replace("if (votes) {", `${count}\n        if (votes) {`);
+    const split = transcriptOf([propose("a", 1), propose("a", 2), propose("b", 3)]);
+
+    it("doesn't say that a vote in the total doesn't count", () => {
+      expect(textsIn(storyIn(source, split), "cause")[0]).to.equal(
+        'Each of 1 and 2 waits for vote in view 0: it has two of three for "set x a" (from 1 and 2) and three of four in all (from 1, 2 and 3); 3 has sent one for "set x b" instead.',
+      );
+    });
+
+    it("says that a vote counts only towards the total, if a filter keeps it out of the certificate", () => {
+      const filtered = source.replace('"votes", my.vote)', '"votes", my.vote, (_, from) => from !== 3)');
+      // The events don't show a filter, so they would refute the count.
+      const { story } = told(...runOf(filtered, transcriptOf(ALL_FOR_A)));
+      expect(textsIn(story, "cause")[0]).to.equal(
+        'Each of 1, 2 and 3 waits for vote in view 0: it has two of three for "set x a" (from 1 and 2) and three of four in all (from 1, 2 and 3); 3 has sent one, which counts only towards the total.',
+      );
+    });
+
+    it("first quotes the threshold that all correct replicas together don't reach", () => {
+      expect(textsIn(storyIn(source, split), "lines").slice(0, 2)).to.deep.equal([
+        "Why replica 1 still waits for vote in view 0:",
+        `mine.ts:28: ${count} gives false`,
+      ]);
+    });
+  });
+
+  describe("whose replicas follow a liar into later views", () => {
+    const moves = (step: number) => `once:
+  when 1 enters view 1, liar 0 tells 1, 2, 3: hint {view: 2}
+repeat:
+  when 1 sends next in view 2+${step}k, liar 0 tells 1, 2, 3: hint {view: ${2 + step}+${step}k}`;
+    const sentencesOf = ({ grid, loopRows }: Story) =>
+      grid.rows.flatMap(({ label, text, cells }, index) => (loopRows.includes(index) && label && !cells ? text : []));
+
+    it("names all receivers of a lie, although the answer of the first one begins the next turn", () => {
+      expect(sentencesOf(storyIn(EAGER, transcriptOf([], { moves: moves(1) })))).to.deep.equal([
+        "When 1 sends next, liar 0 sends hint of view 3 to 1, 2 and 3.",
+      ]);
+    });
+
+    it("says which views they skip, and why", () => {
+      expect(sentencesOf(storyIn(EAGER, transcriptOf([], { moves: moves(3) })))).to.deep.equal([
+        "When 1 sends next, liar 0 sends hint of view 8 to 1, 2 and 3.",
+        "1, 2 and 3 skip views 6 to 7: the hint of view 8 from liar 0 takes them to view 8.",
+      ]);
+    });
+
+    it("quotes the line that ends a view, but not if a timer does", () => {
+      expect(textsIn(storyIn(EAGER, transcriptOf([], { moves: moves(1) })), "lines")).to.deep.equal([
+        "Why replica 1 leaves view 2 for view 3:",
+        "mine.ts:16: if (hint && hint.view > my.view) return enter(hint.view); gives true",
+      ]);
+      expect(textsIn(storyIn(EAGER, transcriptOf([])), "lines")).to.deep.equal([]);
+    });
   });
 
   for (const [comparison, needs] of [
@@ -160,9 +248,23 @@ describe("the story of a stall in a user's protocol", () => {
 
   describe("whose rounds go on @long", () => {
     let story: Story;
+    let transcript: string;
     before(() => {
       const kept = readFileSync(inProject("packages", "cli", "src", "flaws", "runs", "tendermint-draft.txt"), "utf8");
-      story = storyIn(sourceOf("tendermint-draft", false), kept.replace(/ within \d+ ms/, ""));
+      transcript = kept.replace(/ within \d+ ms/, "");
+      story = storyIn(sourceOf("tendermint-draft", false), transcript);
+    });
+
+    it("says that the same locks are no witness, if the rest of the memory never repeats", () => {
+      const counting = sourceOf("tendermint-draft", false)
+        .replace("replica.remember({", "replica.remember({ sum: 0,")
+        .replace("my.round = round;", "my.round = round; my.sum += 1000;");
+      const unproven = storyIn(counting, transcript);
+      const likeness =
+        /^Round \d+ begins like round \d+, with the same values of [^.]*\. That alone is no witness: all that the replicas remember would have to repeat, turn after turn\.$/;
+      expect(unproven.headline).to.include("There is no witness");
+      expect(unproven.grid.rows.at(-1)?.text).to.match(likeness);
+      expect(textsIn(unproven, "cause").find((text) => text.includes("begins like"))).to.match(likeness);
     });
 
     it("says which vote is missing if a replica votes for nil, and quotes no timer that then fires", () => {
