@@ -129,7 +129,8 @@ function ending({ endMs = Number.MAX_VALUE, messagesMax = Number.MAX_VALUE }: Li
 
 function hurried(plan: Plan): Plan {
   const { delayMsMax } = plan.network;
-  if (delayMsMax > DELAY_MS_MAX || plan.heal.withinMs === undefined) return plan;
-  const withinMs = Math.min(plan.heal.withinMs, HEALED_WITHIN_MS + HEALED_WITHIN_DELAYS * delayMsMax);
+  if (delayMsMax > DELAY_MS_MAX) return plan;
+  // One-file protocols get this deadline too, because some of their mutants only recover far too slowly.
+  const withinMs = Math.min(plan.heal.withinMs ?? Number.POSITIVE_INFINITY, HEALED_WITHIN_MS + HEALED_WITHIN_DELAYS * delayMsMax);
   return { ...plan, heal: { ...plan.heal, withinMs } };
 }

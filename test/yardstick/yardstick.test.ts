@@ -56,9 +56,10 @@ describe("the search's benchmark", () => {
       addProtocol(protocol, moduleOf(flawed) as CustomProtocol);
       const search = viewSearchFor({ protocol, f: 1, without: flawed.without ?? [] }, { seed: 1, mayGrow: true });
       let found: Finding | null = null;
-      while (found === null && search.views < 10_000) found = search.next();
-      expect(found).not.to.equal(null);
-      expect(found?.violation.checker === "liveness").to.equal(isStall);
+      // A flaw that forks can also stall.
+      const isMeant = () => found !== null && (found.violation.checker === "liveness") === isStall;
+      while (!isMeant() && search.views < 10_000) found = search.next();
+      expect(isMeant()).to.equal(true);
     }).timeout(600_000);
 
   it("lets a liar collude in a DAG whose blocks have both a batch and a certificate", async () => {

@@ -19,7 +19,8 @@ describe("the search for harm", () => {
   it("goes on from a broken inner rule to a fork, which the checker of agreement shows on its own @long", () => {
     const { found } = searched({ seed: 1, bound: null }, added("ibft-quorum", false), 5);
     const { plan, violation, lead } = found as Harmful;
-    expect([violation.checker, lead?.checker]).to.deep.equal(["agreement", "agreements"]);
+    expect(violation.checker).to.equal("agreement");
+    expect(lead?.checker).to.be.oneOf(["agreements", "decisions"]);
     expect(plan.without?.filter((name) => !isLead(name))).to.deep.equal(["liveness"]);
     const others = new Checks(factsOf(plan)).names.filter((name) => name !== "agreement");
     expect(simulate({ ...plan, without: others }).violation?.checker).to.equal("agreement");

@@ -36,10 +36,11 @@ describe("a paused run", () => {
   });
 
   it("says that it looks like a stall, and still goes on to its verdict @long", () => {
-    addProtocol("./paused.js", FLAWED["dbft-lock"]?.(false) as CustomProtocol);
+    addProtocol("./paused.js", FLAWED["tendermint-draft"]?.(false) as CustomProtocol);
     const search = viewSearchFor({ protocol: "./paused.js", f: 1 }, { seed: 1 });
     let stall: Finding | null = null;
-    while (stall === null) stall = search.next();
+    // A dead end is over before the first pauses.
+    while (stall?.violation.witness?.kind !== "loop") stall = search.next();
     const sampler = new OnePlan(stall.plan);
     const stalling: boolean[] = [];
     let found = sampler.next();

@@ -249,7 +249,7 @@ describe("the search view by view", () => {
     const { found } = searched(added("following", toy({ follows: true })), 30_000, { withoutIdeas: ["later-heights"] });
     expect(found?.violation.checker).to.equal("liveness");
     const { heal, actions } = (found as Finding).plan;
-    expect(found?.violation.witness?.kind).to.equal("loop");
+    expect(found?.violation.witness?.kind, found?.violation.what).to.equal("loop");
     expect(actions.filter(({ at }) => at > heal.at)).to.deep.equal([]);
     expect(heal.moves?.filter(({ kind, repeats }) => kind === "lie" && repeats)).to.have.length.within(1, 4);
     for (const move of heal.moves ?? []) if (move.kind === "delay") expect(move.ms).to.be.at.most(DELAY_MS_MAX);

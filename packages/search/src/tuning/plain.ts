@@ -205,9 +205,16 @@ export const timely = {
     // Ending a view before its proposal arrives, and keeping a view from ending.
     { hurries: [1], slowProposals: [0, 1, 1] },
     { holds: [1] },
+    // Timing out first, with whatever the liar has kept from the others.
+    { quits: [1] },
   ] as Darings,
   /** Further ones for a run without a way in, in which only timers can be attacked. */
-  openings: [{ hurries: [1], slowProposals: [0, 1, 1] }, { hurries: [1], slowProposals: [1] }, { holds: [1] }] as Darings,
+  openings: [
+    { hurries: [1], slowProposals: [0, 1, 1] },
+    { hurries: [1], slowProposals: [1] },
+    { holds: [1] },
+    { quits: [1] },
+  ] as Darings,
   /** That liars who hurry a view first try what they would say after a timeout. */
   earlyTimeout: HIGH,
   /** That a liar sends a slow kind at once. */

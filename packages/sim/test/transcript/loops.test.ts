@@ -39,7 +39,7 @@ describe("a transcript with a loop", () => {
     const { plan } = read(EAGER, START + LOOP);
     const violation = simulate(plan).violation ?? expect.fail("it holds");
     expect(violation.witness).to.include({ kind: "loop", views: 4 });
-    const kept = writeTranscript({ ...keptTranscript("a loop", plan, violation), trace: null }).replace(/^protocol: .*\n/m, "");
+    const kept = writeTranscript(keptTranscript("a loop", plan, violation)).replace(/^protocol: .*\n/m, "");
     expect(kept.split("\n")).to.have.length.below(25);
     expect(replayOf(read(EAGER, kept)).report.violation?.witness?.kind).to.equal("loop");
     expect(replayOf(read(CORRECT, kept)).report.violation).to.equal(null);
@@ -48,6 +48,27 @@ describe("a transcript with a loop", () => {
   it("is stale if none of its moves is carried out", () => {
     const { misfit } = replayOf(read(CORRECT, START + LOOP.replace("sends prevote", "sends ballot")));
     expect(misfit?.reason).to.equal("this moment never comes");
+  });
+
+  it("is stale if a lie of its loop lacks a field", () => {
+    const { misfit } = replayOf(read(EAGER, START + LOOP.replace("round: 2+k", "rond: 2+k")));
+    expect(misfit?.reason).to.include("prevote.round");
+  });
+
+  it("reads k, k+2 and a curly apostrophe, and refuses a loop that starts later or ends", () => {
+    const moves = (view: string, round: string, mark: string) =>
+      read(
+        CORRECT,
+        `${START}repeat:\njust before 0${mark}s timer propose fires in round ${view}, liar 3 tells 0: prevote {round: ${round}, digest: <digest of set k v>}`,
+      ).plan.heal.moves;
+    expect(moves("k", "3k+2", "’")).to.deep.equal(moves("0+k", "2+3k", "'"));
+    expect(JSON.stringify(moves("k", "k", "'"))).to.include("set k v");
+    for (const turns of ["50, 51, 52, ...", "0, 1, 2"])
+      expect(errorOf(START + LOOP.replace("0, 1, 2, ...", turns))).to.include("a loop starts with k = 0 and never ends");
+  });
+
+  it("refuses faults that end before 0 ms", () => {
+    expect(errorOf(START.replace("1 ms  end", "-3 ms  end"))).to.include("the faults cannot end before 0 ms");
   });
 
   it("is written as it was read", () => {
@@ -120,6 +141,11 @@ expect: liveness violated
 
   it("is dropped if an earlier release has written it", () => {
     expect(checkerOf(`${SETTINGS}course: 1/4/ed3bceb5 end`)).to.equal(null);
+  });
+
+  it("is dropped if release 0.8.0 has shrunk the faults until they ended before 0 ms", () => {
+    const shrunk = SETTINGS.replace("1 ms  end", "-3 ms  end").replace("240000", "784");
+    expect(checkerOf(`${shrunk}course: 1/4/ed3bceb5 end`)).to.equal(null);
   });
 
   it("is kept if the file has no course, lacks a setting, or has a shorter one", () => {

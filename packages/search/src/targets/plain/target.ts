@@ -49,6 +49,8 @@ export class PlainTarget implements Target<Snapshot> {
   readonly #stalls: StallTries;
   readonly #forks: ForkTries;
   readonly #checksLiveness: boolean;
+  /** The choices of liars with uneven stakes whose silence is still to be tried. Chance would take long to draw each. */
+  readonly #unsilenced: Roles[];
   #nextInspection: number;
   #views = 0;
   /** The checkers see the first such run at once, because the way from there to a fork can be long. */
@@ -65,7 +67,9 @@ export class PlainTarget implements Target<Snapshot> {
     this.#forks = new ForkTries(this.#judge, this.#stalls);
     this.#nextInspection = tries.inspect.after;
     const livelocksIn = (name: string) => (isForLivelocks(name) ? tries.livelocks : tries.synchronous);
-    this.variants = [...variantsOf(pins, allowed)]
+    const clusters = variantsOf(pins, allowed);
+    this.#unsilenced = allowed.checksLiveness ? [...(clusters.get("unevenStakes") ?? [])] : [];
+    this.variants = [...clusters]
       .filter(([, allRoles]) => allRoles.length > 0)
       .map(([name, allRoles]) => ({
         name,
@@ -93,6 +97,8 @@ export class PlainTarget implements Target<Snapshot> {
     this.#views = Math.max(this.#views, attempt.views);
     from.roles.setting.hasHiddenState = this.#judge.hasHiddenState;
     const { tries, overturn, spread } = attempt.tuning();
+    const silent = attempt.variant === "unevenStakes" ? this.#unsilenced.pop() : undefined;
+    if (silent !== undefined) return this.#stalls.checkSilence(attempt, silent);
     if (from.isRewound === true) return this.#forks.overturn(attempt, from);
     if (from.synchrony !== null) return this.#stalls.spoil(attempt, from);
     if (attempt.variant === "deadEnds")

@@ -10,7 +10,13 @@ export type Cue = Readonly<{
 }>;
 
 /** Each of the `lies` has gone to each receiver. They differ only in their liars. */
-export type Told = Readonly<{ cue: Cue; lies: readonly Envelope[]; receivers: readonly number[] }>;
+export type Told = Readonly<{
+  cue: Cue;
+  lies: readonly Envelope[];
+  receivers: readonly number[];
+  /** Set if a twin has said this at its timeout. A later view asks the twin again. */
+  isQuitting?: true;
+}>;
 
 /** These messages have been slow. */
 export type Slowed = Readonly<{ kind: string; view: number; from: number; to: number }>;

@@ -99,6 +99,26 @@ export class Repertoire {
     }
   }
 
+  /** All that the liar's twin would broadcast if its next timer fired now. */
+  givingUp(receiver: PlainNode, now: number): readonly Envelope[] {
+    const { nodes, roles, overheard } = this.#cluster;
+    const liar = this.#liarFor(receiver);
+    const twin = nodes[liar];
+    const [timer] = twin?.state.timers.filter(({ fired }) => !fired).sort((a, b) => a.due - b.due) ?? [];
+    if (!twin || timer === undefined) return [];
+    const copy = new PlainNode(roles.setting, liar, liar, twin.savedState());
+    const fire = () => (copy.fire(timer.name) ? copy.react(null, now) : []);
+    try {
+      return (roles.setting.module.asLiar?.(fire) ?? fire())
+        .filter(({ to }) => to === null)
+        .flatMap(({ envelope }) => this.#accepted(liar, envelope.message, envelope.view) ?? [])
+        .filter((lie) => overheard.allows(lie));
+    } catch {
+      // A twin can have a state that no correct replica reaches.
+      return [];
+    }
+  }
+
   #accepted(liar: number, message: Message, view: number): Envelope | null {
     const lie = this.#cluster.roles.setting.envelope(liar, message, view);
     return this.#cluster.isAccepted(lie) ? lie : null;

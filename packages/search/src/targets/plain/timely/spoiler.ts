@@ -16,12 +16,22 @@ export type Daring = Readonly<{
   hurries: number;
   beforeTimers: number;
   holds: number;
+  quits: number;
   delays: number;
   slowReplica: number;
   slowProposals: number;
 }>;
 
-export const NO_DARING: Daring = { lies: 0, hurries: 0, beforeTimers: 0, holds: 0, delays: 0, slowReplica: 0, slowProposals: 0 };
+export const NO_DARING: Daring = {
+  lies: 0,
+  hurries: 0,
+  beforeTimers: 0,
+  holds: 0,
+  quits: 0,
+  delays: 0,
+  slowReplica: 0,
+  slowProposals: 0,
+};
 
 type Link = (from: number, to: number) => boolean;
 
@@ -42,6 +52,8 @@ export class Spoiler implements TimelyAdversary {
   readonly #slowLinks = new Map<string, Link | null>();
   /** The kinds that the liars still want to send in place of the slow ones. */
   readonly #replaced = new Set<string>();
+  /** Whether a liar gives the view up as soon as it begins, so that its report is in each certificate of timeouts. */
+  readonly #quits: boolean;
   #repertoire: Repertoire | null = null;
   #hasBegun = false;
 
@@ -51,7 +63,8 @@ export class Spoiler implements TimelyAdversary {
     this.#tuning = tuning;
     this.#tactic = tactic;
     this.#daring = daring;
-    this.#waiting = [...(tactic?.told ?? [])];
+    this.#waiting = tactic?.told.filter(({ isQuitting }) => !isQuitting) ?? [];
+    this.#quits = this.#waiting.length < (tactic?.told.length ?? 0) || (daring.quits > 0 && random.chance(daring.quits));
     this.#slowReplica = random.chance(daring.slowReplica) ? (random.pick(network.running) as number) : null;
   }
 
@@ -85,6 +98,7 @@ export class Spoiler implements TimelyAdversary {
 
   onCues(cues: readonly Cue[], tell: (told: Told) => void): void {
     if (this.#network.cluster.roles.liars.length === 0) return;
+    if (this.#quits && !this.#hasBegun) this.#quit(cues.find(({ kind }) => kind === "enters") ?? (cues[0] as Cue), tell);
     for (const cue of cues) {
       for (const told of this.#takeWaitingFor(cue)) {
         const again = this.#again(told, cue);
@@ -95,6 +109,12 @@ export class Spoiler implements TimelyAdversary {
     }
     const told = this.#dare(cues);
     if (told) tell(told);
+  }
+
+  #quit(cue: Cue, tell: (told: Told) => void): void {
+    const { cluster, running, now } = this.#network;
+    for (const lie of this.#lies.givingUp(cluster.node(cue.replica), now))
+      tell({ cue, lies: [lie], receivers: running, isQuitting: true });
   }
 
   #dare(cues: readonly Cue[]): Told | null {

@@ -28,9 +28,9 @@ export function turned(play: Play, leader: number, running: readonly number[], {
   }
   const group = (ids: readonly number[]) =>
     2 * ids.length > running.length ? without(running, ...without(running, ...ids).map(moved)) : distinct(ids.map(moved));
-  const told = play.told.map(({ cue, lies, receivers }) => ({
+  const told = play.told.map(({ cue, receivers, ...rest }) => ({
+    ...rest,
     cue: { ...cue, replica: moved(cue.replica) },
-    lies,
     receivers: group(receivers),
   }));
   const slowed = play.slowed.map((each) => ({ ...each, from: moved(each.from), to: moved(each.to) }));

@@ -6,7 +6,7 @@ import type { Allowed } from "../../../driver/options.js";
 import { LOYAL } from "../../../tuning/styles.js";
 import type { Changes } from "../../../tuning/table.js";
 import { countOf } from "../ballots.js";
-import { Cluster, executedIn, type Snapshot } from "../cluster.js";
+import { beginningOf, Cluster, executedIn, type Snapshot } from "../cluster.js";
 import { confirmLoop, confirmStall, loopScriptOf } from "../confirm.js";
 import { cellOf, fingerprintOf } from "../fingerprint.js";
 import { countViews, type Judge } from "../judge.js";
@@ -50,9 +50,14 @@ export class StallTries {
 
   /** Many loops need no way in. */
   spoilFromStart(attempt: Try<Snapshot>, from: Snapshot): Finding | null {
-    const cluster = new Cluster(from, true);
-    cluster.begin(attempt.random);
-    return cluster.ending === null ? this.spoil(attempt, cluster.close({ pending: [], view: from.view, synchrony: null })) : null;
+    const start = begun(attempt, from);
+    return start && this.spoil(attempt, start);
+  }
+
+  /** Some need no adversary at all, but only the right replicas to be silent. */
+  checkSilence(attempt: Try<Snapshot>, roles: Roles): Finding | null {
+    const start = begun(attempt, beginningOf(roles));
+    return start && this.checkRecovery(attempt, start, []);
   }
 
   #afterEnding(attempt: Try<Snapshot>, { next, ending }: Played): Finding | null {
@@ -139,6 +144,13 @@ export class StallTries {
     used([down.length > 0 && "stops-for-good"]);
     return down;
   }
+}
+
+/** The cluster once it has its requests. Null if that has already ended the run. */
+function begun({ random }: Try<Snapshot>, from: Snapshot): Snapshot | null {
+  const cluster = new Cluster(from, true);
+  cluster.begin(random);
+  return cluster.ending === null ? cluster.close({ pending: [], view: from.view, synchrony: null }) : null;
 }
 
 /** The kinds of votes of which two batches have had enough for one number. */
