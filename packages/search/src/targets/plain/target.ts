@@ -49,7 +49,7 @@ export class PlainTarget implements Target<Snapshot> {
   readonly #stalls: StallTries;
   readonly #forks: ForkTries;
   readonly #checksLiveness: boolean;
-  /** The choices of liars with uneven stakes whose silence is still to be tried. Chance would take long to draw each. */
+  /** The sets of liars with stakes whose silence is still to be tried. Chance would take long to draw each. */
   readonly #unsilenced: Roles[];
   #nextInspection: number;
   #views = 0;
