@@ -7,6 +7,8 @@ managePackageManagerVersions: false
 pmOnFail: ignore
 # Without a terminal pnpm would stop and ask before it replaces node_modules.
 confirmModulesPurge: false
+# Ink asks for Node.js 22, but runs on 20. So the install must not obey engine-strict=true in ~/.npmrc.
+engineStrict: false
 # .npmrc switches this off for npm.
 save: true
 saveExact: true

@@ -10,7 +10,7 @@ import { exclusively } from "./lib/lock.mjs";
 import { inRoot, isMain, packageNames } from "./lib/paths.mjs";
 import { writeRules } from "./lib/rules.mjs";
 import { runMain, say, UserError } from "./lib/say.mjs";
-import { isBuiltFrom, isUntouched, marksOf, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
+import { confirmUntouched, isBuiltFrom, isUntouched, marksOf, program, saveStamp, stampOf, tests } from "./lib/sources.mjs";
 
 const oldestNode = /** @type {const} */ ([20, 19]);
 
@@ -60,6 +60,7 @@ export async function buildProgram() {
       await compile("packages/play", "packages/cli");
       await bundle();
     });
+    confirmUntouched();
   });
 }
 

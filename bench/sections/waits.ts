@@ -1,13 +1,16 @@
+import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { range } from "@bft/core";
 import type { Lab } from "../../test/support/lab.js";
+import { inProject } from "../../test/support/project.js";
 import { openLab, withCluster } from "../bench-command.js";
 import { median, type Row, row, type Section } from "../report.js";
 import type { Settings } from "../settings.js";
 
-const RUNS = 5;
+const RUNS = 21;
 
 interface Wait {
   readonly what: string;
@@ -16,11 +19,6 @@ interface Wait {
 }
 
 const WAITS: readonly Wait[] = [
-  { what: "bft --help", measure: () => inLab((lab) => usually(() => lab.ok("--help"))) },
-  {
-    what: "bft submit",
-    measure: ({ protocol }) => withCluster(["--protocol", protocol], (lab) => usually(() => lab.ok("submit", "set x 1"))),
-  },
   {
     what: "bft submit, just after the primary was killed",
     measure: ({ protocol }) => withCluster(["--protocol", protocol], afterKill),
@@ -34,14 +32,32 @@ const WAITS: readonly Wait[] = [
 ];
 
 export async function waits(settings: Settings): Promise<Section> {
-  const rows: Row[] = [];
+  const rows = await withCluster(["--protocol", settings.protocol], everydayRows);
   for (const [index, { what, measure }] of WAITS.entries()) {
     settings.progress(index + 1, WAITS.length, what);
     const seconds = await measure(settings);
     rows.push(row(what, seconds, "s"));
   }
-  const about = `From the start of the command. The first two rows are medians of ${RUNS} runs.`;
+  const about = `From the start of the command. The first rows are medians of ${RUNS} runs of ./bft, in turns with a Node.js that does nothing.`;
   return { title: "How long you wait", about, rows };
+}
+
+/** The ratios depend much less on the machine than the times do. */
+async function everydayRows(lab: Lab): Promise<Row[]> {
+  // Reading extra certificates slows every Node.js down, and would flatter the ratios. Users don't skip the check for changed sources.
+  const { NODE_EXTRA_CA_CERTS: _certificates, BFT_BUILT: _built, NODE_COMPILE_CACHE: _cache, ...env } = process.env;
+  const commands = [["node", "-e", "0"], ...[["--help"], ["status"], ["submit", "set x 1"]].map((words) => ["bft", ...words])];
+  const times = commands.map((): number[] => []);
+  for (const _ of range(RUNS))
+    for (const [index, [name, ...words]] of commands.entries()) {
+      const program = name === "node" ? process.execPath : inProject("bft");
+      times[index]?.push(await timed(() => promisify(execFile)(program, words, { cwd: lab.dir, env })));
+    }
+  const [bare = 0, ...others] = times.map(median);
+  return [
+    row("node -e 0", bare, "s"),
+    ...others.map((seconds, index) => row(`bft ${commands[index + 1]?.[1]}`, seconds, "s", bare)),
+  ];
 }
 
 async function afterKill(lab: Lab): Promise<number> {
@@ -75,12 +91,6 @@ async function untilPrinted(lab: Lab, wanted: RegExp, ...args: readonly string[]
 async function inLab(work: (lab: Lab) => Promise<number>): Promise<number> {
   const lab = await openLab();
   return work(lab).finally(() => lab.close());
-}
-
-async function usually(work: () => Promise<unknown>): Promise<number> {
-  const times: number[] = [];
-  for (const _ of range(RUNS)) times.push(await timed(work));
-  return median(times);
 }
 
 async function timed(work: () => Promise<unknown>): Promise<number> {

@@ -1,14 +1,14 @@
 // @ts-check
 import { accessSync, constants } from "node:fs";
 import { inRoot, root } from "./paths.mjs";
-import { isBuiltFrom, isThere, isUntouched, program, stampOf } from "./sources.mjs";
+import { confirmUntouched, isBuiltFrom, isThere, program, stampOf } from "./sources.mjs";
 
 /**
  * Builds the program of a clone if its sources have changed. `packages/cli/bin/bft.js` calls this.
  * @returns {Promise<boolean>} whether the program can run
  */
 export async function buildIfChanged() {
-  if (isUntouched(program)) return true;
+  if (confirmUntouched()) return true;
   if (isThere(program) && !canBuild()) {
     if (!isBuiltFrom(program, stampOf(program)))
       process.stderr.write(`warning: this bft is older than its source; let the owner of ${root} run npm run build there\n`);

@@ -1,8 +1,10 @@
 // @ts-check
+
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import path from "node:path";
 import { bundledAdapters } from "./adapters.mjs";
+import { leanOclif, rarelyNeeded, rarelyNeededApart, withoutCheckers, withoutDebugSwitches } from "./bundle-plugins.mjs";
 import { licensesOf } from "./licenses.mjs";
 import { bundlePage } from "./page.mjs";
 import { filesIn, inRoot } from "./paths.mjs";
@@ -12,6 +14,9 @@ import { UserError } from "./say.mjs";
 const cli = inRoot("packages", "cli");
 /** The transcripts that `bft flaws` replays. */
 const keptRuns = path.join(cli, "src", "flaws", "runs");
+
+/** The programs of the commands that must start quickly. */
+const quick = path.join(cli, "src", "quick");
 
 /**
  * Native add-ons and esbuild find their binaries relative to their own path. The others are optional and never loaded in
@@ -84,37 +89,14 @@ function commandFiles() {
     .map((file) => path.join(dir, file));
 }
 
-/** Most replicas never need these modules. The keys are the names of their files in the bundle. */
-const rarelyNeeded = {
-  certificate: { imported: /\/certificate\.js$/, from: "packages/net/src/certificate.ts" },
-  "prom-client": { imported: /^prom-client$/, from: "packages/replica/node_modules/prom-client/index.js" },
-  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/modules/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
-};
-
-/**
- * A single file contains even what it loads later, and Node.js parses all of it at each start.
- * @type {import("esbuild").Plugin}
- */
-const rarelyNeededApart = {
-  name: "rarely-needed-apart",
-  setup(build) {
-    for (const [name, { imported }] of Object.entries(rarelyNeeded))
-      build.onResolve({ filter: imported }, () => ({ path: `./${name}.cjs`, external: true }));
-  },
-};
-
-/**
- * Ink, yaml and oclif print stack traces or tokens if variables with these common names are set. Users set them for other programs, and their own
- * code must still see them. `define` doesn't reach the variables, because the libraries import `process`.
- * @type {import("esbuild").Plugin}
- */
-const withoutDebugSwitches = {
-  name: "without-debug-switches",
-  setup(build) {
-    const filter = /node_modules.(debug.src.node|ink.build.(ink|reconciler)|yaml.dist.(parse.parser|compose.composer))\.js$/;
-    const variables = /\w+\.env(\['DEV'\]|\.LOG_TOKENS|\.LOG_STREAM|\.DEBUG\b)/g;
-    build.onLoad({ filter }, ({ path }) => ({ contents: readFileSync(path, "utf8").replace(variables, "({}).unset") }));
-  },
+/** @type {import("esbuild").BuildOptions} */
+const singleFile = {
+  // With `require` instead, Node.js never has to start its loader for ES modules.
+  supported: { "dynamic-import": false },
+  outExtension: { ".js": ".cjs" },
+  format: "cjs",
+  define: { ...production, "import.meta.url": "bftFileUrl" },
+  banner: { js: '"use strict"; const bftFileUrl = require("node:url").pathToFileURL(__filename).href;' },
 };
 
 export async function bundle() {
@@ -153,7 +135,6 @@ async function bundleOnce(options) {
  */
 export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = []) {
   const programs = [
-    "start.ts",
     "main.ts",
     "help.ts",
     "client.ts",
@@ -174,7 +155,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   const made = await Promise.all([
     bundleOnce({
       outdir,
-      plugins: [...plugins, withoutDebugSwitches],
+      plugins: [...plugins, withoutDebugSwitches, leanOclif],
       entryPoints: [...[...programs, ...commandFiles()].map(asEntry), watchdog],
       chunkNames: "chunks/[name]-[hash]",
       splitting: true,
@@ -184,15 +165,23 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
     }),
     // As a single CommonJS file, a replica needs a quarter less work to start than as ES modules.
     bundleOnce({
+      ...singleFile,
       outdir,
-      plugins: [...plugins, rarelyNeededApart],
+      plugins: [...plugins, rarelyNeededApart(".")],
       entryPoints: [path.join(cli, "src", "replica-main.ts")],
-      // With `require` instead, Node.js never has to start its loader for ES modules.
-      supported: { "dynamic-import": false },
+    }),
+    bundleOnce({
+      ...singleFile,
+      outdir,
+      plugins: [...plugins, withoutDebugSwitches, leanOclif, rarelyNeededApart(".."), withoutCheckers],
+      entryPoints: filesIn(quick).map((file) => path.join(quick, file)),
+    }),
+    bundleOnce({
+      outdir,
+      entryPoints: [path.join(cli, "src", "start.ts")],
+      external: ["./main.js"],
       outExtension: { ".js": ".cjs" },
       format: "cjs",
-      define: { ...production, "import.meta.url": "bftFileUrl" },
-      banner: { js: 'const bftFileUrl = require("node:url").pathToFileURL(__filename).href;' },
     }),
     bundleOnce({
       outdir,
@@ -203,6 +192,11 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
       define: production,
     }),
   ]);
+  // Without this one character in a regular expression, V8 can keep the text with one byte for each character.
+  for (const file of filesIn(path.join(outdir, "quick")).filter((name) => name.endsWith(".cjs"))) {
+    const program = path.join(outdir, "quick", file);
+    writeFileSync(program, readFileSync(program, "utf8").replaceAll("\u009b", "\\x9b"));
+  }
   const modules = createRequire(path.join(cli, "package.json"));
   const copies = [
     ...Object.entries({ ...types, ...nodeFiles }).map(([name, source]) => ({ name, from: inRoot("packages", source) })),

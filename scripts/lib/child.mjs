@@ -25,7 +25,12 @@ export function exitCodeOf(code, signal) {
  */
 export function run(command, args, { capture = false, env = process.env, cwd = root } = {}) {
   return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { cwd, env, stdio: capture ? ["ignore", "pipe", "pipe"] : "inherit" });
+    // The compiler trusts PWD. If that leads through a link, it sees each package under two paths.
+    const child = spawn(command, args, {
+      cwd,
+      env: { ...env, PWD: cwd },
+      stdio: capture ? ["ignore", "pipe", "pipe"] : "inherit",
+    });
     let output = "";
     /** @param {string} text */
     const collect = (text) => {

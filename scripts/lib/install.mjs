@@ -27,6 +27,18 @@ function hasDependencies(project) {
   return names.every((name) => existsSync(path.join(project, "node_modules", name, "package.json")));
 }
 
+/** People set these in ~/.npmrc for their own projects, and other values would break our build. */
+const SETTINGS = {
+  // Ink asks for Node.js 22, but runs on 20.
+  "engine-strict": false,
+  // The binaries of esbuild, TypeScript and Biome are optional dependencies.
+  optional: true,
+  lockfile: true,
+  "package-lock": true,
+  "node-linker": "isolated",
+  "auto-install-peers": true,
+};
+
 /**
  * @param {string} folder
  * @param {readonly string[]} options for pnpm
@@ -35,7 +47,13 @@ export async function installIn(folder, options = []) {
   say("installing the dependencies ...");
   // Without --ignore-scripts, pnpm would start the build again, because package.json names it as `prepare`.
   const flags = ["--frozen-lockfile", "--prod=false", "--ignore-scripts", "--reporter=append-only"];
-  await runInstaller("the dependencies", process.execPath, [await fetchPnpm(), "install", ...flags, ...options], folder);
+  const settings = Object.entries(SETTINGS).map(([name, value]) => `--config.${name}=${value}`);
+  await runInstaller(
+    "the dependencies",
+    process.execPath,
+    [await fetchPnpm(), "install", ...flags, ...settings, ...options],
+    folder,
+  );
 }
 
 /** Returns the path of pnpm's program. It lives in the clone, so a broken entry in the cache of npx does no harm. */
@@ -45,7 +63,7 @@ async function fetchPnpm() {
   const folder = inRoot("build", packageManager);
   if (!existsSync(markOfNpm(folder))) {
     rmSync(folder, { recursive: true, force: true });
-    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"];
+    const flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline", "--package-lock", "--no-engine-strict"];
     await runInstaller(packageManager, "npm", ["install", "--prefix", folder, ...flags, packageManager], root);
   }
   return path.join(folder, "node_modules", "pnpm", "bin", "pnpm.cjs");

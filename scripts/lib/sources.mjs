@@ -1,9 +1,10 @@
 // @ts-check
 // Tells whether a build is still that of its sources. The contents decide, because a ZIP, a copy or a wrong clock can
-// give a changed file any time. Each start of bft in a clone loads this module, so it imports little.
+// give a changed file any time.
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { inRoot, packageNames, root } from "./paths.mjs";
+import { saveTimes, timesOf } from "./untouched.cjs";
 
 /**
  * Something that is built. Its paths are relative to the root.
@@ -27,7 +28,7 @@ export const program = {
     ...["package.json", "pnpm-lock.yaml", "tsconfig.base.json", "biome.json", "scripts/build.mjs", "scripts/lib", "adapters"],
     ...inPackages("src", "package.json", "tsconfig.json"),
   ],
-  needs: ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.js", "node_modules/esbuild"],
+  needs: ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.cjs", "node_modules/esbuild"],
   // The build of an earlier release deletes all files in this folder that it doesn't know.
   stamp: "packages/cli/bundle/sources.json",
 };
@@ -79,6 +80,29 @@ function hashOf({ sources }, describe) {
  */
 export function marksOf(product) {
   return hashOf(product, (_, { mtimeMs, ctimeMs }) => `${mtimeMs} ${ctimeMs}`);
+}
+
+/**
+ * @param {string} name
+ * @returns {string[]} the file, or the folder and all below it
+ */
+function namesFrom(name) {
+  if (!statOf(name)?.isDirectory()) return [name];
+  const inside = readdirSync(`${root}/${name}`).map((each) => `${name}/${each}`);
+  return [name, ...inside.filter((each) => !LEFTOVER.test(each)).flatMap(namesFrom)];
+}
+
+/** Like `isUntouched(program)`. If that is true, the quick check of untouched.cjs passes from then on. */
+export function confirmUntouched() {
+  // Take the times first, so that an edit during the comparison makes the quick check fail.
+  const times = timesOf([...program.sources.flatMap(namesFrom), ...program.needs, program.stamp]);
+  if (!isUntouched(program)) return false;
+  try {
+    saveTimes(times);
+  } catch {
+    // The clone belongs to somebody else.
+  }
+  return true;
 }
 
 /**

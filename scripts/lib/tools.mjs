@@ -99,7 +99,7 @@ const tools = [
     tests: /e2e\/(?:play|trace|traitor)\.test/,
     isThere: () => findBrowser() !== undefined,
   },
-  { name: "git", purpose: "findings in clones", tests: /e2e\/(?:team-week|test-in-ci)\.test/, isThere: onPath("git") },
+  { name: "git", purpose: "files in clones", tests: /e2e\/(?:git|team-week|test-in-ci)\.test/, isThere: onPath("git") },
   { name: "redis-tools", purpose: "the gateway beside Redis", tests: /like-redis\.test/, isThere: hasRedis },
   {
     name: "python3",

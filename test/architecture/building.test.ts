@@ -33,7 +33,7 @@ describe("a clone", () => {
       utimesSync(path.join(clone, SOURCE), seconds, seconds);
     };
     beforeEach(() => {
-      for (const file of ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.js", "node_modules/esbuild"])
+      for (const file of ["packages/cli/oclif.manifest.json", "packages/cli/bundle/start.cjs", "node_modules/esbuild"])
         write(file, "");
       writeAt(1_000, "one");
       withSources("s.saveStamp(s.program, s.stampOf(s.program))");
@@ -45,12 +45,34 @@ describe("a clone", () => {
       expect(state()).to.equal("false,false");
     });
 
+    it("passes the quick check of each start only until a source is changed, added or deleted", () => {
+      const isQuick = () => node(["--print", 'require("./scripts/lib/untouched.cjs").isProgramUntouched()']).stdout.trim();
+      const changes = [
+        () => writeAt(1_000, "two"),
+        () => write("packages/core/src/b.ts", ""),
+        () => rmSync(path.join(clone, SOURCE)),
+      ];
+      for (const change of changes) {
+        withSources("s.saveStamp(s.program, s.stampOf(s.program)); s.confirmUntouched()");
+        expect(isQuick()).to.equal("true");
+        change();
+        expect([isQuick(), withSources("console.log(s.confirmUntouched())")]).to.deep.equal(["false", "false"]);
+      }
+    });
+
     it("needs no build for a file whose time is in the future, but needs one after a deletion", () => {
       writeAt(4e9, "one");
       expect(state()).to.equal("false,true");
       rmSync(path.join(clone, SOURCE));
       expect(state()).to.equal("false,false");
     });
+  });
+
+  it("gives its tools the real path in PWD, even if the user has reached it through a link", () => {
+    const code = 'await (await import("./scripts/lib/child.mjs")).run("printenv", ["PWD"])';
+    expect(node(["--input-type=module", "--eval", code], { ...plainEnvironment(), PWD: "/a/link" }).stdout).to.equal(
+      `${clone}\n`,
+    );
   });
 
   describe("whose install fails", () => {

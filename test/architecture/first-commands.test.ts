@@ -64,6 +64,25 @@ describe("the first commands in a copy without run bits, in which nothing is ins
     }
   });
 
+  it("./bft installs its dependencies whatever people have set in ~/.npmrc for their own projects", async () => {
+    const own = readFileSync(inCopy(".npmrc"), "utf8");
+    const settings = [
+      "engine-strict=true",
+      "optional=false",
+      "package-lock=false",
+      "node-linker=hoisted",
+      "auto-install-peers=false",
+    ];
+    writeFileSync(inCopy(".npmrc"), `${own}${settings.join("\n")}\n`);
+    rmSync(inCopy("node_modules"), { recursive: true });
+    const { stdout } = await typed(
+      "./bft --version && ./bft new protocol a.ts && ./bft sim run --protocol ./a.ts --seeds 1",
+    ).finally(() => {
+      writeFileSync(inCopy(".npmrc"), own);
+    });
+    expect(stdout).to.match(/^bft\//);
+  });
+
   it("a dependency that a failed install has deleted comes back", async () => {
     rmSync(inCopy("packages/core/node_modules/cbor-x"));
     expect((await typed("npm run prepare")).stderr).to.contain("installing the dependencies");

@@ -33,7 +33,7 @@ describe("large libraries", () => {
     file.endsWith(".js"),
   );
 
-  for (const file of ["start.js", "main.js", "replica-main.cjs", ...commands.map((command) => `commands/${command}`)])
+  for (const file of ["start.cjs", "main.js", "replica-main.cjs", ...commands.map((command) => `commands/${command}`)])
     it(`are not loaded when ${file} starts`, () => {
       expect(largeLibrariesIn(loadedBy(path.join(bundle, file), false))).to.deep.equal([]);
     });
@@ -55,7 +55,7 @@ describe("the simulator and the search", () => {
 
   // `bft up` starts replica-main.cjs, which can require the other CommonJS files. `bft run` is a replica itself.
   const commonJs = readdirSync(bundle).filter((file) => file.endsWith(".cjs"));
-  for (const file of [...commonJs, "start.js", "commands/run.js"])
+  for (const file of [...commonJs, "commands/run.js"])
     it(`are not loaded by a replica through ${file}, even if it lies`, () => {
       expect(sourcesIn(file)).to.deep.equal([]);
     });

@@ -46,7 +46,7 @@ describe("a new clone", () => {
       'import { cpSync } from "node:fs"; console.log("built"); cpSync("made", "packages/cli", { recursive: true });',
     );
     write("made/oclif.manifest.json", "");
-    write("made/bundle/start.js", 'console.log("runs");');
+    write("made/bundle/start.cjs", 'console.log("runs");');
     expect(node(["packages/cli/bin/bft.js"])).to.include({ status: 0, stdout: "runs\n", stderr: "built\n" });
     for (const part of ["scripts", "packages/cli/oclif.manifest.json"]) rmSync(path.join(clone, part), { recursive: true });
     expect(node(["packages/cli/bin/bft.js"]).stderr).to.match(/^error: this copy of bft was not built; .*npm run build.*\n$/);

@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { epochOf } from "@bft/core";
@@ -24,7 +25,7 @@ const FORMAT_2 = { "get key-1": "value-1", "get key-160": "value-160", "get grü
 /** In these clusters, a replica lost its disk and has joined again. */
 const JOINED = { "get k1": "v1", "get k20": "v20", "get late-8": "8", "incr n 1": "42" };
 
-/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, 74cc is 0.6.0, f8cd is 0.7.0, and d4f8 is 0.8.0. */
+/** Most names begin with the commit of their release: 8798 is 0.4.0, e946 is 0.5.0, 74cc is 0.6.0, f8cd is 0.7.0, d4f8 is 0.8.0, and f817 is 0.9.0. */
 const KV = { "get grün": "ä€", ...numbered(200) };
 
 /**
@@ -94,6 +95,7 @@ const CLUSTERS: Readonly<Record<string, Readonly<Record<string, string | null>>>
   "3/e946-simplex": KV,
   "3/e946-tendermint-kv": KV,
   "3/e946-votes": { "result ann": "4", "vote ann": "ann now has 5" },
+  "3/f817-two-paths": KV,
   "3/f8cd-bullshark-kv": KV,
   "3/f8cd-bullshark-lie": { "incr b 1": "4", ...KV },
   // A copy of Mysticeti, with the stakes 3,2,2,2.
@@ -209,6 +211,19 @@ describe("a cluster of an earlier release @long", () => {
       const results = CLUSTERS[name] ?? {};
       expect((await lab.submit(...Object.keys(results))).results.map(({ value }) => value)).to.deep.equal(Object.values(results));
     });
+
+  it("continues in a folder that it shares with the user's files, which --fresh keeps", async () => {
+    execFileSync("tar", ["xzf", join(RELEASES, "3", "folders", "f817-own-folder.tgz"), "-C", lab.dir]);
+    const notes = readFileSync(join(lab.dir, "notes.txt"));
+    await onFreePorts(join(lab.dir, "cluster.json"));
+    lab.env["BFT_DIR"] = ".";
+    const valueAfter = async (...flags: string[]) => {
+      await lab.ok("up", "--detach", ...flags);
+      return lab.ok("submit", "get k77", "--quiet").finally(() => lab.ok("down"));
+    };
+    expect([await valueAfter(), await valueAfter("--fresh")]).to.deep.equal(["v77\n", "\n"]);
+    expect(readFileSync(join(lab.dir, "notes.txt"))).to.deep.equal(notes);
+  });
 
   it("is converted by bft up if it comes from the first release, even after an interruption", async () => {
     unpack(lab.dir, "2/pbft-kv");

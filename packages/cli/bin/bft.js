@@ -1,26 +1,27 @@
 #!/usr/bin/env node
 // Old versions of Node.js must be able to read this file, so it uses no new syntax, and loads the program last.
-import { existsSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+// It is CommonJS, because the everyday commands don't need the loader for ES modules, which is slow to start.
+const { existsSync } = require("node:fs");
+const { join } = require("node:path");
 
-const manifest = new URL("../oclif.manifest.json", import.meta.url);
+const manifest = join(__dirname, "../oclif.manifest.json");
 /** Only a clone has this file. */
-const builder = new URL("../../../scripts/lib/before-start.mjs", import.meta.url);
+const quickCheck = join(__dirname, "../../../scripts/lib/untouched.cjs");
 
 async function start() {
   const [major, minor] = process.versions.node.split(".").map(Number);
   if (major < 20 || (major === 20 && minor < 19))
     return fail(`bft needs Node.js 20.19 or newer, but this is ${process.versions.node}; see https://nodejs.org`);
   // The tests set this variable when they have built the program.
-  if (existsSync(builder) && process.env.BFT_BUILT !== fileURLToPath(import.meta.url)) {
-    const { buildIfChanged } = await import(builder);
+  if (process.env.BFT_BUILT !== __filename && existsSync(quickCheck) && !require(quickCheck).isProgramUntouched()) {
+    const { buildIfChanged } = await import("../../../scripts/lib/before-start.mjs");
     if (!(await buildIfChanged())) process.exit(1);
   }
   if (!existsSync(manifest))
     return fail(
       "this copy of bft was not built; in a clone, run npm run build and npm pack, and install the file that it writes",
     );
-  await import("../bundle/start.js");
+  require("../bundle/start.cjs");
 }
 
 function fail(why) {

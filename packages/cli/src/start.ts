@@ -1,8 +1,10 @@
+import { join } from "node:path";
+import { runCached } from "./command-line/code-cache.js";
 import { isUnderNohup, NOHUP } from "./command-line/nohup.js";
 import { acceptSupervisor, SUPERVISED } from "./command-line/supervised.js";
 import { needsSupervisor, supervise } from "./command-line/supervisor.js";
 
-// bin/bft.js runs this program. It loads little, because a supervisor needs none of the commands.
+// bin/bft.js runs this program, as CommonJS. It loads little, because a supervisor needs none of the commands.
 const argv = process.argv.slice(2);
 // The bundler works only with its own binary, and not with the one that another tool has chosen.
 delete process.env["ESBUILD_BINARY_PATH"];
@@ -10,5 +12,14 @@ const isSupervised = process.env[SUPERVISED] !== undefined && process.send !== u
 if (isSupervised) acceptSupervisor();
 const duties = { watchesCode: needsSupervisor(argv), ignoresHangUp: isUnderNohup() };
 delete process.env[NOHUP];
-if (!isSupervised && (duties.watchesCode || duties.ignoresHangUp)) await supervise(duties, argv.includes("--json"));
-else await import("./main.js");
+const quick = quickProgramFor(argv);
+if (!isSupervised && (duties.watchesCode || duties.ignoresHangUp)) void supervise(duties, argv.includes("--json"));
+else if (quick !== null) runCached(join(__dirname, "quick", `${quick}.cjs`));
+else void import("./main.js");
+
+/** People wait for these commands again and again, so each has a program of its own in quick/ (docs/adr/0001). */
+function quickProgramFor([first, ...others]: readonly string[]): string | null {
+  if (first === "--help") return others.length === 0 ? "help" : null;
+  const wantsHelp = others.includes("--help") || others.includes("-h");
+  return (first === "submit" || first === "status") && !wantsHelp ? first : null;
+}

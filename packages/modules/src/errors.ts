@@ -6,6 +6,7 @@ import { types } from "node:util";
 export type ClusterErrorCode =
   | "no-cluster"
   | "cluster-exists"
+  | "file-exists"
   | "cluster-damaged"
   | "cluster-version"
   | "diverged"
@@ -94,19 +95,52 @@ const REFUSALS: Readonly<Record<string, readonly [what: string, remedy: string]>
   ENFILE: ["too many files are open", "close some programs"],
 };
 
+const NO_INODES = ["the disk has no room for more files (inodes; see df -i)", "delete some files"] as const;
+
+/** Without inodes, a disk reports that it is full although `df` shows free space. */
+export function lacksInodes(error: unknown): boolean {
+  const { path } = Object(error) as NodeJS.ErrnoException;
+  if (systemCode(error) !== "ENOSPC" || path === undefined) return false;
+  const disk = orNull(() => statfsSync(folderAbove(path)));
+  // The process that failed may have freed a few inodes since.
+  return disk !== null && disk.files > 0 && disk.ffree < 16 && disk.bavail > 0;
+}
+
+export function userNamed(uid: number): string {
+  return uid === 0 ? "root" : `user ${uid}`;
+}
+
+/**
+ * Explains a missing permission that a command with sudo has caused: a file of root within a folder of the user.
+ * Returns null if `path` is no such file, and lies below none.
+ */
+export function whyOthersOwn(path: string): string | null {
+  const self = process.getuid?.() ?? 0;
+  const ownerOf = (each: string) => orNull(() => lstatSync(each).uid);
+  let ofRoot: string | null = null;
+  let at = resolve(path);
+  for (; ownerOf(at) !== self && at !== dirname(at); at = dirname(at)) if (ownerOf(at) === 0) ofRoot = at;
+  if (self === 0 || ofRoot === null || ownerOf(at) !== self) return null;
+  // A replica has many files, and the user should not have to repeat the command for each.
+  const all = shellWord(/^.*\/(?:replica-\d+|node-supervisor)(?=\/)/.exec(ofRoot)?.[0] ?? ofRoot);
+  return `${ofRoot} belongs to root, probably after a command with sudo; to take it back: sudo chown -R ${self} ${all}`;
+}
+
 /** For an error in `REFUSALS`, returns text such as `.bft/keys: permission denied; change its permissions`. */
 export function refusalOf(error: unknown): string | null {
   const refusal = REFUSALS[systemCode(error) ?? ""];
   if (refusal === undefined) return null;
   const { path } = error as NodeJS.ErrnoException;
   if (path === undefined) return refusal.join("; ");
-  const [what, remedy] = refusal;
+  const [what, remedy] = lacksInodes(error) ? NO_INODES : refusal;
   const folder = folderAbove(path);
   // People know a file by its final name, and not by that of `unfinishedFor`.
   const name = path.replace(/\.new-[0-9a-f]{16}\b.*/, "");
   if (folder === resolve(tmpdir()) && /\/bft-[^/]*$/.test(path)) return `${folder}: ${what}; set TMPDIR to another folder`;
-  if (["EACCES", "EPERM"].includes(systemCode(error) ?? "") && isMissing(path))
-    return `${name}: ${what}; use another folder, or change the permissions of ${folder}`;
+  const isForbidden = ["EACCES", "EPERM"].includes(systemCode(error) ?? "");
+  const owner = isForbidden ? whyOthersOwn(path) : null;
+  if (owner !== null) return `${name}: ${what}; ${owner}`;
+  if (isForbidden && isMissing(path)) return `${name}: ${what}; use another folder, or change the permissions of ${folder}`;
   return `${name}: ${what}; ${remedy}`;
 }
 

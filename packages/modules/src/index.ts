@@ -4,12 +4,16 @@ export {
   dirFlag,
   ignoring,
   isDiskFull,
+  lacksInodes,
   orNull,
   reasonOf,
   refusalOf,
   shellWord,
   systemCode,
+  userNamed,
+  whyOthersOwn,
 } from "./errors.js";
+export { beginsLike, headOf, isPresent, refuseUnlessOwn, takenError } from "./own-files.js";
 export {
   decodeText,
   jsonProblem,

@@ -1,6 +1,7 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterError, dirFlag, reasonOf } from "@bft/modules";
+import { ClusterError, dirFlag, orNull, readJson, reasonOf, textIfThere } from "@bft/modules";
 import { ClusterPaths, connected, lockHolder, readJsonLines, spawnDetached, writeJsonLine } from "@bft/replica";
+import * as v from "valibot";
 import { endGroup, killLeftovers } from "./process-groups.js";
 import type { Reply, Requests } from "./supervisor/serve.js";
 
@@ -13,6 +14,12 @@ const START_MS = 180_000;
 
 export function areNodesRunning(dir: string): boolean {
   return lockHolder(new ClusterPaths(dir).supervisorProcess) !== null;
+}
+
+/** Why the supervisor has ended by itself, such as after a move of its folder. */
+export function whyNodesStopped(dir: string): string | null {
+  const text = orNull(() => textIfThere(new ClusterPaths(dir).supervisorProcess));
+  return readJson(v.object({ whyEnded: v.string() }), text ?? "")?.whyEnded ?? null;
 }
 
 /** Sends one request to the supervisor. If this process ends, the supervisor stops working on it. */
@@ -52,11 +59,14 @@ export async function startNodes(dir: string, command: readonly string[], abort?
   }
 }
 
-/** Returns the replicas that were running. Does nothing in a folder without nodes. */
-export async function stopNodes(dir: string): Promise<number[]> {
+/**
+ * Returns the replicas that were running. Does nothing in a folder without nodes.
+ * @param isInCharge is asked before each signal, because a newer cluster can appear while this process is suspended
+ */
+export async function stopNodes(dir: string, isInCharge = () => true): Promise<number[]> {
   const view = areNodesRunning(dir) ? await askNodes(dir, "look", null, LOOK_MS).catch(() => null) : null;
-  await endGroup(new ClusterPaths(dir).supervisorProcess, "SIGTERM", STOP_MS);
-  await killNodes(dir);
+  if (isInCharge()) await endGroup(new ClusterPaths(dir).supervisorProcess, "SIGTERM", STOP_MS);
+  if (isInCharge()) await killNodes(dir);
   return (view?.nodes ?? []).filter(({ isTwin, process }) => !isTwin && process !== "down").map(({ replica }) => replica);
 }
 

@@ -1,13 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
 import { faultyStake, range, type Staked, stakesField } from "@bft/core";
 import { ClusterError, makeFolder, reasonOf } from "@bft/modules";
 import {
   ClusterPaths,
-  clusterExists,
   freePorts,
-  removeCluster,
-  replicasIn,
+  keepNodeOutOfGit,
+  keepOutOfGit,
+  makeClusterFolder,
+  makeRoomForCluster,
   VERSION_WITH_NODES,
   writeWithCopy,
 } from "@bft/replica";
@@ -56,16 +56,21 @@ export async function createNodes(
   };
   const paths = new ClusterPaths(dir);
   const layout = layoutOf({ dir, config }, system);
-  makeFolder(dir);
-  // An interrupted creation leaves the supervisor's folder, but no cluster.json.
-  if (clusterExists(dir) || existsSync(paths.supervisor)) await removeCluster(dir);
-  if (replicasIn(dir).length > 0) throw refuse(`${dir} already has folders of replicas; choose another folder with --dir`);
-  for (const folder of [paths.supervisor, ...layout.replicas.map((each) => each.dir)]) makeFolder(folder);
+  makeRoomForCluster(dir, count, [paths.supervisor]);
+  makeClusterFolder(dir);
+  makeFolder(paths.supervisor);
+  for (const { id } of config.replicas) {
+    makeFolder(paths.replica(id));
+    // This file also shows that the folder is bft's, if the set-up fails or is interrupted.
+    keepNodeOutOfGit(dir, id);
+  }
+  for (const node of layout.replicas) makeFolder(node.dir);
   try {
     await system.setUp?.({ ...layout, run: (...words) => runUnlessAborted(words, signal) });
   } catch (error) {
     throw new ClusterError("start-failed", `the nodes could not be set up: ${reasonOf(error)}`, { cause: error });
   }
   writeWithCopy(paths, paths.config, `${JSON.stringify(config, null, 2)}\n`);
+  keepOutOfGit(dir);
   return { dir, config };
 }

@@ -1,5 +1,5 @@
 export { oneLine } from "./answers.js";
-export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes } from "./client.js";
+export { areNodesRunning, askNodes, killNodes, startNodes, stopNodes, whyNodesStopped } from "./client.js";
 export { type NodeCluster, nodesIn, quorumsOfNodes, sourceOf } from "./config.js";
 export { createNodes, type NodesOptions } from "./create.js";
 export { evidenceText, forkText, type Loss } from "./history.js";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { ClusterError, ignoring, namesIn, openFile, reasonOf, replaceFile } from "@bft/modules";
+import { beginsLike, ClusterError, ignoring, namesIn, openFile, reasonOf, replaceFile } from "@bft/modules";
 import { ClusterPaths, folderOf, isElsewhere, lockHolder, lookUpProcess } from "@bft/replica";
 import type { Command } from "./interface.js";
 
@@ -84,8 +84,8 @@ export async function endGroup(file: string, name: NodeJS.Signals, withinMs = KI
 /** Kills the nodes that a dead supervisor has left. */
 export async function killLeftovers(dir: string): Promise<void> {
   const { supervisor } = new ClusterPaths(dir);
-  for (const name of namesIn(supervisor).filter((each) => each.startsWith("group-"))) {
+  for (const name of namesIn(supervisor).filter((each) => /^group-\d+\.json$/.test(each))) {
     await endGroup(join(supervisor, name), "SIGKILL");
-    rmSync(join(supervisor, name), { force: true });
+    if (beginsLike(join(supervisor, name), /^\{"pid":/)) rmSync(join(supervisor, name), { force: true });
   }
 }

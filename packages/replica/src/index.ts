@@ -33,14 +33,22 @@ export {
   isOfNodes,
   isOfOneMachine,
   loadCluster,
-  removeCluster,
   replicasIn,
   writeWithCopy,
 } from "./cluster/directory.js";
+export {
+  KEY_PATTERNS,
+  keepManifestOutOfGit,
+  keepNodeOutOfGit,
+  keepOperatorOutOfGit,
+  keepOutOfGit,
+} from "./cluster/git-ignore.js";
 export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export { keysIn } from "./cluster/keys.js";
 export * from "./cluster/new-cluster.js";
+export { contentOf, obstacleTo, refuseTaken, removeOwn, shownPath } from "./cluster/own-files.js";
 export * from "./cluster/paths.js";
+export { foreignFilesIn, makeRoomForCluster, removeCluster } from "./cluster/replace.js";
 export {
   buildUserService,
   changedSource,
@@ -62,6 +70,7 @@ export {
 } from "./cluster/verdicts.js";
 export { ClusterTrace } from "./collection/cluster-trace.js";
 export { collect, type MissingPart, type Wanted } from "./collection/collect.js";
+export { dropLifeline, holdLifeline, type Lifeline, openLifeline } from "./control/lifeline.js";
 export * from "./control/start-and-stop.js";
 export { usableCores } from "./cores.js";
 export { traceNow } from "./disk/host-clock.js";
@@ -80,19 +89,24 @@ export {
   LOOPBACK,
   listening,
   portBusy,
+  type SocketServer,
   serveSocket,
   tokenCheck,
   whyTaken,
 } from "./ports.js";
+export { type ClusterProcess, processesOf } from "./processes/find.js";
+export { HeldFile } from "./processes/held-file.js";
 export { folderOf, isElsewhere, lockHolder, lookUpProcess, takeLock } from "./processes/lock.js";
 export {
   ENGINE,
+  otherUserText,
   type ReplayProgress,
   refuseOtherResults,
   replicaProcess,
   resultsDependOn,
   whyStopped,
 } from "./processes/process-file.js";
+export { requireThreads, whyNoThreads } from "./processes/threads.js";
 export { withResolvers } from "./promises.js";
 export * from "./reconfiguration/backup.js";
 export * from "./reconfiguration/change-members.js";

@@ -1,6 +1,6 @@
 import { createHash, randomInt, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { connect, createServer, isIPv4, isIPv6, type NetConnectOpts, type Server, type Socket } from "node:net";
 import { range } from "@bft/core";
 import { ClusterError, reasonOf, systemCode } from "@bft/modules";
@@ -122,7 +122,11 @@ export async function listening(server: Server): Promise<void> {
   server.on("error", () => undefined);
 }
 
-export type SocketServer = { close(): Promise<void> };
+export interface SocketServer {
+  /** Listens again if the socket's file has been deleted. Open connections stay. */
+  renew(pathNow: () => string): void;
+  close(): Promise<void>;
+}
 
 export async function serveSocket(path: string, serve: (socket: Socket) => void): Promise<SocketServer> {
   const sockets = new Set<Socket>();
@@ -135,7 +139,13 @@ export async function serveSocket(path: string, serve: (socket: Socket) => void)
   // A killed process leaves its socket file behind, which would block the address.
   rmSync(path, { force: true });
   await listening(server.listen(path));
+  let present = path;
   return {
+    renew(pathNow): void {
+      if (existsSync(present)) return;
+      present = pathNow();
+      server.close().listen(present);
+    },
     close(): Promise<void> {
       for (const socket of sockets) socket.destroySoon();
       return new Promise((resolve) => server.close(() => resolve()));

@@ -4,4 +4,4 @@ export { ClusterPaths } from "./cluster/paths.js";
 export { changedFault } from "./replica/link-control.js";
 export type { BehaviourContext, LocalSettings, ReplicaProcessOptions } from "./replica/options.js";
 export type { ReplicaProcess } from "./replica/replica-process.js";
-export { endWithFolder, openReplica, runReplica, textLog } from "./replica/run-replica.js";
+export { openReplica, runReplica, textLog } from "./replica/run-replica.js";

@@ -4,8 +4,9 @@ import { followed } from "@bft/cluster/folder/followed-cluster";
 import { ClusterError, refusalOf } from "@bft/modules";
 import { KeyFileError } from "@bft/net";
 import { nodesIn } from "@bft/nodes";
-import { hasEnded, loadCluster, refuseWithoutLog } from "@bft/replica";
+import { hasEnded, keepOperatorOutOfGit, loadCluster, refuseWithoutLog } from "@bft/replica";
 import { Command, Flags, type Interfaces } from "@oclif/core";
+import { USUAL_FOLDER, whyNoCluster } from "./nearby-cluster.js";
 import { Output } from "./output.js";
 import { catchSignals, type Signals } from "./signals.js";
 
@@ -90,7 +91,7 @@ export function command<F extends FlagInput, A extends ArgInput>(definition: Def
 const dir = Flags.string({
   summary: "the cluster's folder",
   env: "BFT_DIR",
-  default: ".bft",
+  default: USUAL_FOLDER,
   helpValue: "<folder>",
   helpGroup: "GLOBAL",
 });
@@ -103,15 +104,21 @@ type InFolder = {
 };
 
 export function folderCommand<F extends FlagInput, A extends ArgInput>(definition: Definition<F, A, InFolder>) {
-  function run(context: Context & InFolder) {
+  async function run(context: Context & InFolder) {
     const { dir } = context.flags;
+    keepOperatorOutOfGit(dir);
     async function open(acceptsClassics = definition.acceptsClassics): Promise<Cluster> {
       if (!definition.readsRecords) refuseIfEnded(dir);
       const config = await loadCluster(dir);
       if (!acceptsClassics) refuseWithoutLog(config);
       return { dir, config: hasEnded(dir) ? config : await followed(dir, config) };
     }
-    return definition.run({ ...context, open, openAny: async () => nodesIn(dir) ?? open(true) } as never);
+    try {
+      return await definition.run({ ...context, open, openAny: async () => nodesIn(dir) ?? open(true) } as never);
+    } catch (error) {
+      const isMissing = error instanceof ClusterError && error.code === "no-cluster";
+      throw (isMissing ? whyNoCluster(dir) : null) ?? error;
+    }
   }
   return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });
 }

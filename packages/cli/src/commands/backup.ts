@@ -4,7 +4,7 @@ import { CliError } from "@bft/cluster/base/errors";
 import { compact } from "@bft/cluster/base/text";
 import { type Cluster, parseReplicaId, runningReplicas } from "@bft/cluster/folder/cluster";
 import { killAll, stopAll } from "@bft/cluster/running/stop";
-import { shellWord } from "@bft/modules";
+import { isPresent, shellWord } from "@bft/modules";
 import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";
@@ -26,7 +26,7 @@ export default clusterCommand({
   async run({ args, flags, cluster, output }) {
     const { file } = args;
     const from = flags.from === undefined ? null : parseReplicaId(flags.from, cluster.config);
-    if (existsSync(file)) throw new CliError("file-exists", `${file} exists; choose another name, or delete it first`);
+    if (isPresent(file)) throw new CliError("file-exists", `${file} exists; choose another name, or delete it first`);
     const ofAll = () => (runningReplicas(cluster).length > 0 ? takeBackup(cluster.dir) : backupOfStopped(cluster, output));
     const bytes = await writeBackup(file, await (from === null ? ofAll() : takeBackupOf(cluster.dir, from)));
     const next = `start a new cluster from it with: ${commandToRestore(cluster, file)}`;

@@ -1,5 +1,4 @@
 import { writeFileSync } from "node:fs";
-import path from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { shellWord } from "@bft/modules";
 import { addressOfBoard, attackOn, RULE_LESSONS } from "@bft/play";
@@ -166,7 +165,7 @@ async function showKeptRun(flaw: Flaw, { out, page }: Files, output: Output, wid
   if (story === null) throw new CliError("bad-transcript", `the kept run shows no flaw; try: bft flaws ${name} --search`, 2);
   if (page !== undefined) writeFindingPage(page, plan, story, paragraphsOf(flaw));
   const wrote = page === undefined ? [] : [`wrote ${page}; open it in a browser`];
-  const lesson = { flaw, source, story, transcript: path.join(out, "latest", `${name}.txt`) };
+  const lesson = { flaw, source, story, transcript: folder.nameOf(`${name}.txt`) };
   output.lines([...lessonLines(lesson, width, rowsBeside(page)), ...wrote]);
 }
 

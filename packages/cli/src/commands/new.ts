@@ -1,8 +1,9 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
+import path from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { distinct, listed } from "@bft/core";
 import { CLASSIC_NAMES } from "@bft/core/classics";
-import { packageTypeIn } from "@bft/modules";
+import { isPresent, packageTypeIn, shellWord } from "@bft/modules";
 import { NODE_NAMES } from "@bft/nodes";
 import { RULE_LESSONS } from "@bft/play";
 import { Args } from "@oclif/core";
@@ -15,6 +16,7 @@ import { ADAPTER_LANGUAGES, ENGINE_NAMES, newAdapter } from "../new/adapter.js";
 import { newNode } from "../new/node.js";
 import { classicTemplate, type Kind, TEMPLATES } from "../new/templates.js";
 import { runsTypeScript, typeCheckOf, withTypes } from "../new/typescript.js";
+import { PROGRAM } from "../terminal/commands.js";
 import { span } from "../terminal/line.js";
 
 export default command({
@@ -74,7 +76,8 @@ export default command({
   },
   async run({ args, flags, output }) {
     const kind = args.kind as Kind;
-    const [, name = "", ending] = /^(.*?)(?:\.(ts|js))?$/s.exec(args.name) ?? [];
+    refuseFolderIn(args.name, process.argv.slice(2));
+    const [, name = "", ending] = /^(?:\.\/)?(.*?)(?:\.(ts|js))?$/s.exec(args.name) ?? [];
     if (!/^[a-z][a-z0-9-]{0,39}$/i.test(name))
       throw misuse(`"${args.name.slice(0, 40)}" can't be a name; use letters, digits and hyphens, such as: bft new ${kind} mine`);
     if (ending !== undefined && kind !== "protocol" && args.kind !== "node")
@@ -105,9 +108,20 @@ export default command({
   },
 });
 
+/** The examples name each other, and the commands to try, by paths from the current folder. */
+function refuseFolderIn(name: string, typed: readonly string[]): void {
+  const folder = path.dirname(name);
+  if (folder === ".") return;
+  const words = typed.map((word) => shellWord(word === name ? path.basename(name) : word));
+  const create = isPresent(folder) ? "" : `mkdir -p ${shellWord(folder)} && `;
+  // In the other folder, ./bft would lead nowhere.
+  const program = PROGRAM.startsWith(".") ? shellWord(path.resolve(PROGRAM)) : PROGRAM;
+  throw misuse(`bft new writes into the current folder; try: ${create}cd ${shellWord(folder)} && ${program} ${words.join(" ")}`);
+}
+
 function write({ texts, next }: { texts: Record<string, string>; next: readonly string[] }, output: Output): void {
   const files = Object.keys(texts);
-  const taken = files.find((file) => existsSync(file));
+  const taken = files.find(isPresent);
   if (taken !== undefined) throw new CliError("file-exists", `${taken} exists; choose another name, or delete it first`);
   for (const [file, text] of Object.entries(texts)) writeFileSync(file, text, { flag: "wx" });
   output.answer({ files, next }, [

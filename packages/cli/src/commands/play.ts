@@ -5,6 +5,7 @@ import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { misuse } from "@bft/cluster/base/errors";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
+import { refuseUnlessOwn } from "@bft/modules";
 import { TRAITOR_CHAPTER } from "@bft/play";
 import { folderCommand } from "../command-line/command.js";
 import { fileFlag, numberFlag, optionalArg, portFlag, switchFlag, textFlag } from "../command-line/flags.js";
@@ -16,6 +17,9 @@ import { startLiveServer } from "../play/live-server.js";
 import { labPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
 import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
+
+const USUAL_FILE = "bft-play.html";
+const OWN_PAGE = /^<!doctype html>.*<title>bft play\b/s;
 
 export default folderCommand({
   summary: "break a cluster in the browser, and see why it survives or fails",
@@ -40,7 +44,7 @@ export default folderCommand({
     board: optionalArg("open the board with a level, a transcript, a protocol of one file, or a template such as simplex"),
   },
   flags: {
-    output: fileFlag("the file to write", { default: "bft-play.html", exclusive: ["live"] }),
+    output: fileFlag(`the file to write (default: ${USUAL_FILE})`, { exclusive: ["live"] }),
     protocol: textFlag(
       "protocol to begin with: a built-in one, your own module, or a program in another language",
       "<name|./file.js|command>",
@@ -56,7 +60,8 @@ export default folderCommand({
     const other = (["live", "chapter", "behaviour"] as const).find((name) => flags[name]);
     if (board !== undefined && other !== undefined) throw misuse(`the board doesn't go with --${other}; omit one of them`);
     if (flags.live) return playLive(await open(), flags.port ?? 0, flags.open, output);
-    const { output: file, protocol } = flags;
+    const { output: file = USUAL_FILE, protocol } = flags;
+    if (flags.output === undefined) refuseUnlessOwn(file, OWN_PAGE, "name another file with --output");
     allowCustomModules();
     const { page, hash, about, notes } = board === undefined ? chaptersOf(flags) : await boardFor(board, protocol);
     writingTo(file, "--output", () => writeFileSync(file, page));

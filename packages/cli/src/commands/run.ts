@@ -79,7 +79,8 @@ export default folderCommand({
     if (replica.isWaiting)
       output.note(`replica ${id} has a copy of the data, and waits until the operator has changed the cluster`);
     void stopped.then((signal) => replica.stop(signal));
-    const failure = await replica.ended;
+    const lost = new Promise<string>((resolve) => replica.watchFolder(resolve));
+    const failure = await Promise.race([replica.ended, lost]);
     end();
     if (replica.hasLeft) output.note(`replica ${id} is no member of the cluster any more, which does not need ${dir} now`);
     if (failure !== null) throw new CliError("stopped", `replica ${id} has stopped: ${failure}`);

@@ -1,5 +1,6 @@
 import { outputWidth } from "../command-line/output.js";
 import { anyClusterCommand } from "../running/command.js";
+import { whyNoRoom } from "../status/no-room.js";
 import { nodesStatusJson, nodesStatusLines } from "../status/nodes.js";
 import { statusJson, statusLines } from "../status/report.js";
 
@@ -14,6 +15,7 @@ export default anyClusterCommand({
   async run({ cluster, output }) {
     const model = await cluster.lookUntilSure();
     const { nodes } = model;
+    output.warn(whyNoRoom(cluster.dir, model.replicas.filter(({ process }) => process === "down").length));
     if (nodes !== undefined)
       return output.answer(nodesStatusJson(model, nodes), nodesStatusLines(model, nodes, outputWidth(160)));
     output.answer(statusJson(model), statusLines(model, outputWidth(160)));

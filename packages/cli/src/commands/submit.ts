@@ -12,6 +12,7 @@ import { shortLines } from "../explain/lines.js";
 import { faultsNow } from "../faults/warning.js";
 import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
+import { submitToClassic } from "../submit/classic.js";
 import { ALL_WELL, findingsAbout, standingOf } from "../submit/lies.js";
 import { insteadOf, refuseSlips } from "../submit/mistyped.js";
 import { submitToNodes } from "../submit/nodes.js";
@@ -74,10 +75,7 @@ export default folderCommand({
       return submitToNodes(cluster, requestsUntil(new AbortController().signal), options, output);
     }
     const classic = classicNamed(cluster.config.protocol);
-    if (classic !== null) {
-      const { submitToClassic } = await import("../submit/classic.js");
-      return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
-    }
+    if (classic !== null) return submitToClassic(cluster, classic, requestsUntil(new AbortController().signal), flags, output);
     if (!fromInput) refuseSlips(cluster, operations);
     if (!flags.quiet) noteUnauthenticated(output, cluster.config);
     const warning = tooFewWarning(cluster);

@@ -1,7 +1,8 @@
-import { rmSync } from "node:fs";
+import { rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { counted, exact } from "@bft/cluster/base/text";
 import { titleOf } from "@bft/core/protocols";
+import { isPresent, orNull, takenError } from "@bft/modules";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { COLUMN_MM } from "../picture/size.js";
@@ -9,7 +10,7 @@ import { PLOT_FORMATS, plotFile } from "../picture/vega.js";
 import { type Line, span } from "../terminal/line.js";
 import { column, csvText, tableLines } from "../terminal/table.js";
 import { plotOf } from "./plots.js";
-import type { Store } from "./store.js";
+import { hasManifest, MANIFEST, type Store } from "./store.js";
 import {
   type Cluster,
   comparedRows,
@@ -32,6 +33,22 @@ interface Results {
   readonly live: readonly Row[];
 }
 
+const plotName = (plot: string, format: string) => `${plot.replaceAll(" ", "-")}.${format}`;
+
+function fileNamesOf({ plots }: Experiment): readonly string[] {
+  const pictures = plots.flatMap((plot) => PLOT_FORMATS.map((format) => plotName(plot, format)));
+  return ["runs.csv", "live.csv", "summary.md", ...pictures];
+}
+
+/** Refuses a folder in which the results would overwrite files of the user. With a manifest, those names are bft's. */
+export function refuseTakenNames({ folder, experiment }: Store): void {
+  if (hasManifest(folder)) return;
+  const names = fileNamesOf(experiment).flatMap((name) => [name, path.join(SO_FAR, name)]);
+  const taken = [MANIFEST, ...names].map((name) => path.join(folder, name)).find(isPresent);
+  // Another shard may have begun to write meanwhile, and it writes the manifest first.
+  if (taken !== undefined && !hasManifest(folder)) throw takenError(taken, "name another folder with --out");
+}
+
 /** Writes the tables and plots into the folder `within` the store. Returns the files that are for people. */
 export async function writeFiles(store: Store, within: string, { experiment, rows, live }: Results): Promise<readonly string[]> {
   const files: string[] = [];
@@ -44,7 +61,7 @@ export async function writeFiles(store: Store, within: string, { experiment, row
   write("summary.md", summaryText({ experiment, rows, live }));
   for (const name of PLOTS.filter((each) => experiment.plots.includes(each))) {
     const plot = plotOf(name, experiment, { simulated: rows, live }, COLUMN_MM);
-    for (const format of PLOT_FORMATS) write(`${name.replaceAll(" ", "-")}.${format}`, await plotFile(plot, format, COLUMN_MM));
+    for (const format of PLOT_FORMATS) write(plotName(name, format), await plotFile(plot, format, COLUMN_MM));
   }
   return files;
 }
@@ -56,7 +73,8 @@ export async function writeReport(store: Store, live: readonly Row[], { output }
   const measured = live.length === 0 ? null : tableOf(experiment, live);
   const warnings = warningsAbout(experiment, [...rows, ...live]);
   const files = await writeFiles(store, "", { experiment, rows, live });
-  rmSync(path.join(store.folder, SO_FAR), { recursive: true, force: true });
+  for (const name of fileNamesOf(experiment)) rmSync(path.join(store.folder, SO_FAR, name), { force: true });
+  orNull(() => rmdirSync(path.join(store.folder, SO_FAR)));
   const silent = rows.filter(({ figures }) => figures.latencyMs === null).length;
   output.object({ folder: store.folder, files, runs: rows.length, withoutAnswers: silent, limits: limitsOf(experiment, rows) });
   output.lines([

@@ -13,7 +13,7 @@ import { ProgressLine } from "../sim/lines.js";
 import { span } from "../terminal/line.js";
 import { measureAllLive } from "./live.js";
 import { type Pool, partText, type Runner, startPool } from "./pool.js";
-import { csvOf, writeReport } from "./report.js";
+import { csvOf, refuseTakenNames, writeReport } from "./report.js";
 import { type Shard, shardOf } from "./shard.js";
 import { SoFar } from "./so-far.js";
 import { loadExperiment, readManifest, reopenStore, type Store, storeIn } from "./store.js";
@@ -28,6 +28,7 @@ export async function runExperiment(file: string, { out, jobs, shard, live }: Ru
   output.warn(...notes);
   const folder = out ?? experiment.name.replaceAll(" ", "-");
   const store = storeIn(folder, manifest);
+  refuseTakenNames(store);
   store.writeManifest();
   const parts = shardOf(partsOf(experiment), shard ?? null);
   const real = storeIn(folder, manifest, true);

@@ -24,7 +24,7 @@ import { allowCustomModules } from "../user-code/custom-code.js";
 import type { Measured } from "./pool.js";
 import type { Row } from "./summary.js";
 
-const MANIFEST = "manifest.json";
+export const MANIFEST = "manifest.json";
 const RUN_FILE = /^[0-9a-f]{20}\.json$/;
 
 /**
@@ -180,10 +180,19 @@ function jsonIn(file: string) {
   return Object(orNull(() => JSON.parse(readFileSync(file, "utf8"))));
 }
 
-export function readManifest(folder: string): Sources {
+function sourcesIn(folder: string): Sources | null {
   const { version, source, files, modules } = jsonIn(path.join(folder, MANIFEST));
   const areTexts = (record: unknown) => isObject(record) && Object.values(record).every((value) => typeof value === "string");
-  if (areTexts({ version, source }) && areTexts(files) && areTexts(modules)) return { version, source, files, modules };
+  return areTexts({ version, source }) && areTexts(files) && areTexts(modules) ? { version, source, files, modules } : null;
+}
+
+export function hasManifest(folder: string): boolean {
+  return sourcesIn(folder) !== null;
+}
+
+export function readManifest(folder: string): Sources {
+  const sources = sourcesIn(folder);
+  if (sources !== null) return sources;
   const advice = "name the folder that bft experiment run has written";
   throw new CliError("no-results", `${folder} has no results of an experiment; ${advice}`, 2);
 }

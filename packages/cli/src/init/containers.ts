@@ -149,7 +149,9 @@ ${operators?.packed === null ? `# The data is too large for this file, so the po
 function secret(name: string, folder: string, initial: InitialState | null): string {
   const files = [
     ...readdirSync(folder).filter((file) => /^(cluster\.json|.*\.js)$/.test(file)),
-    ...readdirSync(path.join(folder, "keys")).map((file) => path.join("keys", file)),
+    ...readdirSync(path.join(folder, "keys"))
+      .filter((file) => file.endsWith(".json"))
+      .map((file) => path.join("keys", file)),
   ];
   const entries = files.map((file) => {
     const text = readFileSync(path.join(folder, file), "utf8");

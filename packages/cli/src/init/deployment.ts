@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { namesIn } from "@bft/modules";
-import type { ReplicaDriver } from "@bft/replica";
+import { keepManifestOutOfGit, type ReplicaDriver } from "@bft/replica";
 import type { Address } from "../command-line/address.js";
 import { composeFile, DOCKERFILE, IMAGE_FOLDER, kubernetesFile } from "./containers.js";
 
@@ -30,6 +30,7 @@ export function writeDeployment(tool: Tool, { dir, hosts, suffix, clusterId = ""
   const text = tool === "compose" ? composeFile(hosts, clusterId) : kubernetesFile(dir, hosts, clusterId);
   write(path.join(dir, IMAGE_FOLDER, "Dockerfile"), DOCKERFILE);
   write(path.join(dir, MAIN_FILES[tool]), text);
+  keepManifestOutOfGit(dir);
 }
 
 function write(file: string, text: string): void {

@@ -1,10 +1,9 @@
-import { existsSync } from "node:fs";
 import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
 import { sizeOf, smallerPlans } from "@bft/cluster/loop/shrink";
 import type { Plan } from "@bft/cluster/loop/steps";
 import { getOrCreate, truthy } from "@bft/core";
-import { orNull } from "@bft/modules";
+import { isPresent, orNull } from "@bft/modules";
 import { oneLine } from "@bft/nodes";
 import { harmOf } from "@bft/observe";
 import { span } from "../terminal/line.js";
@@ -85,7 +84,7 @@ export class LiveFindings {
   }
 
   #first(run: FailedRun): Finding {
-    const file = fileNameFor(run.id, (name) => !existsSync(this.#pathOf(name)), ".yaml");
+    const file = fileNameFor(run.id, (name) => !isPresent(this.#pathOf(name)), ".yaml");
     const finding = { run, file, text: "", isKept: false, runs: 0, firstSize: sizeOf(run.plan), repeated: 0, shownAgain: 0 };
     this.#all.set(run.id, finding);
     return finding;
@@ -129,7 +128,7 @@ export class LiveFindings {
   /** Leaves a file alone that the user has edited meanwhile, or in which another shard has saved this finding. */
   #save(finding: Finding, run: FailedRun): void {
     const present = orNull(() => readKept(this.#folder, finding.file));
-    const isOurs = present === null || present === finding.text;
+    const isOurs = !isPresent(this.#pathOf(finding.file)) || present === finding.text;
     const about = truthy([run.what, run.parting && `The replicas part ${run.parting.text}`]).join(". ");
     finding.run = run;
     // The reader of scenarios counts open brackets, even in comments.

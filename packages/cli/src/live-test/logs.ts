@@ -1,8 +1,8 @@
-import { readSync, rmSync } from "node:fs";
+import { readSync } from "node:fs";
 import path from "node:path";
 import { openFile, sizeOfFile } from "@bft/modules";
 import { writingTo } from "../command-line/output.js";
-import { pathsIn, writeWhole } from "../test/folder.js";
+import { ignoreIfOwn, pathsIn, removeLogs, writeWhole } from "../test/folder.js";
 import { type Data, writeData } from "./data.js";
 
 const BYTES_MAX = 8 << 20;
@@ -20,8 +20,9 @@ export function readLog(file: string): string {
 /** Replaces the logs and data folders that have this name. */
 export function saveLogs(folder: string, name: string, logs: readonly string[], data: readonly Data[] = []): void {
   const at = (...names: string[]) => path.join(pathsIn(folder).logs, ...names);
-  writeWhole(at(".gitignore"), "*\n");
-  rmSync(at(name), { recursive: true, force: true });
+  removeLogs(folder, name);
+  // The data of nodes include their secret keys.
+  if (!ignoreIfOwn(at(), /-[\da-f]{8}$/)) ignoreIfOwn(at(name), /^replica-/);
   for (const [id, text] of logs.entries()) writeWhole(at(name, `replica-${id}.log`), text);
   for (const [id, each] of data.entries()) writingTo(at(name), "--folder", () => writeData(at(name, `replica-${id}`), each));
 }

@@ -18,6 +18,9 @@ import {
   prepareNewcomers,
   presentCluster,
   programsElsewhere,
+  refuseOtherUser,
+  refuseTakenByChange,
+  requireThreads,
   startReplica,
   stepsTo,
   stopReplica,
@@ -59,6 +62,7 @@ export async function revokeClient(cluster: Cluster, name: string): Promise<{ re
     const { config } = present;
     // A replica whose release lacks `refusesForGood` would still serve the revoked client.
     const plan = await planChange(dir, config, { kind: "replace", replicas: [] }, await presentIn(present, "refusesForGood"));
+    refuseTakenByChange(dir, config, plan);
     const next = await orderChange(dir, config, { ...plan, endedClients: [client] });
     if (isSpread(config)) adoptInHostFolders(dir, next);
     return { client, after: next.start?.seq ?? 0 };
@@ -105,6 +109,9 @@ async function changeHere(cluster: Cluster, change: MemberChange): Promise<Clust
   const { dir, config } = cluster;
   const leaving = change.kind === "replace" ? change.replicas : [];
   const plan = await planChange(dir, config, change, await presentIn(cluster, "canChangeMembers", leaving));
+  refuseTakenByChange(dir, config, plan);
+  refuseOtherUser(dir);
+  requireThreads(Math.max(0, plan.replicas.length - config.replicas.length));
   const added = plan.keys.map(({ principal }): number => principal.id);
   const early = added.filter((id) => config.replicas[id] === undefined);
   // An interrupted command can have left a new replica running, so stop that process first.
@@ -149,6 +156,7 @@ async function changeThere(cluster: Cluster, change: MemberChange, ready: readon
     // Copy the files of the leaving replicas now, because nobody can ask for them after the change.
     collectParts(cluster, { wanted: ["trace", "recording", "evidence"], replicas: leaving, timeoutMs: COLLECT_MS_MAX }),
   ]);
+  refuseTakenByChange(dir, config, { keys: [] });
   const waiting = ready.filter((host) => !hosts.includes(host)).map(({ key }) => key);
   const next = await orderChange(dir, config, {
     ...(await planChange(dir, config, change, { ...present, hosts })),

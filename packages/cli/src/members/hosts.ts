@@ -4,11 +4,13 @@ import { CliError, misuse } from "@bft/cluster/base/errors";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { range, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { headOf, isPresent, takenError } from "@bft/modules";
 import type { PrincipalKey } from "@bft/net";
 import {
   addressText,
   type ClusterConfig,
   ClusterPaths,
+  contentOf,
   createNewcomerFolder,
   hasBeenMember,
   isLoopback,
@@ -104,6 +106,7 @@ function folderFor({ dir, config }: Cluster, change: MemberChange, host: Replica
  */
 export function placeFor({ dir, config }: Cluster, change: MemberChange, host: ReplicaDriver, id: number) {
   const folder = folderFor({ dir, config }, change, host);
+  refuseForeign(folder);
   const key = newcomerIn(dir, folder, id);
   if (key !== null && !hasBeenMember(dir, config, key)) return { folder, key, renamed: null };
   if (!existsSync(folder) || isUnfinished(folder)) return { folder, key: null, renamed: null };
@@ -123,6 +126,14 @@ export function placeFor({ dir, config }: Cluster, change: MemberChange, host: R
 
 export function addUnit({ replicas }: ClusterConfig, host: Omit<NewHost, "key">): string | null {
   return toolsIn(path.dirname(host.folder)).includes("systemd") ? writeUnit(replicas, host.id, host) : null;
+}
+
+/** The folder has the name of a host, so a user's own folder or file can have that name, too. */
+function refuseForeign(folder: string): void {
+  if (!isPresent(folder)) return;
+  const { own, foreign } = contentOf(folder);
+  const isOfReplica = own.some(({ kind }) => kind === "file") || foreign.length === 0;
+  if (!isOfReplica || headOf(folder) !== null) throw takenError(folder, "give the host another name");
 }
 
 function isUnfinished(folder: string): boolean {

@@ -1,9 +1,11 @@
-import { readFileSync } from "node:fs";
+import { accessSync, constants, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
+import { refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
-import { pathsIn, writeWhole } from "../test/folder.js";
+import { writingTo } from "../command-line/output.js";
+import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../test/folder.js";
 import { keptFilesIn, parseKept, readKept } from "../test/kept.js";
 import type { Report } from "./report.js";
 import { pageOf, strykerReportOf } from "./stryker.js";
@@ -17,9 +19,20 @@ export function resultsIn(folder: string): string {
   return path.join(folder, "mutants");
 }
 
+const REPORT_NAMES = ["mutation", "selection"];
+
 /** A folder that can't be written shows before the search. */
 export function prepareResults(folder: string): void {
-  writeWhole(path.join(resultsIn(folder), ".gitignore"), "*\n");
+  for (const name of REPORT_NAMES) {
+    const file = path.join(resultsIn(folder), name);
+    refuseUnlessOwn(`${file}.json`, /^\{"schemaVersion":.{1,80}"framework":\{"name":"bft"/, OTHER_FOLDER);
+    refuseUnlessOwn(`${file}.html`, /<title>bft test --mutants</, OTHER_FOLDER);
+  }
+  writingTo(folder, "--folder", () => {
+    mkdirSync(resultsIn(folder), { recursive: true });
+    accessSync(resultsIn(folder), constants.W_OK);
+  });
+  ignoreIfOwn(resultsIn(folder), /^(?:shards|(?:mutation|selection)\.\w+|.*-[\da-f]{8}\.txt)$/);
 }
 
 /** The kept findings are part of the test, so they can catch a copy. @throws CliError if one is damaged */

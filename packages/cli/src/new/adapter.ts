@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
+import { isPresent } from "@bft/modules";
 import { bundled } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
@@ -29,7 +30,7 @@ export function newAdapter(
   const language = LANGUAGES["go.mod" in sources ? "go" : "rust"];
   if (wanted.language !== undefined && LANGUAGES[wanted.language] !== language)
     throw misuse(`the adapter for ${wanted.like} is in ${language.name}; omit --language or --like`);
-  if (existsSync(name)) throw new CliError("file-exists", `${name} exists; choose another name, or delete it first`);
+  if (isPresent(name)) throw new CliError("file-exists", `${name} exists; choose another name, or delete it first`);
   // Without its slash, the line for the program would also hide the findings in bft-test/replica.
   const texts = { ...sources, ".gitignore": `${language.buildFolder}\n.bft-sim\n/replica\n` };
   for (const [file, text] of Object.entries(texts)) {

@@ -67,8 +67,9 @@ export async function loadScenario(nameOrFile: string, report?: Report, guest?: 
   if (guest !== undefined && usual.ok && usual.scenario.plays.length === 1)
     throw misuse(`the scenario ${usual.scenario.name} is made for ${usual.scenario.plays[0]?.protocol} alone; use another one`);
   const parsed = guest === undefined || !usual.ok ? usual : parseScenario(text, guest);
-  if (parsed.ok) return parsed.scenario;
-  throw invalidFile("scenario", file, reported(file, parsed.problems, report));
+  if (!parsed.ok) throw invalidFile("scenario", file, reported(file, parsed.problems, report));
+  reported(file, parsed.doubts, report);
+  return parsed.scenario;
 }
 
 function textOf(file: string, bytes: Buffer): string {

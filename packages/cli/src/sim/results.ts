@@ -1,5 +1,6 @@
 import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
+import { isPresent, linkAt, unfinishedFor } from "@bft/modules";
 import { saveFile, writingTo } from "../command-line/output.js";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */
@@ -10,12 +11,15 @@ export class ResultsFolder {
     this.path = writingTo(out, "--out", () => {
       mkdirSync(out, { recursive: true });
       const folder = newFolder(out, stamp(now));
-      // Rename the link into place, so that `latest` is never missing.
-      const link = path.join(out, `.latest-${process.pid}`);
-      symlinkSync(path.basename(folder), link);
-      renameSync(link, path.join(out, "latest"));
+      linkLatest(folder);
       return folder;
     });
+  }
+
+  /** The shortest name of one of these files. */
+  nameOf(name: string): string {
+    const latest = path.join(path.dirname(this.path), LATEST);
+    return path.join(linkAt(latest) === path.basename(this.path) ? latest : this.path, name);
   }
 
   write(name: string, text: string): string {
@@ -23,6 +27,19 @@ export class ResultsFolder {
     saveFile(file, "--out", text);
     return file;
   }
+}
+
+const LATEST = "latest";
+const FOLDER_NAME = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d(?:-\d+)?$/;
+
+/** The results don't need the link, so a user's file with its name simply stays. */
+function linkLatest(folder: string): void {
+  const latest = path.join(path.dirname(folder), LATEST);
+  if (isPresent(latest) && !FOLDER_NAME.test(linkAt(latest) ?? "")) return;
+  // Rename the link into place, so that `latest` is never missing.
+  using link = unfinishedFor(latest);
+  symlinkSync(path.basename(folder), link.path);
+  renameSync(link.path, latest);
 }
 
 function newFolder(out: string, base: string): string {

@@ -2,7 +2,7 @@ import path from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { whyUnreadable } from "@bft/cluster/base/errors";
 import { distinct, truthy } from "@bft/core";
-import { natural, orNull, readJson } from "@bft/modules";
+import { isPresent, natural, orNull, readJson } from "@bft/modules";
 import { harmOf, isLead, riskOf } from "@bft/observe";
 import { type Budget, stopwatch, UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/runner";
 import { DOES_NOT_REPEAT, hasRandomNetwork, keptTranscript, type Plan, simulate, symptomOf, writeTranscript } from "@bft/sim";
@@ -240,7 +240,8 @@ export class Findings {
   /** Leaves a file alone that the user has edited meanwhile, or in which another shard has saved this finding. */
   #save(group: Group, text: string): void {
     const present = orNull(() => readKept(this.#folder, group.file));
-    if (present === null || present === group.text) writeWhole(path.join(pathsIn(this.#folder).findings, group.file), text);
+    const file = path.join(pathsIn(this.#folder).findings, group.file);
+    if (!isPresent(file) || present === group.text) writeWhole(file, text);
     group.text = text;
   }
 }

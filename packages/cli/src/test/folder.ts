@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { decodeText, namesIn, unfinishedFor } from "@bft/modules";
+import { beginsLike, decodeText, isPresent, namesIn, orNull, unfinishedFor } from "@bft/modules";
 import { writingTo } from "../command-line/output.js";
 import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 
@@ -16,13 +16,32 @@ export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | 
   };
 }
 
+export const OTHER_FOLDER = "choose another folder with --folder";
+
 /** Creates the files that a user expects there, unless they exist. */
 export function prepareFolder(folder: string): void {
   const templates = {
     [pathsIn(folder).known]: "# Findings that don't fail bft test. Each line has the id of one, and then the reason.\n",
-    [path.join(folder, ".gitignore")]: "/shards\n*.new-*\n",
+    [path.join(folder, ".gitignore")]: "/shards/*-of-*.json\n*.new-????????????????\n",
   };
-  for (const [file, text] of Object.entries(templates)) if (!existsSync(file)) writeWhole(file, text);
+  for (const [file, text] of Object.entries(templates)) if (!isPresent(file)) writeWhole(file, text);
+}
+
+/** Lets git ignore a whole folder, unless the user has files there. Returns whether bft has the folder to itself. */
+export function ignoreIfOwn(folder: string, ownNames: RegExp): boolean {
+  const file = path.join(folder, ".gitignore");
+  if (isPresent(file)) return beginsLike(file, /^\*\n$/);
+  const isOwn = namesIn(folder).every((name) => ownNames.test(name));
+  if (isOwn) writeWhole(file, "*\n");
+  return isOwn;
+}
+
+/** Deletes the logs and the data that a run on real processes has left under this name. */
+export function removeLogs(folder: string, name: string): void {
+  const logs = path.join(pathsIn(folder).logs, name);
+  const own = namesIn(logs).filter((each) => /^replica-\d+(?:\.log|-left-out\.txt)?$/.test(each));
+  for (const each of own) rmSync(path.join(logs, each), { recursive: true, force: true });
+  orNull(() => rmdirSync(logs));
 }
 
 /** A killed process leaves the old file or the new one. Other users, such as a later step of CI, can read it. */
@@ -65,13 +84,13 @@ export const UNCONFIRMED_NAME = /^unconfirmed-[\da-f]{8}\.(txt|yaml)$/;
 
 export function saveUnconfirmed(folder: string, { file, transcript }: UnconfirmedFile): void {
   const at = (name: string) => path.join(pathsIn(folder).unconfirmed, name);
-  writeWhole(at(".gitignore"), "*\n");
-  if (!existsSync(at(file))) writeWhole(at(file), transcript);
+  ignoreIfOwn(at("."), UNCONFIRMED_NAME);
+  if (!isPresent(at(file))) writeWhole(at(file), transcript);
   const writtenAt = (name: string) => statSync(at(name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const others = namesIn(at(".")).filter((name) => UNCONFIRMED_NAME.test(name) && name !== file);
   const oldest = others.sort((a, b) => writtenAt(b) - writtenAt(a)).slice(UNCONFIRMED_KEPT - 1);
   for (const name of oldest) {
     rmSync(at(name), { force: true });
-    rmSync(path.join(pathsIn(folder).logs, path.parse(name).name), { recursive: true, force: true });
+    removeLogs(folder, path.parse(name).name);
   }
 }

@@ -1,25 +1,27 @@
-import { existsSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import path from "node:path";
 import { CliError } from "@bft/cluster/base/errors";
 import { groupBy, listed, truthy, without } from "@bft/core";
-import { namesIn, orNull, readJson } from "@bft/modules";
+import { isPresent, namesIn, orNull, readJson, refuseUnlessOwn } from "@bft/modules";
 import type { GenericSchema } from "valibot";
 import { writingTo } from "../command-line/output.js";
 import type { Shard } from "../experiment/shard.js";
 import { fileBeside } from "../sim/places.js";
 import { codeToCompare } from "./code.js";
-import { pathsIn, readBounded, saveUnconfirmed, writeWhole } from "./folder.js";
+import { OTHER_FOLDER, pathsIn, readBounded, saveUnconfirmed, writeWhole } from "./folder.js";
 import { fileNameFor, keptFilesIn, readKept } from "./kept.js";
 import { type Entry, REPORT, type Report } from "./report.js";
 import { isOfSameProtocol, sortReports } from "./sorting.js";
 import { entriesOf, type Gathered, unconfirmedIn } from "./verdict.js";
 
 const REPORT_BYTES_MAX = 256 << 20;
+const OWN_REPORT = /^\{"(?:test":\{"|protocol":")|^$/;
 
 const fileOf = (folder: string, { index, of }: Shard) => path.join(pathsIn(folder).shards, `${index}-of-${of}.json`);
 
 /** A shard calls this first. If it is killed, its report of an earlier day must not count. */
 export function forgetReport(folder: string, shard: Shard): void {
+  refuseUnlessOwn(fileOf(folder, shard), OWN_REPORT, OTHER_FOLDER);
   writingTo(folder, "--folder", () => rmSync(fileOf(folder, shard), { force: true }));
 }
 
@@ -125,7 +127,7 @@ function saveFinding(folder: string, entry: Entry, same: readonly Entry[]): stri
   const { transcripts, scenarios } = keptFilesIn(folder);
   const present = [entry.file, ...transcripts, ...scenarios].find(hasIt);
   if (present !== undefined) return present;
-  const name = fileNameFor(entry.id, (each) => !existsSync(at(each)), entry.live ? ".yaml" : ".txt");
+  const name = fileNameFor(entry.id, (each) => !isPresent(at(each)), entry.live ? ".yaml" : ".txt");
   writeWhole(at(name), text);
   return name;
 }

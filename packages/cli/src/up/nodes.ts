@@ -12,7 +12,7 @@ import {
   requireProgram,
   sourceOf,
 } from "@bft/nodes";
-import { ClusterPaths, clusterExists } from "@bft/replica";
+import { ClusterPaths, clusterExists, obstacleTo, refuseTaken } from "@bft/replica";
 
 /** The flags of `bft up` that only its own replicas understand. */
 const NOT_FOR_NODES = [
@@ -49,7 +49,7 @@ export async function prepareNodes(request: Request, refuseIfInUse: () => Promis
     const next = fresh ? `stop it first with: bft down${at}` : `watch it with: bft dashboard${at}`;
     throw new CliError("already-running", `the cluster in ${dir} is already running; ${next}`);
   }
-  await killNodes(dir);
+  if (obstacleTo(dir, new ClusterPaths(dir).supervisor) === null) await killNodes(dir);
   const there = fresh ? null : nodesIn(dir);
   const flag = NOT_FOR_NODES.find((name) => request[name] !== undefined);
   if (there !== null) {
@@ -66,6 +66,7 @@ export async function prepareNodes(request: Request, refuseIfInUse: () => Promis
     if (!fresh) throw new CliError("other-node", `the cluster in ${dir} runs bft's own replicas; ${REPLACE}`);
     await refuseIfInUse();
   }
+  refuseTaken(dir, [new ClusterPaths(dir).supervisor]);
   if (!fresh && existsSync(new ClusterPaths(dir).supervisorLog))
     throw new CliError("no-config", `${dir} contains the data of nodes, but not their cluster.json; ${REPLACE}`);
   return { cluster: await createNodes(dir, { ...request, node }), created: true };

@@ -9,7 +9,7 @@ import { submitToTry } from "@bft/cluster/folder/examples";
 import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
 import { tooFewText } from "@bft/cluster/model/classic";
 import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
-import { killAll, stopAll } from "@bft/cluster/running/stop";
+import { stopOwn } from "@bft/cluster/running/stop";
 import { adviceAbout, isCustomModule, isLogName, mostFaulty, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
 import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
 import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
@@ -22,12 +22,16 @@ import {
   type CreateClusterOptions,
   changeCluster,
   clusterExists,
+  contentOf,
   convertFormat2,
   createCluster,
   DEFAULT_TIMEOUTS,
+  dropLifeline,
   isMadeFrom,
   isOfOneMachine,
   isSpread,
+  keepOutOfGit,
+  type Lifeline,
   loadCluster,
   openLifeline,
   quorumsOf,
@@ -50,7 +54,8 @@ import { span } from "../terminal/line.js";
 import { warnOfDifferences } from "../user-code/differences.js";
 import { refuseFlagsOfClassics, refuseUnfitFlags } from "./classic.js";
 import { protocolChanged, serviceToReplicate, sourceChanged } from "./custom-service.js";
-import { lockCluster, watchDown } from "./lock.js";
+import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.js";
+import { type EndWatch, lockCluster, watchForEnd } from "./lock.js";
 import { type NodesRequest, prepareNodes } from "./nodes.js";
 
 /** So many liars have thousands of routes for their blocks (docs/dag.md). */
@@ -60,7 +65,7 @@ interface Start {
   readonly cluster: AnyCluster;
   readonly created: boolean;
   readonly stopping: AbortController;
-  readonly isDownAsked: () => boolean;
+  readonly end: EndWatch;
   readonly output: Output;
 }
 
@@ -77,10 +82,14 @@ export async function runCluster(request: RunRequest, { output, signals }: Conte
   refuseIfEnded(dir);
   using lock = lockCluster(dir);
   const { cluster, created } = await prepare(request, output);
+  // An earlier `bft up` can still be there, although all its replicas are down.
+  dropLifeline(dir);
+  keepOutOfGit(dir);
   const stopping = new AbortController();
-  using down = watchDown(dir, () => stopping.abort());
-  const start = { cluster, created, stopping, isDownAsked: down.isAsked, output };
+  using end = watchForEnd(dir, () => stopping.abort());
+  const start = { cluster, created, stopping, end, output };
   announce(start);
+  output.warn(request.fresh ? keptFilesNote(dir) : null, exposedKeysNote(dir), created ? otherClusterNote(dir) : null);
   if (detach) return (await leaveRunning(start)) ? 0 : 1;
   await keepRunning(start, dashboard && !output.json && hasScreen(), signals(), lock.release);
   return 0;
@@ -129,7 +138,7 @@ async function leaveRunning(start: Start): Promise<boolean> {
   const { quorum } = system;
   const beganMs = performance.now();
   const outcome = await startReplicas(start, startReport(output, system, "all"));
-  if (start.isDownAsked()) throw new CliError("stopped", "bft down stopped the cluster before it was up");
+  if (start.end.isDownAsked()) throw new CliError("stopped", "bft down stopped the cluster before it was up");
   output.object(upJson(start, outcome));
   const { started, failed } = outcome;
   const at = dirFlag(cluster.dir);
@@ -148,11 +157,11 @@ async function leaveRunning(start: Start): Promise<boolean> {
   return voting >= quorum;
 }
 
-function startReplicas({ cluster, stopping, isDownAsked }: Start, report: StartReport): Promise<StartOutcome> {
+function startReplicas({ cluster, stopping, end }: Start, report: StartReport): Promise<StartOutcome> {
   return running(cluster)
     .start(report, stopping.signal)
     .catch((error: unknown) => {
-      if (isDownAsked()) return { started: [], failed: [] };
+      if (end.isDownAsked()) return { started: [], failed: [] };
       throw error;
     });
 }
@@ -161,6 +170,7 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
   const { cluster, stopping, output } = start;
   const until = stopping.signal.aborted ? Promise.resolve() : once(stopping.signal, "abort");
   const lifeline = await openLifeline(cluster.dir);
+  start.end.follow(lifeline);
   void signals.first.then(() => stopping.abort());
   try {
     const report = startReport(output, running(cluster).quorums, showsDashboard ? "problems" : "all");
@@ -172,9 +182,8 @@ async function keepRunning(start: Start, showsDashboard: boolean, signals: Signa
     if (!stopping.signal.aborted) await stayWith(start, showsDashboard, until);
     stopping.abort();
     await starting;
-    await stop(start, signals);
+    await stop(start, lifeline, signals);
   } finally {
-    // The lifeline is a socket of this process. Each replica connects to it, and stops when the connection closes.
     await lifeline.close();
   }
 }
@@ -191,15 +200,16 @@ async function stayWith({ cluster, output }: Start, showsDashboard: boolean, unt
 }
 
 /** A second signal kills the replicas that are still stopping. */
-async function stop({ cluster, isDownAsked, output }: Start, signals: Signals): Promise<void> {
-  const byDown = isDownAsked();
-  const stopping = stopAll(cluster);
-  const inOrder = await Promise.race([stopping.then(() => true), signals.second.then(() => false)]);
-  if (!inOrder) await killAll(cluster);
-  const stopped = await stopping;
-  const did = byDown ? "stopped by bft down" : `stopped ${counted(stopped.length, "replica")}`;
-  output.note(`${did}; bft up${dirFlag(cluster.dir)} continues with the data in ${cluster.dir}`);
-  output.object({ event: "down", stopped });
+async function stop({ cluster, end, output }: Start, lifeline: Lifeline, signals: Signals): Promise<void> {
+  const { dir } = cluster;
+  const byDown = end.isDownAsked();
+  const stopped = await stopOwn(cluster, lifeline, signals.second);
+  const next = `bft up${dirFlag(dir)} continues with the data in ${dir}`;
+  if (byDown) output.note(`stopped by bft down; ${next}`);
+  else if (stopped !== null) output.note(`stopped ${counted(stopped.length, "replica")}; ${next}`);
+  else if (clusterExists(dir)) output.note(`this command no longer controls the cluster; see: bft status${dirFlag(dir)}`);
+  else output.note(`${dir} was moved or deleted, so its replicas stop; after a move, bft up continues in the new place`);
+  output.object({ event: "down", stopped: stopped ?? [] });
 }
 
 function upJson({ cluster, created }: Start, { started, failed }: StartOutcome) {
@@ -276,8 +286,9 @@ function refuseIfNameless(dir: string): void {
   const { config, copyOf } = new ClusterPaths(dir);
   // When bft deletes a cluster, it begins with the folder of the spare cluster.json.
   // If that folder is gone, the data is only a leftover.
-  if (!existsSync(dirname(copyOf(config)))) return;
-  const ids = replicasIn(dir);
+  const own = contentOf(dir).own.map(({ path }) => path);
+  if (!own.includes(dirname(copyOf(config)))) return;
+  const ids = replicasIn(dir).filter((id) => own.includes(new ClusterPaths(dir).replica(id)));
   if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;
   const next = `copy it back from where you keep it, or delete the data and start again with: bft up --fresh${dirFlag(dir)}`;
   throw new CliError("no-config", `${dir} contains the data of ${replicasNamed(ids)}, but not their cluster.json; ${next}`);

@@ -24,6 +24,13 @@ describe("the results folder", () => {
     expect(readlinkSync(path.join(out, "latest"))).to.equal("2026-01-31T14-05-09-3");
   });
 
+  it("leaves a user's file named `latest` alone, and then names its files by their real folder", () => {
+    writeFileSync(path.join(out, "latest"), "mine");
+    const folder = new ResultsFolder(out);
+    expect(folder.nameOf("a.txt")).to.equal(path.join(folder.path, "a.txt"));
+    expect(readFileSync(path.join(out, "latest"), "utf8")).to.equal("mine");
+  });
+
   it("cannot be created if part of its path is a file", () => {
     const file = path.join(out, "file");
     writeFileSync(file, "");

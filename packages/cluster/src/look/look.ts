@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
 import { ClusterError, reasonOf } from "@bft/modules";
-import { askNodes, type NodeCluster } from "@bft/nodes";
-import { AdminClient, accessTo, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
+import { askNodes, type NodeCluster, whyNodesStopped } from "@bft/nodes";
+import { AdminClient, accessTo, otherUserText, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { type ClusterModel, factsOf } from "../model/model.js";
@@ -38,7 +38,8 @@ async function lookAgain(cluster: Cluster, before: ClusterModel | null, patience
 
 export async function lookAtNodes({ dir, config }: NodeCluster, silentMs?: number): Promise<WatchAction<"nodes">> {
   const view = await askNodes(dir, "look", null, silentMs).catch((error: unknown) => {
-    if (error instanceof ClusterError && error.code === "not-running") return stoppedView(config.replicas.length);
+    if (error instanceof ClusterError && error.code === "not-running")
+      return stoppedView(config.replicas.length, whyNodesStopped(dir));
     throw error;
   });
   return { kind: "nodes", atMs: Date.now(), view };
@@ -53,15 +54,15 @@ async function lookAtReplica({ dir, config }: Cluster, id: number, patienceMs: n
   };
   if (access === "network") return [await ask().catch((error) => unreached(id, whyUnreached(error), false))];
   const seen = lookAtProcess(dir, id);
-  if (seen.process !== "running") return [seen];
+  if (stateIn(seen) !== "running") return [seen];
   const asking = ask(patienceMs).catch(() => null);
   const answer = await Promise.race([asking, setTimeout(patienceMs, null, { ref: false })]);
   if (answer !== null) return [seen, answer];
   const after = lookAtProcess(dir, id);
-  return after.process === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];
+  return stateIn(after) === "running" ? [after, { kind: "lost", id, atMs: after.atMs }] : [after];
 }
 
-export function unreached(id: number, why: string, isNews: boolean): WatchAction {
+export function unreached(id: number, why: string, isNews: boolean): WatchAction<"unreached"> {
   return { kind: "unreached", id, atMs: Date.now(), why, isNews };
 }
 
@@ -69,8 +70,14 @@ export function whyUnreached(error: unknown): string {
   return error instanceof UnreachableError ? error.why : reasonOf(error);
 }
 
-export function lookAtProcess(dir: string, id: number): WatchAction<"process"> {
+export function stateIn(seen: WatchAction<"process" | "unreached">): WatchAction<"process">["process"] | null {
+  return seen.kind === "process" ? seen.process : null;
+}
+
+export function lookAtProcess(dir: string, id: number): WatchAction<"process" | "unreached"> {
   const found = replicaProcess(dir, id);
+  if (found !== null && found.otherUser !== null)
+    return unreached(id, `it ${otherUserText(dir, { pid: found.pid, uid: found.otherUser })}`, false);
   const seen = { kind: "process", id, atMs: Date.now() } as const;
   if (found === null) return { ...seen, process: "down", pid: null, replay: null, whyDown: whyStopped(dir, id) };
   return { ...seen, process: found.state, pid: found.pid, replay: found.replay, whyDown: null };

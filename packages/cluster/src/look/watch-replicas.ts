@@ -4,7 +4,7 @@ import { followedCluster } from "../folder/followed-cluster.js";
 import { ONLY_OPERATOR } from "../model/links.js";
 import { factsOf } from "../model/model.js";
 import { SILENT_AFTER_MS, type WatchAction } from "../model/observe.js";
-import { lookAtProcess, unreached, whyUnreached } from "./look.js";
+import { lookAtProcess, stateIn, unreached, whyUnreached } from "./look.js";
 import { TICK_MS, type Watcher } from "./watcher.js";
 
 const CONNECT_TIMEOUT_MS = 1000;
@@ -40,12 +40,12 @@ export function watchReplicas(given: Cluster, report: (action: WatchAction) => v
       }
       if (!all && running.has(id) && Date.now() - (heardAtMs.get(id) ?? 0) < 2 * TICK_MS) continue;
       const seen = lookAtProcess(dir, id);
-      if (seen.process === "running") running.add(id);
+      if (stateIn(seen) === "running") running.add(id);
       else running.delete(id);
       onAction(seen);
       // Otherwise, a status that is still on its way would mark the replica as running again.
-      if (seen.process === "down") admins.get(id)?.close();
-      if (seen.process === "running" && !admins.has(id)) void connect(id);
+      if (stateIn(seen) === "down") admins.get(id)?.close();
+      if (stateIn(seen) === "running" && !admins.has(id)) void connect(id);
     }
   }
 

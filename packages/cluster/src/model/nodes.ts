@@ -15,13 +15,13 @@ const QUIET_MS = 8_000;
 const BEHIND_BLOCKS = 5;
 
 /** The view of a cluster whose supervisor doesn't run. */
-export function stoppedView(replicas: number): NodesView {
+export function stoppedView(replicas: number, whyDown: string | null = null): NodesView {
   const down = { isTwin: false, process: "down", pid: null, height: null, position: null, failure: null, problem: null } as const;
   const nodes = range(replicas).map((replica) => ({
     ...down,
     replica,
     hasHalted: false,
-    whyDown: null,
+    whyDown,
     isReady: false,
     log: "",
   }));

@@ -1,6 +1,14 @@
 import { reasonOf } from "@bft/modules";
-import { ClusterPaths, holdLifeline, reportStart, serveSocket, takeLock } from "@bft/replica";
-import { endWithFolder } from "@bft/replica/process";
+import {
+  ClusterPaths,
+  HeldFile,
+  holdLifeline,
+  keepNodeOutOfGit,
+  reportStart,
+  type SocketServer,
+  serveSocket,
+  takeLock,
+} from "@bft/replica";
 import { nodesIn, sourceOf } from "../config.js";
 import { killLeftovers } from "../process-groups.js";
 import { loadSystem } from "../system.js";
@@ -11,6 +19,7 @@ import { Supervisor } from "./supervisor.js";
 export async function runSupervisor(dir: string): Promise<void> {
   const paths = new ClusterPaths(dir);
   let supervisor: Supervisor | null = null;
+  let server: SocketServer | null = null;
   const stop = async () => {
     await supervisor?.stop();
     process.exit();
@@ -25,13 +34,21 @@ export async function runSupervisor(dir: string): Promise<void> {
   });
   try {
     const cluster = nodesIn(dir);
-    if (cluster === null || takeLock(paths.supervisorProcess) === null) throw new Error("another command uses their folder");
+    const lock = cluster && takeLock(paths.supervisorProcess);
+    if (cluster === null || lock === null) throw new Error("another command uses their folder");
+    for (const { id } of cluster.config.replicas) keepNodeOutOfGit(dir, id);
     await holdLifeline(dir, stop);
-    endWithFolder(dir, () => void supervisor?.nodes.map((node) => node.end("SIGKILL")));
+    const held = new HeldFile(paths.supervisorProcess);
+    const endAtOnce = (whyEnded: string) => {
+      held.overwrite(JSON.stringify({ ...lock.holder, whyEnded }));
+      for (const node of supervisor?.nodes ?? []) void node.end("SIGKILL");
+      process.kill(process.pid, "SIGKILL");
+    };
+    held.watch(endAtOnce, () => server?.renew(() => paths.supervisorSocket));
     await killLeftovers(dir);
     const running = new Supervisor(cluster, loadSystem(sourceOf(cluster.config)));
     supervisor = running;
-    await serveSocket(paths.supervisorSocket, (socket) => serve(running, socket));
+    server = await serveSocket(paths.supervisorSocket, (socket) => serve(running, socket));
     await running.start();
     process.off("disconnect", stop);
     await reportStart({ recovers: null });

@@ -1,5 +1,5 @@
 import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
-import { clientId, clientPrincipal, isCustomModule, jsonIn, range, without } from "@bft/core";
+import { clientId, clientPrincipal, isCustomModule, jsonIn, range, truthy, without } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import {
   ClusterError,
@@ -30,6 +30,7 @@ import {
 } from "../cluster/config.js";
 import { readCode } from "../cluster/custom-module.js";
 import { isOfOneMachine, loadCluster } from "../cluster/directory.js";
+import { obstacleTo, takenIn } from "../cluster/own-files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { serviceInUse } from "../cluster/service.js";
 import { type Lock, takeLock } from "../processes/lock.js";
@@ -67,7 +68,7 @@ type ClientLease = Lock & { readonly id: number };
 
 /** Reserves an identity, because two processes with the same identity would get each other's replies. */
 export function leaseClient(paths: ClusterPaths, clients: number, except: Iterable<number> = []): ClientLease {
-  return leaseFirst(paths, without(range(clients), ...except), whyNoClient(paths, clients));
+  return leaseFirst(paths, without(range(clients), ...except), () => whyNoClient(paths, clients));
 }
 
 function whyNoClient({ dir }: ClusterPaths, clients: number): string {
@@ -84,18 +85,23 @@ export function leaseLyingClient(paths: ClusterPaths, clients: number, except: I
   // Prefer identities that have not lied yet, because a lie can leave an identity unusable.
   const fresh = upper.filter((id) => !existsSync(paths.clientLied(id)));
   const why = "all identities for lying clients are in use; wait until another lying client ends";
-  const lease = leaseFirst(paths, [...fresh, ...upper], why);
-  writeFileSync(paths.clientLied(lease.id), "", { mode: 0o600 });
+  const lease = leaseFirst(paths, [...fresh, ...upper], () => why);
+  writeFileSync(paths.clientLied(lease.id), "", { mode: 0o600, flag: "a" });
   return lease;
 }
 
-function leaseFirst(paths: ClusterPaths, ids: readonly number[], whyNone: string): ClientLease {
+function leaseFirst(paths: ClusterPaths, ids: readonly number[], whyNone: () => string): ClientLease {
+  let obstacle: string | null = null;
   for (const id of ids) {
     if (existsSync(paths.clientGiven(id))) continue;
+    // Skip an identity if a file of the user has one of its names.
+    const files = [paths.clientLease(id), paths.clientHistory(id)];
+    obstacle = truthy(files.map((file) => obstacleTo(paths.dir, file)))[0] ?? null;
+    if (obstacle !== null) continue;
     const lock = takeLock(paths.clientLease(id));
     if (lock !== null) return { ...lock, id };
   }
-  throw new ClusterError("no-free-client", whyNone);
+  throw obstacle === null ? new ClusterError("no-free-client", whyNone()) : takenIn(paths.dir, obstacle);
 }
 
 /** Lets a program on another host use the cluster. Whoever has the file is that client. */

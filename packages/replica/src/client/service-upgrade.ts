@@ -3,6 +3,7 @@ import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
 import { type BuiltService, ClusterError } from "@bft/modules";
 import { operatorSigning, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
+import { refuseTaken } from "../cluster/own-files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { buildsLike, codeDigest, noteServiceInUse } from "../cluster/service.js";
 import { ClusterClient, type SubmitOutcome } from "./cluster-client.js";
@@ -21,6 +22,7 @@ export async function changeServiceCode(dir: string, built: BuiltService) {
       `the service ${config.service} is part of bft, so its code cannot change; to continue with your own, use bft backup, then bft restore --service`,
     );
   requireOperator(dir, config);
+  refuseTaken(dir, [paths.serviceInUse]);
   // Open the client first, because `open` explains the problem if the folder lacks the operator's key.
   await using client = await ClusterClient.open(dir);
   const sign = operatorSigning(paths, config);

@@ -2,12 +2,15 @@ import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileS
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { truthy } from "@bft/core";
-import { ClusterError, dirFlag, openFile, textIfThere } from "@bft/modules";
+import { ClusterError, dirFlag, openFile, replaceFile, takenError, textIfThere } from "@bft/modules";
+import { obstacleTo } from "./own-files.js";
 import type { ClusterPaths } from "./paths.js";
 
 export function writeLie(paths: ClusterPaths, name: string, code: string): void {
+  const obstacle = obstacleTo(paths.dir, paths.lie(name));
+  if (obstacle !== null) throw takenError(obstacle, "give the file of your lie another name");
   mkdirSync(paths.lies, { recursive: true });
-  writeFileSync(paths.lie(name), code);
+  replaceFile(paths.lie(name), code);
 }
 
 /** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. */

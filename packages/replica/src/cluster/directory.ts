@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { isCustomModule, jsonIn, objectOf, range, truthy } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
@@ -23,7 +23,8 @@ import * as v from "valibot";
 import { freePorts, givenPorts } from "../ports.js";
 import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSION_WITH_NODES, VERSIONS } from "./config.js";
 import { readCode } from "./custom-module.js";
-import { newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
+import { keyFilesOf, newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
+import { refuseTaken } from "./own-files.js";
 import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
 import { fittedTimeouts } from "./timeouts.js";
 
@@ -172,6 +173,7 @@ export async function changeCluster(dir: string, changes: ClusterChanges): Promi
   // Earlier releases created clusters without an operator's key.
   const operatorKey = old.operator === null ? newKey(OPERATOR) : null;
   const keys = truthy([...added, operatorKey]);
+  refuseTaken(dir, keyFilesOf(paths, keys));
   if (keys.length > 0) await writeKeys(paths, keys);
   const operator = operatorKey === null ? old.operator : publicPart(operatorKey).publicKey;
   const members = { replicas, clients: [...old.clients, ...added.map(publicPart)], operator };
@@ -197,23 +199,6 @@ export async function chooseMetrics(
   }
   if (wish !== undefined) await givenPorts(wish, ports.length, "--metrics");
   return metrics;
-}
-
-/** Deletes the files that the cluster created, and no others. Its replicas must be down. */
-export async function removeCluster(dir: string): Promise<void> {
-  const paths = new ClusterPaths(dir);
-  const replicas = replicasIn(dir);
-  const sockets = [paths.lifeline, ...replicas.map((id) => paths.adminSocket(id))];
-  // The order matters, because a crash can interrupt the deletion.
-  // Delete `copies` before `cluster.json`, and `cluster.json` before the data, or the rest would look like a damaged
-  // cluster. The keys stay longer, because they tell `createCluster` to finish the deletion.
-  const folders = [paths.copies, paths.lies, paths.clients];
-  const records = [paths.allEarlier, paths.history, paths.instances, paths.evidence, paths.verdicts];
-  const code = [paths.service, paths.serviceInUse, paths.protocol, paths.initialState];
-  const files = [...folders, paths.converted, paths.config, ...records, ...code, paths.sockets, paths.keys];
-  for (const path of [...files, ...sockets, ...replicas.map(paths.collecting), ...replicas.map(paths.replica)])
-    rmSync(path, { recursive: true, force: true });
-  rmSync(paths.supervisor, { recursive: true, force: true });
 }
 
 /** The replicas that have a folder. Works even if the configuration is damaged. */

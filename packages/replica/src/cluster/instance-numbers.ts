@@ -1,6 +1,7 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { makeFolder, namesIn, numbersIn, syncFolder, systemCode } from "@bft/modules";
+import { contentOf, removeOwn } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
 
 /** Far more than the commands that can run at once. */
@@ -16,7 +17,7 @@ export function newInstanceNumber(dir: string, known: number): number {
   let number = Math.max(known, ...numbersIn(namesIn(folder), /^(\d{1,15})$/)) + 1;
   while (!creates(join(folder, String(number)))) number += 1;
   syncFolder(folder);
-  rmSync(join(folder, String(number - FILES_KEPT)), { force: true });
+  removeOwn(contentOf(dir, join(folder, String(number - FILES_KEPT))).own);
   return number;
 }
 

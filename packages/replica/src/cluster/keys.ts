@@ -1,10 +1,11 @@
-import { existsSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { existsSync, renameSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { join } from "node:path";
 import { clientId, clientPrincipal, range, replicaId, replicaPrincipal, toHex, truthy } from "@bft/core";
 import { ignoring, makeFolder, syncFolder } from "@bft/modules";
 import { generateKeyPair, KeyFileError, type Member, type PrincipalKey, readKeyFile, selectScheme, writeKeyFile } from "@bft/net";
 import type { ClusterConfig } from "./config.js";
+import { keepKeysOutOfGit } from "./git-ignore.js";
+import { refuseTaken } from "./own-files.js";
 import type { ClusterPaths } from "./paths.js";
 
 export function newKey(principal: Member): PrincipalKey {
@@ -30,13 +31,18 @@ export function publicPart({ principal, publicKey }: PrincipalKey): { readonly i
 /** Syncs all files at once, which is much faster than one by one. */
 export async function writeKeys(paths: ClusterPaths, keys: readonly PrincipalKey[]): Promise<void> {
   makeFolder(paths.keys);
+  keepKeysOutOfGit(paths.dir);
   for (const key of keys) replaceKey(pathOfKey(paths, key.principal), key);
-  const syncs = readdirSync(paths.keys).map(async (name) => {
-    await using file = await open(join(paths.keys, name));
+  const syncs = keyFilesOf(paths, keys).map(async (path) => {
+    await using file = await open(path);
     await file.sync();
   });
   await Promise.all(syncs);
   syncFolder(paths.keys);
+}
+
+export function keyFilesOf(paths: ClusterPaths, keys: readonly PrincipalKey[]): readonly string[] {
+  return keys.map(({ principal }) => pathOfKey(paths, principal));
 }
 
 export function replaceKey(path: string, key: PrincipalKey): void {
@@ -90,6 +96,7 @@ export function nextClientKeyIn(paths: ClusterPaths, id: number): PrincipalKey {
   const file = paths.nextClientKey(id);
   const kept = keyAt(file);
   if (kept !== undefined) return kept;
+  refuseTaken(paths.dir, [file]);
   const key = newClientKey(id);
   replaceKey(file, key);
   syncFolder(paths.keys);

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
+import { mkdirSync, renameSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import {
   areUneven,
@@ -12,6 +12,7 @@ import {
   type Staked,
   stakesField,
   toHex,
+  truthy,
   unknownFields,
   windowOf,
 } from "@bft/core";
@@ -30,6 +31,7 @@ import {
   ClusterError,
   defaultExportOf,
   dirFlag,
+  isPresent,
   makeFolder,
   reasonOf,
   shellWord,
@@ -63,13 +65,15 @@ import {
   clusterExists,
   given,
   loadCluster,
-  removeCluster,
   type Settings,
   writeConfig,
   writeWithCopy,
 } from "./directory.js";
-import { newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
+import { keepOutOfGit } from "./git-ignore.js";
+import { keyFilesOf, newClientKeys, newKey, newReplicaKey, publicPart, writeKeys } from "./keys.js";
+import { contentOf } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
+import { makeRoomForCluster } from "./replace.js";
 import { codeDigest, relativeTo } from "./service.js";
 import { crowdingOf, fittedTimeouts } from "./timeouts.js";
 
@@ -138,8 +142,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));
   const { config, keys } = withMembers(plan, faults, addresses);
-  // An interrupted deletion or creation of a cluster leaves keys without a configuration.
-  if (exists || existsSync(new ClusterPaths(dir).replicaKey(0))) await removeCluster(dir);
+  makeRoomForCluster(dir, count, filesOf(new ClusterPaths(dir), plan, keys));
   const timeouts = options.timeouts ?? fittedTimeouts(count, options.leastTimeouts);
   const roundMs = options.classic?.roundMs ?? crowdingOf(count) * DEFAULT_ROUND_MS;
   await writeFolder(
@@ -148,7 +151,15 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
     keys,
     plan,
   );
+  keepOutOfGit(dir);
   return loadCluster(dir);
+}
+
+/** The files that `writeFolder` writes only for some clusters. */
+function filesOf(paths: ClusterPaths, plan: Plan, keys: readonly PrincipalKey[]): readonly string[] {
+  const code = truthy([plan.serviceCode !== null && paths.service, plan.protocolCode !== null && paths.protocol]);
+  const state = plan.initial === null ? [] : [paths.initialState, `${paths.initialState}.new`];
+  return [...keyFilesOf(paths, keys), ...code, ...code.map(paths.copyOf), ...state];
 }
 
 function sizeOfClassic({ settings }: Plan, { faults, classic }: CreateClusterOptions): number {
@@ -183,7 +194,7 @@ export const OPERATOR_FOLDER = "operator";
 export async function createHostFolders(options: CreateHostFoldersOptions): Promise<ClusterConfig> {
   const { hosts } = options;
   const dir = resolve(options.dir);
-  if (existsSync(dir))
+  if (isPresent(dir))
     throw new ClusterError("cluster-exists", `${options.dir} already exists; choose the name of a new folder with --dir`);
   // All new folders are directly in `dir`, so the relative paths of the service's sources are the same for all.
   const plan = planOf({ ...options, dir: join(dir, OPERATOR_FOLDER) });
@@ -259,24 +270,30 @@ function withMembers(plan: Plan, faults: number, addresses: readonly Omit<Replic
 async function writeFolder(dir: string, config: ClusterConfig, keys: readonly PrincipalKey[], plan: Plan): Promise<void> {
   const { initial, serviceCode, protocolCode } = plan;
   const paths = new ClusterPaths(dir);
-  makeFolder(paths.dir);
-  refuseOpenFolder(paths.dir);
+  makeClusterFolder(dir);
+  makeFolder(paths.keys);
+  refuseOpenFolder(paths.keys);
+  // The keys come first, because they show that the other files are bft's if this function is interrupted.
+  await writeKeys(paths, keys);
   if (initial !== null) await writeState(paths.initialState, { seq: 0, root: initial });
   // `NEVER_VOTED` tells a replica that it is new.
   // On several hosts, a replica asks the others instead (core/src/runtime/start-up/first-start.ts).
   for (const { id } of isSpread(config) ? [] : config.replicas) {
     const folder = paths.replica(id);
     makeFolder(folder);
-    // An interrupted deletion can have left files. Keep the folder itself, because it can be a mount point.
-    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
     writeSuperblock(folder, NEVER_VOTED);
   }
   if (serviceCode !== null) writeWithCopy(paths, paths.service, serviceCode);
   if (protocolCode !== null) writeWithCopy(paths, paths.protocol, protocolCode);
-  await writeKeys(paths, keys);
   // The configuration comes last, so that a folder with a configuration is always complete.
   writeConfig(paths, { ...config, initial: initial && rootDigest(initial, sha256) });
   syncFolder(paths.dir);
+}
+
+/** Closes the folder to other users, unless it is shared with the user's files. Its subfolders are always closed. */
+export function makeClusterFolder(dir: string): void {
+  const isShared = resolve(dir) === process.cwd() || contentOf(dir).foreign.length > 0;
+  if (!isShared) makeFolder(dir);
 }
 
 /** Some file systems let other users in even after `makeFolder`, such as Windows folders under WSL. */

@@ -1,11 +1,14 @@
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { ClusterError, ignoring, linkAt, namesIn, orNull } from "@bft/modules";
+import { ClusterError, ignoring, isPresent, linkAt, namesIn, orNull, takenError } from "@bft/modules";
 import { sha256 } from "@bft/net";
 
 /** The longest path that a socket can have on both Linux and macOS. */
 const SOCKET_PATH_BYTES_MAX = 103;
+
+/** Where the link `sockets` leads. */
+export const SOCKET_FOLDER = /\/bft-\d+$/;
 
 /** A base class sets `dir` before the fields of `ClusterPaths` need it. */
 class Folder {
@@ -42,6 +45,8 @@ export class ClusterPaths extends Folder {
   readonly sockets = join(this.dir, "sockets");
   /** The lock of the command that creates, starts or changes the cluster. */
   readonly start = join(this.dir, "start.json");
+  /** `bft down` creates this file, so that a `bft up` that is starting or watching the cluster ends. */
+  readonly downAsked = join(this.dir, "down-asked");
   /** The files of the process that runs a cluster of nodes. */
   readonly supervisor = join(this.dir, "node-supervisor");
   readonly supervisorProcess = join(this.supervisor, "process.json");
@@ -55,6 +60,7 @@ export class ClusterPaths extends Folder {
   /** This key will replace the key of a revoked client. */
   readonly nextClientKey = (id: number): string => join(this.keys, `next-client-${id}.json`);
   readonly clientLease = (id: number): string => join(this.clients, `client-${id}.json`);
+  readonly clientHistory = (id: number): string => join(this.history, `client-${id}.jsonl`);
   readonly clientLied = (id: number): string => join(this.clients, `client-${id}.lied`);
 
   /**
@@ -120,11 +126,13 @@ export class ClusterPaths extends Folder {
    */
   #socketFolder(name: string): string {
     const known = linkAt(this.sockets);
+    const isOwn = known === null ? !isPresent(this.sockets) : SOCKET_FOLDER.test(known);
+    if (!isOwn) throw takenError(this.sockets, "use a folder with a shorter path");
     if (known !== null && existsSync(known)) return checkedFolder(known);
     const fits = Buffer.byteLength(join(tmpdir(), CUSTOM_FOLDER, name)) <= SOCKET_PATH_BYTES_MAX;
     const folder = checkedFolder(join(fits ? tmpdir() : "/tmp", CUSTOM_FOLDER));
     // These calls fail if the cluster does not exist, or if another process has just created the link.
-    orNull(() => rmSync(this.sockets, { force: true }));
+    if (known !== null) orNull(() => rmSync(this.sockets, { force: true }));
     orNull(() => symlinkSync(folder, this.sockets));
     return folder;
   }
@@ -132,7 +140,8 @@ export class ClusterPaths extends Folder {
 
 /** True if `dir` is one of the folders in `earlier`. */
 export function hasEnded(dir: string): boolean {
-  return existsSync(new ClusterPaths(dir).proofOfEnd);
+  const { proofOfEnd, keys, config } = new ClusterPaths(dir);
+  return existsSync(proofOfEnd) && existsSync(config) && !existsSync(keys);
 }
 
 /** Also lists the keys of replicas that are about to join. */

@@ -178,7 +178,8 @@ export async function collectFrom(admin: AdminClient, options: CollectorOptions,
     // Keep our copies, which might be the only ones.
     if (offered.length === 0) return;
     const names = new Set(offered.map(({ name }) => name));
-    for (const name of namesIn(folder)) if (!names.has(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });
+    const isOutdated = (name: string) => PLACES[place].names.test(name) && !names.has(name);
+    for (const name of namesIn(folder)) if (isOutdated(name.replace(PART, ""))) rmSync(join(folder, name), { force: true });
     const needed = offered.filter(({ name }) => wanted !== "events" || (!isPacked(name) && !name.startsWith("state")));
     const newest = needed.find(({ name }) => /^\d+\.(?:jsonl|rec)$/.test(name));
     const changed = needed.filter((file) => !isSame(join(folder, file.name), file));

@@ -1,16 +1,24 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, mkdirSync, openSync } from "node:fs";
+import { closeSync, existsSync, mkdirSync, openSync, statSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { truthy } from "@bft/core";
-import { ClusterError, dirFlag, reasonOf } from "@bft/modules";
+import { ClusterError, dirFlag, ignoring, orNull, reasonOf, userNamed } from "@bft/modules";
 import { ClusterClient } from "../client/cluster-client.js";
 import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { connected, type SocketServer, serveSocket } from "../ports.js";
-import { lookUpProcess } from "../processes/lock.js";
-import { type ReplayProgress, type RunningReplica, refuseOtherResults, replicaProcess } from "../processes/process-file.js";
+import { connected } from "../ports.js";
+import { processesOf } from "../processes/find.js";
+import { lookUpProcess, type ProcessIdentity } from "../processes/lock.js";
+import {
+  otherUserText,
+  type ReplayProgress,
+  type RunningReplica,
+  refuseOtherResults,
+  replicaProcess,
+} from "../processes/process-file.js";
+import { whyNoThreads } from "../processes/threads.js";
 
 /** Replaying a whole log can take hours, but no single record takes this long. */
 const STALLED_AFTER_MS = 120_000;
@@ -99,7 +107,7 @@ export async function spawnDetached(
   const signal = AbortSignal.any(truthy([watching.signal, abort]));
   try {
     const answer = await Promise.race([report, watch(signal)]);
-    if (answer === null) throw new Error(`its process ended (${await ended}); see ${log}`);
+    if (answer === null) throw new Error(whyNoThreads(1) ?? `its process ended (${await ended}); see ${log}`);
     if ("failure" in answer) throw new Error(answer.failure);
     return { pid: child.pid ?? 0, recovers: answer.recovers };
   } catch (error) {
@@ -138,6 +146,8 @@ const POLL_MS = 10;
 
 export function replicaHere(dir: string, id: number): RunningReplica | null {
   const running = replicaProcess(dir, id);
+  if (running !== null && running.otherUser !== null)
+    throw new ClusterError("refused", `replica ${id} ${otherUserText(dir, { pid: running.pid, uid: running.otherUser })}`);
   if (!running?.elsewhere) return running;
   throw new ClusterError("refused", `replica ${id} runs in another container; use this command there`);
 }
@@ -163,29 +173,40 @@ export function signalReplica(dir: string, id: number, name: NodeJS.Signals): Ru
   return running;
 }
 
-/** Waits until the process is gone, so that its port is free and its files no longer change. */
 async function signalAndWait(dir: string, id: number, name: NodeJS.Signals, timeoutMs: number): Promise<boolean> {
-  const running = signalReplica(dir, id, name);
+  const running = replicaHere(dir, id);
   if (running === null) return false;
-  const deadline = performance.now() + timeoutMs;
-  while (lookUpProcess(running.pid)?.started === running.started) {
-    if (performance.now() > deadline)
-      throw new ClusterError("no-answer", `replica ${id} did not stop within ${timeoutMs} ms after ${name}`);
-    await setTimeout(POLL_MS);
-  }
-  return true;
+  if (await endProcess(running, name, timeoutMs)) return true;
+  throw new ClusterError("no-answer", `replica ${id} did not stop within ${timeoutMs} ms after ${name}`);
 }
 
-/** `bft up` keeps this socket open while it runs in the foreground. When the socket closes, the replicas stop. */
-export async function openLifeline(dir: string): Promise<SocketServer> {
-  return serveSocket(new ClusterPaths(dir).lifeline, (socket) => socket.resume());
+/**
+ * Waits until the process is gone, so that its port is free and its files no longer change.
+ * Returns false if the process is still there after `timeoutMs`.
+ */
+export async function endProcess(
+  { pid, started }: Pick<ProcessIdentity, "pid" | "started">,
+  name: NodeJS.Signals,
+  timeoutMs = name === "SIGKILL" ? KILL_TIMEOUT_MS : SHUTDOWN_TIMEOUT_MS,
+): Promise<boolean> {
+  const isThere = () => lookUpProcess(pid)?.started === started;
+  if (isThere()) ignoring(["ESRCH"], () => process.kill(pid, name));
+  // Count polls instead of time, because this process can be suspended.
+  for (let waitedMs = 0; waitedMs < timeoutMs && isThere(); waitedMs += POLL_MS) await setTimeout(POLL_MS);
+  return !isThere();
 }
 
-export async function holdLifeline(dir: string, onBroken: () => void): Promise<{ close(): void } | null> {
-  const socket = await connected({ path: new ClusterPaths(dir).lifeline });
-  if (socket === null) return null;
-  socket.on("error", () => undefined).on("close", onBroken);
-  return { close: () => void socket.off("close", onBroken).destroy() };
+/**
+ * Refuses to start processes with sudo in the cluster of a user, who could then neither stop them nor read their files.
+ * Root can still run a user's stopped cluster, as it does in a container.
+ */
+export function refuseOtherUser(dir: string): void {
+  if (process.getuid?.() !== 0) return;
+  const owner = orNull(() => statSync(new ClusterPaths(dir).config).uid) ?? 0;
+  if (owner === 0) return;
+  if (`${owner}` !== process.env["SUDO_UID"] && !processesOf(dir).some(({ uid }) => uid === owner)) return;
+  const why = `the cluster in ${dir} belongs to ${userNamed(owner)}, who could not stop a replica that runs as root`;
+  throw new ClusterError("refused", `${why}; use this command as that user, without sudo`);
 }
 
 const HANDSHAKE_MS = 3_000;

@@ -18,7 +18,7 @@ export interface RingBounds {
 export function ringSegments(folder: string): readonly RingSegment[] {
   const names = new Set(namesIn(folder));
   return [...names]
-    .filter((name) => /^\d+\.\w+(\.gz)?$/.test(name) && !names.has(`${name}.gz`))
+    .filter((name) => /^\d{6,}\.(jsonl|rec)(\.gz)?$/.test(name) && !names.has(`${name}.gz`))
     .map((name) => ({ number: Number.parseInt(name, 10), path: join(folder, name) }))
     .sort((a, b) => a.number - b.number);
 }

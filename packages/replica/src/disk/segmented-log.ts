@@ -108,7 +108,7 @@ export class SegmentedLog {
     accept?.(found);
     for (const segment of read) segment.repair();
     for (const seq of segments) if (seq < from) rmSync(segmentPath(folder, seq));
-    for (const name of readdirSync(folder)) if (name.endsWith(".log.new")) rmSync(join(folder, name));
+    for (const name of readdirSync(folder)) if (/^protocol-\d+\.log\.new$/.test(name)) rmSync(join(folder, name));
     // The previous process might have been killed before the name of its last segment was durable.
     syncFolder(folder);
     const log = new SegmentedLog(folder, durability, last, mark);

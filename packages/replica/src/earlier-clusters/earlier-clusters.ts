@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import {
   type Beginning,
@@ -31,6 +31,7 @@ import * as v from "valibot";
 import { type ClusterConfig, isSpread, openKeyring, parseClusterConfig, publicKeysOf, quorumsOf } from "../cluster/config.js";
 import { remedyOf, writeConfig } from "../cluster/directory.js";
 import { clientKeyIn, keyFileOf, renameIfThere, renameKeys } from "../cluster/keys.js";
+import { contentOf, removeOwn } from "../cluster/own-files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { takeLock } from "../processes/lock.js";
 import { nextCluster } from "./next-cluster.js";
@@ -154,7 +155,7 @@ function writeEarlier(paths: ClusterPaths, folder: string, { config, proof }: Ea
   // Earlier releases could leave `folder` behind if `bft up --fresh` was interrupted.
   // It then describes the deleted cluster.
   const found = clusterIdIn(folder);
-  if (found !== null && found !== config.clusterId) rmSync(folder, { recursive: true });
+  if (found !== null && found !== config.clusterId) removeOwn(contentOf(paths.dir, folder).own);
   renameIfThere(unfinished.path, folder);
   syncFolder(dirname(folder));
 }

@@ -1,9 +1,11 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
-import { ClusterError, dirFlag, natural, orNull, readJson } from "@bft/modules";
+import { ClusterError, dirFlag, natural, orNull, readJson, systemCode, userNamed, whyOthersOwn } from "@bft/modules";
 import * as v from "valibot";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";
+import { type ClusterProcess, processesOf } from "./find.js";
+import { HeldFile } from "./held-file.js";
 import { identitySchema, isElsewhere, lookUpWriter, type ProcessIdentity, takeLock } from "./lock.js";
 
 const REPORT_EVERY_MS = 1000;
@@ -43,33 +45,54 @@ export interface RunningReplica extends Readonly<Omit<ProcessFile, "phase">> {
   readonly replay: ReplayProgress | null;
   /** If true, `pid` belongs to another container. */
   readonly elsewhere: boolean;
+  /** The user who runs the replica, if that keeps us from reading its files and from sending it signals. */
+  readonly otherUser: number | null;
 }
 
 export function replicaProcess(dir: string, id: number): RunningReplica | null {
   const file = read(dir, id);
+  if (file === "forbidden") return ofOtherUser(dir, id);
   const found = file === null ? null : lookUpWriter(new ClusterPaths(dir).process(id), file);
   if (file === null || found === null) return null;
   const { phase, ...process } = file;
   const starts = phase.kind === "starting";
   const replay = starts && phase.records > 0 ? { replayed: phase.replayed, records: phase.records } : null;
   const activity = starts ? "starting" : "running";
-  return { ...process, state: found.paused ? "paused" : activity, replay, elsewhere: isElsewhere(file) };
+  return { ...process, state: found.paused ? "paused" : activity, replay, elsewhere: isElsewhere(file), otherUser: null };
+}
+
+function ofOtherUser(dir: string, id: number): RunningReplica | null {
+  const found = processesOf(dir).find(({ replica }) => replica === id);
+  if (found === undefined) return null;
+  const { pid, started, paused, uid } = found;
+  return { ...VERSIONS, pid, started, state: paused ? "paused" : "running", replay: null, elsewhere: false, otherUser: uid };
+}
+
+/** Returns a clause such as `runs as root (process 123); stop it with: sudo bft down`. */
+export function otherUserText(dir: string, { pid, uid }: Pick<ClusterProcess, "pid" | "uid">): string {
+  return `runs as ${userNamed(uid)} (process ${pid}); to stop it: sudo bft down${dirFlag(dir)}`;
 }
 
 export function whyStopped(dir: string, id: number): string | null {
-  const phase = read(dir, id)?.phase;
-  return phase?.kind === "failed" ? phase.why : null;
+  const file = read(dir, id);
+  if (file === "forbidden") return whyOthersOwn(new ClusterPaths(dir).process(id));
+  return file?.phase.kind === "failed" ? file.phase.why : null;
 }
 
-/** Returns null if the file is missing, or if another user's replica wrote it. */
-function read(dir: string, id: number): ProcessFile | null {
-  return orNull(() => readJson(fileSchema, readFileSync(new ClusterPaths(dir).process(id), "utf8")));
+/** Returns null if the file is missing or damaged. */
+function read(dir: string, id: number): ProcessFile | "forbidden" | null {
+  try {
+    return readJson(fileSchema, readFileSync(new ClusterPaths(dir).process(id), "utf8"));
+  } catch (error) {
+    return systemCode(error) === "EACCES" ? "forbidden" : null;
+  }
 }
 
 /** `process.json` locks the replica's folder, and shows the progress of the start. */
 export class LocalProcessFile {
   readonly #path: string;
   readonly #self: ProcessIdentity;
+  readonly #held: HeldFile;
 
   constructor(path: string) {
     this.#path = path;
@@ -77,6 +100,7 @@ export class LocalProcessFile {
     const lock = takeLock(path, { phase, ...VERSIONS });
     if (lock === null) throw new ClusterError("refused", "another process of this replica is already running");
     this.#self = lock.holder;
+    this.#held = new HeldFile(path);
   }
 
   reporting(log: Iterable<Uint8Array>, count: number): Iterable<Uint8Array> {
@@ -101,9 +125,17 @@ export class LocalProcessFile {
   }
 
   failed(why: string): void {
-    const phase: Phase = { kind: "failed", why };
-    // A full disk has no room for a new file, but we can overwrite the old one.
-    if (orNull(() => this.#write(phase)) === null) orNull(() => writeFileSync(this.#path, this.#text(phase), { flag: "r+" }));
+    // After a move, the first sign can be the error of a write.
+    const phase: Phase = { kind: "failed", why: this.#held.whyLost() ?? why };
+    if (orNull(() => this.#write(phase)) === null) this.#held.overwrite(this.#text(phase));
+  }
+
+  /** `onLost` must end the process (held-file.ts). */
+  watch(onLost: (why: string) => void, onInPlace: () => void): void {
+    this.#held.watch((why) => {
+      this.failed(why);
+      onLost(why);
+    }, onInPlace);
   }
 
   #text(phase: Phase): string {
@@ -111,8 +143,11 @@ export class LocalProcessFile {
   }
 
   #write(phase: Phase): void {
+    const why = this.#held.whyLost();
+    if (why !== null) throw new ClusterError("refused", why);
     writeFileSync(`${this.#path}.next`, this.#text(phase), { mode: 0o600 });
     renameSync(`${this.#path}.next`, this.#path);
+    this.#held.reopen();
   }
 }
 

@@ -1,5 +1,5 @@
-import { copyFileSync, rmSync } from "node:fs";
-import { resolve } from "node:path";
+import { copyFileSync, renameSync, rmSync } from "node:fs";
+import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import {
   codeIn,
@@ -16,7 +16,7 @@ import {
   VALUE_LENGTH_MAX,
 } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
-import { ClusterError, dirFlag, readJson, reasonOf, textIfThere } from "@bft/modules";
+import { ClusterError, dirFlag, readJson, reasonOf, syncFolder, textIfThere, unfinishedFor } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { AdminClient } from "../admin/client.js";
@@ -193,7 +193,12 @@ export async function writeBackup(path: string, { settings, serviceCode, protoco
   const head = [JSON.stringify({ backup: settings.stakes ? 2 : 1, settings }), serviceCode ?? "", protocolCode ?? ""].map(
     (text) => Buffer.from(text),
   );
-  return writeState(path, { head, seq: 0, root: state });
+  // `writeState` would overwrite a user's file with the name `${path}.new`.
+  using unfinished = unfinishedFor(path);
+  const bytes = await writeState(unfinished.path, { head, seq: 0, root: state });
+  renameSync(unfinished.path, path);
+  syncFolder(dirname(path));
+  return bytes;
 }
 
 /** The file is untrusted. */

@@ -18,7 +18,9 @@ import { followExecuted } from "../client/executed.js";
 import { clientFile, clientsElsewhere } from "../client/home.js";
 import { type ClusterConfig, quorumsOf, requireOperator, whyMessagesDontFit } from "../cluster/config.js";
 import { loadCluster, writeConfig, writeWithCopy } from "../cluster/directory.js";
+import { keepKeysOutOfGit } from "../cluster/git-ignore.js";
 import { keyAt, keysIn, newReplicaKey, renameKeys, replaceKey } from "../cluster/keys.js";
+import { contentOf, refuseTaken, removeOwn, takenIn } from "../cluster/own-files.js";
 import { ClusterPaths } from "../cluster/paths.js";
 import { writeSuperblock } from "../disk/superblock.js";
 import { hasBeenMember, latestCluster } from "../earlier-clusters/earlier-clusters.js";
@@ -157,6 +159,19 @@ export async function prepareNewcomers(dir: string, config: ClusterConfig, { key
   }
 }
 
+/** Refuses a change of the members that would write where the user has a file. */
+export function refuseTakenByChange(dir: string, config: ClusterConfig, { keys }: Pick<PlannedChange, "keys">): void {
+  const paths = new ClusterPaths(dir);
+  const ofNewcomer = (id: number) => [paths.replica(id), paths.replicaKey(id), paths.nextReplicaKey(id)];
+  const earlier = paths.earlier(config.earlier.length + 1);
+  refuseTaken(dir, [earlier, ...keys.flatMap(({ principal }) => ofNewcomer(principal.id))]);
+  if (existsSync(new ClusterPaths(earlier).config)) return;
+  // The ended cluster appears by renaming a folder, which fails unless its place is free or empty.
+  const { own, foreign } = contentOf(dir, earlier);
+  if (foreign[0] !== undefined) throw takenIn(dir, foreign[0].path);
+  removeOwn(own.filter(({ kind }) => kind === "folder"));
+}
+
 /** Undoes `prepareNewcomers` if the change was never submitted. The new replicas must be down. */
 export function forgetNewcomers(dir: string, { keys }: Pick<PlannedChange, "keys">): void {
   const paths = new ClusterPaths(dir);
@@ -249,6 +264,7 @@ export async function createNewcomerFolder(
   const from = new ClusterPaths(dir);
   const to = new ClusterPaths(folder);
   for (const path of [to.dir, to.keys, to.replica(id)]) makeFolder(path);
+  keepKeysOutOfGit(folder);
   for (const file of ["service", "protocol"] as const) {
     const text = textIfThere(from[file]);
     if (text !== null) writeWithCopy(to, to[file], text);

@@ -18,6 +18,7 @@ import { ClusterError, makeFolder, namesIn, orNull, sizeOfFile, syncFolder } fro
 import { SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
 import { keysIn } from "../cluster/keys.js";
+import { contentOf, removeOwn } from "../cluster/own-files.js";
 import type { ClusterPaths } from "../cluster/paths.js";
 import { initialState, serviceOf } from "../cluster/service.js";
 import { readWholeLog } from "../disk/durable-log.js";
@@ -153,15 +154,16 @@ export class ReplicaDisk implements Disk {
 
   #remove(name: string): void {
     const folder = this.logFolder(name);
-    if (name !== ".") return rmSync(folder, { recursive: true, force: true });
+    if (name !== ".") return removeOwn(contentOf(this.#paths.dir, folder).own);
     for (const file of logFilesIn(folder)) rmSync(join(folder, file));
   }
 
   #setAside(name: string): void {
     const aside = this.logFolder(DAMAGED);
-    rmSync(aside, { recursive: true, force: true });
-    if (name !== ".") return renameSync(this.logFolder(name), aside);
-    mkdirSync(aside, { mode: 0o700 });
+    this.#remove(DAMAGED);
+    // The folder is still there if a user has put files into it.
+    if (name !== "." && !existsSync(aside)) return renameSync(this.logFolder(name), aside);
+    mkdirSync(aside, { recursive: true, mode: 0o700 });
     const folder = this.logFolder(name);
     for (const file of logFilesIn(folder)) renameSync(join(folder, file), join(aside, file));
   }

@@ -20,7 +20,7 @@ import {
 } from "@bft/core";
 import { classicCodec } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
-import { isDiskFull, reasonOf, systemCode } from "@bft/modules";
+import { isDiskFull, lacksInodes, reasonOf, systemCode } from "@bft/modules";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import { offering } from "../admin/offered-files.js";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";
@@ -273,6 +273,11 @@ export class ReplicaProcess {
     own.serves();
   }
 
+  /** Programs that clean folders can delete the socket, and commands could then no longer ask this replica. */
+  renewSocket(): void {
+    if (!this.#ending) this.#admin?.renew(() => this.#parts.paths.adminSocket(this.#parts.id));
+  }
+
   /** Call this instead of `start` if the replica has no log. */
   isNew(): Promise<boolean> {
     return this.#firstStart.isNew(this.#parts, this.peers(), this.succeeded.promise);
@@ -423,6 +428,7 @@ function whyLost({ cluster, log, identity, disk }: ReplicaParts): string | null 
 }
 
 export function whyDown(error: unknown): string {
+  if (lacksInodes(error)) return "its disk has no room for more files (inodes; see df -i); delete some files, then restart it";
   return isDiskFull(error) ? "its disk is full; free some space, then restart it" : reasonOf(error);
 }
 

@@ -1,4 +1,4 @@
-import { fstatSync, openSync, writeSync } from "node:fs";
+import { writeSync } from "node:fs";
 import {
   type ClusterHere,
   DamageError,
@@ -14,9 +14,11 @@ import { KeyFileError, type Keyring } from "@bft/net";
 import { type DestinationStream, pino } from "pino";
 import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
+import { keepKeysOutOfGit } from "../cluster/git-ignore.js";
 import { keyFileOf, removeKey } from "../cluster/keys.js";
 import { ClusterPaths } from "../cluster/paths.js";
-import { holdLifeline, reportStart } from "../control/start-and-stop.js";
+import { holdLifeline } from "../control/lifeline.js";
+import { reportStart } from "../control/start-and-stop.js";
 import { adoptNext, clusterAfter } from "../earlier-clusters/earlier-clusters.js";
 import { nextCluster } from "../earlier-clusters/next-cluster.js";
 import { markCluster } from "../earlier-releases/mark.js";
@@ -28,24 +30,7 @@ import type { ProcessParts, ReplicaProcessOptions, Succeeded } from "./options.j
 import { ReplicaDisk } from "./replica-disk.js";
 import { ReplicaProcess, whyDown } from "./replica-process.js";
 
-const FOLDER_MS = 1_000;
 const LINGER_MS = 1_000;
-
-/**
- * Ends the process if somebody deletes the cluster's folder, because no command could then find and stop the process.
- */
-export function endWithFolder(dir: string, beforeEnd = () => {}): void {
-  const folder = openSync(dir, "r");
-  const isLinked = () => fstatSync(folder).nlink > 0;
-  // Some file systems always report 0 links.
-  if (!isLinked()) return;
-  // A clean shutdown would write files, perhaps into a new cluster's folder at the same path.
-  setInterval(() => {
-    if (isLinked()) return;
-    beforeEnd();
-    process.kill(process.pid, "SIGKILL");
-  }, FOLDER_MS).unref();
-}
 
 /** Runs in the process that `startReplica` has started. */
 export async function runReplica(options: ReplicaProcessOptions): Promise<void> {
@@ -58,7 +43,7 @@ export async function runReplica(options: ReplicaProcessOptions): Promise<void> 
   try {
     const replica = await openReplica(options, textLog(process.stdout.fd));
     running = replica;
-    endWithFolder(options.dir);
+    replica.watchFolder(() => process.kill(process.pid, "SIGKILL"));
     process.on("SIGTERM", () => void replica.stop("SIGTERM"));
     // `bft down` sends SIGINT. It stops all replicas, so there is nobody to hand over to.
     process.on("SIGINT", () => void replica.close("SIGINT"));
@@ -94,6 +79,7 @@ export async function openReplica(
     const cluster = await loadCluster(dir);
     // Lock the replica's folder before anything in it is read.
     own = new LocalProcessFile(paths.process(id));
+    keepKeysOutOfGit(dir);
     const disk = new ReplicaDisk(paths, id, cluster);
     const identity = new Identity(disk, isSpread(cluster));
     const memory = watchHeap((used) => text.warn(used, "the heap is almost full (see bft status)"));
@@ -132,6 +118,11 @@ class RunningReplica {
 
   get isWaiting(): boolean {
     return this.#replica !== null && !(this.#replica instanceof ReplicaProcess);
+  }
+
+  /** Calls `end` if the replica's folder is moved or cleaned, because no command could then find the process. */
+  watchFolder(end: (why: string) => void): void {
+    this.#parts.own.watch(end, () => this.#replica instanceof ReplicaProcess && this.#replica.renewSocket());
   }
 
   /** Stops this replica while the others go on. */

@@ -1,8 +1,9 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import type { OperationResult, UntimedClientEvent } from "@bft/core";
-import { orNull } from "@bft/modules";
+import { isPresent, orNull } from "@bft/modules";
 import { setRealTimer } from "@bft/net";
+import { isHistory } from "../cluster/own-names.js";
 import { bootId, traceNow } from "../disk/host-clock.js";
 import { type HistoryHeader, historyHeaderOf, lineOf, TRACE_VERSION } from "./format.js";
 import { beginningOf, bytesIn, packParts } from "./packing.js";
@@ -138,7 +139,10 @@ export class ClientHistory {
   #beginFile(full: number): void {
     if (fstatSync(full).size < FILE_PART_MIN * this.#bytesMax) return;
     const { client, part } = this.#header;
-    renameSync(this.#path, join(this.#folder, `client-${client}.${part}.jsonl`));
+    const kept = join(this.#folder, `client-${client}.${part}.jsonl`);
+    // Like a full disk, a user's file with this name ends the history.
+    if (isPresent(kept) && !isHistory(kept)) throw new Error(`${kept} is taken`);
+    renameSync(this.#path, kept);
     this.#header.part += 1;
     this.#fd = openSync(this.#path, "a", 0o600);
     closeSync(full);

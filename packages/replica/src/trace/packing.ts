@@ -6,6 +6,7 @@ import { pipeline } from "node:stream/promises";
 import { constants, createGzip, gunzipSync } from "node:zlib";
 import { sum } from "@bft/core";
 import { openFile, readIfThere } from "@bft/modules";
+import { isHistory } from "../cluster/own-names.js";
 
 const PACKED = ".gz";
 const UNFINISHED = ".new";
@@ -78,11 +79,12 @@ function without(omitted: RegExp, lines: Buffer): Buffer {
 }
 
 const UNFINISHED_MS = 60_000;
+const UNFINISHED_NAME = /^(?:state-\d+|.*\.jsonl\.[0-9a-f-]{36})\.new$/;
 
 /** Deletes the files that killed processes were still packing. */
 export async function removeUnfinished(folder: string): Promise<void> {
   for (const name of await readdir(folder)) {
-    if (!name.endsWith(UNFINISHED)) continue;
+    if (!UNFINISHED_NAME.test(name)) continue;
     const path = join(folder, name);
     const { mtimeMs } = await stat(path);
     if (Date.now() - mtimeMs > UNFINISHED_MS) await rm(path, { force: true });
@@ -125,15 +127,18 @@ export function packParts(folder: string, bytesMax: number): Promise<void> {
   return packing;
 }
 
-const isHistoryPart = (name: string) => /^client-\d+\.\d+\.jsonl(\.gz)?$/.test(name);
+function partsIn(folder: string): readonly string[] {
+  const names = readdirSync(folder).filter((name) => /^client-\d+\.\d+\.jsonl(\.gz)?$/.test(name));
+  return names.map((name) => join(folder, name)).filter(isHistory);
+}
 
 async function packNow(folder: string, bytesMax: number): Promise<void> {
   try {
     await removeUnfinished(folder);
-    for (const name of readdirSync(folder)) if (isHistoryPart(name) && !isPacked(name)) await pack(join(folder, name));
-    const parts = readdirSync(folder)
-      .filter(isHistoryPart)
-      .map((name) => ({ path: join(folder, name), ...statSync(join(folder, name)) }))
+    const isFree = (path: string) => !existsSync(path) || isHistory(path);
+    for (const path of partsIn(folder)) if (!isPacked(path) && isFree(path + PACKED)) await pack(path);
+    const parts = partsIn(folder)
+      .map((path) => ({ path, ...statSync(path) }))
       .sort((a, b) => a.mtimeMs - b.mtimeMs);
     for (const { path } of parts) if (bytesIn(folder) > bytesMax) rmSync(path, { force: true });
   } catch {

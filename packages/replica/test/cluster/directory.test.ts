@@ -209,7 +209,8 @@ describe("createCluster", () => {
     expect(record).to.deep.equal(NEVER_VOTED);
     writeSuperblock(paths.replica(1), { key: "old", logs: [], heard: null });
     const others = [paths.earlier(1), paths.nextReplicaKey(4), paths.history];
-    for (const path of others) fs.mkdirSync(path, { recursive: true });
+    for (const path of [paths.earlier(1), paths.history]) fs.mkdirSync(path, { recursive: true });
+    fs.copyFileSync(paths.replicaKey(3), paths.nextReplicaKey(4));
     for (const file of [paths.config, paths.copyOf(paths.config)]) rmSync(file);
     await create();
     expect(readSuperblock(paths.replica(1))).to.deep.equal(NEVER_VOTED);

@@ -4,7 +4,7 @@ import { ClusterError } from "@bft/modules";
 import { expect } from "chai";
 import { AdminClient } from "../../src/admin/client.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
-import { openLifeline } from "../../src/control/start-and-stop.js";
+import { openLifeline } from "../../src/control/lifeline.js";
 
 const uid = process.getuid?.() ?? 0;
 

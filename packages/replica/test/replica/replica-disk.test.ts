@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterHere, DamageError, Identity, type Superblock } from "@bft/core";
 import { type ClusterConfig, ClusterPaths, createCluster } from "@bft/replica";
@@ -56,14 +56,14 @@ describe("the files of a replica, at its start", () => {
   it("sets the latest damaged log aside", () => {
     for (let count = 0; count < 2; count++) {
       const { identity, log } = open();
-      writeFileSync(join(paths.replica(1), log.name, "mark"), "");
+      writeFileSync(join(paths.replica(1), log.name, "fetched-1"), String(count));
       identity.note(log, new DamageError("its log is damaged"));
       const next = identity.enter(here);
       expect(next.role === "member" && next.record.logs.map(({ name, lost }) => [name === log.name, lost])).to.deep.equal([
         [false, true],
       ]);
       expect(identity.whyLost).to.equal("its log is damaged");
-      expect(readdirSync(join(paths.replica(1), "damaged"))).to.include("mark");
+      expect(readFileSync(join(paths.replica(1), "damaged", "fetched-1"), "utf8")).to.equal(String(count));
       expect(existsSync(join(paths.replica(1), log.name))).to.equal(false);
     }
   });

@@ -147,7 +147,7 @@ export function parseExperiment(source: string, readFile: ReadFile, isSaved = fa
     return otherwise;
   };
   const { faults, protocols } = found;
-  const notes: string[] = [];
+  const notes = file.doubts.map(({ line, message }) => `line ${line}: ${message}`);
   const places = latenciesFor(found, readFile, (note) => notes.push(note));
   const latencies = take(found.regions === undefined ? "latencies" : "regions", places, AWS_LATENCIES);
   const costs = take("costs", costsFrom(found.costs, readFile), COST_PROFILES.native);

@@ -1,6 +1,10 @@
+import { refuseUnlessOwn } from "@bft/modules";
 import { command } from "../../command-line/command.js";
 import { fileFlag } from "../../command-line/flags.js";
 import { calibrate } from "../../experiment/calibrate.js";
+
+const USUAL_FILE = "./costs.json";
+const OWN_COSTS = /^\{\n {2}"machine": ".*, Node v[\d.]+",\n {2}"costs": \{/;
 
 export default command({
   summary: "measure what signatures, messages and operations cost on this machine",
@@ -11,6 +15,9 @@ export default command({
     "Exit codes: 0 for success; 1 if the cluster could not be measured; 130 if you interrupted the command.",
   ],
   examples: ["bft experiment calibrate # then write in your experiment: costs: ./costs.json"],
-  flags: { output: fileFlag("where to save the costs", { default: "./costs.json" }) },
-  run: (context) => calibrate(context.flags.output, context),
+  flags: { output: fileFlag(`where to save the costs (default: ${USUAL_FILE})`) },
+  run({ flags, ...context }) {
+    if (flags.output === undefined) refuseUnlessOwn(USUAL_FILE, OWN_COSTS, "name another file with --output");
+    return calibrate(flags.output ?? USUAL_FILE, context);
+  },
 });

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stakeOf } from "@bft/core";
 import { ClusterError, makeFolder, textIfThere } from "@bft/modules";
-import { hasTrackedWrites, isTraced, requireOwnFolder, slowDiskWords, wipeFolder } from "@bft/nodes/faults";
-import { ClusterPaths, replicaProcess } from "@bft/replica";
+import { hasTrackedWrites, isTraced, requireOwnFolder, slowDiskWords } from "@bft/nodes/faults";
+import { ClusterPaths, contentOf, removeOwn, replicaProcess } from "@bft/replica";
 import { idsOf, replicasNamed } from "../../base/text.js";
 import type { Cluster } from "../../folder/cluster.js";
 import { lookAt } from "../../look/look.js";
@@ -49,5 +49,7 @@ export async function refuseRiskyWipe(cluster: Cluster, ids: readonly number[]):
 export function wipe({ dir }: Cluster, id: number): void {
   const paths = new ClusterPaths(dir);
   makeFolder(paths.replica(id));
-  wipeFolder(paths.replica(id), [paths.trace(id), paths.recording(id), paths.textLog(id)]);
+  const records = [paths.trace(id), paths.recording(id), paths.textLog(id)];
+  const isKept = (path: string) => path === paths.replica(id) || records.some((each) => path.startsWith(each));
+  removeOwn(contentOf(dir, paths.replica(id)).own.filter(({ path }) => !isKept(path)));
 }

@@ -9,7 +9,9 @@ import {
   killReplica,
   refuseIfRunningElsewhere,
   refuseOtherResults,
+  refuseOtherUser,
   replicaProcess,
+  requireThreads,
   signalReplica,
   startReplica,
   stopReplica,
@@ -91,6 +93,8 @@ async function restart(
   const { dir, config } = cluster;
   if (runningReplicas(cluster).length === 0) await refuseIfRunningElsewhere(dir, config);
   refuseOtherResults(dir, id, config);
+  refuseOtherUser(dir);
+  if (replicaProcess(dir, id) === null) requireThreads(1);
   const disk = trackedDiskOf(cluster, id);
   if (tracksWrites) requireOwnFolder(dir, disk.folder);
   const wasRunning = await stopReplica(dir, id);

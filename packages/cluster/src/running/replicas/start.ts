@@ -4,6 +4,7 @@ import {
   metricsUrl,
   type ReplayProgress,
   refuseIfRunningElsewhere,
+  requireThreads,
   startReplica,
   stopReplica,
 } from "@bft/replica";
@@ -19,6 +20,7 @@ export async function startAllReplicas(
   signal?: AbortSignal,
 ): Promise<StartOutcome> {
   await refuseIfRunningElsewhere(dir, config);
+  requireThreads(config.replicas.length);
   let started: StartedReplica[] = [];
   const failed: { id: number; why: string }[] = [];
   const start = (replicas: ClusterConfig["replicas"]) =>

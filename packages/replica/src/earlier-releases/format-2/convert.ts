@@ -1,9 +1,11 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
-import { ClusterError, orNull, readJson, syncFolder, textIfThere } from "@bft/modules";
+import { ClusterError, isPresent, orNull, readJson, syncFolder, takenError, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
+import { keepKeysOutOfGit } from "../../cluster/git-ignore.js";
+import { contentOf, refuseTaken, removeOwn } from "../../cluster/own-files.js";
 import { ClusterPaths } from "../../cluster/paths.js";
 import { firstServiceOf } from "../../cluster/service.js";
 import { readWholeLog } from "../../disk/durable-log.js";
@@ -41,7 +43,8 @@ export async function convertFormat2(dir: string): Promise<string | null> {
         "refused",
         `replica ${running.id} still runs with an earlier release of bft; stop it with that release first`,
       );
-    rmSync(converted, { recursive: true, force: true });
+    refuseTaken(dir, [converted, paths.copies, paths.initialState]);
+    removeOwn(contentOf(dir, converted).own);
     await restoreBackup(readFormat2(dir, old), {
       dir: converted,
       basePort: await portIfFree(replicas[0]?.port, replicas.length),
@@ -56,8 +59,12 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   const kept = keptFolder(isMoved ? number - 1 : number);
   if (!isMoved) {
     mkdirSync(kept, { recursive: true, mode: 0o700 });
-    moveAll(paths.dir, kept, (name) => !/^(format-2|converted|start\.json)/.test(name));
+    const own = contentOf(dir).own.map(({ path }) => path);
+    const isOld = (name: string) => own.includes(join(paths.dir, name)) && !/^(converted|start\.json|\.gitignore)/.test(name);
+    moveAll(paths.dir, kept, isOld);
   }
+  keepKeysOutOfGit(kept);
+  rmSync(join(converted, ".gitignore"), { force: true });
   moveAll(converted, paths.dir, () => true);
   rmdirSync(converted);
   return kept;
@@ -70,7 +77,10 @@ async function portIfFree(basePort: number | undefined, count: number): Promise<
 
 function moveAll(from: string, to: string, isIncluded: (name: string) => boolean): void {
   const names = readdirSync(from).filter((name) => name !== "cluster.json" && isIncluded(name));
-  for (const name of names) renameSync(join(from, name), join(to, name));
+  for (const name of names) {
+    if (isPresent(join(to, name))) throw takenError(join(to, name), "delete it");
+    renameSync(join(from, name), join(to, name));
+  }
   syncFolder(to);
   renameSync(join(from, "cluster.json"), join(to, "cluster.json"));
   syncFolder(to);

@@ -39,7 +39,7 @@ export interface Scenario extends Staked {
 }
 
 type ParsedScenario =
-  | { readonly ok: true; readonly scenario: Scenario }
+  | { readonly ok: true; readonly scenario: Scenario; readonly doubts: readonly Problem[] }
   | { readonly ok: false; readonly problems: readonly Problem[] };
 
 type Nodes = Readonly<{ title: string; tolerates: "lies" | "crashes" }>;
@@ -124,6 +124,7 @@ export function parseScenario(source: string, guest: ProtocolName | null = null,
   if (file.problems.length > 0) return { ok: false, problems: file.problems };
   return {
     ok: true,
+    doubts: file.doubts,
     scenario: { name, about, question, faults, ...stakesField({ stakes }), service, ...(sim && { sim }), plays },
   };
 }

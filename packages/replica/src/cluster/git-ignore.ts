@@ -1,0 +1,75 @@
+// Keeps a cluster out of git. The patterns list bft's names, so that git still sees the user's files beside them.
+import { existsSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { beginsLike, namesIn, orNull } from "@bft/modules";
+import { contentOf } from "./own-files.js";
+import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, KEY, KEYS, type OwnName } from "./own-names.js";
+import { ClusterPaths, replicaKeyFiles } from "./paths.js";
+
+const GIT_IGNORE = ".gitignore";
+
+/** Users have files with these names, too. So they are ignored only in a cluster that has such a file. */
+const COMMON = ["protocol.js", "service.js", "initial-state"];
+/** These names occur rarely, or only for a moment, and hold no secret that `keys/.gitignore` doesn't cover. */
+const RARE = /^(?:\.gitignore|successor|converted|lies|initial-state\.new)$|%(?:\.new)?$/;
+
+function patternsOf(row: OwnName, above = "/"): readonly string[] {
+  if (RARE.test(row.name)) return [];
+  // Git has no pattern for a number of any length, and `replica-[0-9]*` would also match `replica-1-notes`.
+  const names = row.name.endsWith("#") ? ["#", "##", "###", "####"].map((digits) => row.name.replace("#", digits)) : [];
+  if (names.length > 0) return names.map((name) => above + name.replaceAll("#", "[0-9]"));
+  const pattern = above + row.name.replaceAll("#", "[0-9]*").replaceAll("%", "*");
+  const isShared = row.kind === "folder" && row.isOwn === undefined;
+  return isShared ? row.names.flatMap((each) => patternsOf(each, `${pattern}/`)) : [pattern];
+}
+
+/** Writes a .gitignore, unless the folder has one. A folder that can't be written stays as it is. */
+function ignoreInGit(folder: string, patterns: readonly string[]): void {
+  const text = [GIT_IGNORE_HEAD, ...patterns, gitIgnoreEnd(patterns), ""].join("\n");
+  orNull(() => writeFileSync(join(folder, GIT_IGNORE), text, { flag: "wx", flush: true }));
+}
+
+export const KEY_PATTERNS = KEYS.flatMap((row) => patternsOf(row));
+
+/** The keys have a .gitignore of their own, because the user's can already be in the cluster's folder. */
+export function keepKeysOutOfGit(dir: string): void {
+  ignoreInGit(new ClusterPaths(dir).keys, [...KEY_PATTERNS, `/${GIT_IGNORE}`]);
+}
+
+/**
+ * No replica ever starts in an operator's folder, so each command calls this. Earlier releases of `bft init` left its
+ * keys unprotected, like those in the hosts' folders beside it, and in the file for Kubernetes.
+ */
+export function keepOperatorOutOfGit(dir: string): void {
+  const paths = new ClusterPaths(dir);
+  if (existsSync(join(paths.keys, GIT_IGNORE)) || !beginsLike(paths.operatorKey, KEY) || replicaKeyFiles(dir).length > 0) return;
+  const home = dirname(paths.dir);
+  const hasKey = (folder: string) => replicaKeyFiles(folder).some(({ file }) => beginsLike(file, KEY));
+  const beside = namesIn(home).map((name) => join(home, name));
+  for (const folder of [dir, ...beside.filter(hasKey)]) keepKeysOutOfGit(folder);
+  keepManifestOutOfGit(home);
+}
+
+export function keepManifestOutOfGit(home: string): void {
+  if (beginsLike(join(home, "kubernetes.yaml"), /contains all keys/)) ignoreInGit(home, ["/kubernetes.yaml"]);
+}
+
+/** A node keeps its keys among its data. */
+export function keepNodeOutOfGit(dir: string, id: number): void {
+  ignoreInGit(new ClusterPaths(dir).replica(id), ["/node", "/twin", "/node-tracked", "/twin-tracked", `/${GIT_IGNORE}`]);
+}
+
+/** Ignores the rest of the cluster too, because a checkout without the keys could not start it. */
+export function keepOutOfGit(dir: string): void {
+  keepKeysOutOfGit(dir);
+  if (namesIn(dir).includes(GIT_IGNORE)) return;
+  const paths = new ClusterPaths(dir);
+  const { own, foreign } = contentOf(dir);
+  const isOwn = (name: string) => own.some(({ path }) => path === join(paths.dir, name));
+  const taken = foreign.filter(({ isTaken }) => isTaken).map(({ path }) => path.slice(paths.dir.length));
+  const rows = CLUSTER.filter(({ name }) => !COMMON.includes(name) || isOwn(name));
+  const patterns = rows.flatMap((row) => patternsOf(row)).filter((pattern) => !taken.includes(pattern));
+  // In a project's folder, people add their own lines to this file, and then want to commit it.
+  const isProject = paths.dir === process.cwd() || (foreign.length > 0 && !basename(paths.dir).startsWith("."));
+  ignoreInGit(dir, isProject ? patterns : [...patterns, "/lies", `/${GIT_IGNORE}`]);
+}

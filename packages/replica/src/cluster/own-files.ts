@@ -1,0 +1,134 @@
+// Tells the files of a cluster from those of the user, by the table in own-names.ts, and deletes only the former.
+import { readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { getOrCreate } from "@bft/core";
+import { beginsLike, decodeText, ignoring, isPresent, linkAt, namesIn, orNull, readJson, takenError } from "@bft/modules";
+import * as v from "valibot";
+import { CLUSTER, type ClusterSigns, hasKind, KEY, type OwnName } from "./own-names.js";
+import { ClusterPaths } from "./paths.js";
+
+/** The content of a cluster's folder, or of a part of it, as absolute paths. */
+export interface FolderContent {
+  /** A folder comes after its content, and can also hold foreign files. */
+  readonly own: readonly { readonly path: string; readonly kind: OwnName["kind"] }[];
+  /** `isTaken` is true if bft uses this name, too. The content of a foreign folder is not listed. */
+  readonly foreign: readonly { readonly path: string; readonly isTaken: boolean }[];
+}
+
+/** A place in the table: the names that can occur in one folder, and the cluster to which that folder belongs. */
+type Scope = Readonly<{ names: readonly OwnName[]; cluster: ClusterSigns }>;
+
+const configSchema = v.object({
+  clusterId: v.string(),
+  replicas: v.array(v.unknown()),
+  clients: v.optional(v.array(v.unknown()), []),
+  node: v.optional(v.string()),
+});
+
+/** Reads the folder only when a test asks, because most files can be recognised by themselves. */
+function scopeOfCluster(dir: string): Scope {
+  const paths = new ClusterPaths(dir);
+  const read = (file: string) => orNull(() => readJson(configSchema, decodeText(readFileSync(file))));
+  let members: ClusterSigns["members"] | undefined;
+  let exists: boolean | undefined;
+  const cluster: ClusterSigns = {
+    paths,
+    get members() {
+      if (members !== undefined) return members;
+      const config = read(paths.config) ?? read(paths.copyOf(paths.config));
+      members = config && { replicas: config.replicas.length, clients: config.clients.length, areNodes: "node" in config };
+      return members;
+    },
+    get exists() {
+      exists ??= this.members !== null || namesIn(paths.keys).some((name) => beginsLike(join(paths.keys, name), KEY));
+      return exists;
+    },
+  };
+  return { names: CLUSTER, cluster };
+}
+
+const WILDCARDS: Readonly<Record<string, string>> = { "#": "(\\d+)", "%": "[0-9a-f]+", "*": ".+", ".": "\\." };
+const patterns = new Map<string, RegExp>();
+
+function patternOf({ name }: OwnName): RegExp {
+  return getOrCreate(patterns, name, () => new RegExp(`^${name.replace(/[#%*.]/g, (sign) => WILDCARDS[sign] ?? sign)}$`));
+}
+
+/** `unfinishedFor` appends this to the name of a file or folder that it is still writing. */
+const UNFINISHED = /\.new-[0-9a-f]{16}$/;
+
+/** Returns the row of the table that describes an existing file. */
+function recognise(path: string, { names, cluster }: Scope): OwnName | "taken" | "unknown" {
+  const name = basename(path);
+  const final = name.replace(UNFINISHED, "");
+  const rows = names.filter((row) => patternOf(row).test(final));
+  if (rows.length === 0) return "unknown";
+  if (final !== name) return { kind: "data", name };
+  // An earlier cluster has links to the records of its successor (earlier-clusters.ts).
+  const isEarlier = basename(dirname(cluster.paths.dir)) === "earlier";
+  if (isEarlier && linkAt(path)?.startsWith("../../")) return { kind: "link", name };
+  const passes = (row: OwnName) => row.isOwn?.(path, cluster, Number(patternOf(row).exec(name)?.[1])) ?? true;
+  return rows.find((row) => hasKind(row, path) && passes(row)) ?? "taken";
+}
+
+function scopeBelow(row: OwnName, path: string, { cluster }: Scope): Scope | null {
+  if (row.kind === "cluster") return scopeOfCluster(path);
+  return row.kind === "folder" ? { names: row.names, cluster } : null;
+}
+
+/** @param part a file or folder within `dir`; by default, all that `dir` contains */
+export function contentOf(dir: string, part = dir): FolderContent {
+  const own: FolderContent["own"][number][] = [];
+  const foreign: FolderContent["foreign"][number][] = [];
+  function visit(folder: string, scope: Scope, [step, ...steps]: readonly string[]): void {
+    const names = step === undefined ? (ignoring(["ENOENT", "ENOTDIR"], () => readdirSync(folder)) ?? []) : [step];
+    for (const name of names) {
+      const path = join(folder, name);
+      // The file is missing, or a process has just deleted it.
+      const row = ignoring(["ENOENT", "ENOTDIR"], () => (isPresent(path) ? recognise(path, scope) : null));
+      if (row === null) continue;
+      if (typeof row === "string") {
+        foreign.push({ path, isTaken: row === "taken" });
+        continue;
+      }
+      const below = scopeBelow(row, path, scope);
+      if (below !== null) visit(path, below, steps);
+      if (steps.length === 0) own.push({ path, kind: row.kind });
+    }
+  }
+  const steps = relative(dir, part).split(sep);
+  visit(resolve(dir), scopeOfCluster(dir), steps[0] === "" ? [] : steps);
+  return { own, foreign };
+}
+
+/** Returns what keeps bft from writing `path`, or null. In a folder of bft, files with other names do no harm. */
+export function obstacleTo(dir: string, path: string): string | null {
+  return contentOf(dir, path).foreign.find(({ isTaken }) => isTaken)?.path ?? null;
+}
+
+/** A path within the cluster's folder, for a message. It begins with `dir` as the user has typed it. */
+export function shownPath(dir: string, path: string): string {
+  return join(dir, relative(dir, path));
+}
+
+export function takenIn(dir: string, path: string): Error {
+  return takenError(shownPath(dir, path), "use another folder with --dir");
+}
+
+/** Call this before the first change, with all files and folders that the change will write. */
+export function refuseTaken(dir: string, needed: readonly string[]): void {
+  for (const path of needed) {
+    const obstacle = obstacleTo(dir, path);
+    if (obstacle !== null) throw takenIn(dir, obstacle);
+  }
+}
+
+/** Deletes these files of `contentOf`, in their order. */
+export function removeOwn(own: FolderContent["own"]): void {
+  for (const { path, kind } of own) {
+    const isFolder = kind === "folder" || kind === "cluster";
+    // A folder stays if it holds the user's files, is a mount point, or is a link to another disk.
+    if (isFolder) ignoring(["ENOENT", "ENOTEMPTY", "EEXIST", "EBUSY", "ENOTDIR"], () => rmdirSync(path));
+    else rmSync(path, { recursive: kind === "data", force: true });
+  }
+}

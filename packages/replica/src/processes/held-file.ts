@@ -1,0 +1,63 @@
+import { closeSync, fstatSync, ftruncateSync, openSync, statSync, writeSync } from "node:fs";
+import { dirname } from "node:path";
+import { orNull, systemCode } from "@bft/modules";
+
+const WATCH_MS = 1_000;
+
+/**
+ * The lock file through which commands find a process. The process keeps the file open, so that it notices when its
+ * folder is moved or cleaned, and can still write into the file then.
+ */
+export class HeldFile {
+  readonly #path: string;
+  readonly #dir: string;
+  #fd: number;
+  /** False on a file system whose inode numbers can't be compared. */
+  readonly #isComparable: boolean;
+
+  /** @param path a file in a subfolder of the cluster's folder */
+  constructor(path: string) {
+    this.#path = path;
+    this.#dir = dirname(dirname(path));
+    this.#fd = openSync(path, "r+");
+    this.#isComparable = this.#isInPlace();
+  }
+
+  /** Call this after you have replaced the file. */
+  reopen(): void {
+    const fd = openSync(this.#path, "r+");
+    closeSync(this.#fd);
+    this.#fd = fd;
+  }
+
+  /** Works even on a full disk, which has no room for a new file, and after the folder has moved. */
+  overwrite(text: string): void {
+    orNull(() => ftruncateSync(this.#fd, writeSync(this.#fd, text, 0)));
+  }
+
+  /** Null while commands can find the file. */
+  whyLost(): string | null {
+    if (!this.#isComparable || this.#isInPlace()) return null;
+    const isDeleted = fstatSync(this.#fd).nlink === 0;
+    return isDeleted ? `its files in ${this.#dir} were deleted` : `its folder was moved from ${this.#dir} while it ran`;
+  }
+
+  /** A process whose file is lost must end at once. Even a clean shutdown could write into another cluster's folder. */
+  watch(onLost: (why: string) => void, onInPlace: () => void): void {
+    setInterval(() => {
+      const why = this.whyLost();
+      if (why === null) orNull(onInPlace);
+      else onLost(why);
+    }, WATCH_MS).unref();
+  }
+
+  #isInPlace(): boolean {
+    try {
+      const [held, named] = [fstatSync(this.#fd, { bigint: true }), statSync(this.#path, { bigint: true })];
+      return held.ino === named.ino && held.dev === named.dev;
+    } catch (error) {
+      // Other errors, such as a missing permission, say nothing about where the file is.
+      return !["ENOENT", "ENOTDIR"].includes(systemCode(error) ?? "");
+    }
+  }
+}

@@ -1,0 +1,73 @@
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect } from "chai";
+import { createCluster } from "../../src/cluster/new-cluster.js";
+import { contentOf } from "../../src/cluster/own-files.js";
+import { ClusterPaths } from "../../src/cluster/paths.js";
+import { foreignFilesIn, removeCluster } from "../../src/cluster/replace.js";
+import { packParts } from "../../src/trace/packing.js";
+import { Folders } from "../support/folders.js";
+
+const RELEASES = fileURLToPath(new URL("../../../../../../test/releases", import.meta.url));
+
+describe("the files of a cluster", () => {
+  const folders = new Folders();
+  afterEach(() => folders.remove());
+  const create = (dir: string, fresh = false) => createCluster({ dir, faults: 1, service: "kv", basePort: null, fresh });
+  const write = (dir: string, name: string) => {
+    mkdirSync(dirname(join(dir, name)), { recursive: true });
+    writeFileSync(join(dir, name), "mine");
+  };
+
+  it("are all recognised in the clusters of every earlier release, so that deleting one leaves nothing @long", () => {
+    const archives = readdirSync(RELEASES, { recursive: true, encoding: "utf8" }).filter((name) => /clusters.*\.tgz$/.test(name));
+    expect(archives.length).to.be.above(80);
+    for (const archive of archives) {
+      const home = folders.make();
+      execFileSync("tar", ["xzf", join(RELEASES, archive), "-C", home]);
+      const dir = join(home, ".bft");
+      expect(contentOf(dir).foreign, archive).to.deep.equal([]);
+      removeCluster(dir);
+      expect(readdirSync(dir), archive).to.deep.equal([]);
+    }
+  });
+
+  it("are replaced even if they are damaged", async () => {
+    const dir = folders.make();
+    await create(dir);
+    const paths = new ClusterPaths(dir);
+    for (const file of [paths.config, paths.replicaKey(1), join(paths.replica(2), "record.json")]) writeFileSync(file, "{");
+    await create(dir, true);
+    expect(foreignFilesIn(dir)).to.deep.equal([]);
+  });
+
+  it("can lie on another disk: the link and the user's files there stay", async () => {
+    const [dir, disk] = [folders.make(), folders.make()];
+    symlinkSync(disk, new ClusterPaths(dir).replica(1));
+    await create(dir);
+    write(disk, "notes.txt");
+    removeCluster(dir);
+    expect([readdirSync(dir), readdirSync(disk)]).to.deep.equal([["replica-1"], ["notes.txt"]]);
+  });
+
+  it("are not deleted if a file of the user is in the way of the next cluster", async () => {
+    const dir = folders.make();
+    const { clusterId } = await create(dir);
+    write(dir, "keys/replica-5.json");
+    const larger = createCluster({ dir, faults: 2, service: "kv", basePort: null, fresh: true });
+    expect(await larger.catch(({ message }: Error) => relative(dir, message.split(" ")[0] ?? ""))).to.equal(
+      "keys/replica-5.json",
+    );
+    expect(readFileSync(new ClusterPaths(dir).config, "utf8")).to.contain(clusterId);
+  });
+
+  it("make room for new histories without touching the user's", async () => {
+    const dir = folders.make();
+    const names = ["client-1.1.jsonl", "client-2.1.jsonl.gz"];
+    for (const name of names) write(dir, name);
+    await packParts(dir, 0);
+    expect(names.filter((name) => existsSync(join(dir, name)))).to.deep.equal(names);
+  });
+});

@@ -1,0 +1,76 @@
+// @ts-check
+// What the bundler changes in our dependencies, and what it leaves out.
+import { readFileSync } from "node:fs";
+
+/** Most replicas never need these modules. The keys are the names of their files in the bundle. */
+export const rarelyNeeded = {
+  certificate: { imported: /\/certificate\.js$/, from: "packages/net/src/certificate.ts" },
+  "prom-client": { imported: /^prom-client$/, from: "packages/replica/node_modules/prom-client/index.js" },
+  momoa: { imported: /^@humanwhocodes\/momoa$/, from: "packages/modules/node_modules/@humanwhocodes/momoa/dist/momoa.js" },
+};
+
+/**
+ * A single file contains even what it loads later, and Node.js parses all of it at each start.
+ * @param {string} folder the way from the single file to the bundle's folder
+ * @returns {import("esbuild").Plugin}
+ */
+export const rarelyNeededApart = (folder) => ({
+  name: "rarely-needed-apart",
+  setup(build) {
+    for (const [name, { imported }] of Object.entries(rarelyNeeded))
+      build.onResolve({ filter: imported }, () => ({ path: `${folder}/${name}.cjs`, external: true }));
+  },
+});
+
+/**
+ * Ink, yaml and oclif print stack traces or tokens if variables with these common names are set. Users set them for other programs, and their own
+ * code must still see them. `define` doesn't reach the variables, because the libraries import `process`.
+ * @type {import("esbuild").Plugin}
+ */
+export const withoutDebugSwitches = {
+  name: "without-debug-switches",
+  setup(build) {
+    const filter = /node_modules.(debug.src.node|ink.build.(ink|reconciler)|yaml.dist.(parse.parser|compose.composer))\.js$/;
+    const variables = /\w+\.env(\['DEV'\]|\.LOG_TOKENS|\.LOG_STREAM|\.DEBUG\b)/g;
+    build.onLoad({ filter }, ({ path }) => ({ contents: readFileSync(path, "utf8").replace(variables, "({}).unset") }));
+  },
+};
+
+/**
+ * Spares each command the work that oclif does at its start, and that bft doesn't need.
+ * @type {import("esbuild").Plugin}
+ */
+export const leanOclif = {
+  name: "lean-oclif",
+  setup(build) {
+    /** @type {readonly (readonly [string | RegExp, string])[]} */
+    const changes = [
+      // The first `localeCompare` takes 10 ms. Our ids have only small letters and colons, so the order stays.
+      ["a.id.localeCompare(b.id)", "(a.id < b.id ? -1 : 1)"],
+      // bin/bft.js has checked the version.
+      ["checkNodeVersion();", ""],
+      // Libraries for templates, spinners, plugins and oclif's own help are loaded at their first use.
+      [
+        /^const (\w+) = (.*require\("(?:ejs|cli-spinners|minimatch|tinyglobby|wrap-ansi|string-width|widest-line)"\).*);$/gm,
+        "const $1 = new Proxy({}, { get: (_, name) => $2[name] });",
+      ],
+    ];
+    build.onLoad({ filter: /@oclif.core.lib.*\.js$/ }, ({ path }) => ({
+      contents: changes.reduce((text, [from, to]) => text.replace(from, to), readFileSync(path, "utf8")),
+    }));
+  },
+};
+
+/**
+ * The quick commands never check a cluster or build a service. A single `import()` of that code would make the bundler keep and
+ * wrap everything that it shares with them.
+ * @type {import("esbuild").Plugin}
+ */
+export const withoutCheckers = {
+  name: "without-checkers",
+  setup(build) {
+    build.onResolve({ filter: /\/check\/(?:check|classic)\.js$|\/service-builder$/ }, ({ path, kind }) =>
+      kind === "dynamic-import" ? { path, external: true } : undefined,
+    );
+  },
+};

@@ -1,0 +1,98 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect } from "chai";
+import { Lab } from "../support/lab.js";
+import { inProject } from "../support/project.js";
+import { filesIn, UserFiles } from "../support/user-files.js";
+
+describe("bft in a git repository @long", () => {
+  let lab: Lab;
+  const git = (...args: string[]) =>
+    execFileSync("git", args, { cwd: lab.dir, env: { ...process.env, ...lab.env }, encoding: "utf8" });
+  const staged = () => {
+    git("add", "-A");
+    return git("ls-files").split("\n").slice(0, -1);
+  };
+  /** Earlier releases wrote none. */
+  const removeGitIgnores = () => {
+    for (const name of filesIn(lab.dir)) if (name.endsWith(".gitignore")) rmSync(join(lab.dir, name));
+  };
+  async function use(...flags: string[]): Promise<string> {
+    const { code, stderr } = await lab.run("up", "--detach", ...flags);
+    expect(code, stderr).to.equal(0);
+    // The answer doesn't matter: the client leaves its files either way.
+    await lab.run("submit", "x=1");
+    await lab.ok("down");
+    return stderr;
+  }
+
+  beforeEach(async () => {
+    lab = await Lab.open();
+    Object.assign(lab.env, { GIT_CONFIG_GLOBAL: "/dev/null", GIT_CONFIG_SYSTEM: "/dev/null", XDG_CONFIG_HOME: lab.dir });
+    git("init", "-q");
+  });
+  afterEach(async () => {
+    await lab.run("down");
+    await lab.close();
+  });
+
+  it("git sees nothing of a cluster, but all files of the user in its folder", async () => {
+    await use();
+    const { names } = new UserFiles(lab.dir).add(".bft/keys/notes.txt", ".bft/notes.txt", ".bft/protocol.js");
+    expect(staged()).to.deep.equal(names);
+  });
+
+  it("a cluster of an earlier release is ignored from its next start on", async () => {
+    await use();
+    removeGitIgnores();
+    expect(await use()).not.to.contain("git");
+    expect(staged()).to.deep.equal([]);
+  });
+
+  it("with --dir ., the project's files stay visible, and so does the .gitignore that people will add to", async () => {
+    lab.env["BFT_DIR"] = ".";
+    await use();
+    const { names } = new UserFiles(lab.dir).add("history/monday.edn", "lies/attack.js", "protocol.js", "replica-1-notes");
+    expect(staged()).to.deep.equal([".gitignore", ...names]);
+  });
+
+  it("the user's own .gitignore stays as it is, and the keys are ignored all the same", async () => {
+    lab.env["BFT_DIR"] = ".";
+    const mine = new UserFiles(lab.dir).add(".gitignore");
+    await use();
+    expect([mine.harmed(), staged().filter((name) => name.startsWith("keys/"))]).to.deep.equal([[], []]);
+  });
+
+  it("bft up warns of keys that it can't keep out of git, and its advice works", async () => {
+    await use();
+    removeGitIgnores();
+    expect(staged()).to.include(".bft/keys/operator.json");
+    const [, command = ""] = /git tracks secret keys of this cluster; .*?: git (rm .*?);/.exec(await use()) ?? [];
+    git(...command.split(" "));
+    expect(staged().filter((name) => name.includes("keys/"))).to.deep.equal([]);
+    removeGitIgnores();
+    new UserFiles(lab.dir).add(".bft/.gitignore", ".bft/keys/.gitignore");
+    expect(await use()).to.contain("git doesn't ignore the secret keys of this cluster; add these lines to ");
+  });
+
+  it("the data of nodes, which contain their keys, are ignored even beside the user's .gitignore", async () => {
+    new UserFiles(lab.dir).add(".bft/.gitignore");
+    const app = fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url));
+    await use("--node", inProject("test", "nodes", "stand-in.ts"), "--app", app);
+    new UserFiles(lab.dir).add(".bft/replica-0/node/key.json");
+    expect(staged().filter((name) => name.includes("/node/"))).to.deep.equal([]);
+  });
+
+  it("the keys of bft init are ignored, and those of an earlier release after a command of the operator", async () => {
+    const hasSecret = (name: string) => /keys\/|kubernetes/.test(name);
+    mkdirSync(join(lab.dir, "deploy"));
+    await lab.ok("init", "--hosts", "bft-0,bft-1,bft-2,bft-3", "--kubernetes", "--dir", "deploy/a");
+    expect(staged().filter(hasSecret)).to.deep.equal([]);
+    expect(staged()).to.include("deploy/a/operator/cluster.json");
+    removeGitIgnores();
+    await lab.ok("allow", "--dir", "deploy/a/operator");
+    expect(staged().filter(hasSecret)).to.deep.equal([]);
+  });
+});
