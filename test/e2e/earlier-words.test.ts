@@ -85,6 +85,13 @@ describe("what people wrote for an earlier release @long", () => {
       }
     });
 
+    it("so do those of release 0.9.0, whose stalls have a witness", async () => {
+      rmSync(join(lab.dir, "bft-test"), { recursive: true, force: true });
+      execFileSync("tar", ["xzf", "f817-modules.tgz"], { cwd: lab.dir });
+      const { findings } = JSON.parse(await lab.ok("test", "./stalls.ts", "--replay-only", "--json"));
+      expect(findings.map(({ id }: { id: string }) => id)).to.have.members(["stall-56848c98", "stall-89b8a5e1"]);
+    });
+
     for (const file of ["paxos.js", "mine.js", "chained.js"])
       it(`${file} still runs with fields that bft doesn't know, with a warning`, async () => {
         const own = `./own-${file}`;

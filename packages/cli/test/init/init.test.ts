@@ -32,9 +32,9 @@ describe("bft init", () => {
     await createHostFolders({ dir, service: "kv", hosts: hostsOf("a,b,c:7001,[fd00::1],", 7000) });
     expect(readdirSync(home)).to.deep.equal(["cluster"]);
     expect(readdirSync(dir).sort()).to.deep.equal(["a", "b", "c", "fd00--1", "operator"]);
-    expect(readdirSync(join(dir, "b", "keys"))).to.deep.equal(["replica-1.json"]);
+    expect(readdirSync(join(dir, "b", "keys"))).to.deep.equal([".gitignore", "replica-1.json"]);
     const operators = readdirSync(join(dir, "operator", "keys"));
-    expect(operators).to.have.lengthOf(33).and.to.include.members(["operator.json", "client-0.json", "client-31.json"]);
+    expect(operators).to.have.lengthOf(34).and.to.include.members(["operator.json", "client-0.json", "client-31.json"]);
     const config = await loadCluster(join(dir, "operator"));
     for (const host of ["a", "b", "c", "fd00--1"]) expect(await loadCluster(join(dir, host))).to.deep.equal(config);
     expect(config).to.deep.include({ faults: 1, encryption: "tls" });

@@ -71,7 +71,7 @@ describe("the folder for the host of a new replica", () => {
       expect(at("b")).to.deep.equal({ folder: join(home, "b"), key: null, renamed: join(home, name) });
       mkdirSync(join(home, "b"));
     }
-    expect(readdirSync(join(home, "b.old", "keys"))).to.deep.equal(["replica-1.json"]);
+    expect(readdirSync(join(home, "b.old", "keys"))).to.deep.equal([".gitignore", "replica-1.json"]);
   });
 
   it("leaves the folder of a replica that stays alone", () => {

@@ -111,7 +111,8 @@ const isReplicaFolder: Test = (path, cluster, id) => {
   const isMarked = beginsLike(join(path, "record.json"), RECORD) || isLock(join(path, "process.json"));
   // A user can prepare the folder, to mount a disk there.
   const isEmpty = namesIn(path).every((name) => name === "lost+found");
-  if (isMarked || isEmpty || isGitIgnore(join(path, ".gitignore"))) return true;
+  const hasLog = namesIn(path).some((name) => /^log-[0-9a-f]{8}-\d+$/.test(name));
+  if (isMarked || hasLog || isEmpty || isGitIgnore(join(path, ".gitignore"))) return true;
   const hasKey = [paths.replicaKey(id), paths.nextReplicaKey(id)].some(begins(KEY));
   return hasKey || id < (cluster.members?.replicas ?? 0);
 };
