@@ -150,7 +150,7 @@ describe("the board in a browser @long", () => {
   it("a finding opens with its story, takes moves, and is shared as one file", async () => {
     await lab.ok("flaws", "zyzzyva", "--page", "flaw.html");
     await open("flaw.html");
-    expect(await textOf("aside")).to.include("The repair: The evidence from the latest view wins");
+    expect(await textOf("aside")).to.include("The fix: The evidence from the latest view wins");
     await click(".sentences button");
     expect(await page.$$(".pointed")).not.to.be.empty;
     await click(`${cell("2 view-change", 3)} .lie`);

@@ -108,7 +108,7 @@ describe("a user's own protocol @long", () => {
     // So short a time is rarely enough to search anything.
     expect(flaws.code, told + flaws.stderr).to.equal(told.includes("nothing was searched") ? 2 : 0);
     expect(told).to.match(
-      /^dBFT 1\.0 \(2016\): a fork[\s\S]*^view 0 [\s\S]*^The repair[\s\S]*\/\/ Flaw: [\s\S]*^Searching the repaired/m,
+      /^dBFT 1\.0 \(2016\): a fork[\s\S]*^view 0 [\s\S]*^The fix[\s\S]*\/\/ Flaw: [\s\S]*^Searching the fixed/m,
     );
     expect(readFileSync(join(lab.dir, "story.html"), "utf8")).to.include('id="board"');
     await lab.ok("new", "protocol", "copy", "--like", "zyzzyva");

@@ -50,7 +50,7 @@ describe("the npm package @long", () => {
   });
 
   it("replays the kept run of a flaw, and saves its transcript", async () => {
-    expect(await bft("flaws", "zyzzyva")).to.match(/^A kept run.*\nA fork[\s\S]*^The repair/m);
+    expect(await bft("flaws", "zyzzyva")).to.match(/^A fork[\s\S]*^With the fix, the attack stops/m);
     const replay = await bft("sim", "replay", ".bft-sim/latest/zyzzyva.txt").catch(({ stdout }) => stdout);
     expect(replay).to.contain("agreement violated");
   });

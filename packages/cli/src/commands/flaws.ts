@@ -1,10 +1,11 @@
 import { writeFileSync } from "node:fs";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/cluster/base/errors";
+import { invariant } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { addressOfBoard, attackOn, RULE_LESSONS } from "@bft/play";
 import { usableCores } from "@bft/replica";
 import { clockBudget } from "@bft/runner";
-import { changeablePlan, storyOf } from "@bft/sim";
+import { changeablePlan } from "@bft/sim";
 import { command } from "../command-line/command.js";
 import { durationFlag, fileFlag, numberFlag, optionalArg, switchFlag } from "../command-line/flags.js";
 import { didYouMean } from "../command-line/other-words.js";
@@ -17,15 +18,16 @@ import { introductionLines, listLines, paragraphsOf, repairLines } from "../flaw
 import { type Shown, teachMistake } from "../flaws/mistake-lesson.js";
 import { MISTAKE_NAMES, MISTAKES, mistakeFields, mistakeNamed } from "../flaws/mistakes.js";
 import { ruleFields, teachRule } from "../flaws/rule-lesson.js";
-import { keptRunOf, repairIn, sourceOf } from "../flaws/source.js";
+import { compare } from "../flaws/screen.js";
+import { keptRunOf, planIn, repairIn, sourceOf } from "../flaws/source.js";
 import { writeFindingPage } from "../play/board.js";
 import { pageAt, writeRoundsPage } from "../play/page.js";
 import { outFlag } from "../sim/flags.js";
 import { ProgressLine } from "../sim/lines.js";
 import { ResultsFolder } from "../sim/results.js";
 import { storyAndVerdict, storyFor } from "../sim/story.js";
-import { subjectOf } from "../sim/subject.js";
 import { span } from "../terminal/line.js";
+import { allowCustomModules } from "../user-code/custom-code.js";
 
 const SEARCH_FLAGS = ["budget", "repair-budget", "seed", "jobs"] as const;
 const BUDGET_MS = 300_000;
@@ -36,12 +38,12 @@ const ROWS = { min: 24, usual: 40 };
 export default command({
   summary: "see why PBFT has each rule, or a flaw in a published protocol",
   description: [
-    "Each of PBFT's rules has a lesson, such as no-commit-phase. It shows an attack without the rule and with it, side by side. In JSON, the list has rules: [{name, question, change, answer}], and a lesson is {rule, without, with}, each with {file, transcript, violated, verdict}.",
-    "Without a name, the command lists the protocols. With a name, it replays the smallest run that we have kept of that flaw, and shows it with the repair on one screen. A taller terminal shows more.",
-    "With --search, --json, --budget, --repair-budget, --seed or --jobs, it runs the search of bft sim explore on that protocol, tells how the flaw does its harm, shows the lines that repair it, and searches the repaired protocol. Either way, it saves both protocols and the run. docs/flaws.md names the sources, and says where our versions differ.",
+    "Each of PBFT's rules has a lesson, such as no-commit-phase. It draws an attack on PBFT without the rule, runs the same attack with the rule, and says at which step the rule stops it. In JSON, the list has rules: [{name, question, change, answer}], and a lesson is {rule, without, with}, each with {file, transcript, violated, verdict}.",
+    "Without a name, the command lists the protocols. With a name, it draws a saved run of that flaw in the same way, and says what the fix changes in it. A lesson fits into 24 rows of 80 columns, and a taller terminal also shows the code.",
+    "With --search, --json, --budget, --repair-budget, --seed or --jobs, it runs the search of bft sim explore on that protocol, reports the counterexample, shows the lines that fix it, and searches the fixed protocol. Either way, it saves both protocols and the run. docs/flaws.md names the sources, and says where our versions differ.",
     "With --json: {flaws: [{name, protocol, year, harm, foundBy, foundIn, rules, about, repair, since}]}; or with a name: {flaw, published, repair: [[{number, text}]], repaired}. published and repaired are {file, violation, harm, lead, transcript, interrupted, elapsedMs, processorMs}; repaired is null if the first search has found nothing.",
-    "The list also has the usual mistakes in the classics of a course, such as three-generals. Their lessons show an attack round by round, and --search tries every attack on the repair. In JSON, the list has classics: [{name, protocol, title, breaks, about, repair}], and a lesson is {flaw, published, repaired}.",
-    "Exit codes: 0 after a kept run, or if the search finds the flaw, and nothing in the repaired protocol; 1 if it finds a violation in the repaired one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the repair at all; 130 if you interrupted it.",
+    "The list also has the usual mistakes in the classics of a course, such as three-generals. Their lessons show an attack round by round, and --search tries every attack on the fix. In JSON, the list has classics: [{name, protocol, title, breaks, about, repair}], and a lesson is {flaw, published, repaired}.",
+    "Exit codes: 0 after a saved run, or if the search finds the flaw, and nothing in the fixed protocol; 1 if it finds a violation in the fixed one; 2 for a usage error, or if the time was not enough to find the flaw, or to search the fix at all; 130 if you interrupted it.",
   ],
   examples: [
     "bft flaws # lists them",
@@ -50,14 +52,14 @@ export default command({
     "bft flaws zyzzyva --search # lets the search find it",
     "bft flaws three-generals # two runs that one general can't tell apart",
     "bft flaws fab --page fab.html # also writes a page that plays the story",
-    "bft flaws ibft --repair-budget 5m # looks harder at the repair",
+    "bft flaws ibft --repair-budget 5m # looks harder at the fix",
   ],
   args: { name: optionalArg("the protocol, as in the list") },
   flags: {
     page: fileFlag("write a page that plays the story"),
-    search: switchFlag("search for the flaw, instead of replaying the kept run"),
+    search: switchFlag("search for the flaw, instead of replaying the saved run"),
     budget: durationFlag("stop looking for the flaw after this time (default: 5m)"),
-    "repair-budget": durationFlag("search the repaired protocol for this long (default: 15s; for a classic, until all is tried)"),
+    "repair-budget": durationFlag("search the fixed protocol for this long (default: 15s; for a classic, until all is tried)"),
     seed: numberFlag("seed of the search; another one can find another story (default: 1)", 1, 1_000_000),
     jobs: numberFlag("number of threads (default: one for each processor)", 1, 256),
     out: outFlag,
@@ -80,7 +82,7 @@ export default command({
       const { out, page } = flags;
       if (page !== undefined)
         writingTo(page, "--page", () => writeFileSync(page, pageAt(addressOfBoard(rule.name, attackOn(rule)))));
-      teachRule(rule, { out, width, rows: rowsBeside(page) }, output);
+      teachRule(rule, out, { width, rows: rowsBeside(page) }, output);
       return output.lines(page === undefined ? [] : [`wrote ${page}; open it in a browser`]);
     }
     const isSearch = flags.search || output.json || SEARCH_FLAGS.some((name) => flags[name] !== undefined);
@@ -103,10 +105,7 @@ export default command({
       const file = folder.write(`${name}.ts`, sourceOf(flaw.name, isRepaired));
       output.lines([
         [],
-        [
-          span(`Searching ${isRepaired ? "the repaired protocol" : "the protocol as it was"}`, "strong"),
-          span(`, ${file}`, "dim"),
-        ],
+        [span(`Searching ${isRepaired ? "the fixed protocol" : "the protocol as it was"}`, "strong"), span(`, ${file}`, "dim")],
       ]);
       const line = new ProgressLine();
       const order = { ...limitsOf(flaw, file, isRepaired), budget: clockBudget(budgetMs), seed, jobs, stopped };
@@ -152,21 +151,24 @@ export default command({
 
 type Files = Readonly<{ out: string; page: string | undefined }>;
 
-async function showKeptRun(flaw: Flaw, { out, page }: Files, output: Output, width: number): Promise<void> {
+function showKeptRun(flaw: Flaw, { out, page }: Files, output: Output, width: number): void {
   const { name } = flaw;
+  allowCustomModules();
   const folder = new ResultsFolder(out);
   const source = sourceOf(name, false);
-  const protocol = folder.write(`${name}.ts`, source);
-  folder.write(`${name}-repaired.ts`, sourceOf(name, true));
-  const transcript = folder.write(`${name}.txt`, keptRunOf(name, protocol));
-  const { plan } = await subjectOf(transcript, {});
-  // Only the page quotes lines of code, for which the run must be repeated.
-  const story = page === undefined ? storyOf(plan) : storyFor(plan);
-  if (story === null) throw new CliError("bad-transcript", `the kept run shows no flaw; try: bft flaws ${name} --search`, 2);
-  if (page !== undefined) writeFindingPage(page, plan, story, paragraphsOf(flaw));
+  const kept = keptRunOf(name, folder.write(`${name}.ts`, source));
+  const keptWithFix = keptRunOf(name, folder.write(`${name}-repaired.ts`, sourceOf(name, true)));
+  folder.write(`${name}.txt`, kept);
+  const plan = planIn(kept);
+  if (page !== undefined) {
+    const story = storyFor(plan);
+    invariant(story !== null, "the saved run shows its flaw");
+    writeFindingPage(page, plan, story, paragraphsOf(flaw));
+  }
   const wrote = page === undefined ? [] : [`wrote ${page}; open it in a browser`];
-  const lesson = { flaw, source, story, transcript: folder.nameOf(`${name}.txt`) };
-  output.lines([...lessonLines(lesson, width, rowsBeside(page)), ...wrote]);
+  const comparison = compare(name, plan, planIn(keptWithFix));
+  const lesson = { flaw, source, comparison, transcript: folder.nameOf(`${name}.txt`) };
+  output.lines([...lessonLines(lesson, { width, rows: rowsBeside(page) }), ...wrote]);
 }
 
 /** The shell's next prompt takes a row, and so does the news of a page. */

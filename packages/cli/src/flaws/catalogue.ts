@@ -12,8 +12,9 @@ export interface Flaw {
   readonly foundIn: number;
   /** How the protocol decides, for a reader who has never seen it. */
   readonly rules: string;
+  /** Why the protocol forks or stalls. It introduces each word that the lesson's diagram uses. */
   readonly about: string;
-  /** The repair in words, for a screen that has no room for its code. */
+  /** The fix in words. */
   readonly repair: string;
   /** What has become of the real protocol. */
   readonly since: string;
@@ -32,8 +33,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2017,
     rules:
       "A leader proposes, and the replicas vote. The votes of all replicas decide at once. The votes of a quorum are a commit proof, which decides once a quorum has it. A new leader first collects the latest votes and proofs.",
-    about: "A new leader must respect two kinds of evidence. If they name different batches, it can't propose anything.",
-    repair: "Only the evidence from the latest view binds a new leader. Within a view, the commit proof does.",
+    about:
+      "A new leader must repeat any request that might already be decided, such as one with two votes in the reports. If two requests qualify, it can't propose at all.",
+    repair: "A new leader follows only one request, the one with the latest votes.",
     since: "Abraham et al. repaired it in 2018.",
   },
   {
@@ -45,8 +47,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2017,
     rules:
       "A primary proposes, and the replicas respond. The responses of all replicas decide at once: the fast path. Those of a quorum are a commit certificate, which decides once a quorum has it. A new primary first collects the latest responses and certificates.",
-    about: "In a view change, an old commit certificate overrules a later decision on the fast path.",
-    repair: "The evidence from the latest view wins. Within a view, the commit certificate does.",
+    about:
+      "Four votes decide at once; three form a certificate and need a commit phase. A new primary prefers even an old certificate to later votes that have decided.",
+    repair: "The evidence from the latest view wins, whether votes or a certificate.",
     since: "Abraham et al. repaired it in 2018.",
   },
   {
@@ -58,8 +61,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2018,
     rules:
       "In each view, a speaker proposes a block, and the replicas respond. A quorum of responses decides. The next view begins once a quorum has asked for it.",
-    about: "One round of votes decides a block, but a replica can vote for another block in the next view.",
-    repair: "A replica commits after a quorum of responses, and then never leaves its view. Only a quorum of commits decides.",
+    about:
+      "It has no commit phase: one round of votes decides. If only one replica gets those votes, the others can vote for another request in the next view.",
+    repair: "A replica commits after a quorum of votes, and then never leaves its view. Only a quorum of commits decides.",
     since: "NEO repaired it in 2019, with dBFT 2.0.",
     only: "safety",
   },
@@ -72,8 +76,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2018,
     rules:
       "In each round, a proposer sends a block. A replica that has a quorum of prepares for it locks it, and commits. A quorum of commits decides.",
-    about: "Replicas never give up their locks. Two different locks and one failed replica leave no quorum for any block.",
-    repair: "The latest lock in a quorum of round-changes counts, and not a replica's own one.",
+    about:
+      "A replica that gets a quorum of votes locks that request, and never votes for another. Two different locks and one crash leave no quorum for any request.",
+    repair: "A replica follows the latest lock that a quorum reports, not its own.",
     since: "IBFT 2.0 and QBFT have repaired it.",
   },
   {
@@ -85,7 +90,8 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2019,
     rules:
       "In each round, a proposer sends a block. A replica that has a quorum of prepares for it locks it, and commits. A quorum of commits decides.",
-    about: "A quorum has 2f+1 replicas. Among five, two such quorums can share only a liar.",
+    about:
+      "With f = 1 liar, its quorum is 2f+1 = 3 votes, however many replicas there are. Among five, two such quorums can share only the liar, which votes in both.",
     repair: "A quorum has two thirds of the replicas, rounded up.",
     since: "The Ethereum client Quorum has repaired it, with the setting ceil2Nby3Block.",
   },
@@ -98,7 +104,8 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2019,
     rules:
       "In each round, a proposer sends a block. A replica that has a quorum of prepares for it locks it, and commits. A quorum of commits decides. Each commit carries a signature of the block, its seal.",
-    about: "A commit with a malformed seal makes replicas give up their lock on a block that is already final.",
+    about:
+      "A replica that gets a quorum of votes locks that request, and commits. Each commit has a signature, its seal. A bad seal makes replicas drop their lock, although the liar can still prove that the request is decided.",
     repair: "A commit counts only if its seal is valid.",
     since: "IBFT 2.0 has repaired it.",
     only: "safety before the repair",
@@ -112,8 +119,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2018,
     rules:
       "In each round, a proposer sends a value. A quorum of prevotes for it is a polka: a replica that has it locks the value, and precommits. A quorum of precommits decides. A locked replica should prevote another value only for a later polka.",
-    about: "Two rules can apply to a proposal. The one that does nothing can keep a replica from giving up its lock.",
-    repair: "The rule for new values applies only to proposals without a polka, so the two rules exclude each other.",
+    about:
+      "A replica that gets a quorum of votes locks that request. It should vote for another request if that one gets a quorum in a later round. But the draft has two rules for this case, and the first one lets the replica refuse.",
+    repair: "That rule applies only to new requests, which have had no quorum.",
     since: "The authors repaired the paper within six weeks.",
   },
   {
@@ -125,8 +133,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2019,
     rules:
       "A leader collects the replicas' locks, and proposes the latest. With a quorum of votes (a QC), the replicas lock it and vote again, and a second QC decides. A locked replica votes for another batch only if that has a later QC.",
-    about: "Each new leader misses the latest lock, although all messages arrive in time.",
-    repair: "A new leader waits until the locks of all correct replicas must have arrived.",
+    about:
+      "A replica with a quorum of votes locks that proposal. A new leader awaits only 3 reports, so it can miss the latest lock, whose owner then refuses to vote.",
+    repair: "A new leader waits for the reports of all correct replicas.",
     since: "This variant is a warning in the paper. HotStuff has three phases, and HotStuff-2 waits.",
   },
   {
@@ -138,8 +147,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2022,
     rules:
       "Each view has one block, which carries a quorum of votes (a QC) for its parent. The votes go to the next leader. A block is final once it, its child and its grandchild are from views in a row, and all have a QC.",
-    about: "A decision needs four correct leaders in a row. If four replicas take turns, one crash is enough.",
-    repair: "All replicas get the votes, so three correct leaders in a row are enough.",
+    about:
+      "Each leader extends a chain by one block, and only the next leader gets the votes that certify it. A decision needs three certified blocks from views in a row, and so four correct leaders in a row. Among four, one crash prevents that.",
+    repair: "All replicas get the votes, so three correct leaders in a row suffice.",
     since: "The paper doesn't prescribe that leaders take turns. BeeGees needs no leaders in a row.",
   },
   {
@@ -151,9 +161,10 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2019,
     rules:
       "In each view, a speaker proposes a block, and the replicas respond. A replica that has a quorum of responses commits, and a quorum of commits decides. The next view begins once a quorum has asked for it.",
-    about: "A replica that has committed never leaves its view. If another one fails, the rest can't leave it either.",
+    about:
+      "A replica that has sent its commit never leaves its view. If another one crashes, the last two are too few to begin a new view, and they send no commit.",
     repair:
-      "A replica that has committed can leave, and names its block. A new speaker repeats the latest block that a quorum names. Replicas follow f+1 that want to leave, and then stop voting in that view.",
+      "A replica that has committed can leave its view, and names its request. A new speaker repeats the latest request that a quorum names.",
     since: "We know of no release of NEO that repairs it. The repair here is ours.",
   },
   {
@@ -165,8 +176,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2023,
     rules:
       "In each view, a speaker proposes a block, and the replicas respond. A replica that has a quorum of responses commits, and a quorum of commits decides. The next view begins once a quorum has asked for it.",
-    about: "Two replicas commit in different views, and the other two wait for ever, although all four are correct.",
-    repair: "A replica that wants to leave takes part again after f+1 commits, and also counts those of earlier views.",
+    about:
+      "A replica that has committed never leaves its view, and one that wants to leave stops voting. If two commit in different views, nobody gets a quorum again.",
+    repair: "A replica that wants to leave takes part again after two commits, even if they are from different views.",
     since: "The Go library repaired it in 2023. NEO's node in C# did not have it.",
     only: "correct replicas",
   },
@@ -179,8 +191,9 @@ export const FLAWS: readonly Flaw[] = [
     foundIn: 2020,
     rules:
       "Each view has one block, which carries a quorum of votes (a QC) for its parent. After a failed view, a leader extends the latest QC in a quorum of reports. A block is final once it and a child have a QC.",
-    about: "A block is final once any child has a certificate, although a view between the two can have certified a rival.",
-    repair: "A block is final only if its child is from the very next view.",
+    about:
+      "Each leader extends a chain by one block, and the next leader certifies it with three votes. A block is executed once it and any child are certified. But a view between the two can have certified a rival, which then gets a child, too.",
+    repair: "A block is executed only if its child is from the very next view.",
     since: "The flaw is in the first version of the paper, which its authors have revised.",
   },
   {
@@ -193,8 +206,8 @@ export const FLAWS: readonly Flaw[] = [
     rules:
       "In each round, each replica gets a block certified that links to a quorum of the round before. In even rounds, the leader's block is the anchor. If f+1 blocks link to it, it is committed, and its history is executed.",
     about:
-      "A replica that has missed the votes for an anchor executes it only as a part of the next one, and so in another order.",
-    repair: "Before an anchor, a replica commits the latest earlier anchor to which that one has a path.",
+      "Blocks link to earlier blocks. Committing a leader's block, an anchor, executes all blocks that it reaches. A replica that skips an anchor gets another order.",
+    repair: "Before an anchor, a replica commits any earlier one that it reaches.",
     since: "Aleo repaired it by February 2024. Bullshark's paper does not have it.",
   },
   {
@@ -207,8 +220,8 @@ export const FLAWS: readonly Flaw[] = [
     rules:
       "In each round, each replica makes a block that links to a quorum of the round before. A link to the leader's block is a vote, and a block that links to a quorum of votes is a certificate. A quorum of those commits the leader.",
     about:
-      "A correct replica that jumps over a round makes no certificate in it. Leader after leader stays undecided, although all messages arrive in time.",
-    repair: "A replica leaves out round r only if round r-2 is decided.",
+      "A block votes by linking to the leader's block, and is a certificate if it links to three votes. Three certificates commit the leader's block. But a replica that is behind jumps over a round, and so makes no certificate in it.",
+    repair: "A replica jumps over a round only if no leader needs its certificate.",
     since: "Qiu et al. have proved the repair correct, and have reported the flaw to Sui's developers.",
   },
 ];

@@ -1,55 +1,81 @@
-import { replicasDo } from "@bft/core";
+import { capital, distinct, invariant, listed } from "@bft/core";
 import { shellWord } from "@bft/modules";
-import type { Beat, Story } from "@bft/sim";
-import { gridLines, legendLines } from "../sim/grid.js";
-import { causeLines, headlineLines, sentenceLines } from "../sim/story.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
+import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
 import type { Flaw } from "./catalogue.js";
-import { flawLines, repairLines } from "./lines.js";
+import { paragraphWith } from "./diagram/emphasis.js";
+import type { Replay } from "./diagram/replay.js";
+import { lowered, repairLines } from "./lines.js";
+import {
+  type Comparison,
+  cellTexts,
+  commandLines,
+  departureLines,
+  faultsText,
+  proseWidth,
+  type Screen,
+  screenLines,
+  sidesOf,
+} from "./screen.js";
 
-/** A flaw, the source of its protocol, the story of its kept run, and the file of that run. */
-export type Lesson = Readonly<{ flaw: Flaw; source: string; story: Story; transcript: string }>;
+/** A flaw, the source of its protocol, its saved run without the fix and with it, and the file of that run. */
+export type Lesson = Readonly<{ flaw: Flaw; source: string; comparison: Comparison; transcript: string }>;
 
-/** The parts that a small screen leaves out, the most important first. */
-const EXTRAS = ["rules", "picture", "code"] as const;
-type Extra = (typeof EXTRAS)[number];
-
-/** The flaw, its run and its repair, with as many of the `EXTRAS` as fit into the rows. */
-export function lessonLines(lesson: Lesson, width: number, rows: number): readonly Line[] {
-  const cause = shortened(lesson.story, width, rows - linesWith(lesson, [], [], width).length);
-  const extras: Extra[] = [];
-  for (const extra of EXTRAS) if (linesWith(lesson, cause, [...extras, extra], width).length <= rows) extras.push(extra);
-  return linesWith(lesson, cause, extras, width);
+export function lessonLines({ flaw, source, comparison, transcript }: Lesson, screen: Screen): readonly Line[] {
+  const width = proseWidth(screen);
+  const code = repairLines(flaw, source, screen.width);
+  const fix = paragraphWith(`The fix: ${lowered(flaw.repair)}`, width, "plain", span("The fix:", "strong"));
+  const text = {
+    question: questionLines(flaw, width),
+    answer: paragraph(flaw.about, width),
+    background: paragraph(`How ${flaw.protocol} works: ${flaw.rules}`, width, "dim"),
+    setting: paragraph(`${contestText(comparison)} ${faultsText(comparison)}`, width),
+    harm: paragraph(harmText(flaw, comparison.flawed), width, "bad"),
+    remedy: [...fix, ...remedyLines(flaw, comparison, width)],
+    code: (rows: number) => (code.length <= rows ? code : []),
+    command: commandLines("watch the whole run", `bft dashboard ${shellWord(transcript)}`, screen),
+    moreCommands: commandLines("let the search find it", `bft flaws ${flaw.name} --search`, screen),
+  };
+  return screenLines(comparison, text, screen);
 }
 
-/** The sentences about the cause that fit, in their order. Those about the fatal steps get room first. */
-function shortened(story: Story, width: number, rows: number): readonly Line[] {
-  const whole = causeLines(story, width);
-  if (whole.length <= rows) return whole;
-  const { beats = [] } = story.scenes.find(({ kind }) => kind === "cause") ?? {};
-  const linesOf = (some: readonly Beat[]) => beats.flatMap((beat) => (some.includes(beat) ? sentenceLines([beat], width) : []));
-  const kept = beats.toSorted((a, b) => Number(b.tone === "fatal") - Number(a.tone === "fatal"));
-  while (kept.length > 0 && linesOf(kept).length >= rows) kept.pop();
-  return [...linesOf(kept), [span("… and more, in the whole run.", "dim")]];
+function questionLines({ protocol, year, harm, foundBy, foundIn }: Flaw, width: number): readonly Line[] {
+  const question = `${capital(protocol)} (${year}): why can it ${harm}?`;
+  const credit = `Found by ${foundBy} in ${foundIn}.`;
+  const line = [span(question, "strong"), span(`  ${credit}`, "dim")];
+  return lineWidth(line) <= width ? [line] : [...paragraph(question, width, "strong"), ...paragraph(credit, width, "dim")];
 }
 
-function linesWith(lesson: Lesson, cause: readonly Line[], extras: readonly Extra[], width: number): readonly Line[] {
-  const { flaw, source, story, transcript } = lesson;
-  const { replicas, liars, grid } = story;
-  const who = `${replicas} replicas, and ${liars.length === 0 ? "none lies" : replicasDo(liars, "lie")}`;
-  const repair = extras.includes("code")
-    ? repairLines(flaw, source, width)
-    : paragraph(`The repair: ${flaw.repair}`, width, "good");
-  return [
-    ...flawLines(flaw, width, extras.includes("rules")),
-    [],
-    ...paragraph(`A kept run, replayed now: ${who}.`, width, "strong"),
-    ...headlineLines(story, width),
-    ...(extras.includes("picture") ? [...gridLines(grid, width).flat(), ...legendLines(grid, width)] : []),
-    ...cause,
-    [],
-    ...repair,
-    [span("  the whole run  ", "dim"), span(`bft dashboard ${shellWord(transcript)}`)],
-    [span("  search anew    ", "dim"), span(`bft flaws ${flaw.name} --search`)],
-  ];
+/** The names of the batches in the diagram. */
+function lettersIn(comparison: Comparison): readonly string[] {
+  return distinct(cellTexts(comparison).flatMap((text) => text.match(/\b[A-Z]\b/g) ?? [])).sort();
+}
+
+function contestText(comparison: Comparison): string {
+  const letters = lettersIn(comparison);
+  if (letters.length === 0) return "Clients wait for their requests.";
+  if (letters.length === 1) return `A client waits for request ${letters[0]}.`;
+  const hasEmpty = letters.some((letter) => comparison.flawed.names.isEmpty(letter));
+  return `${hasEmpty ? "Proposals" : "Requests"} ${listed(letters)} compete.`;
+}
+
+function harmText({ harm }: Flaw, run: Replay): string {
+  if (harm === "fork") {
+    const sides = sidesOf(run).map(({ replica, name }) => `replica ${replica} executes ${name}`);
+    return `A fork at sequence number 1: ${sides.join(", but ")}.`;
+  }
+  invariant(run.violation !== null && run.executions.length === 0, "the run of a stall executes nothing");
+  if (harm === "stall") return "A stall: even once the network works well, no replica executes anything.";
+  return `A livelock: it goes on like this, ${run.protocol.words.view} after ${run.protocol.words.view}, and nothing is executed.`;
+}
+
+function remedyLines({ harm }: Flaw, comparison: Comparison, width: number): readonly Line[] {
+  const { fixed, departure } = comparison;
+  invariant(departure !== null, "the fix changes the saved run");
+  const { step, text } = departure;
+  if (harm === "fork")
+    return departureLines(`With the fix, the attack stops at ${step.name}: ${text}. No fork follows.`, departure, width);
+  const name = fixed.names.of(fixed.executions[0]?.digest ?? null);
+  const executed = lettersIn(comparison).includes(name) ? name : "a request";
+  const end = `No ${harm} follows: the replicas execute ${executed}.`;
+  return departureLines(`With the fix, the run changes at ${step.name}: ${text}. ${end}`, departure, width);
 }

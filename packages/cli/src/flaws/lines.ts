@@ -48,23 +48,25 @@ export function listLines(flaws: readonly Flaw[], width: number): readonly Line[
 }
 
 const NARROWED: Readonly<Record<NonNullable<Flaw["only"]>, string>> = {
-  safety: "Both searches leave out liveness, because the repair has the stall of dbft-lock.",
+  safety: "Both searches leave out liveness, because the fix has the stall of dbft-lock.",
   "safety before the repair": "The first search leaves out liveness, because this flaw also allows a livelock.",
   "correct replicas": "Both searches keep four replicas correct and up, because any fault allows the stall of dbft-lock.",
 };
 
-/** The title and the flaw. Between them can stand the protocol's rules. */
-export function flawLines(flaw: Flaw, width: number, hasRules: boolean): readonly Line[] {
-  const { protocol, year, harm, foundBy, foundIn, rules, about } = flaw;
-  return [
-    ...paragraph(`${protocol} (${year}): a ${harm}, found by ${foundBy} in ${foundIn}`, width, "strong"),
-    ...(hasRules ? paragraph(rules, width) : []),
-    ...paragraph(`The flaw: ${about.charAt(0).toLowerCase()}${about.slice(1)}`, width),
-  ];
+/** Lets a sentence continue another. */
+export function lowered(sentence: string): string {
+  return sentence.charAt(0).toLowerCase() + sentence.slice(1);
 }
 
+/** What stands above a search: the title, the protocol's rules and the flaw. */
 export function introductionLines(flaw: Flaw, width: number): readonly Line[] {
-  return [...flawLines(flaw, width, true), ...(flaw.only === undefined ? [] : paragraph(NARROWED[flaw.only], width, "dim"))];
+  const { protocol, year, harm, foundBy, foundIn, rules, about, only } = flaw;
+  return [
+    ...paragraph(`${protocol} (${year}): a ${harm}, found by ${foundBy} in ${foundIn}`, width, "strong"),
+    ...paragraph(rules, width),
+    ...paragraph(`The flaw: ${lowered(about)}`, width),
+    ...(only === undefined ? [] : paragraph(NARROWED[only], width, "dim")),
+  ];
 }
 
 export function repairLines({ name, since }: Flaw, source: string, width: number): readonly Line[] {
@@ -80,11 +82,11 @@ export function repairLines({ name, since }: Flaw, source: string, width: number
       );
     }),
   );
-  return [[span("The repair", "strong"), span(`, in ${name}.ts`)], ...places.flat(), ...paragraph(since, width)];
+  return [[span("The fix in the code", "strong"), span(`, in ${name}.ts`)], ...places.flat(), ...paragraph(since, width)];
 }
 
 /** The lesson for a page. */
 export function paragraphsOf({ protocol, year, harm, foundBy, foundIn, rules, about, repair, since }: Flaw): readonly string[] {
   const title = `${protocol} (${year}) has a ${harm}, found by ${foundBy} in ${foundIn}.`;
-  return [`${title} ${rules}`, `The flaw: ${about}`, `The repair: ${repair} ${since}`];
+  return [`${title} ${rules}`, `The flaw: ${about}`, `The fix: ${repair} ${since}`];
 }

@@ -55,7 +55,7 @@ export async function teachMistake(mistake: Mistake, order: LessonOrder, output:
   order.onShown(shown);
   if (repairBudgetMs === null) return 0;
 
-  output.lines([[], [span("Searching the repaired protocol", "strong"), span(`, ${repairedFile}`, "dim")]]);
+  output.lines([[], [span("Searching the fixed protocol", "strong"), span(`, ${repairedFile}`, "dim")]]);
   const repaired = await orderFor(repairedFile, []);
   const result = await firstAttack(repaired, { ...order, budget: clockBudget(repairBudgetMs) });
   const lines = result.found ? attackLines(repaired.classic, result.found, width) : nothingFoundLines(repaired, result, width);
@@ -90,9 +90,9 @@ function lessonLines(
   const { name, title, about, repair } = mistake;
   const head = [...paragraph(`${classic.title}: ${title}`, width, "strong"), ...paragraph(about, width)];
   const foot = [
-    ...paragraph(`The repair: ${repair}`, width, "good"),
+    ...paragraph(`The fix: ${repair}`, width, "good"),
     [span("  the whole run  ", "dim"), span(`bft sim replay ${shellWord(path.join(out, "latest", `${name}.txt`))}`)],
-    [span("  repair it      ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
+    [span("  fix it         ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
   ];
   const room = rows - head.length - foot.length;
   const picture = lookalike === null ? attackLines(classic, found, width, room) : pairLines(classic, run, lookalike, width);

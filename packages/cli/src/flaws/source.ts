@@ -1,4 +1,6 @@
 import { readFileSync } from "node:fs";
+import { invariant } from "@bft/core";
+import { type Plan, parseTranscript, withoutUsualDeadline } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
 
 /** A line of a file, with its number from 1. */
@@ -13,6 +15,13 @@ export function sourceOf(name: string, isRepaired: boolean): string {
 /** The transcript of the smallest run that we have of a flaw, for the protocol in this file. */
 export function keptRunOf(name: string, file: string): string {
   return readFileSync(bundled(`protocols/${name}.txt`), "utf8").replace(/^protocol: .*$/m, () => `protocol: ${file}`);
+}
+
+/** The plan of a transcript that `bft` has written itself. */
+export function planIn(text: string): Plan {
+  const parsed = parseTranscript(text);
+  invariant(parsed.ok, "a lesson has a valid transcript");
+  return withoutUsualDeadline(parsed.transcript).plan;
 }
 
 const indentOf = (text: string) => text.search(/\S/);

@@ -1,7 +1,7 @@
 import { fit, printable, widthOf } from "@bft/cluster/base/text";
 import { range, sum } from "@bft/core";
 import type { Grid, Tone, Words } from "@bft/sim";
-import { type Line, type Tone as LineTone, paragraph, span } from "../terminal/line.js";
+import { type Line, type Tone as LineTone, paragraph, type Span, span } from "../terminal/line.js";
 import { wrapped } from "../terminal/rows.js";
 
 export const TONES: Readonly<Record<Tone, LineTone>> = {
@@ -17,31 +17,51 @@ export const TONES: Readonly<Record<Tone, LineTone>> = {
 const GAP = 2;
 const CELL_MIN = 4;
 
+/** A row of a diagram. Its label and each of its cells can have several lines. */
+export type DiagramRow = Readonly<{ label: readonly Span[]; cells: readonly (readonly Span[])[] }>;
+
+/** Chooses the widths that suit all `rows`. `draw` then returns the lines of one of them. */
+export function diagramLayout(rows: readonly DiagramRow[], width: number, gap = GAP) {
+  const widestOf = (spans: readonly Span[]) => Math.max(0, ...spans.map(({ text }) => widthOf(text)));
+  const indent = widestOf(rows.flatMap(({ label }) => label)) + gap;
+  const columns = Math.max(...rows.map(({ cells }) => cells.length));
+  const wanted = range(columns).map((column) => widestOf(rows.flatMap(({ cells }) => cells[column] ?? [])));
+  const widths = narrowed(wanted, width - indent - gap * (columns - 1));
+
+  function draw({ label, cells }: DiagramRow): readonly Line[] {
+    const spans = cells.map((cell, column) =>
+      cell.flatMap(({ text, tone }) => cellRows(text, widths[column] ?? 0).map((row) => span(row, tone))),
+    );
+    return range(Math.max(...[label, ...spans].map(({ length }) => length))).map((row) => {
+      const last = spans.findLastIndex((cell) => cell[row] !== undefined);
+      const padded = spans.slice(0, last + 1).map((cell, column) => {
+        const { text, tone } = cell[row] ?? span("");
+        return span(column === last ? text : fit(text, (widths[column] ?? 0) + gap), tone);
+      });
+      const start = label[row] ?? span("");
+      return [start, span(" ".repeat(indent - widthOf(start.text))), ...padded];
+    });
+  }
+  const isNarrowed = sum(widths, Number) < sum(wanted, Number);
+  return { indent, width: indent + sum(widths, Number) + gap * (columns - 1), isNarrowed, draw };
+}
+
 /** The lines of the heading, and then those of each row. */
 export function gridLines({ columns, rows }: Grid, width: number): readonly (readonly Line[])[] {
-  // The label of several views stands before a sentence, which can begin later.
-  const indent = Math.max(0, ...rows.map(({ label, cells }) => (cells === null ? 0 : widthOf(label)))) + GAP;
-  const titles = columns.map(({ title, lies }): readonly Words[] => [{ text: title, tone: lies ? "lie" : "decision" }]);
-  const wanted = titles.map((title, i) =>
-    Math.max(...[...title, ...rows.flatMap(({ cells }) => cells?.[i] ?? [])].map(({ text }) => widthOf(text))),
+  const rowOf = (label: string, cells: readonly (readonly Words[])[]): DiagramRow => ({
+    label: label === "" ? [] : [span(label, "strong")],
+    cells: cells.map((cell) => cell.map(({ text, tone }) => span(text, TONES[tone]))),
+  });
+  const heading = rowOf(
+    "",
+    columns.map(({ title, lies }) => [{ text: title, tone: lies ? "lie" : "decision" }]),
   );
-  const widths = narrowed(wanted, width - indent - GAP * (columns.length - 1));
-  const linesOf = (label: string, cells: readonly (readonly Words[])[]): readonly Line[] => {
-    const spans = cells.map((cell, i) =>
-      cell.flatMap(({ text, tone }) => cellRows(text, widths[i] ?? 0).map((row) => span(row, TONES[tone]))),
-    );
-    return range(Math.max(...spans.map(({ length }) => length))).map((row) => {
-      const last = spans.findLastIndex((cell) => cell[row] !== undefined);
-      const padded = spans.slice(0, last + 1).map((cell, i) => {
-        const { text, tone } = cell[row] ?? span("");
-        return span(i === last ? text : fit(text, (widths[i] ?? 0) + GAP), tone);
-      });
-      return [span(fit(row === 0 ? label : "", indent), "strong"), ...padded];
-    });
-  };
+  // The label of several views stands before a sentence, which can begin later.
+  const drawn = rows.flatMap(({ label, cells }) => (cells === null ? [] : rowOf(label, cells)));
+  const { indent, draw } = diagramLayout([heading, ...drawn], width);
   const body = rows.map(({ label, cells, text, tone }, index) => {
     const shown = label === rows[index - 1]?.label ? "" : label;
-    if (cells !== null) return linesOf(shown, cells);
+    if (cells !== null) return draw(rowOf(shown, cells));
     return paragraph(
       text,
       width,
@@ -49,7 +69,7 @@ export function gridLines({ columns, rows }: Grid, width: number): readonly (rea
       span(label === "" ? "" : fit(shown, Math.max(indent, widthOf(shown) + GAP)), "strong"),
     );
   });
-  return [linesOf("", titles), ...body];
+  return [draw(heading), ...body];
 }
 
 /** Takes from the widest columns until all fit. */

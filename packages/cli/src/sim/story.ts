@@ -117,7 +117,7 @@ export function causeLines({ scenes }: Story, width: number): readonly Line[] {
   return beats.flatMap((beat) => sentenceLines([beat], width));
 }
 
-export function sentenceLines(beats: readonly Words[], width: number): readonly Line[] {
+function sentenceLines(beats: readonly Words[], width: number): readonly Line[] {
   const safe = beats.map(({ text, tone }) => ({ text: printable(text), tone }));
   return rowsOf(safe, Math.max(COLUMNS_MIN, width)).map((row) =>
     row.map(({ text, tone }, place) => span(place === 0 ? text : ` ${text}`, TONES[tone])),

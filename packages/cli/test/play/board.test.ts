@@ -4,8 +4,6 @@ import { attackOn, BOARD_LEVELS, RULE_LESSONS, wholeOf } from "@bft/play";
 import { parseTranscript, replayOf } from "@bft/sim";
 import type { Board, BoardMove, Position } from "@bft/sim/board";
 import { expect } from "chai";
-import { lessonLines } from "../../src/flaws/rule-lesson.js";
-import { lineText, lineWidth } from "../../src/terminal/line.js";
 import { boardOf } from "./levels.js";
 
 function savedVerdict(position: Position): string | null {
@@ -46,11 +44,6 @@ describe("the levels of the board", () => {
         expect(board.play(attack.filter((move) => move !== needed)).picture.verdict.checker, JSON.stringify(needed)).to.equal(
           null,
         );
-      if (!RULE_LESSONS.includes(level)) return;
-      const lines = lessonLines(level, broken, held, 80, 23);
-      expect(lines.length).to.be.at.most(23);
-      expect(lines.map(lineText).join("\n")).to.match(/^(- .* {3})?\+ \w/m);
-      expect(Math.max(...lines.map(lineWidth))).to.be.at.most(80);
     });
 
   it("a backup that checks the new primary shows the proposal that it doesn't vote for, and why", async () => {
@@ -61,8 +54,6 @@ describe("the levels of the board", () => {
       picture.views[1]?.rows.find(({ message }) => message === "pre-prepare")?.cells[2]?.chips[0]?.fate;
     expect([broken, held].map(fateIn)).to.deep.equal(["arrives", "unvoted"]);
     expect(broken.differenceTo(held)?.text).to.include("It has the pre-prepare for Bob, but remembers repeated = [Alice].");
-    const screen = lessonLines(level, broken, held, 120, 40).map(lineText).join("\n");
-    expect(screen).to.include("a/b late or on its way, x lost, ? gets no vote");
   });
 
   it("the commit phase leaves the order of the view change as it was", async () => {

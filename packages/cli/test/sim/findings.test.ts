@@ -58,7 +58,7 @@ describe("the story of a run that a search has found", () => {
   it("says whose votes a liar's certificate consists of @long", () => {
     const { text, cells } = told("zyzzyva");
     expect(cells(1, "view 2")).to.include("and certified a@0; a@0 signed by 0,1,3");
-    expect(text).to.include("from liar 1, with the response of 0, 1 and 3; that of liar 1 was never sent by itself");
+    expect(text).to.include("from liar 1, with the response of 0, 1 and 3; liar 1 had kept its own response secret");
   });
 
   it("says which lock a restart has lost, and marks each restart that the fork needs @long", () => {

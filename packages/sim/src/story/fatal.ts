@@ -237,7 +237,8 @@ function evidenceText(plot: Plot, names: Names, { message, settled }: Turn): str
 function signersText(plot: Plot, votes: Votes): string {
   const hasSent = (id: number) => [...plot.sayings].some(([{ from }, said]) => from === id && isMadeOf(plot, votes, said));
   const unsent = votes.signers.filter((id) => plot.lies(id) && !hasSent(id));
-  const hidden = unsent.length === 0 ? "" : `; that of liar ${ids(unsent)} was never sent by itself`;
+  const [liars, their] = unsent.length > 1 ? ["liars", "their"] : ["liar", "its"];
+  const hidden = unsent.length === 0 ? "" : `; ${liars} ${ids(unsent)} had kept ${their} own ${votes.kind} secret`;
   return `with the ${votes.kind} of ${ids(votes.signers)}${hidden}`;
 }
 

@@ -1,0 +1,127 @@
+import { capital, range } from "@bft/core";
+import { chainedView } from "./chains.js";
+import {
+  anchorDecision,
+  certificateCount,
+  certifyingBlocks,
+  firstExecution,
+  leaderBlock,
+  leaderBlockIn,
+  rivalBlocks,
+  votingBlocks,
+} from "./dags.js";
+import { AFTER_TIMEOUT, type Outline, type Section } from "./diagram.js";
+import { announcement, newView, proposal, reports } from "./proposals.js";
+import type { Replay } from "./replay.js";
+import type { StepDrawer } from "./step.js";
+import { execution, votes, wishesToLeave } from "./votes.js";
+
+// Which steps each lesson shows. diagram.ts says why these are chosen by hand.
+
+type Steps = Section["steps"];
+
+function leaderText(run: Replay, view: number, word = run.protocol.words.primary): string {
+  const role = word === "primary" || word === "leader" ? word : `${word} (leader)`;
+  const leader = `replica ${run.leaderOf(view)}`;
+  const hasTimedOut = run.messages.some((each) => each.view === view && each.phase === null && each.isAfterTimeout);
+  const text = view > 0 && hasTimedOut ? `${AFTER_TIMEOUT}, ${leader} becomes the` : `${leader} is the`;
+  return `${capital(run.protocol.words.view)} ${view}: ${text} ${role}.`;
+}
+
+function view(number: number, ...steps: Steps): Section {
+  return { view: number, caption: leaderText, steps };
+}
+
+function pbftView(number: number, ...steps: Steps): Section {
+  const showsPrepares = number === 0 && steps.some((step) => ("brief" in step ? step.brief : step) === prepare);
+  const remark = showsPrepares ? " Its pre-prepare counts as its prepare vote." : "";
+  return { view: number, caption: (run) => leaderText(run, number, "primary") + remark, steps };
+}
+
+/** The rounds of a DAG that decide the leader of one round. */
+function leaderRound(round: number, ...steps: Steps): Section {
+  return { view: round, caption: (run) => `Replica ${leaderBlockIn(run, round)?.author} leads round ${round}.`, steps };
+}
+
+function chain(views: number): Outline {
+  return range(views, 1).map((number) => ({ view: number, caption: null, steps: [chainedView] }));
+}
+
+function brief(step: StepDrawer): Steps[number] {
+  return { brief: step };
+}
+
+const prePrepare = proposal({ label: "pre-prepare", showsVotes: false });
+const prepare = votes("prepared", { countsProposal: true });
+const commit = votes("committed");
+const viewChange = reports("view-change");
+const seat = execution((name) => `seat for ${name}`);
+
+const execute = execution();
+const propose = proposal();
+const proposeToLocked = proposal({ lock: "lock" });
+const lock = votes("prepares", { label: "votes", lock: "lock" });
+const responses = votes("prepare-response", { label: "votes" });
+const dbftCommit = votes("commits");
+const leave = wishesToLeave("change-view");
+const tendermintProposal = proposal({ lock: "lockedDigest" });
+const polka = votes("polka", { label: "votes", lock: "lockedDigest" });
+const hotStuffView = [
+  reports("new-view", "report"),
+  proposeToLocked,
+  brief(votes("prepareQC", { label: "votes", lock: "lock" })),
+];
+const mysticetiWave = [leaderBlock("leader's block"), votingBlocks, certifyingBlocks];
+
+/** By the name of the lesson. */
+export const OUTLINES: Readonly<Record<string, Outline>> = {
+  "three-replicas": [pbftView(0, prePrepare, prepare, commit, seat)],
+  "trust-the-primary": [pbftView(0, announcement("decided"), seat)],
+  "no-signatures": [pbftView(0, prePrepare, prepare, commit, seat)],
+  "no-commit-phase": [pbftView(0, prePrepare, prepare, seat), pbftView(1, viewChange, prePrepare, brief(prepare), seat)],
+  "empty-view-change": [
+    pbftView(0, prePrepare, brief(prepare), commit, seat),
+    pbftView(1, viewChange, prePrepare, brief(commit), seat),
+  ],
+  "few-commits": [pbftView(0, prePrepare, prepare, commit, seat), pbftView(1, viewChange, prePrepare, brief(commit), seat)],
+  "few-prepares": [
+    pbftView(0, prePrepare, prepare, brief(commit), seat),
+    pbftView(1, brief(viewChange), prePrepare, brief(commit), seat),
+  ],
+  "primary-counts-twice": [
+    pbftView(0, prePrepare, prepare, brief(commit), seat),
+    pbftView(1, brief(viewChange), prePrepare, brief(commit), seat),
+  ],
+  "trust-new-primary": [
+    pbftView(0, prePrepare, commit, seat),
+    pbftView(1, brief(viewChange), newView, prePrepare, brief(commit), seat),
+  ],
+
+  fab: [view(0, propose), view(1, brief(reports("report")), propose), view(2, brief(reports("report")), propose)],
+  zyzzyva: [
+    view(0, propose, votes("certificate", { label: "votes" })),
+    view(1, votes("all", { label: "votes" }), execute),
+    view(2, reports("view-change", "report"), propose, brief(votes("commits", { label: "commit" })), execute),
+  ],
+  dbft: [view(0, propose, responses, execute), view(1, propose, responses, execute)],
+  ibft: [view(0, propose, lock), view(1, proposeToLocked, brief(lock)), view(2, proposeToLocked, brief(lock))],
+  "ibft-quorum": [view(0, propose, votes("prepares", { label: "votes" }), votes("seals"), execute)],
+  "ibft-seal": [
+    view(0, propose, brief(lock), votes("seals", { lock: "lock" })),
+    view(1, propose, brief(votes("seals")), announcement("block", "proof"), execute),
+  ],
+  "tendermint-draft": [view(0, polka), view(1, brief(polka)), view(2, tendermintProposal, polka)],
+  "two-phase-hotstuff": [view(2, ...hotStuffView), view(3, ...hotStuffView)],
+  "chained-hotstuff": chain(8),
+  "dbft-lock": [view(0, propose, responses, dbftCommit, leave)],
+  "dbft-four": [view(0, propose, responses, brief(dbftCommit)), view(1, brief(responses), brief(dbftCommit), leave)],
+  "fast-hotstuff": chain(7),
+  "aleo-commit": [
+    leaderRound(2, rivalBlocks, leaderBlock("anchor"), votingBlocks, anchorDecision),
+    leaderRound(4, leaderBlock("anchor"), brief(anchorDecision), firstExecution),
+  ],
+  "mysticeti-jump": [
+    leaderRound(2, ...mysticetiWave, certificateCount),
+    leaderRound(5, ...mysticetiWave, brief(certificateCount)),
+  ],
+};

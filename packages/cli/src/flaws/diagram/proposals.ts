@@ -1,0 +1,151 @@
+import { counted, plural } from "@bft/cluster/base/text";
+import { isObject } from "@bft/core";
+import { certificatesIn } from "@bft/sim";
+import { span } from "../../terminal/line.js";
+import { digestIn, NEVER, type Replay, type SentMessage } from "./replay.js";
+import { BLANK, briefList, DOWN, type StepCell, type StepDrawer } from "./step.js";
+
+// The steps in which a view begins: the reports to its leader, and what the leader makes of them.
+
+interface ProposalOptions {
+  readonly label?: string;
+  /** If true, a cell says that its replica votes, and not only that it gets the proposal. */
+  readonly showsVotes?: boolean;
+  /** The field in which a replica remembers its lock. */
+  readonly lock?: string | undefined;
+}
+
+/** The leader proposes, and each other replica follows it, refuses, or misses the proposal. */
+export function proposal({ label = "proposal", showsVotes = true, lock }: ProposalOptions = {}): StepDrawer {
+  return (run, view) => {
+    const proposals = run.proposalsIn(view);
+    const tick = (proposals[0] ?? run.sentIn(view).at(-1))?.tick ?? NEVER;
+    const cells = run.replicas.map((id) => {
+      if (run.isDown(id, tick)) return DOWN;
+      if (id === run.leaderOf(view)) return proposerCell(run, id, proposals);
+      if (run.liars.includes(id) || run.hasExecutedBefore(id, view) || proposals.length === 0) return BLANK;
+      return receiverCell(run, view, id, { showsVotes, lock });
+    });
+    return { label, cells };
+  };
+}
+
+function proposerCell(run: Replay, leader: number, proposals: readonly SentMessage[]): StepCell {
+  const name = run.names.ofAll(proposals.map(({ digest }) => digest));
+  const tone = run.liars.includes(leader) ? "lying" : proposals.length === 0 ? "warn" : "strong";
+  const words = span(proposals.length === 0 ? "no proposal" : `proposes ${name}`, tone);
+  return { words, deed: { gist: proposals.length === 0 ? "" : name, verb: "propose", object: name } };
+}
+
+function receiverCell(run: Replay, view: number, id: number, { showsVotes, lock }: ProposalOptions): StepCell {
+  const proposals = run.proposalsIn(view);
+  const vote = run.sentIn(view).find(({ from, phase }) => from === id && phase === 1);
+  const followed = proposals.find(({ digest }) => digest === vote?.digest);
+  if (followed !== undefined) {
+    const name = run.names.of(followed.digest);
+    const words = span(`${showsVotes ? "votes for" : "gets"} ${name}`);
+    return { words, deed: { gist: `votes for ${name}`, verb: "vote", object: `for ${name}` } };
+  }
+  const refused = proposals.find(({ taken }) => taken.has(id) && (taken.get(id) ?? NEVER) <= run.leaves(id, view));
+  if (refused === undefined) {
+    const isLost = proposals.some(({ lostFor }) => lostFor.has(id));
+    return isLost ? { words: span("message lost", "warn") } : BLANK;
+  }
+  const name = run.names.of(refused.digest);
+  const locked = lock === undefined ? null : run.remembered(id, lock, refused.taken.get(id) ?? 0);
+  const rival = reportedInNewView(run, view).find((digest) => digest !== refused.digest);
+  const because = rival === undefined ? "" : `, because the new-view reports ${run.names.of(rival)}`;
+  return {
+    words: span(`refuses ${name}`, "warn"),
+    detail: locked === null ? undefined : span(`locked on ${run.names.of(locked)}`, "warn"),
+    deed: { gist: `refuses ${name}`, verb: "refuse", object: `to vote for ${name}${because}` },
+  };
+}
+
+/** The words for each field in which a report can name a batch. The strongest evidence comes first. */
+const EVIDENCE = { proofs: "reports", lock: "locked on", certified: "certificate for", voted: "voted for" };
+
+/** Each replica tells the new leader what it knows. A report is late if the leader has already spoken. */
+export function reports(kind: string, label = kind): StepDrawer {
+  return (run, view) => {
+    const leader = run.leaderOf(view) ?? -1;
+    const sent = run.sentIn(view);
+    const opening = sent.find((each) => each.from === leader && each.kind !== kind)?.tick ?? NEVER;
+    const isInTime = ({ taken }: SentMessage) => run.liars.includes(leader) || (taken.get(leader) ?? NEVER) <= opening;
+    const cells = run.replicas.map((id): StepCell => {
+      const own = sent.filter((each) => each.from === id && each.kind === kind);
+      const report = own.findLast(isInTime) ?? own[0];
+      if (report === undefined) return BLANK;
+      const { text, digest, view: since } = evidenceIn(run, report);
+      const tone = run.liars.includes(id) ? "lying" : "plain";
+      const age = span(`from ${run.protocol.words.view} ${since}`, run.liars.includes(id) ? "lying" : "dim");
+      const detail = isInTime(report) ? age : span("comes too late", "warn");
+      return {
+        words: span(text, tone),
+        detail: digest === null ? undefined : detail,
+        deed: { gist: text, verb: "report", object: `${run.names.of(digest)} in the ${kind}` },
+      };
+    });
+    return { label, cells };
+  };
+}
+
+function evidenceIn(run: Replay, { details }: SentMessage) {
+  for (const [field, words] of Object.entries(EVIDENCE)) {
+    const value = details[field];
+    const digest = digestIn(value);
+    if (digest === null) continue;
+    const fields = certificatesIn(value)[0]?.fields ?? value;
+    return { text: `${words} ${run.names.of(digest)}`, digest, view: isObject(fields) ? run.viewIn(fields) : null };
+  }
+  return { text: "empty report", digest: null, view: null };
+}
+
+function newViewIn(run: Replay, view: number) {
+  const message = run.sentIn(view).find(({ kind }) => kind === "new-view");
+  const [changes] = certificatesIn(message?.details);
+  return message && changes && { message, ...changes };
+}
+
+/** The batches that the view-changes in PBFT's new-view report, once for each report. */
+function reportedInNewView(run: Replay, view: number): readonly string[] {
+  const { kind, signers = [] } = newViewIn(run, view) ?? {};
+  const included = run.sentIn(view).filter((each) => each.kind === kind && signers.includes(each.from));
+  return included.flatMap((each) => evidenceIn(run, each).digest ?? []);
+}
+
+/** PBFT's new primary passes the view-changes on, so that each backup can check its proposal. */
+export const newView: StepDrawer = (run, view) => {
+  const { message, signers = [] } = newViewIn(run, view) ?? {};
+  const reported = reportedInNewView(run, view);
+  const cells = run.replicas.map((id): StepCell => {
+    if (message === undefined || !message.taken.has(id)) return BLANK;
+    if (id !== message.from) {
+      const name = run.names.ofAll(reported);
+      return { words: span(`sees ${name}`), detail: span(`in ${counted(reported.length, "report")}`, "dim") };
+    }
+    const tone = run.liars.includes(id) ? "lying" : "plain";
+    return { words: span(`sends ${counted(signers.length, "report")}`, tone), detail: span(`from ${briefList(signers)}`, tone) };
+  });
+  return { label: "new-view", cells };
+};
+
+/** A liar tells replicas that a batch is decided, with or without the votes that prove it. */
+export function announcement(kind: string, label = kind): StepDrawer {
+  return (run) => {
+    const told = run.messages.filter((each) => each.kind === kind && run.liars.includes(each.from));
+    const batchOf = ({ details }: SentMessage) => digestIn(details["batch"]);
+    const [proof] = told.flatMap(({ details }) => certificatesIn(details));
+    const evidence = proof === undefined ? "with no votes" : `with ${proof.signers.length} ${plural(proof.kind)}`;
+    const cells = run.replicas.map((id): StepCell => {
+      if (told.some(({ from }) => from === id))
+        return { words: span(`announces ${run.names.ofAll(told.map(batchOf))}`, "lying"), detail: span(evidence, "lying") };
+      const message = told.find(({ taken, refusedBy }) => taken.has(id) || refusedBy.has(id));
+      if (message === undefined) return BLANK;
+      const name = run.names.of(batchOf(message));
+      const verb = message.taken.has(id) ? "believe" : "refuse";
+      return { words: span(`${verb}s ${name}`), deed: { gist: verb, verb, object: `a "${kind}" message ${evidence}` } };
+    });
+    return { label, cells };
+  };
+}

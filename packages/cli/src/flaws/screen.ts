@@ -1,0 +1,133 @@
+import { capital, invariant, listed, replicasDo, truthy } from "@bft/core";
+import type { Plan } from "@bft/sim";
+import { type Line, span } from "../terminal/line.js";
+import { type Departure, type DrawnStep, departureOf, diagramLines, stepsOf } from "./diagram/diagram.js";
+import { paragraphWith } from "./diagram/emphasis.js";
+import { OUTLINES } from "./diagram/outlines.js";
+import { NEVER, Replay, type ReplayedExecution } from "./diagram/replay.js";
+import { RequestNames } from "./diagram/request-names.js";
+
+/** The same attack on a protocol with a flaw, and on the protocol with its rule or fix. */
+export interface Comparison {
+  readonly flawed: Replay;
+  readonly fixed: Replay;
+  /** The diagram of the flawed run. */
+  readonly steps: readonly DrawnStep[];
+  /** Null unless the fixed run holds, and departs from the attack in one of the steps. */
+  readonly departure: Departure | null;
+}
+
+/** Runs both plans, and draws them with the outline of the lesson `name`. */
+export function compare(name: string, flawedPlan: Plan, fixedPlan: Plan): Comparison {
+  const outline = OUTLINES[name];
+  invariant(outline !== undefined, `the lesson ${name} has no outline`);
+  const names = new RequestNames();
+  const flawed = new Replay(flawedPlan, names);
+  const steps = stepsOf(outline, flawed);
+  const fixed = new Replay(fixedPlan, names);
+  const departure = fixed.violation === null ? departureOf(steps, stepsOf(outline, fixed), fixed) : null;
+  return { flawed, fixed, steps, departure };
+}
+
+/** What a lesson says around its diagram, in the order of the screen. */
+export interface LessonText {
+  readonly question: readonly Line[];
+  /** How the protocol works, if there is room. */
+  readonly background: readonly Line[];
+  readonly answer: readonly Line[];
+  readonly setting: readonly Line[];
+  readonly harm: readonly Line[];
+  readonly remedy: readonly Line[];
+  /** The change in the code, in at most so many rows. */
+  code(rows: number): readonly Line[];
+  readonly command: readonly Line[];
+  readonly moreCommands: readonly Line[];
+}
+
+export type Screen = Readonly<{ width: number; rows: number }>;
+
+/** Longer lines of prose are hard to read. */
+const PROSE_WIDTH = 110;
+
+export function proseWidth({ width }: Screen): number {
+  return Math.min(width, PROSE_WIDTH);
+}
+
+/** The parts that a small screen leaves out. A step stands for the details in its cells. */
+type Extra =
+  | "command"
+  | "more commands"
+  | "background"
+  | `gap ${"above the setting" | "above the diagram" | "below the diagram" | "above the commands"}`
+  | DrawnStep;
+
+/** The attack always has its diagram and its sentences. The extras and the code get the rows that are left. */
+export function screenLines(comparison: Comparison, text: LessonText, { width, rows }: Screen): readonly Line[] {
+  const { flawed, steps, departure } = comparison;
+  function linesWith(extras: readonly Extra[], code: readonly Line[]): readonly Line[] {
+    const optional = (extra: Extra, lines: readonly Line[] = [[]]) => (extras.includes(extra) ? lines : []);
+    const detailed = steps.filter((step) => extras.includes(step));
+    return [
+      ...text.question,
+      ...text.answer,
+      ...optional("background", text.background),
+      ...optional("gap above the setting"),
+      ...text.setting,
+      ...optional("gap above the diagram"),
+      ...diagramLines(flawed, steps, { width, marked: departure?.step, detailed }),
+      ...optional("gap below the diagram"),
+      ...text.harm,
+      ...text.remedy,
+      ...(code.length > 0 ? [[], ...code] : []),
+      ...optional("gap above the commands"),
+      ...optional("command", text.command),
+      ...optional("more commands", text.moreCommands),
+    ];
+  }
+  const extras: Extra[] = [];
+  function addWhatFits(wanted: readonly Extra[], code: readonly Line[]): void {
+    for (const extra of wanted) if (linesWith([...extras, extra], code).length <= rows) extras.push(extra);
+  }
+  const details = steps.filter(({ isBrief }) => isBrief);
+  addWhatFits(["command", "gap below the diagram", "gap above the diagram", ...details, "gap above the setting"], []);
+  // An empty line stands above the code.
+  const code = text.code(rows - linesWith(extras, []).length - 1);
+  addWhatFits(["gap above the commands", "more commands", "background"], code);
+  return linesWith(extras, code);
+}
+
+/** The name of the step stands out, as its label does in the diagram. */
+export function departureLines(text: string, { step }: Departure, width: number): readonly Line[] {
+  return paragraphWith(text, width, "good", span(step.name, "goodBar"));
+}
+
+/** A suggested command. Its rows count, because the name of the program can be a long path. */
+export function commandLines(label: string, command: string, { width }: Screen): readonly Line[] {
+  return paragraphWith(`${label}: ${command}`, width, "plain", span(`${label}:`, "dim"));
+}
+
+/** All words in the cells of the diagram. */
+export function cellTexts({ steps }: Comparison): readonly string[] {
+  return steps.flatMap(({ cells }) => cells.flatMap(({ words, detail }) => [words.text, detail?.text ?? ""]));
+}
+
+/** Announces the faults that the diagram shows, such as `Nobody lies, but messages get lost.` */
+export function faultsText(comparison: Comparison): string {
+  const { liars, replicas } = comparison.flawed;
+  const crashed = replicas.filter((id) => comparison.flawed.isDown(id, NEVER));
+  const others = truthy([
+    cellTexts(comparison).some((text) => text.endsWith(" lost")) && "messages get lost",
+    crashed.length > 0 && replicasDo(crashed, "crash", "crashes"),
+  ]);
+  const lies = liars.length === 0 ? "Nobody lies" : capital(replicasDo(liars, "lie"));
+  return others.length === 0 ? `${lies}.` : `${lies}, ${liars.length === 0 ? "but" : "and"} ${listed(others)}.`;
+}
+
+/** The first two replicas that execute different batches, with the names of those. */
+export function sidesOf({ executions, names }: Replay) {
+  const [first] = executions;
+  const rival = executions.find(({ digest }) => digest !== first?.digest);
+  invariant(first !== undefined && rival !== undefined, "the run of this lesson has a fork");
+  const sideOf = ({ replica, digest }: ReplayedExecution) => ({ replica, name: names.of(digest) });
+  return [sideOf(first), sideOf(rival)] as const;
+}
