@@ -91,7 +91,7 @@ export const FLAWS: readonly Flaw[] = [
     rules:
       "In each round, a proposer sends a block. A replica that has a quorum of prepares for it locks it, and commits. A quorum of commits decides.",
     about:
-      "With f = 1 liar, its quorum is 2f+1 = 3 votes, however many replicas there are. Among five, two such quorums can share only the liar, which votes in both.",
+      "With f = 1 liar, its quorum is 2f+1 = 3 votes, however many replicas there are. Among five replicas, two such quorums may have only the liar in common.",
     repair: "A quorum has two thirds of the replicas, rounded up.",
     since: "The Ethereum client Quorum has repaired it, with the setting ceil2Nby3Block.",
   },

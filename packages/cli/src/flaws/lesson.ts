@@ -1,4 +1,4 @@
-import { capital, distinct, invariant, listed } from "@bft/core";
+import { distinct, invariant, listed } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
 import type { Flaw } from "./catalogue.js";
@@ -39,7 +39,7 @@ export function lessonLines({ flaw, source, comparison, transcript }: Lesson, sc
 }
 
 function questionLines({ protocol, year, harm, foundBy, foundIn }: Flaw, width: number): readonly Line[] {
-  const question = `${capital(protocol)} (${year}): why can it ${harm}?`;
+  const question = `${protocol} (${year}): why can it ${harm}?`;
   const credit = `Found by ${foundBy} in ${foundIn}.`;
   const line = [span(question, "strong"), span(`  ${credit}`, "dim")];
   return lineWidth(line) <= width ? [line] : [...paragraph(question, width, "strong"), ...paragraph(credit, width, "dim")];

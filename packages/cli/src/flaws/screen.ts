@@ -1,4 +1,4 @@
-import { capital, invariant, listed, replicasDo, truthy } from "@bft/core";
+import { capital, invariant, replicasDo, truthy } from "@bft/core";
 import type { Plan } from "@bft/sim";
 import { type Line, span } from "../terminal/line.js";
 import { type Departure, type DrawnStep, departureOf, diagramLines, stepsOf } from "./diagram/diagram.js";
@@ -120,7 +120,9 @@ export function faultsText(comparison: Comparison): string {
     crashed.length > 0 && replicasDo(crashed, "crash", "crashes"),
   ]);
   const lies = liars.length === 0 ? "Nobody lies" : capital(replicasDo(liars, "lie"));
-  return others.length === 0 ? `${lies}.` : `${lies}, ${liars.length === 0 ? "but" : "and"} ${listed(others)}.`;
+  if (others.length === 0) return `${lies}.`;
+  if (others.length > 1) return `${lies}; ${others.join(", and ")}.`;
+  return `${lies}, ${liars.length === 0 ? "but" : "and"} ${others[0]}.`;
 }
 
 /** The first two replicas that execute different batches, with the names of those. */

@@ -34,9 +34,13 @@ export function diagramLayout(rows: readonly DiagramRow[], width: number, gap = 
     );
     return range(Math.max(...[label, ...spans].map(({ length }) => length))).map((row) => {
       const last = spans.findLastIndex((cell) => cell[row] !== undefined);
-      const padded = spans.slice(0, last + 1).map((cell, column) => {
-        const { text, tone } = cell[row] ?? span("");
-        return span(column === last ? text : fit(text, (widths[column] ?? 0) + gap), tone);
+      const padded = spans.slice(0, last + 1).flatMap((cell, column) => {
+        const words = cell[row] ?? span("");
+        if (column === last) return words;
+        // The padding has no tone, because a tone can have a background.
+        const text = fit(words.text, (widths[column] ?? 0) + gap);
+        const shown = text.trimEnd();
+        return [span(shown, words.tone), span(text.slice(shown.length))];
       });
       const start = label[row] ?? span("");
       return [start, span(" ".repeat(indent - widthOf(start.text))), ...padded];

@@ -201,12 +201,11 @@ const DAGS: Claims = {
   certificate: (place) => isCertificate(place, place.id),
   "no certificate": (place) => !isCertificate(place, place.id),
   "jumps over it": (place) => ownBlock(place) === undefined && place.trace.blockOf(place.id, place.view + 3) !== undefined,
-  "(●+)○ no commit": (place, full) =>
-    decisionAt(place) === undefined && replicasAt(place).filter((id) => isCertificate(place, id)).length === full.length,
+  "(●+)○ certificates": (place, full) => replicasAt(place).filter((id) => isCertificate(place, id)).length === full.length,
+  "too few": (place) => decisionAt(place) === undefined,
   "●● commits it": (place) => typeof decisionAt(place)?.block === "string",
   "●○ skips it": (place) => decisionAt(place)?.block === null,
-  "(?:from|lacks vote of) (.*)": (place, list) =>
-    idsIn(list).every((id) => (place.words.endsWith("no commit") ? isCertificate(place, id) : isVote(place, id))),
+  "(?:from|lacks vote of) (.*)": (place, list) => idsIn(list).every((id) => isVote(place, id)),
   "X first": ({ trace, id }, name) => trace.executedBy(id) === name,
 };
 

@@ -151,7 +151,9 @@ describe("a lesson of bft flaws", () => {
       const linesOn = (screen: Screen) => lessonLines(lesson, screen);
       const [flawed, fixed] = expectLesson(name, comparison, linesOn);
       const prose = proseOf(linesOn(SMALL));
-      expect(prose).to.include(`why can it ${harm}? Found by ${flaw.foundBy} in ${flaw.foundIn}. ${flaw.about}`);
+      expect(prose).to.include(
+        `${flaw.protocol} (${flaw.year}): why can it ${harm}? Found by ${flaw.foundBy} in ${flaw.foundIn}. ${flaw.about}`,
+      );
       expect(comparison.flawed.violation?.checker).to.equal(harm === "fork" ? "agreement" : "liveness");
       expect(textOf(linesOn({ width: 140, rows: 60 }))).to.match(/The fix in the code[\s\S]*\/\/ Flaw: /);
       if (harm === "fork") {
@@ -187,8 +189,8 @@ describe("a lesson of bft flaws", () => {
     const { steps, flawed } = await comparisonOf(ruleNamed("no-commit-phase"));
     const other = new Trace(await planOfRule(ruleNamed("few-prepares"), "few-prepares"), flawed.names);
     expect(falseTexts(steps, other)).to.include.members([
-      "3 execute, replica 0: seat for Alice",
-      "2 prepare, replica 1: ●●○ for Alice",
+      "3. execute, replica 0: seat for Alice",
+      "2. prepare, replica 1: ●●○ for Alice",
     ]);
   });
 });

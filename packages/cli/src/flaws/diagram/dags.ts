@@ -101,12 +101,15 @@ function decisionOf(run: Replay, round: number, id: number) {
 export const certificateCount: StepDrawer = (run, round) => {
   const cells = run.replicas.map((id): StepCell => {
     if (run.liars.includes(id)) return BLANK;
-    const authors = authorsOf(certificatesFor(run, round, id));
+    const { length } = authorsOf(certificatesFor(run, round, id));
     const isCommitted = (decisionOf(run, round, id)?.block ?? null) !== null;
-    const words = `${slots(authors.length, run.quorum)} ${isCommitted ? "commits it" : "no commit"}`;
-    return { words: span(words, isCommitted ? "good" : "warn"), detail: span(`from ${briefList(authors)}`, "dim") };
+    const tone = isCommitted ? "good" : "warn";
+    return {
+      words: span(`${slots(length, run.quorum)} certificates`, tone),
+      detail: span(isCommitted ? "commits it" : "too few", tone),
+    };
   });
-  return { label: "commit?", needed: run.quorum, cells };
+  return { label: "commit?", cells };
 };
 
 /** Bullshark commits an anchor once it has f+1 votes. A replica reports which votes it has counted. */

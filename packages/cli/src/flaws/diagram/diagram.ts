@@ -43,7 +43,7 @@ export function stepsOf(outline: Outline, run: Replay): readonly DrawnStep[] {
     if (caption === null) return { ...step, name: step.label, view, caption, isBrief };
     const number = index + 1;
     const heading = place === 0 ? caption(run, view) : null;
-    return { ...step, label: `${number} ${step.label}`, name: `step ${number}`, view, caption: heading, isBrief };
+    return { ...step, label: `${number}. ${step.label}`, name: `step ${number}`, view, caption: heading, isBrief };
   });
 }
 

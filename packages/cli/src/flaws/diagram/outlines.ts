@@ -60,16 +60,16 @@ const seat = execution((name) => `seat for ${name}`);
 const execute = execution();
 const propose = proposal();
 const proposeToLocked = proposal({ lock: "lock" });
-const lock = votes("prepares", { label: "votes", lock: "lock" });
-const responses = votes("prepare-response", { label: "votes" });
+const lock = votes("prepares", { label: "voting", lock: "lock" });
+const responses = votes("prepare-response", { label: "voting" });
 const dbftCommit = votes("commits");
 const leave = wishesToLeave("change-view");
 const tendermintProposal = proposal({ lock: "lockedDigest" });
-const polka = votes("polka", { label: "votes", lock: "lockedDigest" });
+const polka = votes("polka", { label: "voting", lock: "lockedDigest" });
 const hotStuffView = [
   reports("new-view", "report"),
   proposeToLocked,
-  brief(votes("prepareQC", { label: "votes", lock: "lock" })),
+  brief(votes("prepareQC", { label: "voting", lock: "lock" })),
 ];
 const mysticetiWave = [leaderBlock("leader's block"), votingBlocks, certifyingBlocks];
 
@@ -99,13 +99,13 @@ export const OUTLINES: Readonly<Record<string, Outline>> = {
 
   fab: [view(0, propose), view(1, brief(reports("report")), propose), view(2, brief(reports("report")), propose)],
   zyzzyva: [
-    view(0, propose, votes("certificate", { label: "votes" })),
-    view(1, votes("all", { label: "votes" }), execute),
+    view(0, propose, votes("certificate", { label: "voting" })),
+    view(1, votes("all", { label: "voting" }), execute),
     view(2, reports("view-change", "report"), propose, brief(votes("commits", { label: "commit" })), execute),
   ],
   dbft: [view(0, propose, responses, execute), view(1, propose, responses, execute)],
   ibft: [view(0, propose, lock), view(1, proposeToLocked, brief(lock)), view(2, proposeToLocked, brief(lock))],
-  "ibft-quorum": [view(0, propose, votes("prepares", { label: "votes" }), votes("seals"), execute)],
+  "ibft-quorum": [view(0, propose, votes("prepares", { label: "voting" }), votes("seals"), execute)],
   "ibft-seal": [
     view(0, propose, brief(lock), votes("seals", { lock: "lock" })),
     view(1, propose, brief(votes("seals")), announcement("block", "proof"), execute),
