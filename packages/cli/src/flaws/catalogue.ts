@@ -36,7 +36,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "A new leader must repeat any request that might already be decided, such as one with two votes in the reports. If two requests qualify, it can't propose at all.",
     repair: "A new leader follows only one request, the one with the latest votes.",
-    since: "Abraham et al. repaired it in 2018.",
+    since: "Abraham et al. fixed it in 2018.",
   },
   {
     name: "zyzzyva",
@@ -50,7 +50,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "Four votes decide at once; three form a certificate and need a commit phase. A new primary prefers even an old certificate to later votes that have decided.",
     repair: "The evidence from the latest view wins, whether votes or a certificate.",
-    since: "Abraham et al. repaired it in 2018.",
+    since: "Abraham et al. fixed it in 2018.",
   },
   {
     name: "dbft",
@@ -64,7 +64,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "It has no commit phase: one round of votes decides. If only one replica gets those votes, the others can vote for another request in the next view.",
     repair: "A replica commits after a quorum of votes, and then never leaves its view. Only a quorum of commits decides.",
-    since: "NEO repaired it in 2019, with dBFT 2.0.",
+    since: "NEO fixed it in 2019, with dBFT 2.0.",
     only: "safety",
   },
   {
@@ -79,7 +79,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "A replica that gets a quorum of votes locks that request, and never votes for another. Two different locks and one crash leave no quorum for any request.",
     repair: "A replica follows the latest lock that a quorum reports, not its own.",
-    since: "IBFT 2.0 and QBFT have repaired it.",
+    since: "IBFT 2.0 and QBFT have fixed it.",
   },
   {
     name: "ibft-quorum",
@@ -93,7 +93,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "With f = 1 liar, its quorum is 2f+1 = 3 votes, however many replicas there are. Among five replicas, two such quorums may have only the liar in common.",
     repair: "A quorum has two thirds of the replicas, rounded up.",
-    since: "The Ethereum client Quorum has repaired it, with the setting ceil2Nby3Block.",
+    since: "The Ethereum client Quorum has fixed it, with the setting ceil2Nby3Block.",
   },
   {
     name: "ibft-seal",
@@ -107,7 +107,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "A replica that gets a quorum of votes locks that request, and commits. Each commit has a signature, its seal. A bad seal makes replicas drop their lock, although the liar can still prove that the request is decided.",
     repair: "A commit counts only if its seal is valid.",
-    since: "IBFT 2.0 has repaired it.",
+    since: "IBFT 2.0 has fixed it.",
     only: "safety before the repair",
   },
   {
@@ -122,7 +122,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "A replica that gets a quorum of votes locks that request. It should vote for another request if that one gets a quorum in a later round. But the draft has two rules for this case, and the first one lets the replica refuse.",
     repair: "That rule applies only to new requests, which have had no quorum.",
-    since: "The authors repaired the paper within six weeks.",
+    since: "The authors fixed the paper within six weeks.",
   },
   {
     name: "two-phase-hotstuff",
@@ -165,7 +165,7 @@ export const FLAWS: readonly Flaw[] = [
       "A replica that has sent its commit never leaves its view. If another one crashes, the last two are too few to begin a new view, and they send no commit.",
     repair:
       "A replica that has committed can leave its view, and names its request. A new speaker repeats the latest request that a quorum names.",
-    since: "We know of no release of NEO that repairs it. The repair here is ours.",
+    since: "We know of no release of NEO that fixes it. The fix here is ours.",
   },
   {
     name: "dbft-four",
@@ -179,7 +179,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "A replica that has committed never leaves its view, and one that wants to leave stops voting. If two commit in different views, nobody gets a quorum again.",
     repair: "A replica that wants to leave takes part again after two commits, even if they are from different views.",
-    since: "The Go library repaired it in 2023. NEO's node in C# did not have it.",
+    since: "The Go library fixed it in 2023. NEO's node in C# did not have it.",
     only: "correct replicas",
   },
   {
@@ -208,7 +208,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "Blocks link to earlier blocks. Committing a leader's block, an anchor, executes all blocks that it reaches. A replica that skips an anchor gets another order.",
     repair: "Before an anchor, a replica commits any earlier one that it reaches.",
-    since: "Aleo repaired it by February 2024. Bullshark's paper does not have it.",
+    since: "Aleo fixed it by February 2024. Bullshark's paper does not have it.",
   },
   {
     name: "mysticeti-jump",
@@ -222,7 +222,7 @@ export const FLAWS: readonly Flaw[] = [
     about:
       "A block votes by linking to the leader's block, and is a certificate if it links to three votes. Three certificates commit the leader's block. But a replica that is behind jumps over a round, and so makes no certificate in it.",
     repair: "A replica jumps over a round only if no leader needs its certificate.",
-    since: "Qiu et al. have proved the repair correct, and have reported the flaw to Sui's developers.",
+    since: "Qiu et al. have proved the fix correct, and have reported the flaw to Sui's developers.",
   },
 ];
 

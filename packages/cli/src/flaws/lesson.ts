@@ -27,7 +27,7 @@ export function lessonLines({ flaw, source, comparison, transcript }: Lesson, sc
   const text = {
     question: questionLines(flaw, width),
     answer: paragraph(flaw.about, width),
-    background: paragraph(`How ${flaw.protocol} works: ${flaw.rules}`, width, "dim"),
+    background: paragraph(`How ${flaw.protocol} works: ${lowered(flaw.rules)}`, width, "dim"),
     setting: paragraph(`${contestText(comparison)} ${faultsText(comparison)}`, width),
     harm: paragraph(harmText(flaw, comparison.flawed), width, "bad"),
     remedy: [...fix, ...remedyLines(flaw, comparison, width)],
