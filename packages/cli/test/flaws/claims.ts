@@ -174,6 +174,10 @@ function isCertificate(place: Place, id: number): boolean {
   return voters.filter((voter) => links.includes(trace.blockOf(voter, view + 1)?.block ?? "")).length >= 3;
 }
 
+function certifiersOf(place: Place): number {
+  return replicasAt(place).filter((id) => isCertificate(place, id)).length;
+}
+
 function decisionAt({ trace, id, view }: Place) {
   return trace.all("leader-decided").find(({ replica, round }) => replica === id && round === view);
 }
@@ -201,8 +205,8 @@ const DAGS: Claims = {
   certificate: (place) => isCertificate(place, place.id),
   "no certificate": (place) => !isCertificate(place, place.id),
   "jumps over it": (place) => ownBlock(place) === undefined && place.trace.blockOf(place.id, place.view + 3) !== undefined,
-  "(●+)○ certificates": (place, full) => replicasAt(place).filter((id) => isCertificate(place, id)).length === full.length,
-  "too few": (place) => decisionAt(place) === undefined,
+  "●●○ too few": (place) => decisionAt(place) === undefined && certifiersOf(place) === 2,
+  "(.) of 3 needed": (place, count) => certifiersOf(place) === Number(count),
   "●● commits it": (place) => typeof decisionAt(place)?.block === "string",
   "●○ skips it": (place) => decisionAt(place)?.block === null,
   "(?:from|lacks vote of) (.*)": (place, list) => idsIn(list).every((id) => isVote(place, id)),

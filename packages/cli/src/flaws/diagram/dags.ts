@@ -104,10 +104,8 @@ export const certificateCount: StepDrawer = (run, round) => {
     const { length } = authorsOf(certificatesFor(run, round, id));
     const isCommitted = (decisionOf(run, round, id)?.block ?? null) !== null;
     const tone = isCommitted ? "good" : "warn";
-    return {
-      words: span(`${slots(length, run.quorum)} certificates`, tone),
-      detail: span(isCommitted ? "commits it" : "too few", tone),
-    };
+    const words = span(`${slots(length, run.quorum)} ${isCommitted ? "enough" : "too few"}`, tone);
+    return { words, detail: span(`${length} of ${run.quorum} needed`, tone) };
   });
   return { label: "commit?", cells };
 };
