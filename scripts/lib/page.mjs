@@ -91,11 +91,26 @@ const leavingOut = {
   },
 };
 
-/** Builds the page of `bft play` as a single file. Its security policy allows only its own script and style, and no requests. */
-export async function bundlePage() {
-  const { build, transform } = await import("esbuild");
+/** The board's script takes these modules from the page's script, which offers them in board/loader.ts. */
+const SHARED = /^preact(\/.*)?$|\/screen\.js$/;
+
+/** @type {import("esbuild").Plugin} */
+const borrowing = {
+  name: "borrowing",
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: SHARED }, (module) => ({ path: path.basename(module.path, ".js"), namespace: "shared" }));
+    onLoad({ filter: /./, namespace: "shared" }, (module) => ({ contents: `module.exports = bftPage["${module.path}"];` }));
+  },
+};
+
+/**
+ * @param {string} entry
+ * @param {import("esbuild").Plugin} plugin
+ */
+async function scriptOf(entry, plugin) {
+  const { build } = await import("esbuild");
   const { metafile, outputFiles } = await build({
-    entryPoints: [path.join(play, "src", "main.tsx")],
+    entryPoints: [path.join(play, "src", entry)],
     bundle: true,
     write: false,
     metafile: true,
@@ -105,23 +120,48 @@ export async function bundlePage() {
     jsx: "automatic",
     jsxImportSource: "preact",
     legalComments: "none",
-    plugins: [leavingOut],
+    plugins: [plugin],
   });
-  const script = minified(outputFiles[0]?.text ?? "").replaceAll("</script", "<\\/script");
+  const files = Object.keys(metafile.inputs).filter((file) => !file.startsWith("shared:"));
+  return { script: minified(outputFiles[0]?.text ?? ""), files: files.map((file) => path.join(play, file)) };
+}
+
+/**
+ * Browsers from before 2024 understand neither nested rules nor `light-dark()`. In place of that function, style.css
+ * sets one of two variables to nothing, and leaves the other one unset, so that only its fallback remains.
+ * @param {string[]} files
+ */
+async function styleOf(files) {
+  const { transform } = await import("esbuild");
+  const css = files.map((file) => readFileSync(path.join(play, "src", file), "utf8")).join("\n");
+  const lowered = css.replace(/light-dark\((#\w+), (#\w+)\)/g, "var(--unless-light, $1) var(--unless-dark, $2)");
+  const { code } = await transform(lowered, { loader: "css", minify: true, target: ["chrome100", "firefox100", "safari15"] });
+  return code.trim();
+}
+
+/**
+ * Builds the page of `bft play` as a single file. Its security policy allows only its own scripts and style, and no
+ * requests. The whole board is data in one element, which a page that only shows something leaves out.
+ */
+export async function bundlePage() {
+  const [main, board, engine] = await Promise.all([
+    scriptOf("main.tsx", leavingOut),
+    scriptOf("board/main.tsx", borrowing),
+    bundleEngine(),
+  ]);
+  const script = main.script.replace(/<(\/script)/gi, "<\\$1");
   const font = fromPlay.resolve("@fontsource-variable/inter/files/inter-latin-wght-normal.woff2");
-  // Browsers from before 2024 do not understand nested rules.
-  const target = ["chrome100", "firefox100", "safari15"];
-  const css = ["style.css", "rounds.css", "board.css"]
-    .map((file) => readFileSync(path.join(play, "src", file), "utf8"))
-    .join("\n");
-  const { code } = await transform(css, { loader: "css", minify: true, target });
-  const style = code.trim().replace("INTER", `data:font/woff2;base64,${(await smallerFont(font)).toString("base64")}`);
-  const files = Object.keys(metafile.inputs).map((file) => path.join(play, file));
-  const engine = await bundleEngine();
-  // Escape `<`, so that the engine cannot close its element.
-  const engineText = JSON.stringify(minified(engine.script)).replaceAll("<", "\\u003c");
-  const licenses = licensesOf([...files, ...engine.files, font]).replaceAll("--", "- -");
-  const policy = `default-src 'none'; script-src ${hashSource(script)}; style-src ${hashSource(style)}; font-src data:; worker-src blob:; base-uri 'none'; form-action 'none'`;
+  const fontAddress = `data:font/woff2;base64,${(await smallerFont(font)).toString("base64")}`;
+  const style = (await styleOf(["style.css", "rounds.css"])).replace("INTER", fontAddress);
+  const parts = {
+    script: `(() => { "use strict"; ${board.script} })();`,
+    style: await styleOf(["view/board/page.css", "view/board/table.css"]),
+    worker: minified(engine.script),
+  };
+  // Escape `<`, so that the board cannot close its element.
+  const engineText = JSON.stringify(parts).replaceAll("<", "\\u003c");
+  const licenses = licensesOf([...main.files, ...board.files, ...engine.files, font]).replaceAll("--", "- -");
+  const policy = `default-src 'none'; script-src ${hashSource(script)} ${hashSource(parts.script)}; style-src ${hashSource(style)}; font-src data:; worker-src blob:; base-uri 'none'; form-action 'none'`;
   writeFileSync(
     inRoot("packages", "cli", "bundle", "play.html"),
     `<!doctype html>

@@ -10,11 +10,13 @@ interface CustomModules {
   readonly first?: string;
 }
 
-export const CUSTOM_MODULES = (globalThis as { bftModules?: CustomModules }).bftModules ?? {};
+export function customModules(): CustomModules {
+  return (globalThis as { bftModules?: CustomModules }).bftModules ?? {};
+}
 
 /** Returns their paths. */
 export function addCustomProtocols(): readonly string[] {
-  const { protocols = {} } = CUSTOM_MODULES;
+  const { protocols = {} } = customModules();
   for (const [path, copy] of Object.entries(protocols)) {
     const start: CustomProtocol["start"] = (replica) => copy().start(replica);
     addProtocol(path, Object.create(copy(), { start: { value: start } }) as CustomProtocol);

@@ -1,6 +1,16 @@
 export { addressOfBoard } from "./board/address.js";
-export { attackOn, BOARD_LEVELS, type BoardLevel, openingOf, RULE_LESSONS, wholeOf } from "./board/levels.js";
-export type { OwnBoard } from "./board/own.js";
+export { captionOf } from "./board/captions.js";
+export {
+  attackOn,
+  BOARD_LEVELS,
+  type BoardLevel,
+  guideOf,
+  offersMove,
+  openingOf,
+  RULE_LESSONS,
+  wholeOf,
+} from "./board/levels.js";
+export type { OwnBoard, Retrial } from "./board/own.js";
 export type { LiveState } from "./live.js";
 export { contentsOf, keyOf } from "./run/contents.js";
 export type { Recording } from "./run/recording.js";

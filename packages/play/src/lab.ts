@@ -2,7 +2,9 @@ import { range, SERVICES } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, lieOf, readLiesWith } from "@bft/lies";
 import type { Order } from "@bft/sim/interactive";
-import { addCustomProtocols, CUSTOM_MODULES } from "./custom-modules.js";
+import { replaceAddress } from "./address-bar.js";
+import { addCustomProtocols, customModules } from "./custom-modules.js";
+import { dataIn, runScript } from "./embedded.js";
 import { Lesson } from "./lesson.js";
 import { PageState } from "./page-state.js";
 import { CLIENTS, linkText, readLink, type Setup } from "./run/orders.js";
@@ -10,7 +12,9 @@ import { screen } from "./screen.js";
 import { CHAPTERS, type Chapter, type Guess, type Step } from "./text/chapters.js";
 import { bookingFor, passengersOf } from "./text/names.js";
 
-const { lies = {}, first } = CUSTOM_MODULES;
+const customCode = dataIn<string>("code");
+if (customCode !== null) runScript(customCode);
+const { lies = {}, first } = customModules();
 const customProtocols = addCustomProtocols();
 readLiesWith((path) => lieOf(lies[path]?.(), path));
 
@@ -73,6 +77,11 @@ export class Lab extends PageState {
     this.#refresh();
   }
 
+  /** Takes the chapter's next step, without a guess. */
+  begin(): void {
+    if (this.lesson.next !== null) this.#take(this.lesson.next);
+  }
+
   /** The buttons that continue the story. */
   get moves(): readonly Move[] {
     const { lesson, player } = this;
@@ -117,6 +126,10 @@ export class Lab extends PageState {
    */
   override press(key: string): boolean {
     const { lesson, moves } = this;
+    if (key === " " && this.player.isEmpty) {
+      this.begin();
+      return true;
+    }
     if (lesson.chapter === null || !/^Page(Down|Up)$/.test(key)) return super.press(key);
     if (key === "PageUp") {
       if (screen.isCompact && lesson.page > 0) lesson.turnPage(-1);
@@ -145,7 +158,7 @@ export class Lab extends PageState {
     const { chapter } = this.lesson;
     // Update the address, so that a reload shows the same chapter, or the end of the reader's own run.
     const address = chapter === null ? linkText({ setup, orders, t: end }) : `chapter=${CHAPTERS.indexOf(chapter) + 1}`;
-    history.replaceState(null, "", `#${address}`);
+    replaceAddress(`#${address}`);
     const draft = PEOPLE.find((name) => !passengersOf(run.requests).includes(name)) ?? PEOPLE[0];
     this.set({ chosen: null, isCutting: false, notice: "", draft });
   }

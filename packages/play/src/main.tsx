@@ -2,8 +2,7 @@ import { capital } from "@bft/core";
 import type { Sheet } from "@bft/observe/picture";
 import type { Story } from "@bft/sim";
 import { render } from "preact";
-import { BoardState } from "./board/state.js";
-import { subjectAt } from "./board/subject.js";
+import { isBoardAt, openBoard } from "./board/loader.js";
 import { Lab } from "./lab.js";
 import { Live } from "./live.js";
 import { Playback } from "./playback.js";
@@ -12,7 +11,6 @@ import { show } from "./screen.js";
 import { levelIn } from "./traitor/address.js";
 import { Game } from "./traitor/game.js";
 import { LEVELS } from "./traitor/levels.js";
-import { BoardPage } from "./view/board/BoardPage.js";
 import { LabPage } from "./view/LabPage.js";
 import { Page } from "./view/Page.js";
 import { RoundsPage } from "./view/Rounds.js";
@@ -45,10 +43,8 @@ if (drawn != null) {
 }
 
 function followAddress(): void {
-  const subject = subjectAt(location.hash);
-  if (subject !== null) {
-    const board = new BoardState(subject, location.hash);
-    show(board, () => <BoardPage board={board} />);
+  if (isBoardAt(location.hash)) {
+    openBoard(location.hash);
     scrollTo(0, 0);
     return;
   }

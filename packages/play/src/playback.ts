@@ -45,6 +45,11 @@ export class Playback {
     return this.runs[0] as Run;
   }
 
+  /** True before anything has happened. */
+  get isEmpty(): boolean {
+    return this.end <= this.start;
+  }
+
   get isAtRest(): boolean {
     return this.t >= this.end;
   }

@@ -1,3 +1,5 @@
+import { replaceAddress } from "./address-bar.js";
+
 /** The id of the element with the address at which a page opens if its own address has no `#`. `main.tsx` reads it. */
 const START = "start";
 
@@ -29,7 +31,7 @@ export async function share(state: string): Promise<string> {
     return "Link copied";
   } catch {
     // The browser denies access to the clipboard.
-    history.replaceState(null, "", state);
+    replaceAddress(state);
     return "The link is in the address bar";
   }
 }
@@ -45,7 +47,7 @@ export function download(name: string, content: string, type: string): void {
 /** Keeps the scripts and the style as they are, because the page's security policy has their digests. */
 function pageOpeningAt(state: string): string {
   const copy = document.documentElement.cloneNode(true) as HTMLElement;
-  copy.removeAttribute("style");
+  copy.removeAttribute("class");
   copy.querySelector(`#${START}`)?.remove();
   const start = Object.assign(document.createElement("script"), { type: "application/json", id: START });
   // Escape `<`, so that the state cannot close its element.

@@ -4,14 +4,14 @@ import { asMisuse, CliError, misuse } from "@bft/cluster/base/errors";
 import { isCustomModule, SERVICES } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
-import { addressOfBoard, BOARD_LEVELS, type OwnBoard } from "@bft/play";
-import { outlastsFaults, type Plan, type Story, type Transcript, writeTranscript } from "@bft/sim";
-import { isSlowToJudge, whyNoBoard } from "@bft/sim/board";
+import { addressOfBoard, BOARD_LEVELS, type OwnBoard, type Retrial } from "@bft/play";
+import { outlastsFaults, type Plan, type Story, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
+import { isSlowToJudge, violationName, whyNoBoard } from "@bft/sim/board";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
 import { writingTo } from "../command-line/output.js";
 import { verdictLine } from "../sim/lines.js";
-import { replayed, staleLine } from "../sim/outcome.js";
+import { replayed, type Stale, staleLine } from "../sim/outcome.js";
 import { storyFor } from "../sim/story.js";
 import { explaining, subjectOf } from "../sim/subject.js";
 import { type Line, span } from "../terminal/line.js";
@@ -63,18 +63,24 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
   if (plan.inputs !== undefined)
     throw misuse(`a classic has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
   const playable = (page: string, notes: readonly Line[] = []) => ({ page, hash: "", about: WORKS_OFFLINE, notes });
+  const { violated = null } = transcript ?? {};
+  const retrialOf = (stale: Stale | null) => (violated === null ? undefined : retrialFor(violated, plan, stale));
+  const name = path.basename(file);
+  // A violation is news only if other code has it too.
+  const ifViolated = protocol === undefined ? undefined : retrialOf(null);
   // A replay changes a run with a violation only if its script goes on after the faults. So one run is enough.
   if (whyNotPlayable(plan) === null && !outlastsFaults(plan)) {
     if (explaining(file, () => isSlowToJudge(plan)))
-      return playable(findingPage(path.basename(file), plan, null), [[span(`${file}: ${JUDGED_LATER}`)]]);
+      return playable(findingPage({ name, story: null, retrial: ifViolated }, plan), [[span(`${file}: ${JUDGED_LATER}`)]]);
     const story = explaining(file, () => storyFor(plan));
-    if (story !== null) return playable(findingPage(path.basename(file), plan, story));
+    if (story !== null) return playable(findingPage({ name, story, retrial: ifViolated }, plan));
   }
   const { report, stale } = replayed(file, transcript as Transcript, scriptLines);
   const story = report.violation && storyFor(report.plan);
   const notes = report.violation === null ? [[span(`${file}: `), ...(stale ? staleLine(stale) : verdictLine(null))]] : [];
   const why = whyNotPlayable(report.plan);
-  if (why === null) return playable(findingPage(path.basename(file), report.plan, story), notes);
+  const retrial = story === null ? retrialOf(stale) : ifViolated;
+  if (why === null) return playable(findingPage({ name, story, retrial }, report.plan), notes);
   if (story === null)
     throw new CliError("no-board", `this run has no violation to tell, and the board cannot show it: ${why}`, 2);
   return { page: storyPage(story), hash: "", about: `it tells the story, but you can't change the run: ${why}`, notes };
@@ -92,13 +98,22 @@ function whyNotPlayable({ protocol, service, liars, lyingClients, actions, input
   return needed === undefined ? whyNoBoard(protocolNamed(protocol)) : `it imports ${needed}, which a browser does not have`;
 }
 
-function findingPage(name: string, plan: Plan, story: Story | null, lesson: OwnBoard["lesson"] = []): string {
-  const text = writeTranscript({ purpose: name, plan, violated: null, trace: null });
-  return boardPage({ name, text, story, lesson }, plan.protocol);
+function retrialFor(checker: string, { protocol }: Plan, stale: Stale | null): Retrial {
+  return {
+    violation: violationName(checker),
+    isUnchecked: uncheckedIn(stale?.reason ?? null) !== null,
+    stale: stale && `from line ${stale.line} on: ${stale.reason}`,
+    search: `bft test ${shellWord(protocol)}`,
+  };
+}
+
+function findingPage(finding: Omit<Extract<OwnBoard, { text: string }>, "text">, plan: Plan): string {
+  const text = writeTranscript({ purpose: finding.name, plan, violated: null, trace: null });
+  return boardPage({ ...finding, text }, plan.protocol);
 }
 
 /** Writes the board if it can show the run, and otherwise a page that plays the story. @throws CliError */
 export function writeFindingPage(file: string, plan: Plan, story: Story, lesson: readonly string[] = []): void {
-  const page = whyNotPlayable(plan) === null ? findingPage(story.title, plan, story, lesson) : storyPage(story, lesson);
+  const page = whyNotPlayable(plan) === null ? findingPage({ name: story.title, story, lesson }, plan) : storyPage(story, lesson);
   writingTo(file, "--page", () => writeFileSync(file, page));
 }

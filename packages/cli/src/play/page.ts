@@ -70,11 +70,11 @@ function gamePage(protocol: string, classic: Classic, lie: string | undefined): 
 }
 
 function dataElement(id: string, value: unknown): string {
-  // Escape `<`, so that a hostile operation from a client cannot close the script element.
+  // Escape `<`, so that no string can close the script element, or begin a comment in it.
   return `<script type="application/json" id="${id}">${JSON.stringify(value).replaceAll("<", "\\u003c")}</script>`;
 }
 
-/** A page that only shows something needs no engine for the board, which is larger than all the rest. */
+/** A page that only shows something needs no board, whose engine is larger than all the rest. */
 function pageWithData(id: string, value: unknown): string {
   return pageWith(dataElement(id, value)).replace(/<script type="application\/json" id="engine">[^<]*<\/script>\n/, "");
 }
@@ -110,10 +110,10 @@ export function labPage(protocol: string | undefined, lie: string | undefined): 
   } catch (error) {
     throw error instanceof RangeError ? misuse(error.message) : error;
   }
-  const script = modulesScript(protocol, lie).replaceAll("</script", "<\\/script");
+  const script = modulesScript(protocol, lie);
   // The page runs only scripts whose digests are in its security policy.
   const digest = createHash("sha256").update(script).digest("base64");
-  return pageWith(`<script>${script}</script>`).replace("script-src ", () => `script-src 'sha256-${digest}' `);
+  return pageWith(dataElement("code", script)).replace("script-src ", () => `script-src 'sha256-${digest}' `);
 }
 
 function modulesScript(protocol: string | undefined, lie: string | undefined, protocolFile = protocol): string {

@@ -1,9 +1,5 @@
+import { boardParts, dataIn } from "../embedded.js";
 import type { Answers, Question, Reply } from "./questions.js";
-
-/** The text in one of the page's JSON elements, or nothing. */
-function scriptIn(id: string): string {
-  return JSON.parse(document.getElementById(id)?.textContent ?? '""') as string;
-}
 
 /** Plays runs in a thread of its own, so that a protocol that loops for ever doesn't freeze the page. */
 export class Engine {
@@ -60,6 +56,6 @@ export class Engine {
 
 function start(): Worker {
   // The loader of a user's module needs `with`, which strict mode forbids.
-  const parts = [scriptIn("modules"), '\n;(function () { "use strict";\n', scriptIn("engine"), "\n})();"];
+  const parts = [dataIn<string>("modules") ?? "", '\n;(function () { "use strict";\n', boardParts().worker, "\n})();"];
   return new Worker(URL.createObjectURL(new Blob(parts, { type: "text/javascript" })));
 }

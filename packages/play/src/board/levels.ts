@@ -1,9 +1,13 @@
-import type { BoardMove, Opening } from "@bft/sim/board";
+import type { BoardMove, Guide, Opening } from "@bft/sim/board";
 import { ATTACKS } from "./attacks.js";
+
+/** With `timeout`, the player can also restart a replica. */
+export type MoveKind = "lose" | "lie" | "timeout";
 
 /** A protocol that lacks one rule. Its file is that of `bft new protocol --like <name>`. */
 export interface BoardLevel {
   readonly name: keyof typeof ATTACKS;
+  readonly title: string;
   readonly question: string;
   /** What the replicas do instead of the rule. */
   readonly change: string;
@@ -12,122 +16,141 @@ export interface BoardLevel {
   /** The later ones give more away. */
   readonly hints: readonly string[];
   readonly liars: readonly number[];
+  /** The kind of move that the player gets in this level, and keeps in the later ones. */
+  readonly introduces?: MoveKind;
+  readonly guide?: Guide;
   /** A published protocol, which has a repair in place of the whole PBFT. */
   readonly isPublished?: true;
 }
 
-/** The easier attacks come first. */
+/** The attacks that need fewer kinds of moves come first, and among those the easier ones. */
 export const BOARD_LEVELS: readonly BoardLevel[] = [
   {
-    name: "three-replicas",
-    question: "Why does one liar need four replicas?",
-    change: "There are three replicas, and two votes are a quorum.",
-    answer:
-      "Among three replicas, two quorums may have only the liar in common. Among four, two quorums of three votes always share a correct replica, which votes once.",
-    hints: [
-      "You are replica 0, the primary. Click a + to send that replica a message.",
-      "Send replica 1 a pre-prepare for Alice, and replica 2 one for Bob. Then give each the commit that it waits for.",
-    ],
-    liars: [0],
-  },
-  {
-    name: "trust-the-primary",
-    question: "Why does everybody hear every vote?",
-    change: 'Backups count no commits, but believe the primary when it sends "decided".',
-    answer:
-      "A lying primary can say that all have voted when nobody has. So each replica counts the votes itself, or asks for the signed votes as proof.",
-    hints: [
-      "You are the primary, and you need no votes at all.",
-      "Click a + and choose the message “decided”. Tell one replica Alice, and another one Bob.",
-    ],
-    liars: [0],
-  },
-  {
-    name: "no-signatures",
-    question: "Why are messages signed?",
-    change: "A vote counts for the name in it, whoever has sent it.",
-    answer:
-      "A liar that can vote in the names of others is a whole quorum by itself. With signatures, it has one vote, like everybody else.",
-    hints: [
-      "Propose Bob to replicas 2 and 3, and add your commit. Propose Alice to replica 1.",
-      "Replica 1 needs one more prepare and two more commits for Alice. Send them under different names.",
-    ],
-    liars: [0],
-  },
-  {
     name: "no-commit-phase",
+    title: "No commit phase",
     question: "Why is there a commit phase?",
     change: "A replica executes as soon as it has enough prepares.",
     answer:
-      "One replica can have enough prepares while the others don't, and a view change can miss that replica. After three commits, no view change can miss the request.",
+      "A prepared replica might be the only one, and the next view can begin without it. A quorum of commits shows that so many are prepared that each view change hears of it.",
     hints: [
-      "Nobody has to lie. Click a message to lose it. Let only replica 0 get enough prepares.",
+      "Let only replica 0 fill its slots for prepares. The next view then knows nothing of Alice.",
       "Lose the pre-prepare to replica 3, and the prepares between replicas 1 and 2.",
     ],
     liars: [],
+    introduces: "lose",
   },
   {
     name: "empty-view-change",
+    title: "Empty view change",
     question: "What must a view change carry?",
-    change: "A view-change reports no requests.",
+    change: "A view-change doesn't list the requests for which its sender is prepared.",
     answer:
-      "It must report each request for which its sender has enough prepares, because another replica might have executed it. The new primary then proposes it again.",
+      "A replica might have executed what the others have only prepared. So each view-change carries those requests, with their prepares as proof, and the new primary proposes them again.",
     hints: [
-      "Nobody has to lie. Let only replica 0 get three commits, and watch the next view.",
+      "Let only replica 0 get three commits, and watch the next view.",
       "Lose the pre-prepare to replica 3, and the commits from replica 0 to replicas 1 and 2.",
     ],
     liars: [],
   },
   {
-    name: "few-commits",
-    question: "Why aren't f+1 commits enough?",
-    change: "A replica executes after two commits instead of three.",
+    name: "three-replicas",
+    title: "Three replicas",
+    question: "Why does one liar need four replicas?",
+    change: "There are three replicas, and two are a quorum, as in Paxos.",
     answer:
-      "With f = 1 liar, one of two commits can be the liar's. Then just one replica has enough prepares, and a view change can miss it. Three commits prevent that.",
+      "Among three replicas, two quorums might share only the liar, which votes in both. Among four, a quorum is three, and any two of these share a correct replica.",
     hints: [
-      "Let only replica 0 be prepared for Alice, and give it your commit.",
-      "Send replica 1 an empty view-change, so that it needn't wait for replica 0. Then vote for Bob.",
+      "You are the primary, so you can propose Alice to one replica, and Bob to the other.",
+      "Send replica 1 a pre-prepare for Alice, and replica 2 one for Bob. Then fill the empty slot in each row of commits.",
     ],
-    liars: [3],
+    liars: [0],
+    introduces: "lie",
+  },
+  {
+    name: "trust-the-primary",
+    title: "Trust the primary",
+    question: "Why does everybody hear every vote?",
+    change: "Only the primary gets the commits. The others believe it when it says “decided”, as in Paxos.",
+    answer:
+      "A lying primary can say that all have voted when nobody has. So each replica counts the votes itself, or asks for the signed votes as proof.",
+    hints: [
+      "You are the primary, and you need no votes at all.",
+      "In the row “decided”, tell one replica Alice, and another one Bob.",
+    ],
+    liars: [0],
+    guide: { rows: ["decided"] },
+  },
+  {
+    name: "no-signatures",
+    title: "No signatures",
+    question: "Why are messages signed?",
+    change: "A prepare or commit counts for the name in it, whoever has sent it.",
+    answer: "A liar that can use other names is a whole quorum by itself. With signatures, it has one vote, like everybody else.",
+    hints: [
+      "Propose Bob to replicas 2 and 3, and add your commit. Propose Alice to replica 1.",
+      "Replica 1 needs one more prepare and two more commits for Alice. Send them under different names.",
+    ],
+    liars: [0],
+    guide: {
+      thresholds: { prepared: { needs: 2, countsProposal: true }, committed: { needs: 3, countsProposal: false } },
+    },
   },
   {
     name: "few-prepares",
+    title: "Too few prepares",
     question: "Why aren't f+1 prepares enough?",
-    change: "Two prepare votes are enough, instead of three.",
+    change: "The primary and one backup are enough to prepare a request.",
     answer:
-      "With f = 1 liar, two votes can be the liar's and just one more. So two requests can get enough prepares, and a view change can't tell which one was executed.",
+      "Two requests can then prepare in one view, and a view change can't tell which one was executed. Two quorums share a correct replica, which votes only once.",
     hints: [
-      "Propose Alice to replica 1 and Bob to the others. Let only replica 2 execute Bob.",
+      "Propose Alice to replica 1 and Bob to the others. Send your commit only to replica 2, which then gives Bob the seat.",
       "In view 1, replica 1 has proofs for both, and repeats its own. Give it your commit for Alice.",
     ],
     liars: [0],
+    guide: { thresholds: { prepared: { needs: 1, countsProposal: true } } },
   },
   {
     name: "primary-counts-twice",
+    title: "The primary counts twice",
     question: "Why does the primary send no prepare?",
     change: "A prepare of the primary counts, beside its pre-prepare.",
     answer:
-      "The pre-prepare is already the primary's vote. If a lying primary could vote twice, it would need only one backup to prepare a rival request.",
+      "The pre-prepare is the primary's vote, so 2f prepares of backups make 2f+1 votes. If the primary counts twice, it needs only one backup for each of two requests.",
     hints: [
-      "Propose Alice to replica 1, with your prepare. Propose Bob to the others, and let only replica 2 execute him.",
+      "Propose Alice to replica 1, and add your prepare. Propose Bob to the others, and send your commit only to replica 2.",
       "In view 1, replica 1 repeats Alice. Send your prepare to replicas 1 and 3, and your commit to replica 1.",
     ],
     liars: [0],
   },
   {
-    name: "trust-new-primary",
-    question: "Why do backups check a new primary?",
-    change: "Backups vote for whatever a new primary proposes.",
+    name: "few-commits",
+    title: "Too few commits",
+    question: "Why aren't f+1 commits enough?",
+    change: "A replica executes after two commits instead of three.",
     answer:
-      "A new primary can lie, too. So its new-view must pass on three signed reports (view-changes), and backups check that it proposes the request in those reports.",
+      "Of f+1 commits, only one is surely from a prepared replica, and a view change can leave that one out. Of 2f+1 commits, f+1 are, and a view change can leave out only f.",
     hints: [
-      "You lead view 1. First let only replica 0 execute Alice.",
+      "You need both kinds of moves. Lose prepares so that only replica 0 has enough, and give it your commit.",
+      "Send replica 1 an empty view-change, so that it needn't wait for replica 0. Then give it your prepare and your commit for Bob.",
+    ],
+    liars: [3],
+  },
+  {
+    name: "trust-new-primary",
+    title: "Trust the new primary",
+    question: "Why do backups check a new primary?",
+    change: "Nobody checks that a new primary repeats what has prepared.",
+    answer:
+      "A new primary can lie, too. So its new-view contains the signed view-changes, and each backup computes from them what it must propose, and votes for nothing else.",
+    hints: [
+      "You lead view 1. First lose commits, so that only replica 0 gives Alice the seat.",
       "Send replicas 2 and 3 a new-view and a pre-prepare for Bob. Then add your commit.",
     ],
     liars: [1],
   },
   {
     name: "dbft",
+    title: "dBFT",
     question: "Has anybody left out the commit phase?",
     change: "NEO's dBFT 1.0 decided after one round of votes, from 2016 to 2019.",
     answer: "It could fork without a liar. dBFT 2.0 has a commit phase, and a replica that has committed never leaves its view.",
@@ -137,9 +160,11 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     ],
     liars: [],
     isPublished: true,
+    introduces: "timeout",
   },
   {
     name: "zyzzyva",
+    title: "Zyzzyva",
     question: "Which evidence wins in a view change?",
     change: "In Zyzzyva, all four responses decide at once. But in a view change, any certificate beats mere responses.",
     answer: "The evidence from the latest view must win. This flaw stood in an award-winning paper for ten years.",
@@ -156,6 +181,10 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
 /** The lessons about PBFT's own rules. */
 export const RULE_LESSONS = BOARD_LEVELS.filter(({ isPublished }) => isPublished === undefined);
 
+export function offersMove(level: BoardLevel, kind: MoveKind): boolean {
+  return BOARD_LEVELS.findIndex(({ introduces }) => introduces === kind) <= BOARD_LEVELS.indexOf(level);
+}
+
 export function attackOn({ name }: BoardLevel): readonly BoardMove[] {
   return ATTACKS[name];
 }
@@ -167,6 +196,11 @@ export function wholeOf({ name, isPublished }: BoardLevel): string {
 
 /** That is time for two views of PBFT, and for three of the published protocols. */
 const FAULTS_MS = 14_000;
+
+/** With the rule, the table of messages has the right thresholds. */
+export function guideOf({ guide = {}, isPublished }: BoardLevel, hasRule: boolean): Guide {
+  return { ...guide, ...(hasRule && { thresholds: {} }), ...(!isPublished && { leaderWord: "primary" }) };
+}
 
 export function openingOf({ liars }: BoardLevel, protocol: string): Opening {
   return { protocol, liars, ms: FAULTS_MS, mustFinish: false };

@@ -2,5 +2,20 @@ import type { Story } from "@bft/sim";
 
 /** What `bft play` writes into a page for a transcript, or for a protocol without one. `like` names a template. */
 export type OwnBoard = Readonly<
-  { name: string; lesson?: readonly string[] } & ({ text: string; story: Story | null } | { protocol: string; like?: string })
+  { name: string; lesson?: readonly string[] } & (
+    | { text: string; story: Story | null; retrial?: Retrial | undefined }
+    | { protocol: string; like?: string }
+  )
 >;
+
+/** The replay of a finding on code that might have changed since. */
+export interface Retrial {
+  /** What the finding has recorded, such as `fork`. */
+  readonly violation: string;
+  /** The replay has left out the checker that found it. */
+  readonly isUnchecked: boolean;
+  /** Why the replay has left the finding's script, if it has. */
+  readonly stale: string | null;
+  /** The command that searches the changed code. */
+  readonly search: string;
+}

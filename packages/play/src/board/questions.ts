@@ -1,10 +1,12 @@
 import type { Story } from "@bft/sim";
-import type { BoardMove, Difference, Inspection, Judgement, Opening, Picture } from "@bft/sim/board";
+import type { BoardMove, Difference, Guide, Inspection, Judgement, Opening, Picture } from "@bft/sim/board";
 
 // What the page asks its worker, and what that answers.
 
 /** How a board begins: with a transcript, or with two requests. */
-export type Setup = Readonly<{ text: string; judgement?: Judgement | undefined }> | Opening;
+export type Setup =
+  | Readonly<{ text: string; judgement?: Judgement | undefined }>
+  | (Opening & Readonly<{ guide?: Guide | undefined }>);
 
 /** A cell of the board. `message` is null in the row of executions. */
 export type Place = Readonly<{ view: number; message: string | null; label: string; replica: number }>;

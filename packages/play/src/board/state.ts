@@ -1,18 +1,26 @@
 import type { Arrow, Story } from "@bft/sim";
 import type { Click, Judgement } from "@bft/sim/board";
 import { type BoardMove, MOVES_MAX } from "@bft/sim/board-moves";
+import { replaceAddress } from "../address-bar.js";
 import { draw } from "../screen.js";
 import { download, share } from "../share.js";
-import { addressOfBoard, movesAt } from "./address.js";
+import { addressOfBoard, fieldIn, movesAt } from "./address.js";
+import { isForked } from "./captions.js";
 import { Engine } from "./engine.js";
-import { attackOn, wholeOf } from "./levels.js";
+import { attackOn, type MoveKind, offersMove, wholeOf } from "./levels.js";
+import { type Attempt, progress } from "./progress.js";
 import type { Answers, Place, Question } from "./questions.js";
 import type { Subject } from "./subject.js";
 
 type Moves = readonly BoardMove[];
 
 /** A picture, and what it is the picture of. */
-export type Drawn = Answers["picture"] & Readonly<{ moves: Moves; isWhole: boolean; place: Place | null }>;
+export type Drawn = Answers["picture"] & Attempt & Readonly<{ isWhole: boolean; place: OpenPlace | null }>;
+
+/** The cell whose panel is open: the one that shows the replica, or the one that sends it a lie. */
+export type OpenPlace = Place & Readonly<{ panel: "replica" | "lie" }>;
+
+const NO_MOVES: Attempt = { moves: [], isSolution: false };
 
 /** A picture usually takes less than a second. */
 const forPictures = new Engine(20);
@@ -23,10 +31,9 @@ const forWholeRuns = new Engine(600);
 export class BoardState {
   readonly playback = null;
   readonly subject: Subject;
-  moves: Moves;
   /** True while the moves are played with the rule. */
   isWhole = false;
-  place: Place | null = null;
+  place: OpenPlace | null = null;
   drawn: Drawn | null = null;
   /** Why the latest moves have no picture. */
   failure: string | null = null;
@@ -37,33 +44,44 @@ export class BoardState {
   pointed: readonly Arrow[] = [];
   /** The sentence about the message that the player points at. */
   about = "";
-  hints = 0;
+  /** The index of the hint that is open. */
+  hint: number | null = null;
+  isChoosingLevel = false;
   notice = "";
   isBusy = false;
-  readonly #earlier: Moves[] = [];
+  #attempt: Attempt;
+  readonly #earlier: Attempt[] = [];
   #asked = 0;
   #told: Moves | null = null;
   #judgement: Judgement | undefined;
 
+  /** The moves in the address come before those that the level remembers. Undo leads back to those. */
   constructor(subject: Subject, address: string) {
-    const moves = movesAt(address);
+    const kept = (subject.level && progress.attemptAt(subject.level.name)) ?? NO_MOVES;
+    const moves = fieldIn(address, "moves") === null ? kept.moves : movesAt(address);
+    const isKept = moves === null || JSON.stringify(moves) === JSON.stringify(kept.moves);
     this.subject = subject;
-    this.moves = moves ?? [];
+    this.#attempt = isKept ? kept : { moves, isSolution: false };
+    if (!isKept && kept.moves.length > 0) this.#earlier.push(kept);
     if (moves === null) this.notice = "The moves in this link are damaged";
     this.#forgetRun();
+    this.#keep();
     void this.#refresh();
+  }
+
+  get moves(): Moves {
+    return this.#attempt.moves;
   }
 
   get canUndo(): boolean {
     return this.#earlier.length > 0;
   }
 
-  /** True if the picture shows the level's own attack. */
-  get isSolution(): boolean {
-    return this.subject.level !== null && this.drawn?.moves === attackOn(this.subject.level);
+  offers(kind: MoveKind): boolean {
+    return this.subject.level === null || offersMove(this.subject.level, kind);
   }
 
-  set(change: Partial<Pick<BoardState, "pointed" | "about" | "hints" | "notice">>): void {
+  set(change: Partial<Pick<BoardState, "pointed" | "about" | "hint" | "isChoosingLevel" | "notice">>): void {
     Object.assign(this, change);
     draw();
   }
@@ -81,18 +99,17 @@ export class BoardState {
 
   play(moves: Moves): void {
     if (moves.length > MOVES_MAX) return this.set({ notice: `A board has room for ${MOVES_MAX} moves` });
-    this.#earlier.push(this.moves);
-    this.#change(moves);
+    this.#try({ moves, isSolution: this.#attempt.isSolution && moves.length > 0 });
   }
 
   undo(): void {
-    this.#change(this.#earlier.pop() ?? this.moves);
+    this.#change(this.#earlier.pop() ?? this.#attempt);
   }
 
   showMe(): void {
     this.isWhole = false;
     this.place = null;
-    if (this.subject.level !== null) this.play(attackOn(this.subject.level));
+    if (this.subject.level !== null) this.#try({ moves: attackOn(this.subject.level), isSolution: true });
   }
 
   switchRule(): void {
@@ -102,13 +119,14 @@ export class BoardState {
     void this.#refresh();
   }
 
-  select(place: Place | null): void {
+  select(place: OpenPlace | null): void {
     this.place = place;
     void this.#refresh();
   }
 
   press(key: string): boolean {
     if (key === "u") this.undo();
+    else if (key === "Escape" && this.isChoosingLevel) this.set({ isChoosingLevel: false });
     else if (key === "Escape") this.select(null);
     else return false;
     return true;
@@ -137,12 +155,23 @@ export class BoardState {
     return addressOfBoard(this.subject.name, this.moves, this.subject.liar ?? undefined);
   }
 
-  #change(moves: Moves): void {
-    Object.assign(this, { moves, notice: "", about: "" });
+  #try(attempt: Attempt): void {
+    this.#earlier.push(this.#attempt);
+    this.#change(attempt);
+  }
+
+  #change(attempt: Attempt): void {
+    this.#attempt = attempt;
+    Object.assign(this, { notice: "", about: "" });
     this.#forgetRun();
-    // A reload keeps the moves.
-    history.replaceState(null, "", this.#address);
+    this.#keep();
     void this.#refresh();
+    // A reload keeps the moves.
+    replaceAddress(this.#address);
+  }
+
+  #keep(): void {
+    if (this.subject.level !== null) progress.keep(this.subject.level.name, this.#attempt);
   }
 
   #forgetRun(): void {
@@ -161,14 +190,17 @@ export class BoardState {
   async #refresh(): Promise<void> {
     const asked = ++this.#asked;
     const isLatest = () => asked === this.#asked;
-    const { moves, isWhole, place } = this;
+    const { isWhole, place } = this;
+    const { moves, isSolution } = this.#attempt;
     this.isBusy = true;
     draw();
     const answer = await forPictures.ask(this.#question("picture"), isLatest).catch((error: Error) => error);
     if (!isLatest() || answer === null) return;
     this.isBusy = false;
     this.failure = answer instanceof Error ? answer.message : null;
-    this.drawn = answer instanceof Error ? null : { ...answer, moves, isWhole, place };
+    this.drawn = answer instanceof Error ? null : { ...answer, moves, isSolution, isWhole, place };
+    const { level } = this.subject;
+    if (level !== null && this.drawn !== null && isForked(this.drawn) && !isSolution) progress.win(level.name);
     if (this.#told !== moves) void this.#tell(moves);
     draw();
   }

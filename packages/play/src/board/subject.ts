@@ -1,7 +1,7 @@
 import type { Story } from "@bft/sim";
 import { fieldIn, OWN_BOARD } from "./address.js";
-import { BOARD_LEVELS, type BoardLevel, openingOf, wholeOf } from "./levels.js";
-import type { OwnBoard } from "./own.js";
+import { BOARD_LEVELS, type BoardLevel, guideOf, openingOf, wholeOf } from "./levels.js";
+import type { OwnBoard, Retrial } from "./own.js";
 import type { Setup } from "./questions.js";
 
 /** That is time for three views if the timeouts double. */
@@ -22,27 +22,28 @@ export interface Subject {
   readonly whole?: Setup;
   /** The story of the untouched transcript. Unlike those that the page tells, it quotes the protocol's code. */
   readonly story?: Story | null;
+  readonly retrial?: Retrial | undefined;
   /** Only if the player chooses the liar: that replica, or null for none. */
   readonly liar?: number | null;
 }
 
-/** Null unless the address leads to a board. A page with a board of its own has nothing else. */
-export function subjectAt(address: string): Subject | null {
+/** A page with a board of its own has no other. An unknown name leads to the first level. */
+export function subjectAt(address: string): Subject {
   const own = document.getElementById("board")?.textContent;
   if (own != null) return ownSubject(JSON.parse(own) as OwnBoard, address);
   const name = fieldIn(address, "board");
-  const level = BOARD_LEVELS.find((each) => each.name === name) ?? BOARD_LEVELS[0];
-  if (name === null || level === undefined) return null;
-  const [setup, whole] = [openingOf(level, `./${level.name}.ts`), openingOf(level, `./${wholeOf(level)}.ts`)];
+  const level = BOARD_LEVELS.find((each) => each.name === name) ?? (BOARD_LEVELS[0] as BoardLevel);
+  const setup = { ...openingOf(level, `./${level.name}.ts`), guide: guideOf(level, false) };
+  const whole = { ...openingOf(level, `./${wholeOf(level)}.ts`), guide: guideOf(level, true) };
   return { name: level.name, heading: level.question, setup, whole, level };
 }
 
 function ownSubject(own: OwnBoard, address: string): Subject {
   const common = { name: OWN_BOARD, heading: own.name, level: null, lesson: own.lesson ?? [] };
   if ("text" in own) {
-    const { text, story } = own;
+    const { text, story, retrial } = own;
     const judgement = story === null ? undefined : { violation: story.violation, seq: story.seq };
-    return { ...common, setup: { text, judgement }, story };
+    return { ...common, setup: { text, judgement }, story, retrial };
   }
   const liars = (fieldIn(address, "liar")?.match(/^\d{1,2}$/) ?? []).map(Number);
   const setup = { protocol: own.protocol, liars, ms: FAULTS_MS, mustFinish: true };

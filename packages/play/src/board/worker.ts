@@ -47,7 +47,8 @@ function wholeOf(setup: Setup, moves: readonly BoardMove[]): Position {
 /** @param input all that `play` depends on */
 function positionOf(setup: Setup, input: readonly unknown[], play: (board: Board) => Position): Position {
   const kept = getOrCreate(boards, JSON.stringify(setup), (): Kept => {
-    const board = "text" in setup ? new Board(setup.text, setup.judgement) : new Board(openingText(setup));
+    const board =
+      "text" in setup ? new Board(setup.text, setup.judgement) : new Board(openingText(setup), undefined, setup.guide);
     return { board, input: "", position: null };
   });
   const key = JSON.stringify(input);

@@ -55,7 +55,7 @@ export function Card(props: CardProps) {
         x={isDense ? 26 : w - 12}
         y="22"
         text-anchor={isDense ? "start" : "end"}
-        class={note.isBad ? "alarm" : "muted"}
+        class={note.style}
         text={isDense && w < 150 ? "" : note.text}
       />
       {log.length === 0 && !isDense && <Text x="12" y="47" class="muted" text={hasEarlier ? earlier : "No bookings yet"} />}
@@ -84,12 +84,12 @@ function clipped(name: string, length: number): string {
   return name.length > length ? `${name.slice(0, length - 1)}…` : name;
 }
 
-function noteOf({ run, id, up, election, leader, lie, isCaught }: CardProps): { readonly text: string; readonly isBad: boolean } {
-  if (!up) return { text: "crashed", isBad: false };
-  if (isCaught(id)) return { text: "caught lying", isBad: true };
-  if (lie !== null) return { text: "lies", isBad: true };
-  if (election !== null) return { text: "votes", isBad: false };
-  return { text: leader === id ? run.facts.words.primary : "", isBad: false };
+function noteOf({ run, id, up, election, leader, lie, isCaught }: CardProps): Readonly<{ text: string; style: string }> {
+  if (!up) return { text: "crashed", style: "alarm" };
+  if (isCaught(id)) return { text: "caught lying", style: "lying" };
+  if (lie !== null) return { text: "lies", style: "lying" };
+  if (election !== null) return { text: "votes", style: "muted" };
+  return { text: leader === id ? run.facts.words.primary : "", style: "muted" };
 }
 
 /** A hollow chip stands for a request that came too late to change anything. */

@@ -1,7 +1,5 @@
 import { range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { addressOfBoard } from "../board/address.js";
-import { BOARD_LEVELS } from "../board/levels.js";
 import { ALL_PROTOCOLS, type Lab, type Move } from "../lab.js";
 import { FAULTS_MAX, linkText } from "../run/orders.js";
 import { screen } from "../screen.js";
@@ -13,7 +11,8 @@ import { Page } from "./Page.js";
 
 type LabProps = Readonly<{ lab: Lab }>;
 
-const FIRST_LEVEL = addressOfBoard(BOARD_LEVELS[0]?.name ?? "");
+/** A board without a name is the first level. */
+const FIRST_LEVEL = "#board";
 
 export function LabPage({ lab }: LabProps) {
   const { lesson, player } = lab;
@@ -50,6 +49,7 @@ export function LabPage({ lab }: LabProps) {
           )}
         </>
       }
+      onBegin={lesson.next === null ? undefined : () => lab.begin()}
       compact={{ text: isTold ? (lesson.pages[lesson.page] ?? null) : null, buttons: <Next lab={lab} isPaged /> }}
     />
   );

@@ -1,13 +1,15 @@
 import { clamp, groupBy } from "@bft/core";
 import { useRef } from "preact/hooks";
 import type { Playback } from "../playback.js";
-import type { Message, Run } from "../run/run.js";
+import type { Message, Phase, Run } from "../run/run.js";
 import { draw } from "../screen.js";
 import { nameOr, phaseNames } from "../text/names.js";
 import { At, Text } from "./drawing.js";
 
 /** Pixels per millisecond of story time. */
 const [SCALE_MIN, SCALE_MAX] = [0.2, 0.75];
+
+const MARK_COLOURS: Readonly<Record<string, string>> = { crashed: "var(--alarm)", lies: "var(--lie)" };
 
 /** A diagram like those in the papers, in which the reader can select a moment. */
 export function Lanes({ playback, run }: { readonly playback: Playback; readonly run: Run }) {
@@ -78,12 +80,7 @@ export function Lanes({ playback, run }: { readonly playback: Playback; readonly
               </At>
             ))}
             {run.marks.map(({ at, replica, kind }) => (
-              <At
-                x={xOf(at)}
-                y={yOf(replica)}
-                stroke={/crashed|lies/.test(kind) ? "var(--alarm)" : "var(--ok)"}
-                stroke-width="2.4"
-              >
+              <At x={xOf(at)} y={yOf(replica)} stroke={MARK_COLOURS[kind] ?? "var(--ok)"} stroke-width="2.4">
                 {kind === "crashed" ? <path d="M-4-4l8 8m0-8l-8 8" /> : <circle r="4.5" fill="var(--surface)" />}
               </At>
             ))}
@@ -113,21 +110,28 @@ function messageLines({ contents }: Run, messages: readonly Message[], xOf: Scal
   return [...alike.values()].map((some) => <path d={some.map(lineOf).join("")} {...styleOf(some[0])} opacity="0.85" />);
 }
 
+/** The heights of the two rows of titles. A title takes the upper one if an earlier title is in its way. */
+const TITLE_ROWS = [-6, -16];
+
 function phaseTitles(run: Run, messages: readonly Message[], xOf: Scale, left: number, right: number) {
-  const names = phaseNames(run);
-  const titles = [];
-  let last = { step: "", end: left };
+  const { viewChange, view } = run.facts.words;
+  const names: Partial<Record<Phase, string>> = { ...phaseNames(run), elect: viewChange, lead: `new ${view}` };
+  const titles: Readonly<{ name: string; x: number; end: number; y: number }>[] = [];
+  let lastStep = "";
   for (const { phase, seq, says, sent } of messages) {
     const name = phase === "word" ? nameOr(run, says, "message") : names[phase]?.toLowerCase();
     const step = `${name} ${seq}`;
-    if (name === undefined || step === last.step) continue;
-    const end = xOf(sent) + name.length * 6.2;
+    const x = xOf(sent);
+    if (name === undefined || step === lastStep || x < left) continue;
+    const end = x + name.length * 6.2;
     // The title reaches past what the reader has seen.
     // Stop here, or a shorter title of a later step could take its place.
     if (end > right) break;
-    if (xOf(sent) < last.end) continue;
-    titles.push(<Text x={xOf(sent) + 1} y="-7" class="muted" font-size="10" text={name} />);
-    last = { step, end: end + 4 };
+    const inTheWay = titles.filter((each) => each.end + 4 > x);
+    const y = TITLE_ROWS.find((row) => inTheWay.every((each) => each.y !== row));
+    if (y === undefined || inTheWay.some((each) => each.name === name)) continue;
+    titles.push({ name, x, end, y });
+    lastStep = step;
   }
-  return titles;
+  return titles.map(({ name, x, y }) => <Text x={x + 1} y={y} class="muted" font-size="10" text={name} />);
 }

@@ -12,6 +12,7 @@ import { verdictsAt } from "../text/verdict.js";
 import { Controls, Tickets } from "./Controls.js";
 import { Button, Chip, glyph } from "./drawing.js";
 import { Lanes } from "./Lanes.js";
+import { Looks } from "./Looks.js";
 import { World } from "./World.js";
 
 interface PageProps {
@@ -22,11 +23,13 @@ interface PageProps {
   readonly header: ComponentChildren;
   readonly actions?: ComponentChildren;
   readonly story: ComponentChildren;
+  /** What the Play button does while there is nothing to play. Without this, the button is disabled then. */
+  readonly onBegin?: (() => void) | undefined;
   /** On a small screen or a projector, this sentence replaces the caption, and the buttons are below the picture. */
   readonly compact?: { readonly text: string | null; readonly buttons: ComponentChildren };
 }
 
-export function Page({ playback, state, title, header, actions, story, compact }: PageProps) {
+export function Page({ playback, state, title, header, actions, story, onBegin, compact }: PageProps) {
   const [details, setDetails] = useState<{ readonly run: Run; readonly replica: number } | null>(null);
   const { runs, t, isAtRest } = playback;
   const { isCompact, isProjected } = screen;
@@ -82,7 +85,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
           {state?.isFree === true && <Controls state={state} />}
           {isCompact && (
             <div class="next row">
-              <TimeControls playback={playback} />
+              <TimeControls playback={playback} onBegin={onBegin} />
               {compact?.buttons}
             </div>
           )}
@@ -90,7 +93,7 @@ export function Page({ playback, state, title, header, actions, story, compact }
         {!isProjected && story}
         {!isCompact && (
           <footer class="row">
-            <TimeControls playback={playback} />
+            <TimeControls playback={playback} onBegin={onBegin} />
             {runs.map((run) => (
               <Lanes playback={playback} run={run} />
             ))}
@@ -100,21 +103,6 @@ export function Page({ playback, state, title, header, actions, story, compact }
       {details !== null && <Details {...momentOf(details.run, t)} replica={details.replica} onClose={() => setDetails(null)} />}
     </>
   );
-}
-
-export function Looks() {
-  return (
-    <>
-      <Button class="wide" title="Large text for a projector (p)" onClick={() => screen.project()} text="Projector" />
-      <Button class="wide" aria-label="Light or dark" title="Light or dark" onClick={changeTheme} text="◐" />
-    </>
-  );
-}
-
-function changeTheme(): void {
-  const { style } = document.documentElement;
-  const isDark = style.colorScheme === "" ? matchMedia("(prefers-color-scheme: dark)").matches : style.colorScheme === "dark";
-  style.colorScheme = isDark ? "light" : "dark";
 }
 
 const EXTRA: Partial<Record<Phase, string>> = { elect: "Vote", vote: "Vote", "catch-up": "Catch up", proof: "Proof" };
@@ -134,14 +122,15 @@ function PhaseName({ run, phase }: { readonly run: Run; readonly phase: Phase | 
 
 const AGAIN = "M5 12a7 7 0 1 0 2.5-5.4M8 2.8V7h4.2";
 
-function TimeControls({ playback }: { readonly playback: Playback }) {
-  const isEmpty = playback.end <= playback.start;
+function TimeControls({ playback, onBegin }: Pick<PageProps, "playback" | "onBegin">) {
+  const { isEmpty } = playback;
   const isOver = playback.isAtRest && !isEmpty;
   const toggle =
     playback.isPlaying && !isEmpty ? (["Pause", "M8 5v14M16 5v14"] as const) : (["Play", "M8 5l11 7-11 7z"] as const);
   const [name, icon] = isOver ? ["Watch again", AGAIN] : toggle;
-  const control = (label: string, keys: string, path: string, what: () => void, style = "") => (
-    <button type="button" class={style} aria-label={label} title={`${label} (${keys})`} onClick={what}>
+  const ifAny = (what: () => void) => (isEmpty ? undefined : what);
+  const control = (label: string, keys: string, path: string, what: (() => void) | undefined, style = "") => (
+    <button type="button" class={style} aria-label={label} title={`${label} (${keys})`} disabled={!what} onClick={what}>
       <svg width="20" viewBox="0 0 24 24" fill={path === AGAIN ? "none" : "currentColor"} aria-hidden="true">
         <path d={path} stroke="currentColor" stroke-width="2.4" stroke-linejoin="round" />
       </svg>
@@ -149,10 +138,26 @@ function TimeControls({ playback }: { readonly playback: Playback }) {
   );
   return (
     <div class="time row" role="group" aria-label="Time">
-      {control("Back to the start", "Home", "M6 5v14M19 5L9 12l10 7z", () => playback.seek(playback.start), "wide")}
-      {control("Back to the previous messages", "←", "M17 5L7 12l10 7z", () => playback.step(-1))}
-      {control(name, "Space", icon, () => playback.toggle(), "primary")}
-      {control("On to the next messages", "→", "M7 5l10 7-10 7z", () => playback.step(1))}
+      {control(
+        "Back to the start",
+        "Home",
+        "M6 5v14M19 5L9 12l10 7z",
+        ifAny(() => playback.seek(playback.start)),
+        "wide",
+      )}
+      {control(
+        "Back to the previous messages",
+        "←",
+        "M17 5L7 12l10 7z",
+        ifAny(() => playback.step(-1)),
+      )}
+      {control(name, "Space", icon, isEmpty ? onBegin : () => playback.toggle(), "primary")}
+      {control(
+        "On to the next messages",
+        "→",
+        "M7 5l10 7-10 7z",
+        ifAny(() => playback.step(1)),
+      )}
       <Button
         class="hint"
         title="Speed (+ and −)"

@@ -95,7 +95,7 @@ function ArrowPart({ picture: { columns }, row: { passage, cell }, id, choices }
   const isLie = cell.some((word) => word.isLie);
   const isLate = cell.some((word) => word.isLate);
   const style = truthy(["way", from > to && "leftwards", isLie && "lie"]).join(" ");
-  if (id === from) return <div class={`${style} start`}>{isLie ? <b class="alarm">{SIGNS.lie} lie</b> : <i />}</div>;
+  if (id === from) return <div class={`${style} start`}>{isLie ? <b class="lying">{SIGNS.lie} lie</b> : <i />}</div>;
   if (id !== to) return <div class={`${style} shaft`} />;
   // Only the sender knows that it lies, so the receiver's column has no mark.
   const words: Cell = cell.length === 0 ? [{ text: "nothing" }] : cell.map((word) => ({ ...word, isLie: false }));

@@ -285,14 +285,14 @@ function Replica({ id, card: { view, remembers, executed, isDown }, spot, side, 
       <circle
         r={r}
         fill="var(--surface)"
-        stroke={lies ? "var(--alarm)" : "var(--ink)"}
+        stroke={lies ? "var(--lie)" : "var(--ink)"}
         stroke-width="2.5"
         stroke-dasharray={isDown ? "4 5" : "none"}
       />
       {executed !== null && <circle r={r - 5} fill="none" stroke={colour} stroke-width="8" />}
       <Text class="label" y={r * 0.25} font-size={r * 0.7} text={id} />
       <g transform={`translate(${x} ${y})`} text-anchor={anchor} font-size="14">
-        <Text font-weight="650" class={lies ? "alarm" : ""} text={heading} />
+        <Text font-weight="650" class={lies ? "lying" : ""} text={heading} />
         {lines.map((line, row) => (
           <Text y={18 * (row + 1)} text={line} />
         ))}

@@ -7,7 +7,7 @@ import type { Game } from "../traitor/game.js";
 import { LEVELS } from "../traitor/levels.js";
 import { ATTACK, RETREAT } from "../traitor/moves.js";
 import { Button } from "./drawing.js";
-import { Looks } from "./Page.js";
+import { Looks } from "./Looks.js";
 import { Rounds, TwoRuns } from "./Rounds.js";
 
 type GameProps = Readonly<{ game: Game }>;
@@ -63,7 +63,7 @@ function Field({ game }: GameProps) {
           </div>
         )}
       </div>
-      <p class={`caption ${isWon ? "alarm" : ""}`} role="status">
+      <p class={`caption ${isWon ? "won" : ""}`} role="status">
         {game.outcome} {promptFor(game)}
       </p>
       <div key={showings} class={showings > 0 ? "played" : ""}>

@@ -20,7 +20,7 @@ export function glyph(phase: Phase, r: number, { fill, ink }: Colour, text = "")
   }
   const w = r * Math.max(phase === "reply" ? 1.8 : 2.6, label === false ? 0 : text.length * 0.6 + 1);
   const h = r * 1.8;
-  const [stroke, width] = phase === "proof" ? ["var(--alarm)", r * 0.28] : ["var(--paper)", 1.5];
+  const [stroke, width] = phase === "proof" ? ["var(--lie)", r * 0.28] : ["var(--paper)", 1.5];
   const rx = phase === "request" ? h / 2 : r * 0.3;
   return [<rect x={-w / 2} y={-h / 2} width={w} height={h} rx={rx} fill={fill} stroke={stroke} stroke-width={width} />, label];
 }

@@ -10,11 +10,13 @@ import { hash } from "../world/script/content.js";
 import type { BatchName } from "./picture.js";
 
 const NAME_MAX = 8;
+const EMPTY = "empty";
+const EMPTY_PROPOSAL = "an empty proposal";
 const SPARE_SIGNS = "CDEFGHJKLMNPQRSTUVWXYZ";
 
 /** The value of a single `set`, such as `Alice`. */
 function wordFor(operations: readonly string[]): string | undefined {
-  return operations.length === 0 ? "no-op" : /^set \S+ (\S+)$/.exec(operations.join("; "))?.[1];
+  return operations.length === 0 ? EMPTY : /^set \S+ (\S+)$/.exec(operations.join("; "))?.[1];
 }
 
 /** Names the batches of one run. Those with one request of the script come first, so that their colours stay. */
@@ -60,20 +62,28 @@ export class Batches {
     const isFitting = word !== undefined && word.length <= NAME_MAX && /^[a-z]/i.test(word) && isFree(word.charAt(0));
     const name = this.#letters.get(digest) ?? (isFitting ? word : ([...SPARE_SIGNS].find(isFree) ?? "?"));
     const content = operations === undefined ? `an unknown batch, ${digest.slice(0, 8)}` : operations.join("; ");
-    this.names.push({ name, sign: name.charAt(0), operations: clipped(content) || "an empty batch" });
+    this.names.push({ name, sign: name.charAt(0), operations: clipped(content) || EMPTY_PROPOSAL, isEmpty: content === "" });
     return this.#digests.push(digest) - 1;
   }
 
+  /** Unlike `indexOf`, this names no new batch. */
+  isAt(digest: string, index: number | null): boolean {
+    return this.#digests[index ?? -1] === digest;
+  }
+
+  /** The name as a part of a sentence. */
   nameOf(digest: string): string {
-    return digest === NIL ? NIL : (this.names[this.indexOf(digest)]?.name ?? "?");
+    if (digest === NIL) return NIL;
+    const { name = "?", isEmpty } = this.names[this.indexOf(digest)] ?? {};
+    return name === EMPTY && isEmpty ? EMPTY_PROPOSAL : name;
   }
 
   /** A letter that only the board uses gets its operations, as in `C ("get x")`. */
   longNameOf(digest: string): string {
     const name = this.nameOf(digest);
     const operations = this.#reader.batches.get(digest);
-    const isPlain = this.#letters.has(digest) || operations === undefined || name === wordFor(operations);
-    return isPlain ? name : `${name} (${operationsName(operations, operations.length) || "an empty batch"})`;
+    const isPlain = this.#letters.has(digest) || operations === undefined || [EMPTY_PROPOSAL, wordFor(operations)].includes(name);
+    return isPlain ? name : `${name} (${operationsName(operations, operations.length) || EMPTY_PROPOSAL})`;
   }
 
   /** Any value of the protocol's code. */

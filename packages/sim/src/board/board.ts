@@ -1,4 +1,4 @@
-import { getOrCreate, type Protocol } from "@bft/core";
+import { distinct, getOrCreate, type Protocol, range } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Plan } from "../plan/plan.js";
 import type { Story } from "../story/story.js";
@@ -10,11 +10,12 @@ import { Chips } from "./chips.js";
 import { type Compiled, compile } from "./compile.js";
 import type { Judgement } from "./cutoff.js";
 import { differenceOf } from "./difference.js";
+import { isDown } from "./incidents.js";
 import { Lies } from "./lies.js";
 import { linesOf, listedMove } from "./listing.js";
 import type { BoardMove } from "./moves.js";
 import { type Original, originalOf } from "./original.js";
-import type { Difference, Inspection, LieForm, Picture } from "./picture.js";
+import type { Difference, Ending, Guide, Inspection, LieForm, Picture } from "./picture.js";
 import { viewsOf } from "./rows.js";
 import { BoardRun, type RunOptions } from "./run.js";
 import { standingOf } from "./standing.js";
@@ -39,6 +40,7 @@ export function planIn(text: string): Transcript {
 export class Board {
   readonly #plan: Plan;
   readonly #judgement: Judgement | undefined;
+  readonly #guide: Guide;
   #untouched: BoardRun | null = null;
   #original: Original | null = null;
 
@@ -46,12 +48,13 @@ export class Board {
    * @param judgement that of the transcript, if it is known
    * @throws RangeError if the text is no transcript, or the board cannot show its protocol
    */
-  constructor(text: string, judgement?: Judgement) {
+  constructor(text: string, judgement?: Judgement, guide: Guide = {}) {
     const { plan } = planIn(text);
     const why = whyNoBoard(protocolNamed(plan.protocol));
     if (why !== null) throw new RangeError(`the board cannot show ${plan.protocol}: ${why}`);
     this.#plan = plan;
     this.#judgement = judgement;
+    this.#guide = guide;
   }
 
   /** Plays the whole run. */
@@ -68,14 +71,14 @@ export class Board {
   }
 
   #untouchedRun(): BoardRun {
-    this.#untouched ??= new BoardRun(this.#plan, { judgement: this.#judgement });
+    this.#untouched ??= new BoardRun(this.#plan, { judgement: this.#judgement }, this.#guide);
     return this.#untouched;
   }
 
   #runOf(plan: Plan, options: RunOptions): BoardRun {
     const isSame = plan === this.#plan && !options.isWhole && options.judgement === this.#judgement;
     if (isSame || (plan === this.#plan && this.#untouched?.isCut === false)) return this.#untouchedRun();
-    return new BoardRun(plan, { ...options, seq: this.#seq });
+    return new BoardRun(plan, { ...options, seq: this.#seq }, this.#guide);
   }
 
   get #seq(): number {
@@ -96,9 +99,11 @@ export class Board {
     const picture: Picture = {
       title: protocol.title,
       viewWord: protocol.words.view,
+      leaderWord: run.leaderWord,
       replicas: plan.replicas,
       liars,
       ...viewsOf(run, new Chips(run, this.#plan.actions, moves, compiled)),
+      endings: range(plan.replicas).map((replica) => endingOf(run, replica)),
       verdict: verdictOf(run),
       moves: moves.map((move) => listedMove(run, compiled, move, lines)),
       lines,
@@ -106,6 +111,11 @@ export class Board {
     };
     return new Position(run, picture);
   }
+}
+
+function endingOf(run: BoardRun, replica: number): Ending {
+  const own = run.executions.filter((each) => each.replica === replica);
+  return { executed: distinct(own.map(({ digest }) => run.batches.indexOf(digest))), isDown: isDown(run, replica, run.end + 1) };
 }
 
 /** The run that some moves have caused. */

@@ -1,15 +1,13 @@
-import { ascending, capital, groupBy, messageIdOf, viewName } from "@bft/core";
+import { ascending, capital, groupBy, idList, messageIdOf, without } from "@bft/core";
 import type { Action } from "../plan/plan.js";
-import { certificatesIn, type Votes } from "../story/certificates.js";
+import { certificatesIn } from "../story/certificates.js";
 import { type Compiled, isScripted } from "./compile.js";
+import { isLost, outcomeOf } from "./fates.js";
 import { type BoardMove, covers, type Slot } from "./moves.js";
 import type { Chip, Click } from "./picture.js";
 import type { BoardRun, Shown } from "./run.js";
-
-/** Whether the message is missing for as long as the faults last. */
-export function isLost(fate: Chip["fate"]): boolean {
-  return fate === "lost" || fate === "resent";
-}
+import type { Arrival, Count } from "./tally.js";
+import { aliasOf } from "./thresholds.js";
 
 /** Draws single messages, and knows which move has caused what. */
 export class Chips {
@@ -33,83 +31,36 @@ export class Chips {
     }
   }
 
-  /** Null if the message is not meant for this replica. */
-  chipOf(shown: Shown, to: number): Chip | null {
+  /** @param count that of the message's cell, if the cell has slots */
+  chipOf({ shown, outcome: { fate, how, why, isInTime } }: Arrival, to: number, count: Count | null): Chip {
     const { letter, saying } = shown;
     const { from } = letter;
     const run = this.#run;
     const isLie = run.liars.includes(from);
-    // What a liar hears doesn't matter, because it knows all messages.
-    if (from === to ? isLie : run.liars.includes(to) || !(letter.to.has(to) || letter.taken.has(to))) return null;
     const digest = run.batches.about(saying);
-    const [fate, how] = this.#fateOf(shown, to);
-    const says = run.says(saying);
-    const { name } = saying.details;
     const [votes] = certificatesIn(saying.details);
-    const details = Object.entries(saying.details).map(([field, value]) => `${field}: ${run.batches.textOf(value)}`);
+    const fields = Object.entries(saying.details).map(([field, value]) => `${field}: ${run.batches.textOf(value)}`);
     const route = from === to ? `of replica ${from}` : `from ${isLie ? "liar " : ""}${from} to ${to}`;
     const click = from === to ? null : this.#clickOn(shown, to, fate);
+    const receivers = ascending(without([...letter.to], from));
+    const isForFew = from === to && !letter.isBroadcast && receivers.length > 0 && receivers.length < run.plan.replicas - 1;
     return {
       from,
       batch: digest === null ? null : run.batches.indexOf(digest),
       isLie,
-      alias: typeof name === "number" && name !== from ? name : null,
+      alias: aliasOf(shown),
       fate,
-      signers: votes === undefined || digest !== null ? null : `with ${ascending(votes.signers).join()}`,
-      text: `${capital(says)} ${route}${how}.${details.length === 0 ? "" : ` It has ${details.join(", ")}.`}`,
+      isInTime,
+      isCounted: count?.counted.has(shown) === true,
+      why: count?.excuses.get(shown) ?? why,
+      isReport: digest !== null && saying.digest === null,
+      sentTo: isForFew ? receivers : null,
+      signers: votes === undefined || digest !== null ? null : `signed by ${idList(ascending(votes.signers))}`,
+      text: `${capital(run.says(saying))} ${route}${how}.`,
+      fields: fields.join(", "),
       click,
       others: this.#othersChangedBy(click, shown),
     };
-  }
-
-  #fateOf(shown: Shown, to: number): readonly [Chip["fate"], string] {
-    const { letter, row } = shown;
-    const { recording, protocol, healed, end } = this.#run;
-    if (letter.from === to) return ["own", ""];
-    const taken = letter.taken.get(to);
-    const reason = protocol.explanations.reasons[letter.dropped.get(to) ?? ""];
-    const why = recording.whyLost(letter.signed, to);
-    if (taken === undefined && reason?.kind === "fault") return ["refused", ` is refused, because ${reason.words}`];
-    if (taken === undefined && reason !== undefined) return ["late", ` is ignored, because ${reason.words}`];
-    if (taken === undefined && why === undefined && (letter.due.get(to) ?? 0) >= (recording.world?.scheduler.now ?? 0))
-      return ["coming", " is still on its way when the run ends"];
-    if (taken !== undefined && why !== undefined && letter.tick <= healed && taken > healed)
-      return ["resent", " is lost, but is sent again and arrives after the faults"];
-    if (taken === undefined || (taken > end && why !== undefined))
-      return ["lost", why === "the link is cut" ? ` is lost, because ${why}` : " is lost"];
-    const arrives = why === undefined || isScripted(this.#run.plan) ? " arrives" : " arrives, although one copy is lost";
-    if (this.#helpsToDecide(shown, to, taken)) return ["arrives", arrives];
-    // A further vote can still complete a larger certificate.
-    const answer = shown.saying.phase === null ? this.#answerWithout(shown, to, taken) : undefined;
-    if (answer !== undefined) return ["late", ` arrives only after replica ${to} has sent its ${answer.saying.kind}`];
-    const state = recording.stateAt(to, taken - 1);
-    const isLate = state !== undefined && state.view > row && state.executed < this.#run.seq;
-    if (isLate) return ["late", ` arrives only in ${protocol.words.view} ${viewName(state.view)}`];
-    return this.#run.isUnvoted(shown, to)
-      ? ["unvoted", `${arrives}, but replica ${to} doesn't vote for it`]
-      : ["arrives", arrives];
-  }
-
-  /** Whether this message makes the receiver execute, or a later one with the same vote does. */
-  #helpsToDecide({ saying, row }: Shown, to: number, taken: number): boolean {
-    const run = this.#run;
-    const isAlike = (cause?: Shown) =>
-      cause?.row === row && cause.saying.kind === saying.kind && cause.saying.digest === saying.digest;
-    return run.executions.some(
-      (each) => each.replica === to && (each.tick === taken || (each.tick > taken && isAlike(run.causeOf(each)))),
-    );
-  }
-
-  /** A message in which the receiver has passed on a certificate of such messages, before it got this one. */
-  #answerWithout({ saying, row }: Shown, to: number, taken: number): Shown | undefined {
-    const isOfSuch = ({ kind, fields }: Votes) => kind === saying.kind && this.#run.slots.reader.viewIn(fields) === saying.view;
-    return this.#run.shown.find(
-      (each) =>
-        each.letter.from === to &&
-        each.row === row &&
-        each.letter.tick < taken &&
-        certificatesIn(each.saying.details).some(isOfSuch),
-    );
   }
 
   #clickOn({ letter }: Shown, to: number, fate: Chip["fate"]): Click | null {
@@ -137,7 +88,7 @@ export class Chips {
     const { slots, healed } = this.#run;
     const onLink = this.#sent.get(`${move.from} ${move.view} ${move.message}`) ?? [];
     const others = onLink.filter((each) => each !== shown && each.letter.to.has(move.to) && each.letter.tick <= healed);
-    const isChanged = (each: Shown) => isLost(this.#fateOf(each, move.to)[0]) === (move.kind === "deliver");
+    const isChanged = (each: Shown) => isLost(outcomeOf(this.#run, each, move.to).fate) === (move.kind === "deliver");
     return others.filter((each) => this.#changes(move, slots.slotOf(each.letter.signed, move.to)) && isChanged(each)).length;
   }
 }

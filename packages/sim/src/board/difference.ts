@@ -4,7 +4,8 @@ import type { BoardRun } from "./run.js";
 import { waitsOf } from "./standing.js";
 
 /** Something that a correct replica sends or executes. */
-type Act = Omit<Difference, "text"> & Readonly<{ tick: number; what: string; phase: number | null; digest: string | null }>;
+type Act = Pick<Difference, "view" | "message" | "replica"> &
+  Readonly<{ tick: number; what: string; phase: number | null; digest: string | null }>;
 
 function actsOf(run: BoardRun): readonly Act[] {
   const sent = run.shown.flatMap(({ letter: { from: replica, tick }, saying, row: view }) =>
@@ -29,12 +30,11 @@ export function differenceOf(one: BoardRun, other: BoardRun): Difference | null 
   if (act === undefined) return null;
   const { replica, view, message, what } = act;
   const start = `In ${other.protocol.words.view} ${viewName(view)}, replica ${replica}`;
-  const [instead] = inPlaceOf(act);
-  if (instead !== undefined) return { replica, view, message, text: `${start} now ${instead.what.replace(" ", "s ")}.` };
+  const common = { replica, view, message, batch: act.digest === null ? null : one.batches.nameOf(act.digest) };
+  const instead = inPlaceOf(act)[0]?.what.replace(" ", "s ");
+  if (instead !== undefined) return { ...common, text: `${start} now ${instead}.` };
   return {
-    replica,
-    view,
-    message,
+    ...common,
     text: `${start} doesn't ${what}.${refusalsBy(other, act)}${unvotedBy(other, act)}${lackOf(other, act)}`,
   };
 }

@@ -107,7 +107,10 @@ export class Lies {
   #named(digest: string): Option | null {
     const name = this.#overheard.names.nameFor(digest);
     if (name === undefined) return null;
-    return { text: name.startsWith("digest of ") ? this.#run.batches.nameOf(digest) : name, value: { [NAME]: name } };
+    return {
+      text: name.startsWith("digest of ") || digest === EMPTY_DIGEST ? this.#run.batches.nameOf(digest) : name,
+      value: { [NAME]: name },
+    };
   }
 
   #simple(name: string, field: string): readonly Option[] {

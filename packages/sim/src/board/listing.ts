@@ -64,9 +64,9 @@ export function listedMove(run: BoardRun, { outcomes }: Compiled, move: BoardMov
     case "lie":
       return { text: text ?? clipped(`Liar ${move.from} tells ${move.to}: ${move.wording}`), misfit: why };
     case "fire":
-      return { text: `Fire ${move.replica}'s timer ${move.timer} ${momentText(run, move)}`, misfit: why };
+      return { text: `Time out replica ${move.replica} ${momentText(run, move)} (timer “${move.timer}”)`, misfit: why };
     case "restart":
-      return { text: `Restart ${move.replica} ${momentText(run, move)}`, misfit: why };
+      return { text: `Restart replica ${move.replica} ${momentText(run, move)}`, misfit: why };
     case "omit":
       return {
         text: `Take back: ${lines[move.line]?.text ?? "a line"}`,

@@ -7,8 +7,12 @@ export interface Picture {
   readonly title: string;
   /** The protocol's word for a view. */
   readonly viewWord: string;
+  /** The protocol's word for a leader. */
+  readonly leaderWord: string;
   readonly replicas: number;
   readonly liars: readonly number[];
+  /** How each replica ends. */
+  readonly endings: readonly Ending[];
   /** Chips and executions name a batch by its index here. */
   readonly batches: readonly BatchName[];
   readonly views: readonly ViewRows[];
@@ -22,11 +26,16 @@ export interface Picture {
 }
 
 /** For example `Alice`, `A` and `set seat Alice`. */
-export type BatchName = Readonly<{ name: string; sign: string; operations: string }>;
+export type BatchName = Readonly<{ name: string; sign: string; operations: string; isEmpty: boolean }>;
+
+/** The batches that a replica has executed at the board's number. It can have two if it has lost its disk. */
+export type Ending = Readonly<{ executed: readonly number[]; isDown: boolean }>;
 
 export interface Verdict {
   /** Null if all checks hold, or if the verdict is pending. */
   readonly checker: string | null;
+  /** What the checker has found, such as `fork`. */
+  readonly violation: string | null;
   readonly text: string;
   /** The run goes on beyond the picture, and might still turn out to be a stall. */
   readonly isPending: boolean;
@@ -46,6 +55,21 @@ export interface ViewRows {
   readonly rows: readonly BoardRow[];
   /** The index of the row from which on the whole picture is after the faults. Null if a later view has faults. */
   readonly calmFrom: number | null;
+  readonly interludes: readonly Interlude[];
+}
+
+/** What happens to the replicas before the row with the index `before`, which can be the number of rows. */
+export type Interlude = Readonly<{ before: number; incidents: readonly Incident[] }>;
+
+/** A step that no single message explains. A replica `follows` if it leaves a view without a timeout of its own. */
+export interface Incident {
+  readonly kind: "timeout" | "follows" | "crash" | "restart";
+  readonly replica: number;
+  /** What the replica does, such as `gives up on view 0`. */
+  readonly text: string;
+  readonly timer: string | null;
+  /** Since the start of the run. */
+  readonly seconds: number;
 }
 
 export interface BoardRow {
@@ -53,6 +77,8 @@ export interface BoardRow {
   readonly message: string | null;
   /** Unique in its view. A `forward` has one row for each certificate, such as `forward fast`. */
   readonly label: string;
+  /** Only a leader sends a `proposal`, or the `announcement` that begins its view. */
+  readonly role: "announcement" | "proposal" | "first-vote" | "vote" | "other" | "execution";
   /** All its messages were sent after the faults had ended. */
   readonly isAfterFaults: boolean;
   readonly cells: readonly Cell[];
@@ -63,8 +89,28 @@ export interface Cell {
   readonly chips: readonly Chip[];
   /** A replica that has lost its disk can execute a second batch. */
   readonly executed: readonly number[];
+  /** Null unless the replica collects these messages, and the protocol's table says how many it needs. */
+  readonly tally: Tally | null;
+  /** The replica has executed before these messages, and so has no use for them. */
+  readonly isOver: boolean;
+  /** Why full slots lead to nothing. */
+  readonly remark: string | null;
   readonly tick: number;
   readonly moment: Moment;
+}
+
+/** The matching votes that a replica has, and those that it needs. */
+export interface Tally {
+  /** What the votes are for. */
+  readonly batch: number | null;
+  readonly isNil: boolean;
+  readonly has: number;
+  /** One certificate of each size, with the smallest first. */
+  readonly goals: readonly Readonly<{ name: string; needs: number }>[];
+  /** `has` and `needs` are amounts of stake. */
+  readonly isStake: boolean;
+  /** Set if the proposal counts as its leader's vote. `from` is null while the replica lacks it. */
+  readonly proposal: Readonly<{ from: number | null }> | null;
 }
 
 /** A message. With the fate `own`, the column's replica has sent it. */
@@ -81,9 +127,21 @@ export interface Chip {
    * A proposal is `unvoted` if it arrives in time, but gets no vote.
    */
   readonly fate: "own" | "arrives" | "unvoted" | "late" | "coming" | "refused" | "lost" | "resent";
-  /** If it names no batch, the signers of its certificate, such as `with 1,2,3`. */
+  /** It has reached the replica, which has neither refused it nor gone on. */
+  readonly isInTime: boolean;
+  /** It is one of the votes in its cell's tally. */
+  readonly isCounted: boolean;
+  /** Why it has no effect, or a late one, such as `lost` or `for Bob`. Null for an ordinary message. */
+  readonly why: string | null;
+  /** It carries its batch as evidence from an earlier step, and is no vote for it. */
+  readonly isReport: boolean;
+  /** The receivers of the column's own message, unless it goes to all replicas. */
+  readonly sentTo: readonly number[] | null;
+  /** If it names no batch, the signers of its certificate, such as `signed by 1, 2, 3`. */
   readonly signers: string | null;
   readonly text: string;
+  /** Its other fields, as the protocol's code sees them. */
+  readonly fields: string;
   /** What a click does. Null if the rules of the game allow nothing. */
   readonly click: Click | null;
   /** How many other boxes of this link the click changes, because one line of a transcript covers them all. */
@@ -98,6 +156,8 @@ export interface Inspection {
   readonly title: string;
   /** For example `view 1; has executed nothing`. */
   readonly standing: string;
+  /** The facts in `standing`. Null for a liar, and for a replica that is down. */
+  readonly position: Readonly<{ view: string; isPast: boolean; executed: number | null }> | null;
   readonly memory: readonly (readonly [field: string, value: string])[];
   readonly waits: readonly string[];
   readonly timers: readonly string[];
@@ -115,5 +175,23 @@ export interface LieForm {
 /** `words` has one or two fields of a message, as a transcript writes them. */
 export type Choice = Readonly<{ text: string; words: string }>;
 
-/** The first thing that a replica does in one run, but not in another. `message` is null for an execution. */
-export type Difference = Readonly<{ view: number; message: string | null; replica: number; text: string }>;
+/** The first thing that a replica does in one run, but not in another. */
+export interface Difference {
+  readonly view: number;
+  /** Null for an execution. */
+  readonly message: string | null;
+  readonly replica: number;
+  /** The name of the batch that the replica executes, or sends the message for. */
+  readonly batch: string | null;
+  readonly text: string;
+}
+
+/** What a lesson knows about its protocol, beyond the table of messages. */
+export interface Guide {
+  /** By the names of certificates whose size in the table is not the number of votes that the rules count. */
+  readonly thresholds?: Readonly<Record<string, Readonly<{ needs: number; countsProposal: boolean }>>>;
+  /** Kinds of messages that get a row in each view, even if nobody sends one. */
+  readonly rows?: readonly string[];
+  /** The paper's word for a leader. */
+  readonly leaderWord?: string;
+}

@@ -1,7 +1,7 @@
 import { getOrCreate, isRuntimeTimer, messageIdOf, type Signed, type TraceEvent } from "@bft/core";
 import type { Watcher } from "../run/simulate.js";
 import type { Fields } from "../story/notes.js";
-import { Recording } from "../story/record.js";
+import { keyOf, Recording } from "../story/record.js";
 import type { Step } from "../world/environment.js";
 import type { Flight, World } from "../world/world.js";
 import type { Cutoff } from "./cutoff.js";
@@ -19,6 +19,8 @@ export interface State {
   readonly memory: Fields;
   readonly slots: ReadonlyMap<number, Fields>;
   readonly timers: readonly string[];
+  /** The protocol's timer that has caused this step. */
+  readonly fired: string | null;
   /** The tick of its latest start. It has forgotten what it had heard before. */
   readonly started: number;
 }
@@ -31,6 +33,8 @@ export class BoardRecording implements Watcher {
   world: World | null = null;
   readonly #states = new Map<number, State[]>();
   readonly #losses = new Map<string, string>();
+  /** For each replica and message: that replica's latest start before each copy has arrived. */
+  readonly #starts = new Map<string, Set<number>>();
   readonly #cutoff: Cutoff | null;
   #tick = 0;
   #lastKept = STATES_MAX;
@@ -72,6 +76,9 @@ export class BoardRecording implements Watcher {
       if (effect.kind === "start-timer" && !isRuntimeTimer(effect.timer)) timers.add(effect.timer);
       if (effect.kind === "cancel-timer") timers.delete(effect.timer);
     }
+    const started = before?.started ?? this.#tick;
+    if (input.kind === "message" && input.signed.kind === "own")
+      getOrCreate(this.#starts, `${replica} ${keyOf(input.signed)}`, () => new Set()).add(started);
     const { view, primary, lastExecuted } = machine.inspect();
     const { memory = {}, slots = new Map() } = machine.forInvariants?.()?.state ?? {};
     states.push({
@@ -83,7 +90,8 @@ export class BoardRecording implements Watcher {
       memory,
       slots,
       timers: [...timers],
-      started: before?.started ?? this.#tick,
+      fired: input.kind === "timer-fired" && !isRuntimeTimer(input.timer) ? input.timer : null,
+      started,
     });
   };
 
@@ -110,6 +118,11 @@ export class BoardRecording implements Watcher {
       else high = middle;
     }
     return states[low - 1];
+  }
+
+  /** The ticks of the starts after which the replica has got this message. */
+  startsBefore(signed: Signed, to: number): readonly number[] {
+    return [...(this.#starts.get(`${to} ${keyOf(signed)}`) ?? [])];
   }
 
   /** The simulator's reason, such as `the link is cut`. */

@@ -1,16 +1,16 @@
 import { ascending, distinct, groupBy, range, truthy, viewName } from "@bft/core";
 import type { Execution } from "../story/notes.js";
-import { type Chips, isLost } from "./chips.js";
+import { announcementsIn } from "./announcements.js";
+import { Column } from "./cells.js";
+import type { Chips } from "./chips.js";
 import { VIEWS_MAX } from "./cutoff.js";
-import type { BoardRow, Cell, Picture, ViewRows } from "./picture.js";
+import { type Happened, incidentsOf } from "./incidents.js";
+import type { BoardRow, Interlude, Picture, ViewRows } from "./picture.js";
 import type { BoardRun, Shown } from "./run.js";
 
-/** When a view began for the first correct replica, and who led it. */
-type Beginning = Readonly<{ tick: number; leader: number | null }>;
-
 export function viewsOf(run: BoardRun, chips: Chips): Pick<Picture, "views" | "notes"> {
-  const { protocol, lasso, seq } = run;
-  const beginnings = beginningsOf(run);
+  const { protocol, lasso, seq, beginnings } = run;
+  const incidents = groupBy(incidentsOf(run), ({ view }) => view);
   const messages = groupBy(run.shown, ({ row }) => row);
   const executions = groupBy(run.executions, (each) => run.viewOf(each));
   const lap = lasso?.kind === "views" ? lasso : null;
@@ -18,15 +18,14 @@ export function viewsOf(run: BoardRun, chips: Chips): Pick<Picture, "views" | "n
     (view) => lap === null || view < lap.next,
   );
   const views = all.slice(0, VIEWS_MAX).map((view): Omit<ViewRows, "calmFrom"> => {
-    const beginning = beginnings.get(view);
-    const executed = executions.get(view) ?? [];
-    const rows = rowsIn(run, chips, view, messages.get(view) ?? [], beginning);
+    const rows = rowsIn(run, chips, view, messages.get(view) ?? [], executions.get(view) ?? []);
     return {
       view,
       label: `${protocol.words.view} ${viewName(view)}`,
-      leader: beginning?.leader ?? null,
+      leader: beginnings.get(view)?.leader ?? proposerIn(run, messages.get(view) ?? []),
       isInLoop: lap !== null && view >= lap.first,
-      rows: executed.length === 0 ? rows : [...rows, executionRow(run, executed, view, rows.at(-1))],
+      rows,
+      interludes: interludesIn(run, view, rows, incidents.get(view) ?? []),
     };
   });
   const notes = truthy([
@@ -38,25 +37,9 @@ export function viewsOf(run: BoardRun, chips: Chips): Pick<Picture, "views" | "n
   return { views: withCalm(views), notes };
 }
 
-function beginningsOf({ correct, recording, seq, end, shown }: BoardRun): ReadonlyMap<number, Beginning> {
-  const ready = correct.flatMap((id) => recording.statesOf(id)).filter((each) => each.executed === seq - 1 && each.tick <= end);
-  const begun = new Set(ready.map(({ view }) => view));
-  // In a chain or a pipeline, a replica votes for a number before it has executed the previous one.
-  const early = shown.flatMap(({ letter: { from, tick }, row }) => {
-    const state = correct.includes(from) ? recording.stateAt(from, tick) : undefined;
-    return state?.view === row && state.executed < seq && !begun.has(row) ? state : [];
-  });
-  const states = [...ready, ...early];
-  const byView = groupBy(
-    states.toSorted((a, b) => a.tick - b.tick),
-    ({ view }) => view,
-  );
-  return new Map(
-    [...byView].map(([view, all]) => [
-      view,
-      { tick: all[0].tick, leader: all.find(({ leader }) => leader !== null)?.leader ?? null },
-    ]),
-  );
+/** In a chain, a later view matters although no replica has begun it with the board's number. */
+function proposerIn({ correct }: BoardRun, shown: readonly Shown[]): number | null {
+  return shown.find(({ saying, letter }) => saying.phase === 0 && correct.includes(letter.from))?.letter.from ?? null;
 }
 
 /** The picture has no faults after its last row that begins before they end. */
@@ -84,63 +67,69 @@ function kindsIn(run: BoardRun, view: number, shown: readonly Shown[], hasBegun:
     return changesView || isSentFirst || isDeclaredFirst;
   }
   const others = [...byKind.keys()].filter((kind) => !phases.includes(kind));
-  const opening = table.filter((kind) => others.includes(kind) && opensView(kind));
+  const announcements = hasBegun ? announcementsIn(run, view) : [];
+  const opening = table.filter((kind) => others.includes(kind) && opensView(kind) && !announcements.includes(kind));
   const ofPhases = phases.filter((kind) => hasBegun || byKind.has(kind));
-  return distinct([...opening, ...ofPhases, ...others]).flatMap((kind) => {
+  return distinct([...opening, ...announcements, ...ofPhases, ...(run.guide.rows ?? []), ...others]).flatMap((kind) => {
     const sent = byKind.get(kind)?.map(({ saying }) => saying.kind) ?? [];
     return distinct([...sent.filter((each) => each !== kind), kind]);
   });
 }
 
-function rowsIn(run: BoardRun, chips: Chips, view: number, shown: readonly Shown[], beginning?: Beginning): readonly BoardRow[] {
-  const byKind = groupBy(shown, ({ saying }) => saying.kind);
+function rowsIn(
+  run: BoardRun,
+  chips: Chips,
+  view: number,
+  shown: readonly Shown[],
+  executions: readonly Execution[],
+): readonly BoardRow[] {
+  const beginning = run.beginnings.get(view);
+  const columns = range(run.plan.replicas).map((replica) => new Column(run, chips, view, replica));
   let tick = beginning?.tick ?? 0;
-  return kindsIn(run, view, shown, beginning !== undefined).flatMap((message) => {
-    const ofKind = byKind.get(message) ?? [];
+  const rows = kindsIn(run, view, shown, beginning !== undefined).flatMap((message) => {
+    const ofKind = run.inRow(view, message);
     const byLabel = groupBy(ofKind, ({ saying }) => truthy([message, run.slots.forwardedIn(saying)]).join(" "));
     return (ofKind.length === 0 ? [message] : [...byLabel.keys()]).map((label): BoardRow => {
       const inRow = byLabel.get(label) ?? [];
       tick = inRow[0]?.letter.tick ?? tick;
-      const contents = { inRow, ofKind };
-      const cells = range(run.plan.replicas).map((replica) =>
-        cellOf(run, chips, { view, message, replica }, contents, beginning),
-      );
-      return { message, label, isAfterFaults: tick > run.healed, cells };
+      const cells = columns.map((column) => column.add({ message, inRow, ofKind }));
+      return { message, label, role: roleOf(run, view, message), isAfterFaults: tick > run.healed, cells };
     });
   });
+  if (executions.length === 0) return rows;
+  const isAfterFaults = executions.every((each) => each.tick > run.healed);
+  const cells = columns.map((column) => column.addExecutions(executions));
+  return [...rows, { message: null, label: "executes", role: "execution", isAfterFaults, cells }];
 }
 
-type Place = Readonly<{ view: number; message: string; replica: number }>;
-/** The messages of one row, and those of all rows of the same kind and view. */
-type Contents = Readonly<{ inRow: readonly Shown[]; ofKind: readonly Shown[] }>;
-
-function cellOf(run: BoardRun, chips: Chips, place: Place, { inRow, ofKind }: Contents, beginning?: Beginning): Cell {
-  const { replica } = place;
-  const heardAt = ({ letter }: Shown) => (letter.from === replica ? letter.tick : letter.taken.get(replica));
-  const drawn = inRow.flatMap((shown) => {
-    const chip = chips.chipOf(shown, replica);
-    return chip === null ? [] : { chip, tick: heardAt(shown) };
-  });
-  const ticks = drawn.flatMap(({ chip, tick }) => (isLost(chip.fate) ? [] : (tick ?? [])));
-  const first = inRow[0]?.letter.tick;
-  // All replicas have started before anything happens.
-  const tick = Math.max(run.recording.statesOf(replica)[0]?.tick ?? 0, first ?? beginning?.tick ?? 0, ...ticks);
-  const inOtherRows = ofKind.filter((each) => !inRow.includes(each) && (heardAt(each) ?? Number.POSITIVE_INFINITY) <= tick);
-  return {
-    chips: drawn.map(({ chip }) => chip).sort((a, b) => a.from - b.from),
-    executed: [],
-    tick,
-    moment: { ...place, message: first === undefined ? null : place.message, heard: ticks.length + inOtherRows.length },
-  };
+function roleOf(run: BoardRun, view: number, kind: string): BoardRow["role"] {
+  const phases: readonly string[] = run.protocol.plain?.module.phases ?? [];
+  if (kind === phases[0]) return "proposal";
+  if (kind === phases[1]) return "first-vote";
+  if (phases.includes(kind) || run.thresholds.some(({ of }) => of === kind)) return "vote";
+  return announcementsIn(run, view).includes(kind) ? "announcement" : "other";
 }
 
-function executionRow(run: BoardRun, executions: readonly Execution[], view: number, above?: BoardRow): BoardRow {
-  const last = Math.max(...executions.map(({ tick }) => tick));
-  const cells = range(run.plan.replicas).map((replica): Cell => {
-    const own = executions.filter((each) => each.replica === replica);
-    const executed = distinct(own.map(({ digest }) => run.batches.indexOf(digest)));
-    const moment = above?.cells[replica]?.moment ?? { replica, view, message: null, heard: 0 };
-    return { chips: [], executed, tick: own.at(-1)?.tick ?? last, moment };
-  });
-  return { message: null, label: "executes", isAfterFaults: executions.every(({ tick }) => tick > run.healed), cells };
+/** A timeout stands above the message that it causes, and a crash above the first message that comes after it. */
+function interludesIn(
+  run: BoardRun,
+  view: number,
+  rows: readonly BoardRow[],
+  incidents: readonly Happened[],
+): readonly Interlude[] {
+  function placeOf({ kind, sends, tick }: Happened): number {
+    const isLater = ({ message }: BoardRow) => run.inRow(view, message ?? "").some(({ letter }) => letter.tick > tick);
+    const isBelow =
+      kind === "crash" || kind === "restart" ? isLater : ({ message }: BoardRow) => sends !== null && message === sends;
+    const index = rows.findIndex(isBelow);
+    return index < 0 ? rows.length : index;
+  }
+  const timeouts = incidents.filter(({ kind, sends }) => kind === "timeout" && sends === null);
+  // It is worth a word that a replica follows only where others leave on their timeouts.
+  const isShown = ({ kind, replica }: Happened) =>
+    kind !== "follows" || (timeouts.length > 0 && timeouts.every((each) => each.replica !== replica));
+  return [...groupBy(incidents.filter(isShown), placeOf)].map(([before, all]) => ({
+    before,
+    incidents: all.map(({ kind, replica, text, timer, seconds }) => ({ kind, replica, text, timer, seconds })),
+  }));
 }

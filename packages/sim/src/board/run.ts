@@ -1,4 +1,4 @@
-import { type Protocol, range, without } from "@bft/core";
+import { groupBy, type Protocol, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
@@ -10,14 +10,19 @@ import { operationsOf, type Saying } from "../story/reading.js";
 import { type Lasso, lassoOf } from "../story/stalls/lasso.js";
 import { Batches } from "./batches.js";
 import { Cutoff, type Judgement, reachFor } from "./cutoff.js";
+import type { Guide } from "./picture.js";
 import { BoardRecording } from "./record.js";
 import { Slots } from "./slots.js";
+import { type Threshold, thresholdsOf } from "./thresholds.js";
 
 /** A message on the board. `row` is its view, else that of its certificate, else its sender's or first receiver's. */
 export type Shown = Readonly<{ letter: Letter; saying: Saying; row: number }>;
 
 /** `judgement` is that of the same plan. Unless the run `isWhole`, it ends once the picture is complete. */
 export type RunOptions = Readonly<{ seq?: number | undefined; judgement?: Judgement | undefined; isWhole?: boolean }>;
+
+/** When a view began for the first correct replica, and who led it. */
+export type Beginning = Readonly<{ tick: number; leader: number | null }>;
 
 /** One simulated run, and the part of it that concerns one sequence number. */
 export class BoardRun {
@@ -45,9 +50,13 @@ export class BoardRun {
   readonly shown: readonly Shown[];
   /** True if correct replicas have sent messages about other numbers. */
   readonly hasOtherNumbers: boolean;
+  readonly guide: Guide;
+  readonly thresholds: readonly Threshold[];
+  readonly beginnings: ReadonlyMap<number, Beginning>;
+  readonly #byView: ReadonlyMap<number, readonly Shown[]>;
 
   /** By default, `seq` is the number of the violation. @throws RangeError as `simulate` does */
-  constructor(plan: Plan, { seq, judgement, isWhole = false }: RunOptions) {
+  constructor(plan: Plan, { seq, judgement, isWhole = false }: RunOptions, guide: Guide) {
     const reach = isWhole ? null : reachFor(plan, judgement);
     const cutoff = reach && new Cutoff(plan, reach);
     const recording = new BoardRecording(cutoff);
@@ -85,6 +94,40 @@ export class BoardRun {
       told.has(letter.signed) || (saying.phase === null && saying.view !== null && saying.seq === null && rows.has(row));
     this.shown = all.filter((each) => isTold(each) || this.#concerns(each));
     this.hasOtherNumbers = this.shown.length < all.length;
+    this.#byView = groupBy(this.shown, ({ row }) => row);
+    this.guide = guide;
+    this.thresholds = thresholdsOf(this.protocol, plan, guide);
+    this.beginnings = this.#findBeginnings();
+  }
+
+  #findBeginnings(): ReadonlyMap<number, Beginning> {
+    const { correct, recording, seq, end, shown } = this;
+    const ready = correct.flatMap((id) => recording.statesOf(id)).filter((each) => each.executed === seq - 1 && each.tick <= end);
+    const begun = new Set(ready.map(({ view }) => view));
+    // In a chain or a pipeline, a replica votes for a number before it has executed the previous one.
+    const early = shown.flatMap(({ letter: { from, tick }, row }) => {
+      const state = correct.includes(from) ? recording.stateAt(from, tick) : undefined;
+      return state?.view === row && state.executed < seq && !begun.has(row) ? state : [];
+    });
+    const states = [...ready, ...early].sort((a, b) => a.tick - b.tick);
+    return new Map(
+      [...groupBy(states, ({ view }) => view)].map(([view, all]) => [
+        view,
+        { tick: all[0].tick, leader: all.find(({ leader }) => leader !== null)?.leader ?? null },
+      ]),
+    );
+  }
+
+  get leaderWord(): string {
+    return this.guide.leaderWord ?? this.protocol.words.primary;
+  }
+
+  inRow(view: number, kind: string): readonly Shown[] {
+    return this.#byView.get(view)?.filter(({ saying }) => saying.kind === kind) ?? [];
+  }
+
+  sentBy(replica: number, view: number): readonly Shown[] {
+    return this.#byView.get(view)?.filter(({ letter }) => letter.from === replica) ?? [];
   }
 
   #firstOpenSeq(): number {

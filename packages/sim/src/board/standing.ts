@@ -1,16 +1,17 @@
-import { distinct, groupBy, isObject, keptField, listed, stakeOf, truthy, viewName, votesNeeded } from "@bft/core";
-import { rulesOf } from "@bft/observe/account";
+import { distinct, groupBy, isObject, keptField, listed, stakeOf, truthy, viewName } from "@bft/core";
 import { NIL } from "../story/reading.js";
-import { contentOf } from "../world/script/content.js";
+import { announcementsIn } from "./announcements.js";
+import { isDown } from "./incidents.js";
 import type { Inspection } from "./picture.js";
 import type { State } from "./record.js";
 import type { BoardRun, Shown } from "./run.js";
+import { ballotOf, isAddressedTo, voterOf } from "./thresholds.js";
 
 /** What a replica remembers after the step `tick`, and what it waits for. */
 export function standingOf(run: BoardRun, replica: number, tick: number): Omit<Inspection, "title" | "lies"> {
   const { recording, batches, protocol, seq } = run;
   const state = recording.stateAt(replica, tick);
-  const nothing = { memory: [], waits: [], timers: [], canAct: false };
+  const nothing = { position: null, memory: [], waits: [], timers: [], canAct: false };
   if (run.liars.includes(replica)) return { ...nothing, standing: "It lies, so what it remembers doesn't bind it." };
   if (state === undefined || isDown(run, replica, tick)) return { ...nothing, standing: "It is down." };
   const execution = run.executions.findLast((each) => each.replica === replica && each.tick <= tick);
@@ -24,8 +25,10 @@ export function standingOf(run: BoardRun, replica: number, tick: number): Omit<I
       ? []
       : Object.entries(fields).map(([name, value]) => [`${name} at ${number}`, value] as const),
   );
+  const view = `${protocol.words.view} ${viewName(state.view)}`;
   return {
-    standing: `It is in ${protocol.words.view} ${viewName(state.view)}, and ${isPast ? ifPast : ifOpen} ${protocol.words.seq} ${seq}.`,
+    position: { view, isPast, executed: isPast && execution ? batches.indexOf(execution.digest) : null },
+    standing: `It is in ${view}, and ${isPast ? ifPast : ifOpen} ${protocol.words.seq} ${seq}.`,
     memory: [...shown, ...slots].map(([name, value]) => [name, batches.textOf(value)]),
     waits: isPast ? [] : waitsOf(run, replica, { ...state, tick }).map(({ text }) => text),
     timers: state.timers.length > 0 ? state.timers : nextTimersOf(run, replica, state),
@@ -44,52 +47,40 @@ function isUnused(fields: unknown): boolean {
   return isObject(fields) && Object.values(fields).every((value) => value === null || value === -1);
 }
 
-function isDown({ recording }: BoardRun, replica: number, tick: number): boolean {
-  const lives = recording.story.events.filter(
-    (each) => each.kind === "started" || each.kind === "crashed" || each.kind === "broke",
-  );
-  const latest = lives.findLast((each) => each.replica === replica && each.tick < tick);
-  // A replica reports its start only after the step in which it starts.
-  const hasStarted = recording.stateAt(replica, tick)?.started === tick;
-  return latest !== undefined && latest.kind !== "started" && !hasStarted;
-}
-
 /** `phase` and `digest` are those of the messages that a replica lacks. */
 export type Wait = Readonly<{ text: string; phase: number | null; digest: string | null }>;
 
 /**
- * The proposal of its view if it lacks that, and each certificate for which it has some votes but too few.
+ * What it lacks from the leader of its view, and each certificate for which it has some votes but too few.
  * This follows from the table of messages, so it misses what the rules count by themselves.
  */
 export function waitsOf(run: BoardRun, replica: number, { view, leader, tick, started }: State): readonly Wait[] {
   const { protocol, plan } = run;
-  const { replicas, faults, stakes } = plan;
   const had = run.shown.filter(({ letter, row }) => {
     const since = letter.from === replica ? letter.tick : letter.taken.get(replica);
     return row >= view && since !== undefined && since <= tick && (since >= started || letter.from === replica);
   });
   const proposal = protocol.plain?.module.phases?.[0];
   const hasProposal = had.some(({ saying, letter }) => saying.phase === 0 || (saying.phase !== null && letter.from === replica));
-  const lacksProposal = leader !== null && leader !== replica && !hasProposal;
+  const isLed = leader !== null && leader !== replica;
   const kinds = Object.values(protocol.plain?.certificates ?? {}).map(({ of }) => of);
   const hasBegun = had.some(({ letter, saying, row }) => row === view && letter.from === leader && !kinds.includes(saying.kind));
-  const cluster = { replicas, faults, stakes, quorum: rulesOf(plan.protocol, replicas, faults, "ordered", stakes).quorum };
   const paths = protocol.plain?.module.paths ?? [];
   const deciding = paths.flatMap(({ certificates, ancestor, when }) =>
     certificates.length === 1 && ancestor === 0 && when === undefined ? certificates : [],
   );
-  const ballots = Object.entries(protocol.plain?.certificates ?? {}).flatMap(([name, rule]) => {
-    const keyOf = ({ letter }: Shown) =>
-      JSON.stringify(rule.same.map((field) => contentOf(protocol, letter.signed).fields[field]));
+  const ballots = run.thresholds.flatMap((rule) => {
+    const { name, needs } = rule;
+    const keyOf = (vote: Shown) => ballotOf(protocol, vote, rule).join();
     // What only begins a view no longer matters once its leader has spoken.
     const isOver = ({ saying, row }: Shown) => hasBegun && saying.phase === null && row === view && isOpening(run, row, rule.of);
-    const votes = had.filter((each) => each.saying.kind === rule.of && !isOver(each));
+    const votes = had.filter((each) => each.saying.kind === rule.of && isAddressedTo(each, replica) && !isOver(each));
     return [...groupBy(votes, keyOf).values()].flatMap((alike) => {
-      const voters = distinct(alike.map(({ letter }) => letter.from)).sort((a, b) => a - b);
-      const [has, needs] = [stakeOf(plan, voters), votesNeeded(rule, cluster)];
+      const voters = distinct(alike.map((vote) => voterOf(vote, rule))).sort((a, b) => a - b);
+      const has = stakeOf(plan, voters);
       const { digest, phase } = alike[0].saying;
       const subject = digest === null ? rule.of : `${rule.of} for ${run.batches.nameOf(digest)}`;
-      const amount = `${stakes === undefined ? "" : "stake "}${needs}${rule.fewer === 1 ? " besides the proposal" : ""}`;
+      const amount = `${plan.stakes === undefined ? "" : "stake "}${needs}${rule.countsProposal ? " besides the proposal" : ""}`;
       const isNamed = paths.length > 0 || kinds.filter((kind) => kind === rule.of).length > 1;
       const decides = digest !== NIL && deciding.includes(name);
       const size = isNamed ? `${amount} for "${name}"${decides ? " (which decides)" : ""}` : amount;
@@ -104,8 +95,14 @@ export function waitsOf(run: BoardRun, replica: number, { view, leader, tick, st
     const sizes = all.toSorted((a, b) => a.needs - b.needs).map(({ size }) => size);
     return { text: `${about}: it needs ${sizes.join(", or ")}, and has heard only ${heard}`, phase, digest };
   });
-  const missing = lacksProposal && proposal !== undefined && `${proposal} from ${protocol.words.primary} ${leader}`;
-  return truthy([missing && { text: missing, phase: 0, digest: null }, ...waits]);
+  const isMissing = (kind: string) => isLed && !had.some(({ saying, row }) => saying.kind === kind && row === view);
+  const missing = truthy([...announcementsIn(run, view).filter(isMissing), isLed && !hasProposal && proposal]);
+  const fromLeader = missing.map((kind) => ({
+    text: `${kind} from ${run.leaderWord} ${leader}`,
+    phase: 0,
+    digest: null,
+  }));
+  return [...fromLeader, ...waits];
 }
 
 /** Whether such messages came before the first proposal or vote of their view. */

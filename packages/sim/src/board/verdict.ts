@@ -11,7 +11,8 @@ export function verdictOf(run: BoardRun): Verdict {
   const { violation, plot, executions, correct, seq, protocol } = run;
   const sides = sidesOf(run);
   const at = seq === 1 ? "" : ` at ${protocol.words.seq} ${seq}`;
-  const common = { checker: violation?.checker ?? null, isPending: run.judgement === undefined, isDrawn: true };
+  const checker = violation?.checker ?? null;
+  const common = { checker, violation: checker && violationName(checker), isPending: run.judgement === undefined, isDrawn: true };
   if (violation !== null && sides.length > 1) return { ...common, text: `A fork${at}: ${sides.join(", but ")}.` };
   if (violation !== null) {
     const harm = harmOf(violation.checker);
@@ -23,6 +24,11 @@ export function verdictOf(run: BoardRun): Verdict {
   if (sides.length === 0) return { ...common, text: `No replica executes anything${at}${common.isPending ? " yet" : ""}.` };
   const others = idle.length === 0 ? "" : `, and ${replicasDo(idle, "execute")} nothing yet`;
   return { ...common, text: `${capital(listed(sides))}${at}${others}.` };
+}
+
+/** For example `fork`, `stall`, or `violation of finality`. */
+export function violationName(checker: string): string {
+  return harmOf(checker)?.replace("-", " ") ?? `violation of ${checker}`;
 }
 
 /** Who executes which batch. A replica is on two sides if it forgets what it has executed. */

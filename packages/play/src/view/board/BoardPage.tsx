@@ -1,180 +1,121 @@
-import { addressOfBoard } from "../../board/address.js";
-import { BOARD_LEVELS } from "../../board/levels.js";
+import { capital } from "@bft/core";
+import { captionOf, type Topic } from "../../board/captions.js";
 import type { BoardState, Drawn } from "../../board/state.js";
 import { screen } from "../../screen.js";
 import { shareHint } from "../../share.js";
 import { Button } from "../drawing.js";
-import { Looks } from "../Page.js";
+import { Looks } from "../Looks.js";
 import { Inspector } from "./Inspector.js";
-import { FreePlay, Moves, misfitsIn, Task, Told } from "./Panels.js";
-import { colourOf, Table } from "./Table.js";
+import { Levels } from "./Levels.js";
+import { LieForm } from "./LieForm.js";
+import { Moves, Requests, Told } from "./Panels.js";
+import { Popover } from "./Popover.js";
+import { Table } from "./Table.js";
+import { Task, Tools } from "./Task.js";
 
 type BoardProps = Readonly<{ board: BoardState }>;
 type DrawnProps = BoardProps & Readonly<{ drawn: Drawn }>;
 
 const PENDING = "The simulator is still judging whether this is a stall …";
+const USAGE = "Each circle is a message, with its sender's number. Click the words beside it to look into that replica.";
+/** A longer caption gets smaller letters. */
+const CAPTION_MAX = 130;
 
 export function BoardPage({ board }: BoardProps) {
-  const { subject, drawn, failure, story } = board;
+  const { subject, drawn, story } = board;
   const { level } = subject;
   return (
     <div class={`desk ${screen.isProjected ? "large" : ""}`}>
       <header class="row">
-        <b>{level === null ? "bft play" : "Break PBFT"}</b>
-        {level !== null && <Levels board={board} />}
+        <b class={level === null ? "" : "wide"}>{level === null ? "bft play" : "Break PBFT"}</b>
+        {level !== null && <Levels board={board} level={level} />}
         <span class="notice" />
         {level !== null && <a href="#chapter=1">Chapters</a>}
         <Looks />
       </header>
-      <div class="question">
-        <h1>{subject.heading}</h1>
-        {failure !== null && (
-          <p class="outcome alarm" role="status">
-            This run has no picture: {failure}.
-          </p>
-        )}
-        {drawn === null ? (
-          failure === null && <p class="outcome">The replicas are starting …</p>
-        ) : (
-          <Outcome board={board} drawn={drawn} />
-        )}
+      <div class="stage">
+        <Caption board={board} />
+        <div class="field">{drawn !== null && <Table board={board} drawn={drawn} />}</div>
+        <p class="about hint">{board.about || [USAGE, ...(drawn?.picture.notes ?? [])].join(" ")}</p>
       </div>
-      <div class="field">{drawn !== null && <Table board={board} drawn={drawn} />}</div>
-      <div class="key">{drawn !== null && <Key board={board} drawn={drawn} />}</div>
-      <Tools board={board} />
-      {drawn !== null && (
-        <aside>
-          {drawn.inspection !== null && drawn.place !== null && (
-            <Inspector
-              key={JSON.stringify(drawn.place)}
-              board={board}
-              picture={drawn.picture}
-              place={drawn.place}
-              inspection={drawn.inspection}
-            />
-          )}
-          {level !== null && <Task board={board} drawn={drawn} level={level} />}
+      <aside>
+        <Task board={board} />
+        <Tools board={board} />
+        <div class="details">
           {subject.lesson?.map((text) => (
-            <p>{text}</p>
+            <p>{capital(text)}</p>
           ))}
-          {subject.liar !== undefined && <FreePlay board={board} drawn={drawn} />}
-          <Moves board={board} drawn={drawn} />
+          {drawn !== null && "text" in subject.setup && <Requests picture={drawn.picture} />}
+          {drawn !== null && <Moves board={board} drawn={drawn} />}
           {story !== null && <Told board={board} story={story} />}
-        </aside>
-      )}
+        </div>
+        <Keeping board={board} />
+      </aside>
+      {drawn !== null && <CellPanel board={board} drawn={drawn} />}
     </div>
   );
 }
 
-function Levels({ board }: BoardProps) {
-  return (
-    <nav class="choice row" aria-label="Levels">
-      {BOARD_LEVELS.map((each, index) => (
-        <a
-          href={addressOfBoard(each.name)}
-          title={each.question}
-          aria-current={each === board.subject.level ? "step" : undefined}
-        >
-          {index + 1}
-        </a>
-      ))}
-    </nav>
-  );
+function topicOf({ subject, story }: BoardState): Topic {
+  if (!("text" in subject.setup)) return { kind: subject.level === null ? "free" : "level" };
+  const had = subject.story?.harm?.replace("-", " ") ?? (subject.story ? "violation" : null);
+  return { kind: "finding", retrial: subject.retrial, had, headline: story?.headline };
 }
 
-function Outcome({ board, drawn }: DrawnProps) {
-  const { picture, difference, isWhole } = drawn;
-  const { checker, text, isDrawn, isPending } = picture.verdict;
-  const isWon = board.subject.level !== null && checker === "agreement" && !board.isSolution;
-  const isOpen = board.subject.level !== null && checker === null && !isWhole;
-  const misfits = misfitsIn(picture);
+function Caption({ board }: BoardProps) {
+  const { drawn, failure, unjudged } = board;
+  if (drawn === null)
+    return (
+      <div class={`outcome ${failure === null ? "" : "bad"}`} role="status">
+        <p>{failure === null ? "The replicas are starting …" : <b>This run has no picture: {failure}.</b>}</p>
+      </div>
+    );
+  const { tone, lead, text, detail } = captionOf(drawn, topicOf(board));
+  const waiting = unjudged === null ? PENDING : `The run has no verdict: ${unjudged}.`;
   return (
-    <p class={`outcome ${checker === null ? "" : "alarm"} ${isWhole && checker === null ? "holds" : ""}`} role="status">
-      {isWhole && "With the rule: "}
-      {isOpen && drawn.moves.length === 0 && "Without your moves: "}
-      {isDrawn ? text : (board.story?.headline ?? text)}
-      {isPending && <span> {board.unjudged === null ? PENDING : `The run has no verdict: ${board.unjudged}.`}</span>}
-      {isWon && " You win!"}
-      {difference !== null && <span> The green frame marks the first step that is different.</span>}
-      {isOpen && <span> Your goal: one replica executes Alice, and another one Bob.</span>}
-      {misfits > 0 && (
-        <span>
-          {" "}
-          Of the transcript's lines, {misfits} no longer fit{misfits === 1 ? "s" : ""}.
-        </span>
-      )}
-    </p>
-  );
-}
-
-function Key({ board, drawn: { picture } }: DrawnProps) {
-  const rows = picture.views.flatMap((view) => view.rows);
-  const cells = rows.flatMap((row) => row.cells);
-  const drawn = cells.flatMap(({ chips, executed }) => [...executed, ...chips.map(({ batch }) => batch)]);
-  const hasEnded = rows.some(({ isAfterFaults }) => isAfterFaults);
-  const fates = new Set(cells.flatMap(({ chips }) => chips.map(({ fate }) => fate)));
-  const canLose = cells.some(({ chips }) => chips.some(({ click }) => click !== null));
-  const canLie = picture.liars.length > 0 && rows.some(({ isAfterFaults }) => !isAfterFaults);
-  const look = `Click ${canLie ? "+ to lie, or" : "…"} to look into a replica.`;
-  const moves =
-    hasEnded && !canLose
-      ? "The faults have ended, so none can be lost."
-      : `${hasEnded ? "Until the faults end, click" : "Click"} one to lose or deliver it.`;
-  const usage = `Each box is a message, with its sender's number. ${moves} ${look}`;
-  return (
-    <>
-      <p class="about">{board.about || usage}</p>
-      <p class="hint signs">
-        {picture.batches.map(
-          ({ sign, operations }, index) =>
-            drawn.includes(index) && (
-              <span>
-                <b class={`executed ${colourOf(index)}`}>{sign}</b> {operations}{" "}
-              </span>
-            ),
-        )}
-        <span>– no batch</span> <span>×&nbsp;lost</span>{" "}
-        {fates.has("resent") && <span>↻&nbsp;lost, but arrives after the faults </span>}
-        {fates.has("unvoted") && <span>struck out: arrives, but gets no vote </span>}
-        <span>!&nbsp;refused</span> <span>pale: late, or still on its way</span> <span>hollow: its own</span>{" "}
-        {picture.notes.join(" ")}
+    <div class={`outcome ${tone}`} role="status">
+      <p class={lead.length + text.length > CAPTION_MAX ? "long" : ""}>
+        {lead !== "" && <b>{lead} </b>}
+        {text}
       </p>
-    </>
+      {drawn.picture.verdict.isPending ? <small class="pending">{waiting}</small> : detail !== "" && <small>{detail}</small>}
+    </div>
   );
 }
 
-function Tools({ board }: BoardProps) {
-  const { level } = board.subject;
+function Keeping({ board }: BoardProps) {
   return (
-    <div class="tools row">
-      {level !== null && (
-        <>
-          <Button
-            class={`switch ${board.drawn?.picture.verdict.checker == null ? "outlined" : "primary"}`}
-            onClick={() => board.switchRule()}
-            text={board.isWhole ? "Take the rule out" : "Put the rule back"}
-          />
-          <Button
-            class="outlined hint-button"
-            disabled={board.hints >= level.hints.length}
-            onClick={() => board.set({ hints: board.hints + 1 })}
-            text="Hint"
-          />
-          <Button class="outlined show-me" onClick={() => board.showMe()} text="Show me" />
-        </>
-      )}
-      <Button class="outlined undo" title="Undo (u)" disabled={!board.canUndo} onClick={() => board.undo()} text="Undo" />
-      <Button class="outlined" disabled={board.moves.length === 0} onClick={() => board.play([])} text="Start over" />
+    <div class="keeping row">
       <Button
-        class="outlined save"
+        class="save"
         title="Save the run as a transcript, which bft test accepts"
         onClick={() => board.save()}
         text="Save"
       />
-      <Button class="outlined share" title={shareHint()} onClick={() => board.share()} text="Share" />
+      <Button class="share" title={shareHint()} onClick={() => board.share()} text="Share" />
       <span class="hint" role="status">
         {board.notice}
       </span>
     </div>
+  );
+}
+
+function CellPanel({ board, drawn: { picture, place, inspection } }: DrawnProps) {
+  const view = picture.views.find((each) => each.view === place?.view);
+  const cell = view?.rows.find(({ label }) => label === place?.label)?.cells[place?.replica ?? -1];
+  if (place === null || inspection === null || view === undefined || cell === undefined) return null;
+  const props = { board, picture, place, cell, inspection };
+  const isLie = place.panel === "lie";
+  const when = place.message === null ? "at the end" : `after the ${place.label}`;
+  const title = isLie ? `Your lie in ${view.label}` : `${inspection.title}, ${when} of ${view.label}`;
+  return (
+    <Popover
+      key={JSON.stringify(place)}
+      class={isLie ? "lie-form" : "inspector"}
+      title={title}
+      onClose={() => board.select(null)}
+    >
+      {isLie ? <LieForm {...props} /> : <Inspector {...props} />}
+    </Popover>
   );
 }

@@ -1,132 +1,81 @@
-import { range } from "@bft/core";
-import type { Inspection, LieForm, Picture } from "@bft/sim/board";
-import { useEffect, useRef, useState } from "preact/hooks";
+import type { Cell, Inspection, Picture } from "@bft/sim/board";
+import { personIn } from "../../board/captions.js";
 import type { Place } from "../../board/questions.js";
 import type { BoardState } from "../../board/state.js";
 import { Button } from "../drawing.js";
 
-type Props = Readonly<{ board: BoardState; picture: Picture; place: Place; inspection: Inspection }>;
+export type PanelProps = Readonly<{ board: BoardState; picture: Picture; place: Place; cell: Cell; inspection: Inspection }>;
 
 /** One replica at the moment of one cell, and what the player can do to it there. */
-export function Inspector(props: Props) {
-  const { board, picture, place, inspection } = props;
-  const { title, standing, memory, waits, timers, canAct, lies } = inspection;
-  const view = picture.views.find((each) => each.view === place.view);
-  const moment = view?.rows.find(({ label }) => label === place.label)?.cells[place.replica]?.moment;
-  const box = useFocus();
+export function Inspector(props: PanelProps) {
+  const { board, cell, inspection } = props;
+  const { memory, waits, canAct } = inspection;
+  const withFields = cell.chips.filter(({ fields }) => fields !== "");
   return (
-    <section class="inspector" aria-label={title} tabIndex={-1} ref={box}>
-      <div class="row">
-        <h2>
-          {title}, {place.message === null ? "at the end" : `after ${place.label}`} of {view?.label}
-        </h2>
-        <Button aria-label="Close" title="Close (Esc)" onClick={() => board.select(null)} text="×" />
-      </div>
-      {lies.length > 0 && <Lie {...props} />}
-      <p>{standing}</p>
-      {waits.length > 0 && <h3>It waits for</h3>}
+    <>
+      <p>{standingText(props)}</p>
+      <List title="In this row" items={cell.chips.map(({ text }) => text)} />
+      <List title="It waits for" items={waits} />
+      {canAct && board.offers("timeout") && <Disturbances {...props} />}
+      <Fields summary="What it remembers, as variables of the code" fields={memory} />
+      <Fields
+        summary="The other fields of these messages"
+        fields={withFields.map(({ from, fields }) => [`from ${from}`, fields])}
+      />
+    </>
+  );
+}
+
+function standingText({ board, picture, inspection: { standing, position } }: PanelProps): string {
+  if (position === null || "text" in board.subject.setup) return standing;
+  if (position.executed === null)
+    return position.isPast ? standing : `It is in ${position.view}, and has given the seat to nobody.`;
+  const person = personIn(picture, position.executed);
+  return person === null ? standing : `It is in ${position.view}, and has given the seat to ${person}.`;
+}
+
+function Disturbances({ board, cell: { moment }, inspection: { timers } }: PanelProps) {
+  return (
+    <div class="row actions">
+      {timers.map((timer) => (
+        <Button
+          class="outlined"
+          onClick={() => board.add([{ kind: "fire", timer, ...moment }])}
+          text={timers.length === 1 ? "Time out now" : `Time out now (timer “${timer}”)`}
+        />
+      ))}
+      <Button class="outlined" onClick={() => board.add([{ kind: "restart", ...moment }])} text="Restart it" />
+    </div>
+  );
+}
+
+function List({ title, items }: Readonly<{ title: string; items: readonly string[] }>) {
+  if (items.length === 0) return null;
+  return (
+    <>
+      <h3>{title}</h3>
       <ul>
-        {waits.map((text) => (
+        {items.map((text) => (
           <li>{text}</li>
         ))}
       </ul>
-      {canAct && moment && (
-        <div class="row tools">
-          {timers.map((timer) => (
-            <Button
-              class="outlined"
-              onClick={() => board.add([{ kind: "fire", timer, ...moment }])}
-              text={`Fire its timer ${timer}`}
-            />
-          ))}
-          <Button class="outlined" onClick={() => board.add([{ kind: "restart", ...moment }])} text="Restart it" />
-        </div>
-      )}
-      {memory.length > 0 && <h3>It remembers</h3>}
+    </>
+  );
+}
+
+function Fields({ summary, fields }: Readonly<{ summary: string; fields: Inspection["memory"] }>) {
+  if (fields.length === 0) return null;
+  return (
+    <details>
+      <summary>{summary}</summary>
       <dl>
-        {memory.map(([field, value]) => (
+        {fields.map(([field, value]) => (
           <div>
             <dt>{field}</dt>
             <dd>{value}</dd>
           </div>
         ))}
       </dl>
-    </section>
-  );
-}
-
-/** Takes the focus while the element is there, and then gives it back. */
-function useFocus() {
-  const box = useRef<HTMLElement>(null);
-  useEffect(() => {
-    const before = document.activeElement as HTMLElement | null;
-    box.current?.focus({ preventScroll: true });
-    return () => before?.focus({ preventScroll: true });
-  }, []);
-  return box;
-}
-
-/** Offers only what the liar can sign. */
-function Lie({ board, picture, place, inspection: { lies } }: Props) {
-  const { liars, replicas } = picture;
-  const [message, setMessage] = useState(place.message);
-  const [from, setFrom] = useState(liars[0] ?? 0);
-  const [receivers, setReceivers] = useState([place.replica]);
-  const [chosen, setChosen] = useState<Readonly<Record<string, string>>>({});
-  const form = lies.find((each) => each.message === message) ?? (lies[0] as LieForm);
-  const answers = form.questions.map(({ label, choices }) => choices.find(({ text }) => text === chosen[label]) ?? choices[0]);
-  const lacking = form.questions.find(({ choices }) => choices.length === 0);
-  function tell(): void {
-    const wording = `${form.message} {${answers.map((answer) => answer?.words).join(", ")}}`;
-    board.add(receivers.map((to) => ({ kind: "lie", view: place.view, from, to, wording })));
-    board.select(null);
-  }
-  const toggle = (id: number) =>
-    setReceivers(receivers.includes(id) ? receivers.filter((each) => each !== id) : [...receivers, id]);
-  const correct = range(replicas).filter((id) => !liars.includes(id));
-  return (
-    <div class="lie-form">
-      {liars.length > 1 && (
-        <Choices label="liar" texts={liars.map(String)} chosen={[`${from}`]} onChoose={(text) => setFrom(Number(text))} />
-      )}
-      <Choices label="message" texts={lies.map((each) => each.message)} chosen={[form.message]} onChoose={setMessage} />
-      {form.questions.map(
-        ({ label, choices }, index) =>
-          choices.length > 1 && (
-            <Choices
-              label={label}
-              texts={choices.map(({ text }) => text)}
-              chosen={[answers[index]?.text ?? ""]}
-              onChoose={(text) => setChosen({ ...chosen, [label]: text })}
-            />
-          ),
-      )}
-      <Choices label="to" texts={correct.map(String)} chosen={receivers.map(String)} onChoose={(text) => toggle(Number(text))} />
-      {lacking === undefined ? (
-        <Button class="primary tell" disabled={receivers.length === 0} onClick={tell} text={`Send it as liar ${from}`} />
-      ) : (
-        <p class="hint">The liar can't sign this yet: it lacks the votes for “{lacking.label}”.</p>
-      )}
-    </div>
-  );
-}
-
-type ChoicesProps = Readonly<{
-  label: string;
-  texts: readonly string[];
-  chosen: readonly string[];
-  onChoose(text: string): void;
-}>;
-
-function Choices({ label, texts, chosen, onChoose }: ChoicesProps) {
-  return (
-    <div class="choices" role="group" aria-label={label}>
-      <span class="muted">{label}</span>
-      <div>
-        {texts.map((text) => (
-          <Button aria-pressed={chosen.includes(text)} onClick={() => onChoose(text)} text={text} />
-        ))}
-      </div>
-    </div>
+    </details>
   );
 }

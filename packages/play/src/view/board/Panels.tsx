@@ -1,67 +1,27 @@
-import { range } from "@bft/core";
 import type { Beat, Story } from "@bft/sim";
 import type { Listed, Picture } from "@bft/sim/board";
-import { addressOfBoard } from "../../board/address.js";
-import { BOARD_LEVELS, type BoardLevel } from "../../board/levels.js";
 import type { BoardState, Drawn } from "../../board/state.js";
 import { Button } from "../drawing.js";
+import { colourOf } from "./Cell.js";
 
 type Props = Readonly<{ board: BoardState; drawn: Drawn }>;
 
-const OPENING =
-  "Alice and Bob want the last seat. Alice asks only the first leader, the primary. Bob asks only the others, which soon replace that leader.";
-
-export function Task({ board, drawn, level }: Props & Readonly<{ level: BoardLevel }>) {
-  const isOver = drawn.isWhole ? drawn.difference !== null : drawn.picture.verdict.checker === "agreement";
-  const next = BOARD_LEVELS[BOARD_LEVELS.indexOf(level) + 1];
-  const { liars } = level;
+/** The operations behind the names on the board. */
+export function Requests({ picture }: Readonly<{ picture: Picture }>) {
+  const { views, batches } = picture;
+  const cells = views.flatMap(({ rows }) => rows.flatMap((row) => row.cells));
+  const drawn = new Set(cells.flatMap(({ chips, executed }) => [...executed, ...chips.map(({ batch }) => batch)]));
   return (
-    <section aria-label="Your task">
-      <p>
-        <b>{drawn.isWhole ? "Without the rule:" : "What is different:"}</b> {level.change}
-      </p>
-      {drawn.difference !== null && (
-        <p>
-          <b>With the rule:</b> {drawn.difference.text}
-        </p>
+    <ul class="requests" aria-label="Requests">
+      {batches.map(
+        ({ name, operations }, index) =>
+          drawn.has(index) && (
+            <li>
+              <b class={`executed ${colourOf(picture, index)}`}>{name}</b> stands for {operations}
+            </li>
+          ),
       )}
-      {isOver ? (
-        <>
-          <p class="answer" role="status">
-            {level.answer}
-          </p>
-          {next && (
-            <a class="primary next-level" href={addressOfBoard(next.name)}>
-              Next level
-            </a>
-          )}
-        </>
-      ) : (
-        <p>
-          <b>Sell the seat twice:</b> make two correct replicas execute different requests first. {OPENING} You control the
-          network{liars.length === 0 ? "" : ` and liar ${liars.join()}, which says only what you choose`}. After each click, the
-          whole run is played again.
-        </p>
-      )}
-      {!isOver && level.hints.slice(0, board.hints).map((hint) => <p class="answer">{hint}</p>)}
-    </section>
-  );
-}
-
-export function FreePlay({ board: { subject }, drawn }: Props) {
-  const link = (liar: number | null) => (
-    <a href={addressOfBoard(subject.name, [], liar ?? undefined)} aria-current={liar === subject.liar ? "true" : undefined}>
-      {liar ?? "nobody"}
-    </a>
-  );
-  return (
-    <section aria-label="Your task">
-      <p>{OPENING} Try to make the replicas fork, or to leave them stuck once the faults end.</p>
-      <nav class="choice row" aria-label="The liar">
-        <span>The liar is</span>
-        {[null, ...range(drawn.picture.replicas)].map(link)}
-      </nav>
-    </section>
+    </ul>
   );
 }
 
@@ -83,7 +43,7 @@ export function Told({ board, story }: Readonly<{ board: BoardState; story: Stor
     );
   };
   return (
-    <section class="sentences" aria-label="The story">
+    <section class="sentences" aria-label="The counterexample">
       {story.scenes.map(({ label, beats }) => (
         <>
           {label !== "" && <h3>{label}</h3>}
@@ -114,7 +74,7 @@ export function Moves({ board, drawn }: Props) {
         <details>
           <summary>
             The transcript's {lines.length} line{lines.length === 1 ? "" : "s"}
-            {misfits === 0 ? "" : `, of which ${misfits} no longer fit`}
+            {misfits === 0 ? "" : `, of which ${misfits} no longer fit${misfits === 1 ? "s" : ""}`}
           </summary>
           <ol>{lines.map((each) => !each.isOmitted && <Item listed={each} onRemove={() => omit(each.line)} />)}</ol>
         </details>
@@ -123,7 +83,7 @@ export function Moves({ board, drawn }: Props) {
   );
 }
 
-export function misfitsIn({ lines }: Picture): number {
+function misfitsIn({ lines }: Picture): number {
   return lines.filter(({ misfit }) => misfit !== null).length;
 }
 

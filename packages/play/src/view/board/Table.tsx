@@ -1,153 +1,154 @@
-import { capital, range } from "@bft/core";
-import type { BoardRow, Cell, Chip, Picture, ViewRows } from "@bft/sim/board";
+import { capital, distinct, range, truthy } from "@bft/core";
+import type { BoardRow, Incident, Interlude, Picture, ViewRows } from "@bft/sim/board";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
+import { personIn } from "../../board/captions.js";
 import type { BoardState, Drawn } from "../../board/state.js";
+import { BoardCell, colourOf } from "./Cell.js";
 
-const COLOURS = 6;
 /** More replicas than this get narrow columns. */
 const ROOMY_REPLICAS = 5;
-const FATE_SIGNS: Partial<Record<Chip["fate"], string>> = { lost: "×", resent: "↻", refused: "!" };
 
 type TableProps = Readonly<{ board: BoardState; drawn: Drawn }>;
-type RowProps = TableProps & Readonly<{ view: ViewRows; row: BoardRow }>;
+type ViewProps = TableProps & Readonly<{ view: ViewRows }>;
 
-export function colourOf(batch: number | null): string {
-  return batch === null ? "" : `v${batch % COLOURS}`;
-}
-
+/** Each replica has a column, and in it one card for each view. */
 export function Table({ board, drawn }: TableProps) {
   const { replicas, liars, views } = drawn.picture;
-  const last = views.at(-1);
-  const isCrowded = replicas > ROOMY_REPLICAS;
-  const { message = null, label = "" } = last?.rows.at(-1) ?? {};
-  const inspect = (replica: number) => last && board.select({ view: last.view, message, label, replica });
+  const table = useKeptFocus();
+  useEffect(() => table.current?.querySelector(".marked")?.scrollIntoView({ block: "center" }), [drawn.isWhole]);
   return (
-    <table class={`cells ${isCrowded ? "crowded" : ""}`} aria-busy={board.isBusy} onKeyDown={moveFocus}>
+    <table
+      ref={table}
+      class={`cells ${replicas > ROOMY_REPLICAS ? "crowded" : ""}`}
+      aria-busy={board.isBusy}
+      onKeyDown={moveFocus}
+    >
       <thead>
         <tr>
-          <td class="hint">gets:</td>
+          <td />
           {range(replicas).map((id) => (
             <th scope="col" class={liars.includes(id) ? "liar" : ""}>
-              <button type="button" title="Show it as it is in the last row" onClick={() => inspect(id)}>
-                {liars.includes(id) ? "liar" : <span class="noun">replica</span>} {id}
-              </button>
+              <Head board={board} drawn={drawn} id={id} />
             </th>
           ))}
         </tr>
       </thead>
       {views.map((view) => (
-        <tbody key={view.view} class={view.isInLoop ? "loop" : ""}>
-          <tr>
-            <th scope="rowgroup" colSpan={replicas + 1}>
-              {capital(view.label)}
-              <span class="muted">{aboutView(view)}</span>
-            </th>
-          </tr>
-          {view.rows.map((row) => (
-            <Row key={row.label} board={board} drawn={drawn} view={view} row={row} />
-          ))}
-        </tbody>
+        <View key={view.view} board={board} drawn={drawn} view={view} />
       ))}
     </table>
   );
 }
 
-function aboutView({ leader, isInLoop, rows, calmFrom }: ViewRows): string {
-  const first = calmFrom ?? rows.length;
-  const after = first === 0 ? " after the faults" : ` the faults end before ${rows[first]?.label}`;
-  return [leader !== null && ` led by ${leader}`, first < rows.length && after, isInLoop && " in the loop"]
-    .filter(Boolean)
-    .map((text) => ` ·${text}`)
-    .join("");
+/** A replica, and how it ends. So a fork stays in sight while the views scroll. */
+function Head({ board, drawn: { picture }, id }: TableProps & Readonly<{ id: number }>) {
+  const { executed = [], isDown = false } = picture.endings[id] ?? {};
+  const isLiar = picture.liars.includes(id);
+  const hasSeat = !("text" in board.subject.setup);
+  const isForked = picture.verdict.checker === "agreement" && executed.length > 0;
+  return (
+    <div class={`head ${isForked ? "forked" : ""}`}>
+      <b class="disc">{id}</b>
+      <div>
+        <b>{isLiar ? "Liar" : `Replica ${id}`}</b>
+        {executed.map((batch) => (
+          <small>
+            {hasSeat && personIn(picture, batch) !== null ? "seat to " : "executes "}
+            <b class={`executed ${colourOf(picture, batch)}`}>{picture.batches[batch]?.name}</b>
+          </small>
+        ))}
+        {!isLiar && executed.length === 0 && !isDown && <small>has not decided</small>}
+        {isDown && <small class="alarm">is down</small>}
+      </div>
+    </div>
+  );
 }
 
-function Row(props: RowProps) {
-  const { view, row } = props;
+function View(props: ViewProps) {
+  const { view, drawn } = props;
+  const interludeAt = (index: number) => {
+    const interlude = view.interludes.find(({ before }) => before === index);
+    return interlude && <Incidents key={`before ${index}`} picture={drawn.picture} view={view} interlude={interlude} />;
+  };
+  return (
+    <tbody class={view.isInLoop ? "loop" : ""}>
+      <tr>
+        <th scope="rowgroup" colSpan={drawn.picture.replicas + 1}>
+          {capital(view.label)} <span class="muted">{aboutView(drawn.picture, view)}</span>
+        </th>
+      </tr>
+      {view.rows.flatMap((row, index) => [interludeAt(index), <Row key={row.label} {...props} row={row} />])}
+      {interludeAt(view.rows.length)}
+    </tbody>
+  );
+}
+
+function aboutView({ leaderWord, liars }: Picture, { leader, isInLoop, rows, calmFrom }: ViewRows): string {
+  const first = calmFrom ?? rows.length;
+  const calm = first === 0 ? "after the faults" : `the faults end before “${rows[first]?.label}”`;
+  const role = leaderWord === "leader" ? "" : `, the ${leaderWord}`;
+  const led = leader !== null && `led by ${liars.includes(leader) ? "liar" : "replica"} ${leader}${role}`;
+  return truthy([led, first < rows.length && calm, isInLoop && "part of a loop that repeats for ever"]).join(" · ");
+}
+
+function Row(props: ViewProps & Readonly<{ row: BoardRow }>) {
+  const { view, row, drawn } = props;
   // Rows are in the order of views, so one that is sent after the faults can stand above losses.
   const isAboveFaults = view.rows.indexOf(row) < (view.calmFrom ?? view.rows.length);
+  const proposal = view.rows.find(({ role }) => role === "proposal")?.label;
   return (
     <tr data-row={`${view.view} ${row.label}`}>
       <th scope="row">
         {row.label}
-        {row.isAfterFaults && isAboveFaults && <small class="muted">after the faults</small>}
+        {row.cells.some(({ tally }) => tally?.proposal) && <small>{proposal} counts</small>}
+        {row.isAfterFaults && isAboveFaults && <small>after the faults</small>}
       </th>
-      {row.cells.map((cell, replica) => (
-        <BoardCell {...props} cell={cell} replica={replica} />
+      {row.cells.map((cell, replica) =>
+        drawn.picture.liars.includes(replica) ? <td class="liar" /> : <BoardCell {...props} cell={cell} replica={replica} />,
+      )}
+    </tr>
+  );
+}
+
+type IncidentsProps = Readonly<{ picture: Picture; view: ViewRows; interlude: Interlude }>;
+
+function Incidents({ picture: { replicas, liars }, view, interlude: { incidents } }: IncidentsProps) {
+  const label = distinct(incidents.flatMap(({ kind }) => (kind === "follows" ? [] : kind))).join(", ");
+  return (
+    <tr class="incidents" data-row={`${view.view} ${label}`}>
+      <th scope="row">{label}</th>
+      {range(replicas).map((id) => (
+        <td class={liars.includes(id) ? "liar" : ""} data-replica={id}>
+          {incidentsAt(incidents, id).map(({ kind, text, timer, seconds }) => (
+            <p
+              class={`incident ${kind}`}
+              title={truthy([timer !== null && `timer “${timer}”`, `at ${seconds.toFixed(2)} s`]).join(", ")}
+            >
+              {kind === "timeout" && <small class="phase">timeout</small>}
+              <span>{text}</span>
+            </p>
+          ))}
+        </td>
       ))}
     </tr>
   );
 }
 
-function BoardCell({ board, drawn, view, row, cell, replica }: RowProps & Readonly<{ cell: Cell; replica: number }>) {
-  const { picture, difference, place } = drawn;
-  const here = { view: view.view, message: row.message, label: row.label, replica };
-  const isChosen = JSON.stringify(place) === JSON.stringify(here);
-  // If the other run has a row that this one lacks, the last row of the view gets the mark.
-  const markedRow = view.rows.find(({ message }) => message === difference?.message) ?? view.rows.at(-1);
-  const isMarked = difference?.view === view.view && difference.replica === replica && markedRow === row;
-  if (picture.liars.includes(replica)) return <td class="liar" />;
-  const canLie = picture.liars.length > 0 && !row.isAfterFaults && row.message !== null;
-  const isPointed = ({ from }: Chip) =>
-    board.pointed.some(
-      (each) => each.view === view.view && each.kind === row.message && each.from === from && each.to === replica,
-    );
-  return (
-    <td class={`${isChosen ? "chosen" : ""} ${isMarked ? "marked" : ""}`} data-replica={replica}>
-      <div>
-        {cell.executed.map((batch) => (
-          <b class={`executed ${colourOf(batch)}`}>{picture.batches[batch]?.name}</b>
-        ))}
-        {cell.chips.map((chip) => (
-          <Message board={board} picture={picture} chip={chip} cell={cell} isPointed={isPointed(chip)} />
-        ))}
-        <button
-          key="open"
-          type="button"
-          class={`open ${canLie ? "can-lie" : ""}`}
-          aria-label={`Replica ${replica} at ${row.label} of ${view.label}${canLie ? ": look, or lie to it" : ""}`}
-          title={canLie ? "Lie to this replica, or look at it" : "Look at this replica"}
-          onClick={() => board.select(isChosen ? null : here)}
-        >
-          {canLie ? "+" : "…"}
-        </button>
-      </div>
-    </td>
-  );
+/** A timer that fires again with the same effect is drawn once. */
+function incidentsAt(incidents: readonly Incident[], id: number): readonly Incident[] {
+  const own = incidents.filter(({ replica }) => replica === id);
+  return own.filter(({ text }, index) => text !== own[index - 1]?.text);
 }
 
-type MessageProps = Readonly<{ board: BoardState; picture: Picture; chip: Chip; cell: Cell; isPointed: boolean }>;
-
-function Message({ board, picture, chip, cell, isPointed }: MessageProps) {
-  const { from, fate, click, isLie } = chip;
-  const batch = picture.batches[chip.batch ?? -1];
-  const about = `${chip.text} ${promiseOf(chip)}`.trim();
-  const isAlone = cell.chips.length === 1;
-  // A lost message shows its batch only if that tells it from another one.
-  const hasTwin = cell.chips.some((other) => other !== chip && other.from === from);
-  const point = () => board.set({ about });
-  return (
-    <button
-      type="button"
-      class={`message ${fate} ${colourOf(chip.batch)} ${isLie ? "lie" : ""} ${hasTwin ? "twin" : ""} ${isPointed ? "pointed" : ""}`}
-      data-from={from}
-      aria-label={about}
-      aria-disabled={click === null}
-      onClick={() => (click === null ? point() : board.click(click))}
-      onMouseEnter={point}
-      onFocus={point}
-    >
-      <small>{chip.alias === null ? from : `${from} as ${chip.alias}`}</small>
-      {FATE_SIGNS[fate]}
-      <span>{(isAlone ? (batch?.name ?? chip.signers) : batch?.sign) ?? "–"}</span>
-    </button>
-  );
-}
-
-function promiseOf({ click, isLie, others }: Chip): string {
-  if (click === null) return "";
-  const together = others === 0 ? "" : `, and ${others} more of this kind from the same sender`;
-  if ("add" in click && click.add.kind !== "omit") return `Click to ${click.add.kind} it${together}.`;
-  if (isLie) return "Click to take it back.";
-  return "Click to take back your move.";
+/** A message that leaves its slot becomes another element. This gives it the focus back. */
+function useKeptFocus() {
+  const table = useRef<HTMLTableElement>(null);
+  const focused = (document.activeElement as HTMLElement | null)?.dataset["message"];
+  useLayoutEffect(() => {
+    if (focused === undefined) return;
+    table.current?.querySelector<HTMLElement>(`[data-message="${CSS.escape(focused)}"]`)?.focus({ preventScroll: true });
+  });
+  return table;
 }
 
 /** The arrow keys lead from cell to cell, so that nobody needs a hundred Tabs. */

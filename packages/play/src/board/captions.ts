@@ -1,0 +1,161 @@
+import { capital, groupBy, listed, replicasDo, truthy } from "@bft/core";
+import type { Cell, Difference, Picture } from "@bft/sim/board";
+import type { Retrial } from "./own.js";
+
+/** The large sentence above the board, and the smaller one below it. `lead` has the colour of `tone`. */
+export type Caption = Readonly<{ tone: "plain" | "good" | "bad"; lead: string; text: string; detail: string }>;
+
+/** A picture, and how it has come about. */
+export interface Scene {
+  readonly picture: Picture;
+  readonly moves: readonly unknown[];
+  /** The moves are played with the rule. */
+  readonly isWhole: boolean;
+  readonly isSolution: boolean;
+  readonly difference: Difference | null;
+}
+
+/** What the board is about. `had` names the violation of the untouched transcript, and `headline` is its story's. */
+export type Topic = Readonly<
+  { kind: "level" | "free" } | { kind: "finding"; retrial: Retrial | undefined; had: string | null; headline: string | undefined }
+>;
+
+export function isForked({ picture, isWhole }: Scene): boolean {
+  return !isWhole && picture.verdict.checker === "agreement";
+}
+
+export function captionOf(scene: Scene, topic: Topic): Caption {
+  if (topic.kind === "finding") return findingCaption(scene, topic);
+  const { picture, isWhole, isSolution, difference, moves } = scene;
+  const { checker, text } = picture.verdict;
+  if (isForked(scene)) {
+    if (topic.kind === "free") return { tone: "bad", lead: "A fork!", text: forkText(picture), detail: "" };
+    if (isSolution)
+      return {
+        tone: "plain",
+        lead: "",
+        text: forkText(picture),
+        detail: "That is a fork. Start over to win the level yourself.",
+      };
+    return {
+      tone: "good",
+      lead: "You win!",
+      text: forkText(picture),
+      detail: "That is a fork. Now put the rule back, and see what stops the same moves.",
+    };
+  }
+  if (checker !== null) return { tone: "bad", lead: text, text: "", detail: "" };
+  if (isWhole) {
+    const detail =
+      difference === null ? "These moves don't reach the rule." : `In the green frame, ${differenceText(picture, difference)}`;
+    return { tone: "good", lead: "With the rule, there is no fork.", text: seatText(picture), detail };
+  }
+  const detail = moves.length === 0 ? "This is the run without your moves." : "";
+  return { tone: "plain", lead: "", text: seatText(picture), detail };
+}
+
+/** Null unless the batch is one person's request for the seat. */
+export function personIn({ batches }: Picture, batch: number): string | null {
+  return /^set seat (\w+)$/.exec(batches[batch]?.operations ?? "")?.[1] ?? null;
+}
+
+/** The correct replicas, by what each has executed. */
+function sidesOf({ endings, liars }: Picture) {
+  const correct = [...endings.entries()].filter(([id]) => !liars.includes(id));
+  const executions = correct.flatMap(([id, { executed }]) => executed.map((batch) => ({ id, batch })));
+  const sides = [...groupBy(executions, ({ batch }) => batch)].map(([batch, all]) => ({ batch, ids: all.map(({ id }) => id) }));
+  return { sides, idle: correct.flatMap(([id, { executed }]) => (executed.length === 0 ? id : [])) };
+}
+
+function sideText(
+  picture: Picture,
+  { batch, ids }: Readonly<{ batch: number; ids: readonly number[] }>,
+  seat = "the seat",
+): string {
+  const person = personIn(picture, batch);
+  if (person !== null) return `${replicasDo(ids, "give")} ${seat} to ${person}`;
+  return `${replicasDo(ids, "execute")} ${picture.batches[batch]?.operations}`;
+}
+
+function seatText(picture: Picture): string {
+  const { sides, idle } = sidesOf(picture);
+  if (sides.length === 0) return `Nobody gets the seat${picture.verdict.isPending ? " yet" : ""}.`;
+  const given = capital(listed(sides.map((side) => sideText(picture, side))));
+  return idle.length === 0 ? `${given}.` : `${given}. ${capital(replicasDo(idle, "have", "has"))} not decided.`;
+}
+
+function forkText(picture: Picture): string {
+  const { sides } = sidesOf(picture);
+  const isSoldTwice = sides.every(({ batch }) => personIn(picture, batch) !== null);
+  const texts = sides.map((side) => sideText(picture, side, isSoldTwice ? "it" : "the seat"));
+  return `${isSoldTwice ? "The seat is sold twice" : "The replicas disagree"}: ${texts.join(", but ")}.`;
+}
+
+/** What the replica does in place of the step that the rule changes, or the first thing in its card that prevents it. */
+function differenceText(picture: Picture, { view, replica, message, batch }: Difference): string {
+  const rows = picture.views.find((each) => each.view === view)?.rows ?? [];
+  const cells = rows.map(({ label, cells }) => ({ label, cell: cells[replica] as Cell }));
+  const index = rows.findIndex((row) => row.message === message);
+  const instead = stepIn(picture, replica, message, cells[index]?.cell);
+  if (instead !== null) return `${instead}.`;
+  const isPerson = picture.batches.some(({ name }, each) => name === batch && personIn(picture, each) !== null);
+  const execution = isPerson ? `give the seat to ${batch}` : `execute ${batch}`;
+  const step = message === null ? execution : `send its ${truthy([message, batch]).join(" for ")}`;
+  const refusals = cells.flatMap(({ label, cell }) => refusalIn(label, cell) ?? []);
+  const lacks = cells.slice(0, index < 0 ? rows.length : index).flatMap(({ label, cell }) => lackIn(label, cell) ?? []);
+  return `replica ${replica} doesn't ${step}. ${refusals[0] ?? lacks[0] ?? ""}`.trim();
+}
+
+/** Null if the replica neither sends nor executes anything in this cell. */
+function stepIn(picture: Picture, replica: number, message: string | null, cell: Cell | undefined): string | null {
+  const [batch] = cell?.executed ?? [];
+  if (batch !== undefined) return `${sideText(picture, { batch, ids: [replica] })} instead`;
+  const own = cell?.chips.find(({ fate }) => fate === "own");
+  if (own === undefined) return null;
+  const name = picture.batches[own.batch ?? -1]?.name;
+  if (name === undefined) return `replica ${replica} sends another ${message}`;
+  return own.isReport
+    ? `the ${message} of replica ${replica} reports ${name}`
+    : `replica ${replica} sends its ${message} for ${name} instead`;
+}
+
+function refusalIn(label: string, { chips }: Cell): string | null {
+  const chip = chips.find(({ fate }) => fate === "refused" || fate === "unvoted");
+  return chip === undefined
+    ? null
+    : `The ${label} message from replica ${chip.from} ${chip.fate === "refused" ? "is " : ""}${chip.why}.`;
+}
+
+function lackIn(label: string, { tally }: Cell): string | null {
+  const needs = tally?.goals[0]?.needs ?? 0;
+  if (tally === null || tally.has >= needs) return null;
+  return `It has ${tally.has} of the ${needs} votes that it needs in the ${label} phase.`;
+}
+
+function findingCaption({ picture, moves }: Scene, { retrial, had, headline }: Extract<Topic, { kind: "finding" }>): Caption {
+  const { violation, isDrawn, isPending } = picture.verdict;
+  const text = isDrawn ? picture.verdict.text : (headline ?? picture.verdict.text);
+  const isRetrial = retrial !== undefined && moves.length === 0;
+  if (violation !== null) {
+    if (!isRetrial) return { tone: "bad", lead: text, text: "", detail: "" };
+    const isSame = violation === retrial.violation;
+    const lead = isSame
+      ? `The ${violation} is still there.`
+      : `In place of the ${retrial.violation}, this run has a ${violation}.`;
+    return { tone: "bad", lead, text: "", detail: text };
+  }
+  if (isPending) return { tone: "plain", lead: "", text, detail: "" };
+  if (isRetrial) return retrialCaption(retrial, text);
+  return {
+    tone: had === null ? "plain" : "good",
+    lead: had === null ? "" : `With your moves, there is no ${had}.`,
+    text,
+    detail: "",
+  };
+}
+
+function retrialCaption({ violation, isUnchecked, stale, search }: Retrial, text: string): Caption {
+  if (isUnchecked) return { tone: "plain", lead: "", text, detail: `This run was not checked for the finding's ${violation}.` };
+  const doubt = stale === null ? "Another attack might still work" : "The attack no longer fits, but a similar one might";
+  return { tone: "good", lead: `The ${violation} is gone from this run.`, text, detail: `${doubt}. Search again: ${search}` };
+}

@@ -1,0 +1,85 @@
+import { distinct, groupBy, idList, truthy } from "@bft/core";
+import type { Cell, Chip, Picture, Tally } from "@bft/sim/board";
+
+// The words in a cell. With them, no colour or shape needs a legend.
+
+/** The number of slots: those of the largest certificate. */
+export function slotsOf({ goals }: Tally): number {
+  return goals.at(-1)?.needs ?? 0;
+}
+
+/** For example `2 of 3 needed`, or `3 of 3` once the slots are full. */
+export function countText(tally: Tally): string {
+  const { has, goals, isStake } = tally;
+  const next = goals.find(({ needs }) => has < needs);
+  const unit = isStake ? "stake " : "";
+  if (next === undefined) return isStake ? `stake ${has}, enough` : `${slotsOf(tally)} of ${slotsOf(tally)}`;
+  return `${unit}${has} of ${next.needs} needed${goals.length > 1 ? ` for “${next.name}”` : ""}`;
+}
+
+/** What the votes are for, unless that is the one proposal which the replica has above them. */
+export function subjectText(
+  { batches }: Picture,
+  { batch, isNil, has }: Tally,
+  proposed: readonly (number | null)[],
+): string | null {
+  if (isNil) return "nil";
+  const isObvious = has === 0 || batch === null || (proposed.length === 1 && proposed[0] === batch);
+  return isObvious ? null : (batches[batch]?.name ?? null);
+}
+
+/** The words beside messages that have no slots. `isSlips` if each message shows its batch by name. */
+export function wordsBeside(picture: Picture, { chips }: Cell, isSlips: boolean): string {
+  const [first] = chips;
+  if (first === undefined) return "";
+  if (!isToldBeside(chips, isSlips)) {
+    const had = chips.filter(({ isInTime, sentTo }) => isInTime && sentTo === null);
+    return isSlips ? `from ${idList(sendersOf(chips))}` : `has ${sendersOf(had).length}`;
+  }
+  if (first.fate !== "own") return `from ${first.from}: ${first.why}`;
+  const sends = first.sentTo === null ? "sends it" : `sends it to ${idList(first.sentTo)}`;
+  return truthy([!isSlips && contentOf(picture, first), sends]).join(", ");
+}
+
+function sendersOf(chips: readonly Chip[]): readonly number[] {
+  return distinct(chips.map(({ from }) => from));
+}
+
+/** A cell with only the replica's own message, or with one lost slip, needs no note. */
+function isToldBeside(chips: readonly Chip[], isSlips: boolean): boolean {
+  return chips.length === 1 && chips.every(({ fate }) => fate === "own" || (isSlips && fate === "lost"));
+}
+
+/** The lines below a cell's messages. */
+export function notesOf(picture: Picture, cell: Cell, isSlips: boolean): readonly string[] {
+  const { chips, tally, remark, isOver } = cell;
+  if (isOver || (tally === null && isToldBeside(chips, isSlips))) return [];
+  const reached = tally?.goals.findLast(({ needs }) => tally.has >= needs);
+  const enough = tally !== null && tally.goals.length > 1 && reached !== undefined && `enough for “${reached.name}”`;
+  const byNote = groupBy(chips, (chip) => noteOn(picture, cell, chip, isSlips));
+  const lines = [...byNote].map(([note, all]) => {
+    // The words beside a single slip name its sender.
+    const isClear = note === "" || (isSlips && chips.length === 1);
+    return isClear ? note : `from ${idList(sendersOf(all))}: ${note}`;
+  });
+  return truthy([enough, remark, ...lines]);
+}
+
+/** A circle has no room for a name. So it gets a note, unless the slots say what it is for. */
+function noteOn(picture: Picture, { tally, chips }: Cell, chip: Chip, isSlips: boolean): string {
+  const { alias, why, fate, sentTo, isReport, batch } = chip;
+  const isNamed = isSlips ? why === null || chips.length === 1 : fate === "lost" || (!isReport && tally?.batch === batch);
+  const parts = truthy([
+    alias !== null && `in the name of ${alias}`,
+    !isNamed && contentOf(picture, chip),
+    why,
+    sentTo !== null && !chip.isCounted && `sent to ${idList(sentTo)}`,
+  ]);
+  return distinct(parts).join(", ");
+}
+
+function contentOf({ batches }: Picture, { batch, isReport }: Chip): string | null {
+  const named = batches[batch ?? -1];
+  if (named === undefined) return null;
+  return `${isReport ? "reports" : "for"} ${named.isEmpty ? named.operations : named.name}`;
+}

@@ -1,0 +1,197 @@
+import { distinct, range } from "@bft/core";
+import type { BoardRow, Cell, Chip, Picture, Tally, ViewRows } from "@bft/sim/board";
+import { personIn } from "../../board/captions.js";
+import { countText, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.js";
+import type { BoardState, Drawn, OpenPlace } from "../../board/state.js";
+
+const COLOURS = 6;
+
+type Props = Readonly<{ board: BoardState; drawn: Drawn; view: ViewRows; row: BoardRow; cell: Cell; replica: number }>;
+
+/** What names no request is grey. */
+export function colourOf({ batches }: Picture, batch: number | null): string {
+  return batch === null || batches[batch]?.isEmpty ? "" : `v${batch % COLOURS}`;
+}
+
+/** What one replica gets in one row: slips or votes, then a few words, then a note on each message that doesn't count. */
+export function BoardCell(props: Props) {
+  const { drawn, view, row, cell, replica } = props;
+  const { picture, difference, place } = drawn;
+  const isChosen = place?.view === view.view && place.label === row.label && place.replica === replica;
+  // If the other run has a row that this one lacks, the last row of the view gets the mark.
+  const markedRow = view.rows.find(({ message }) => message === difference?.message) ?? view.rows.at(-1);
+  const isMarked = difference?.view === view.view && difference.replica === replica && markedRow === row;
+  return (
+    <td class={`${isChosen ? "chosen" : ""} ${isMarked ? "marked" : ""} ${cell.isOver ? "over" : ""}`} data-replica={replica}>
+      {view.rows[0] === row && <b class="phase">Replica {replica}</b>}
+      {(row.role !== "execution" || cell.executed.length > 0) && <small class="phase">{row.label}</small>}
+      <div class="line">
+        {cell.executed.map((batch) => (
+          <Execution {...props} batch={batch} />
+        ))}
+        {cell.tally === null ? <Messages {...props} /> : <Slots {...props} tally={cell.tally} />}
+        <button
+          type="button"
+          class="open"
+          aria-label={`Replica ${replica} at ${row.label} of ${view.label}`}
+          title="Look into this replica"
+          onClick={() => toggle(props, "replica")}
+        >
+          {cell.tally === null ? wordsOf(props) : <Count {...props} tally={cell.tally} />}
+        </button>
+      </div>
+      {notesOf(picture, cell, hasSlips(row)).map((note) => (
+        <small class="note">{note}</small>
+      ))}
+    </td>
+  );
+}
+
+function toggle({ board, view, row, replica }: Props, panel: OpenPlace["panel"]): void {
+  const here = { view: view.view, message: row.message, label: row.label, replica, panel };
+  board.select(JSON.stringify(board.place) === JSON.stringify(here) ? null : here);
+}
+
+/** As in the chapters, a proposal is a slip of paper, and a vote is a circle. So is what many replicas send at once. */
+function hasSlips(row: BoardRow): boolean {
+  if (row.role !== "other") return isForLeader(row);
+  return row.cells.every(({ chips }) => distinct(chips.map(({ from }) => from)).length <= 1);
+}
+
+function isForLeader({ role }: BoardRow): boolean {
+  return role === "proposal" || role === "announcement";
+}
+
+/** A liar can send anything. But a cell offers a leader's message only if the liar leads this view. */
+function canLie({ board, drawn: { picture }, view, row, cell }: Props): boolean {
+  const hasSender = isForLeader(row) && view.leader !== null ? picture.liars.includes(view.leader) : picture.liars.length > 0;
+  return hasSender && board.offers("lie") && row.role !== "execution" && !row.isAfterFaults && !cell.isOver;
+}
+
+function Execution({ board, drawn: { picture }, batch }: Props & Readonly<{ batch: number }>) {
+  const person = "text" in board.subject.setup ? null : personIn(picture, batch);
+  const text = person === null ? `executes ${picture.batches[batch]?.name}` : `${person} gets the seat`;
+  return <b class={`executed ${colourOf(picture, batch)}`}>{text}</b>;
+}
+
+function Messages(props: Props) {
+  const { cell, row } = props;
+  return (
+    <>
+      {cell.chips.map((chip) => (
+        <Message {...props} chip={chip} />
+      ))}
+      {canLie(props) && <LieButton {...props} hasWord={hasSlips(row) && cell.chips.length === 0} />}
+    </>
+  );
+}
+
+/** The votes that count fill the slots. A lost vote lies in a slot that it leaves empty, and all others lie outside. */
+function Slots(props: Props & Readonly<{ tally: Tally }>) {
+  const { tally, cell, view } = props;
+  const { proposal, isStake, has } = tally;
+  const counted = cell.chips.filter(({ isCounted }) => isCounted);
+  const isFull = has >= slotsOf(tally);
+  // Stakes differ, so nobody can say how many more votes it takes.
+  const room = isStake ? counted.length + Number(!isFull) : slotsOf(tally) - Number(proposal !== null);
+  const lost = cell.chips.filter(({ fate, isCounted }) => !isCounted && (fate === "lost" || fate === "resent"));
+  const inside = [...counted, ...lost].slice(0, room);
+  const isLieInside = canLie(props) && inside.length < room;
+  const proposalRow = view.rows.find(({ role }) => role === "proposal");
+  return (
+    <>
+      <span class={`slots ${isFull ? "full" : ""}`}>
+        {proposal !== null && (
+          <i
+            class={`proposal ${proposal.from === null ? "socket" : colourOf(props.drawn.picture, tally.batch)}`}
+            title={`The ${proposalRow?.label} counts as a vote`}
+          >
+            {proposal.from}
+          </i>
+        )}
+        {inside.map((chip) => (
+          <Message {...props} chip={chip} />
+        ))}
+        {isLieInside && <LieButton {...props} hasWord={false} />}
+        {range(room - inside.length - Number(isLieInside)).map(() => (
+          <i class="socket" />
+        ))}
+      </span>
+      {cell.chips.map((chip) => !inside.includes(chip) && <Message {...props} chip={chip} />)}
+      {canLie(props) && !isLieInside && <LieButton {...props} hasWord={false} />}
+    </>
+  );
+}
+
+function Count({ drawn: { picture }, view, replica, tally }: Props & Readonly<{ tally: Tally }>) {
+  const proposals = view.rows.find(({ role }) => role === "proposal")?.cells[replica]?.chips ?? [];
+  const proposed = proposals.flatMap(({ fate, batch }) => (fate === "lost" ? [] : [batch]));
+  const subject = subjectText(picture, tally, proposed);
+  const isFull = tally.has >= slotsOf(tally);
+  const tone = isFull ? "full" : tally.has > 0 ? "short" : "";
+  return (
+    <span class={`count ${tone}`}>
+      {subject !== null && `${subject}: `}
+      {countText(tally)}
+      {isFull && " ✓"}
+    </span>
+  );
+}
+
+function wordsOf({ drawn, cell, row, view, replica }: Props): string {
+  const above = view.rows[view.rows.indexOf(row) - 1]?.cells[replica];
+  if (cell.isOver) return cell.chips.length === 0 && above?.isOver ? "" : "has already decided";
+  if (cell.chips.length > 0 || !isForLeader(row)) return wordsBeside(drawn.picture, cell, hasSlips(row));
+  return view.leader === replica ? "sends none" : "gets none";
+}
+
+function LieButton(props: Props & Readonly<{ hasWord: boolean }>) {
+  const { replica, row, view, hasWord } = props;
+  return (
+    <button
+      type="button"
+      class={`add-lie ${hasWord ? "slip" : ""}`}
+      aria-label={`Lie to replica ${replica}: ${row.label} of ${view.label}`}
+      title={`Send replica ${replica} a lie`}
+      onClick={() => toggle(props, "lie")}
+    >
+      {hasWord ? "+ lie" : "+"}
+    </button>
+  );
+}
+
+function Message({ board, drawn: { picture }, view, row, cell, replica, chip }: Props & Readonly<{ chip: Chip }>) {
+  const { from, fate, click, isLie, isInTime } = chip;
+  const about = `${chip.text} ${promiseOf(chip)}`.trim();
+  const isSlip = hasSlips(row);
+  const shape = isSlip ? "slip" : row.role === "first-vote" ? "ring" : "disc";
+  const isPointed = board.pointed.some(
+    (each) => each.view === view.view && each.kind === row.message && each.from === from && each.to === replica,
+  );
+  const isIdle = cell.tally === null ? !isInTime || cell.isOver : !chip.isCounted;
+  const point = () => board.set({ about });
+  return (
+    <button
+      type="button"
+      class={`message ${shape} ${fate} ${colourOf(picture, chip.batch)} ${isIdle ? "idle" : ""} ${isLie ? "lie" : ""} ${isPointed ? "pointed" : ""}`}
+      data-from={from}
+      data-message={`${view.view} ${row.label} ${replica} ${cell.chips.indexOf(chip)}`}
+      aria-label={about}
+      aria-disabled={click === null}
+      onClick={() => (click === null ? point() : board.click(click))}
+      onMouseEnter={point}
+      onMouseLeave={() => board.set({ about: "" })}
+      onFocus={point}
+    >
+      {isSlip ? (picture.batches[chip.batch ?? -1]?.name ?? chip.signers ?? row.message) : (chip.alias ?? from)}
+    </button>
+  );
+}
+
+function promiseOf({ click, isLie, others }: Chip): string {
+  if (click === null) return "";
+  const together = others === 0 ? "" : `, and ${others} more of this kind from the same sender`;
+  if ("add" in click && click.add.kind !== "omit") return `Click to ${click.add.kind} it${together}.`;
+  if (isLie) return "Click to take it back.";
+  return "Click to take back your move.";
+}

@@ -1,0 +1,141 @@
+import { distinct } from "@bft/core";
+import type { Execution } from "../story/notes.js";
+import type { Chips } from "./chips.js";
+import { outcomeOf } from "./fates.js";
+import type { Cell, Tally } from "./picture.js";
+import type { BoardRun, Shown } from "./run.js";
+import { type Arrival, type Count, Counter } from "./tally.js";
+import { isAddressedTo } from "./thresholds.js";
+
+/** The messages of one row, and those of all rows of the same kind and view. */
+export type RowContents = Readonly<{ message: string; inRow: readonly Shown[]; ofKind: readonly Shown[] }>;
+
+/** Makes the cells of one replica in one view, from the top down. */
+export class Column {
+  readonly #run: BoardRun;
+  readonly #chips: Chips;
+  readonly #view: number;
+  readonly #replica: number;
+  readonly #above: (Cell & Readonly<{ message: string }>)[] = [];
+  /** Those that the replica has made or accepted. */
+  readonly #proposals: Shown[] = [];
+
+  constructor(run: BoardRun, chips: Chips, view: number, replica: number) {
+    this.#run = run;
+    this.#chips = chips;
+    this.#view = view;
+    this.#replica = replica;
+  }
+
+  add(contents: RowContents): Cell {
+    const { message, inRow } = contents;
+    const arrivals = inRow
+      .filter((shown) => this.#isMeantForIt(shown))
+      .map((shown) => ({ shown, outcome: outcomeOf(this.#run, shown, this.#replica) }));
+    const isOver = this.#hasDecidedBefore(arrivals);
+    const count = isOver || !this.#collects(message, arrivals) ? null : this.#count(message, arrivals);
+    const accepted = arrivals.filter(({ shown, outcome }) => shown.saying.phase === 0 && outcome.isInTime);
+    this.#proposals.push(...accepted.map(({ shown }) => shown));
+    const tally = count?.tally ?? null;
+    const cell: Cell = {
+      chips: arrivals.map((each) => this.#chips.chipOf(each, this.#replica, count)).sort((a, b) => a.from - b.from),
+      executed: [],
+      tally,
+      isOver,
+      remark: tally && this.#whyNotEnough(message, tally, arrivals),
+      ...this.#timeOf(contents, arrivals),
+    };
+    this.#above.push({ ...cell, message });
+    return cell;
+  }
+
+  /** @param executions those of all replicas in this view */
+  addExecutions(executions: readonly Execution[]): Cell {
+    const own = executions.filter(({ replica }) => replica === this.#replica);
+    return {
+      chips: [],
+      executed: distinct(own.map(({ digest }) => this.#run.batches.indexOf(digest))),
+      tally: null,
+      isOver: false,
+      remark: null,
+      tick: Math.max(own.at(-1)?.tick ?? Math.max(...executions.map(({ tick }) => tick)), this.#lastTick()),
+      moment: this.#above.at(-1)?.moment ?? { replica: this.#replica, view: this.#view, message: null, heard: 0 },
+    };
+  }
+
+  /** What a liar hears doesn't matter, because it knows all messages. */
+  #isMeantForIt({ letter }: Shown): boolean {
+    const replica = this.#replica;
+    const isAddressed = letter.from === replica || letter.to.has(replica) || letter.taken.has(replica);
+    return isAddressed && !this.#run.liars.includes(replica);
+  }
+
+  #heardAt({ letter }: Shown): number | undefined {
+    return letter.from === this.#replica ? letter.tick : letter.taken.get(this.#replica);
+  }
+
+  /** Whether the replica has executed the board's number before all these proposals or votes, and takes no part. */
+  #hasDecidedBefore(arrivals: readonly Arrival[]): boolean {
+    const run = this.#run;
+    const execution = run.executions.findLast(({ replica }) => replica === this.#replica);
+    if (execution === undefined) return false;
+    if (arrivals.length === 0) return run.viewOf(execution) < this.#view;
+    return arrivals.every(({ shown }) => {
+      const isLater = (this.#heardAt(shown) ?? shown.letter.tick) > execution.tick;
+      return isLater && shown.letter.from !== this.#replica && shown.saying.seq === run.seq;
+    });
+  }
+
+  /** In many protocols, only one replica gets the votes. The others have no slots for them. */
+  #collects(kind: string, arrivals: readonly Arrival[]): boolean {
+    const run = this.#run;
+    if (run.liars.includes(this.#replica)) return false;
+    const isCorrect = ({ letter }: Shown) => run.correct.includes(letter.from);
+    if (arrivals.some(({ shown }) => isCorrect(shown) && isAddressedTo(shown, this.#replica))) return true;
+    const sent = run.shown.filter((each) => each.saying.kind === kind && isCorrect(each));
+    return sent.length === 0 ? arrivals.length > 0 : sent.every(({ letter }) => letter.isBroadcast);
+  }
+
+  #count(kind: string, arrivals: readonly Arrival[]): Count {
+    return new Counter(this.#run, kind, this.#replica, this.#proposals).count(arrivals);
+  }
+
+  /** Full slots promise the next step. If the replica doesn't take it, this says what it lacks from an earlier phase. */
+  #whyNotEnough(kind: string, tally: Tally, arrivals: readonly Arrival[]): string | null {
+    const { protocol, executions, batches } = this.#run;
+    const phases: readonly string[] = protocol.plain?.module.phases ?? [];
+    if (!isFull(tally) || tally.batch === null || !phases.includes(kind)) return null;
+    const isSame = (digest: string | null) => digest !== null && batches.isAt(digest, tally.batch);
+    const hasExecuted = executions.some(({ replica, digest }) => replica === this.#replica && isSame(digest));
+    const hasVoted = arrivals.some(({ shown, outcome }) => outcome.fate === "own" && isSame(shown.saying.digest));
+    if (hasExecuted || hasVoted) return null;
+    if (!this.#proposals.some(({ saying }) => isSame(saying.digest))) return `but it has accepted no such ${phases[0]}`;
+    const lacking = this.#above.find((each) => phases.includes(each.message) && each.tally !== null && !isFull(each.tally));
+    return lacking === undefined ? null : `but it has too few votes in the ${lacking.message} phase`;
+  }
+
+  #lastTick(): number {
+    return this.#above.at(-1)?.tick ?? 0;
+  }
+
+  /** A cell shows its replica once that has the messages of this row, and those of the rows above. */
+  #timeOf({ message, inRow, ofKind }: RowContents, arrivals: readonly Arrival[]): Pick<Cell, "tick" | "moment"> {
+    const { recording, beginnings } = this.#run;
+    const delivered = arrivals.filter(({ outcome: { fate } }) => fate !== "lost" && fate !== "resent");
+    const ticks = delivered.flatMap(({ shown }) => this.#heardAt(shown) ?? []);
+    const first = inRow[0]?.letter.tick;
+    // All replicas have started before anything happens.
+    const started = recording.statesOf(this.#replica)[0]?.tick ?? 0;
+    const tick = Math.max(started, first ?? beginnings.get(this.#view)?.tick ?? 0, ...ticks);
+    const above = this.#above.at(-1);
+    if (above !== undefined && (above.tick > tick || first === undefined))
+      return { tick: Math.max(above.tick, tick), moment: above.moment };
+    const inOtherRows = ofKind.filter((each) => !inRow.includes(each) && (this.#heardAt(each) ?? Number.NaN) <= tick);
+    const heard = ticks.length + inOtherRows.length;
+    return { tick, moment: { view: this.#view, replica: this.#replica, message: first === undefined ? null : message, heard } };
+  }
+}
+
+function isFull({ has, goals }: Tally): boolean {
+  return goals.some(({ needs }) => has >= needs);
+}
