@@ -67,10 +67,20 @@ async function pictureOfPlay() {
     await setTimeout(1_600);
     await page.keyboard.press("Space");
     await page.screenshot({ path: path.join(folder, "play.png") });
-    await page.setViewport({ width: 1280, height: 560, deviceScaleFactor: 2 });
+    await page.setViewport({ width: 1280, height: 720, deviceScaleFactor: 2 });
     await page.evaluate('location.hash = "#board=no-commit-phase"');
-    await page.locator(".desk .show-me").click();
-    await page.waitForSelector(".outcome.alarm");
+    for (const [row, from, to] of [
+      ["pre-prepare", 0, 3],
+      ["prepare", 1, 2],
+      ["prepare", 2, 1],
+    ]) {
+      const message = `[data-row="0 ${row}"] [data-replica="${to}"] [data-from="${from}"]`;
+      await page.locator(message).click();
+      await page.waitForSelector(`${message}.lost`);
+    }
+    await page.mouse.move(0, 0);
+    await page.evaluate("document.activeElement.blur()");
+    await page.waitForFunction("document.querySelector('.about').textContent.startsWith('Each circle')");
     await page.screenshot({ path: path.join(folder, "board.png") });
   } finally {
     await browser.close();

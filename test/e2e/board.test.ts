@@ -1,4 +1,5 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "chai";
@@ -12,12 +13,13 @@ type Step = Readonly<{ row: string; from: number; to: number } | { row: string; 
 const lose = (row: string, from: number, ...to: number[]): Step[] => to.map((each) => ({ row, from, to: each }));
 const lie = (row: string, to: number[], choices = {}): Step[] => [{ row, to, choices }];
 const BOB = { for: "Bob" };
+const AS_2 = { "in the name of": "2" };
 const SPLIT = [...lie("0 pre-prepare", [1]), ...lie("0 pre-prepare", [2, 3], BOB), ...lie("0 commit", [2], BOB)];
 
 const WINS: Readonly<Record<string, readonly Step[][]>> = {
-  "three-replicas": [lie("0 pre-prepare", [1]), lie("0 pre-prepare", [2], BOB), lie("0 commit", [1]), lie("0 commit", [2], BOB)],
-  "trust-the-primary": [lie("0 commit", [1], { message: "decided" }), lie("0 commit", [2], { message: "decided", batch: "Bob" })],
-  "no-signatures": [SPLIT, lie("0 prepare", [1], { name: "2" }), lie("0 commit", [1]), lie("0 commit", [1], { name: "2" })],
+  "three-replicas": [lie("0 pre-prepare", [1]), lie("0 pre-prepare", [2], BOB), lie("0 commit", [1]), lie("0 commit", [2])],
+  "trust-the-primary": [lie("0 decided", [1]), lie("0 decided", [2], BOB)],
+  "no-signatures": [SPLIT, lie("0 prepare", [1], AS_2), lie("0 commit", [1]), lie("0 commit", [1], AS_2)],
   "no-commit-phase": [lose("0 pre-prepare", 0, 3), lose("0 prepare", 1, 2), lose("0 prepare", 2, 1)],
   "empty-view-change": [lose("0 pre-prepare", 0, 3), lose("0 commit", 0, 1, 2)],
   "few-commits": [
@@ -27,14 +29,14 @@ const WINS: Readonly<Record<string, readonly Step[][]>> = {
   "few-prepares": [SPLIT, lie("1 commit", [1])],
   "primary-counts-twice": [SPLIT, lie("0 prepare", [1]), lie("1 prepare", [1, 3]), lie("1 commit", [1])],
   "trust-new-primary": [
-    [...lose("0 commit", 0, 2, 3), ...lie("1 view-change", [2, 3], { message: "new-view" })],
+    [...lose("0 commit", 0, 2, 3), ...lie("1 new-view", [2, 3])],
     [...lie("1 pre-prepare", [2, 3], BOB), ...lie("1 commit", [2], BOB)],
   ],
   dbft: [lose("0 prepare-request", 1, 0), lose("0 prepare-response", 1, 2, 3)],
   zyzzyva: [
     lie("0 order-request", [0, 3]),
     [...lie("1 view-change", [2]), ...lose("1 response", 2, 0, 3), ...lie("1 response", [2], BOB)],
-    lie("2 view-change", [3], { certified: "batch Alice, certificate Alice, view 0, signed by 0, 3, 1" }),
+    lie("2 view-change", [3], { "it reports the certificate": "batch Alice, certificate Alice, view 0, signed by 0, 3, 1" }),
     [...lie("2 response", [0, 3]), ...lie("2 local-commit", [3])],
   ],
 };
@@ -61,7 +63,11 @@ describe("the board in a browser @long", () => {
       const create = URL.createObjectURL;
       URL.createObjectURL = (blob) => { if (blob.type !== "text/javascript") globalThis.saved = blob; return create(blob); };`);
   });
-  afterEach(() => expect(complaints.splice(0)).to.deep.equal([]));
+  afterEach(async () => {
+    await page.evaluate("localStorage.clear()");
+    await page.setViewport({ width: 1280, height: 720 });
+    expect(complaints.splice(0)).to.deep.equal([]);
+  });
   after(async () => {
     await browser?.close();
     await lab.close();
@@ -72,6 +78,7 @@ describe("the board in a browser @long", () => {
     await page.waitForSelector('.cells[aria-busy="false"]');
   }
   async function open(file: string, address = ""): Promise<void> {
+    await page.goto("about:blank");
     await page.goto(pathToFileURL(join(lab.dir, file)).href + address);
     await settled();
   }
@@ -92,9 +99,9 @@ describe("the board in a browser @long", () => {
   async function carryOut(step: Step): Promise<void> {
     if ("from" in step) return click(`${cell(step.row, step.to)} [data-from="${step.from}"]`);
     const [first, ...others] = step.to;
-    await click(`${cell(step.row, first)} .open`);
+    await click(`${cell(step.row, first)} .add-lie`);
     for (const [label, text] of Object.entries(step.choices)) await choose(label, text);
-    for (const id of others) await choose("to", id);
+    for (const id of others) await choose("to replica", id);
     await click(".tell");
   }
 
@@ -102,9 +109,10 @@ describe("the board in a browser @long", () => {
     it(`${name} is won by clicks, which fail once the rule is back`, async () => {
       await open("bft-play.html", `#board=${name}`);
       for (const step of steps.flat()) await carryOut(step);
-      expect(await textOf(".outcome")).to.match(/^A fork: .* You win!$/);
+      expect(await textOf(".outcome")).to.match(/^You win! The seat is sold twice: /);
+      expect(await textOf(".level-name")).to.include("won");
       await click(".switch");
-      expect(await textOf(".outcome")).to.match(/^With the rule: Replica/);
+      expect(await textOf(".outcome")).to.match(/^With the rule, there is no fork\. Replica/);
       expect(await page.$$(".marked")).to.have.lengthOf(1);
     });
 
@@ -115,7 +123,6 @@ describe("the board in a browser @long", () => {
     await click(".switch");
     await page.waitForSelector(".unvoted");
     const hidden = await page.evaluate("((p) => p.scrollHeight - p.clientHeight)(document.querySelector('.outcome'))");
-    await page.setViewport({ width: 1280, height: 720 });
     expect(hidden).to.equal(0);
   });
 
@@ -129,6 +136,9 @@ describe("the board in a browser @long", () => {
       }
       await page.keyboard.press("Enter");
       await settled();
+      expect(await page.evaluate(`document.activeElement.matches('${selector}')`), "the lost message keeps the focus").to.equal(
+        true,
+      );
     }
     expect(await textOf(".outcome")).to.include("You win!");
     await lab.ok("new", "protocol", "lesson.ts", "--like", "no-commit-phase");
@@ -147,6 +157,87 @@ describe("the board in a browser @long", () => {
     expect(await textOf(".outcome")).not.to.include("fork");
   });
 
+  it("a level remembers its moves and its win, but Show me wins nothing", async () => {
+    const visit = (level: number) => click(`.level-marks a:nth-child(${level})`);
+    await open("bft-play.html", "#board=no-commit-phase");
+    for (const step of (WINS["no-commit-phase"] ?? []).flat()) await carryOut(step);
+    await visit(2);
+    await click(".show-me");
+    await page.reload();
+    await settled();
+    expect(await textOf(".outcome")).to.match(/^The seat is sold twice/);
+    await visit(1);
+    expect(await page.$$(".moves li")).to.have.lengthOf(3);
+    await click(".start-over");
+    await open("bft-play.html", "#board=no-commit-phase");
+    await click(".level-name");
+    expect(await page.$$(".moves li")).to.have.lengthOf(0);
+    expect(await textOf(".level-list")).to.match(
+      /^1No commit phase[^2]*won2Empty view change[^✓]*\?3 moves3Three replicas[^✓]*$/,
+    );
+  });
+
+  it("a level offers only the moves that have been introduced, and keeps variables behind a click", async () => {
+    const visibleText = () => page.evaluate("document.querySelector('.inspector').innerText");
+    await open("bft-play.html", "#board=empty-view-change");
+    await click(`${cell("0 prepare", 2)} .open`);
+    expect(await page.$$(".add-lie, .actions")).to.have.lengthOf(0);
+    expect(await visibleText())
+      .to.include("has given the seat to nobody")
+      .and.not.include("isActive");
+    await click(".inspector summary");
+    expect(await visibleText()).to.include("isActive");
+    await open("bft-play.html", "#board=dbft");
+    await click(`${cell("0 prepare-request", 2)} .open`);
+    await click("::-p-text(Time out now)");
+    expect(await textOf(cell("0 timeout", 2))).to.include("gives up on view 0");
+  });
+
+  it("the board works in a browser that refuses to change the address, or to store anything", async () => {
+    await open("bft-play.html", "#board=no-commit-phase");
+    await page.evaluate(
+      `history.replaceState = Storage.prototype.setItem = () => { throw new DOMException("", "SecurityError"); }`,
+    );
+    for (const step of (WINS["no-commit-phase"] ?? []).flat()) await carryOut(step);
+    expect(await textOf(".outcome")).to.include("You win!");
+    await page.evaluate("delete history.replaceState");
+    await page.waitForFunction("location.hash.split('lose').length === 4");
+    for (const level of [2, 1]) await click(`.level-marks a:nth-child(${level})`);
+    expect(await page.$$(".moves li")).to.have.lengthOf(3);
+  });
+
+  it("on a phone, each level has its task and its hints in sight, and its attack fits the width", async () => {
+    const isInSight = (selector: string) =>
+      page.evaluate(
+        `((box) => box.top >= 0 && box.bottom <= innerHeight)(document.querySelector("${selector}").getBoundingClientRect())`,
+      );
+    await page.setViewport({ width: 390, height: 844 });
+    for (const name of Object.keys(WINS)) {
+      await open("bft-play.html", `#board=${name}`);
+      await click(".hint-button");
+      for (const selector of [".task", ".outcome", ".tip", ".tools"])
+        expect(await isInSight(selector), `${name}: ${selector}`).to.equal(true);
+      await click(".show-me");
+      const overflow = "((field) => field.scrollWidth - field.clientWidth)(document.querySelector('.field'))";
+      expect(await page.evaluate(overflow), name).to.equal(0);
+      await page.evaluate("scrollTo(0, 400)");
+      expect(await isInSight(".outcome"), name).to.equal(true);
+    }
+  });
+
+  it("the board has no serious accessibility problems, light or dark", async () => {
+    await open("bft-play.html", "#board=primary-counts-twice");
+    await click(".show-me");
+    await click(`${cell("0 commit", 3)} .add-lie`);
+    await page.evaluate(readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8"));
+    for (const theme of ["light", "dark"]) {
+      await page.evaluate(`document.documentElement.className = "${theme}"`);
+      const serious =
+        "violations.filter(({ impact }) => /serious|critical/.test(impact)).map(({ id, nodes }) => id + nodes[0].html)";
+      expect(await page.evaluate(`axe.run({ preload: false }).then(({ violations }) => ${serious})`), theme).to.deep.equal([]);
+    }
+  });
+
   it("a finding opens with its story, takes moves, and is shared as one file", async () => {
     await lab.ok("flaws", "zyzzyva", "--page", "flaw.html");
     await open("flaw.html");
@@ -155,7 +246,7 @@ describe("the board in a browser @long", () => {
     expect(await page.$$(".pointed")).not.to.be.empty;
     await click(`${cell("2 view-change", 3)} .lie`);
     const outcome = await textOf(".outcome");
-    expect(outcome).not.to.include("fork");
+    expect(outcome).to.include("With your moves, there is no fork.");
     await saved(".share", "shared.html");
     await open("shared.html");
     expect(await textOf(".outcome")).to.equal(outcome);
@@ -164,15 +255,28 @@ describe("the board in a browser @long", () => {
     const repaired = ["--protocol", "./.bft-sim/latest/zyzzyva-repaired.ts", "--output", "repaired.html", "--no-open"];
     expect(await lab.ok("play", ".bft-sim/latest/zyzzyva.txt", ...repaired)).to.include("no longer applies");
     await open("repaired.html");
-    expect(await textOf(".outcome")).to.match(/no longer fit/);
+    expect(await textOf(".outcome")).to.match(
+      /^The fork is gone from this run\. .*no longer fits.*: bft test \S+zyzzyva-repaired\.ts$/,
+    );
+    await lab.ok(
+      "play",
+      ".bft-sim/latest/zyzzyva.txt",
+      "--protocol",
+      "./.bft-sim/latest/zyzzyva.ts",
+      "--output",
+      "same.html",
+      "--no-open",
+    );
+    await open("same.html");
+    expect(await textOf(".outcome")).to.match(/^The fork is still there\./);
   });
 
   it("a template's name opens its board, and the saved run replays on its copy", async () => {
     await lab.ok("play", "simplex", "--output", "simplex.html", "--no-open");
     await open("simplex.html", "#board=own&liar=3");
-    expect(await textOf(".outcome")).to.include("execute Alice");
+    expect(await textOf(".outcome")).to.include("give the seat to Alice");
     await saved(".save", "simplex.txt");
-    expect(await textOf(".tools")).to.include("bft new protocol simplex.ts --like simplex");
+    expect(await textOf(".keeping")).to.include("bft new protocol simplex.ts --like simplex");
     await lab.ok("new", "protocol", "simplex.ts", "--like", "simplex");
     await lab.ok("sim", "replay", "simplex.txt");
   });
@@ -185,24 +289,24 @@ describe("the board in a browser @long", () => {
       const outcome = document.querySelector(".outcome");
       new MutationObserver(() => outcomes.push(outcome.textContent)).observe(outcome, { subtree: true, childList: true, characterData: true });`);
     await click('.message:is(.lost, .resent)[aria-disabled="false"]');
-    await page.waitForFunction("document.querySelector('.sentences') && !document.querySelector('.outcome span')");
+    await page.waitForFunction("document.querySelector('.sentences') && !document.querySelector('.outcome .pending')");
     expect(String(await page.evaluate("outcomes.join()"))).to.include("still judging");
     await click(".undo");
     expect(await textOf(".outcome")).to.equal(headline);
   });
 
-  it("ten replicas fit at 1280x720, and the key has only what is drawn and what a click can still do", async () => {
+  it("ten replicas fit at 1280x720, and the panel has only what is drawn and what a click can still do", async () => {
     await lab.ok("new", "protocol", "ten.ts", "--like", "pbft");
     const script = ["0 ms  kill 0", "1 ms  end of faults; 1, 2, 3, 4, 5, 6, 7, 8, 9 must finish"];
     writeFileSync(join(lab.dir, "ten.txt"), ["protocol: ./ten.ts", "f: 3", "script:", ...script].join("\n"));
     await lab.ok("play", "ten.txt", "--output", "ten.html", "--no-open");
     await open("ten.html");
-    expect(await textOf('[data-row="1 new-view"]')).to.include("with ");
+    expect(await textOf('[data-row="1 new-view"]')).to.include("signed by ");
     expect(await page.evaluate("((field) => field.scrollWidth - field.clientWidth)(document.querySelector('.field'))")).to.equal(
       0,
     );
-    expect(await textOf(".about")).to.include("The faults have ended");
-    expect(await page.$$(".key .executed")).to.have.lengthOf(1);
+    expect(await textOf(".task")).to.include("The faults have ended");
+    expect(await page.$$(".requests .executed")).to.have.lengthOf(1);
   });
 
   it("on a phone, the first screen of a chapter leads to the board", async () => {
@@ -225,9 +329,9 @@ describe("the board in a browser @long", () => {
     await open("endless.html");
     expect(await textOf("h1")).to.equal("</script><img src=x>");
     await click(`${cell("0 prepare-request", 2)} .open`);
-    await page.click(".inspector .tools button");
+    await page.click(".inspector .actions button");
     await page.waitForFunction("document.querySelector('.outcome').textContent.includes('might loop for ever')");
     await click(".undo");
-    expect(await textOf(".outcome")).to.include("execute Alice");
+    expect(await textOf(".outcome")).to.include("give the seat to Alice");
   });
 });

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -311,6 +311,7 @@ describe("bft play @long", () => {
           "[...document.querySelectorAll('.lanes .muted')].map((e) => e.textContent).join(' ')",
         );
         if (chapter === 1) expect(diagram).to.contain("request pre-prepare prepare commit reply");
+        if (chapter === 2) expect(diagram).to.contain("view change new view pre-prepare prepare commit reply");
         for (const [size, { size: count }] of places) expect(count, `positions of the picture at ${size}`).to.equal(1);
       });
 
@@ -324,6 +325,65 @@ describe("bft play @long", () => {
         await page.waitForSelector(".endings");
         expect(await unseen(SMALL)).to.deep.equal([]);
       });
+  });
+
+  it("the Play button begins a chapter, and is disabled while there is nothing to play", async () => {
+    const { page } = await newPage(browser, url);
+    await page.locator('[aria-label="Play"]').click();
+    await page.waitForSelector(".steps li");
+    await page.locator(".chapters button:last-child").click();
+    await page.waitForSelector('[aria-label="Play"]:disabled');
+    await page.close();
+  });
+
+  it("has light and dark colours without light-dark(), which browsers from before 2024 lack", async () => {
+    expect(readFileSync(join(lab.dir, "lesson.html"), "utf8")).not.to.include("light-dark(");
+    const { page } = await newPage(browser, url);
+    const paper = () => page.evaluate("getComputedStyle(document.body).backgroundColor");
+    const [light, dark] = ["rgb(247, 246, 242)", "rgb(15, 20, 25)"];
+    for (const [value, first, second] of [
+      ["light", light, dark],
+      ["dark", dark, light],
+    ] as const) {
+      await page.emulateMediaFeatures([{ name: "prefers-color-scheme", value }]);
+      await page.reload();
+      expect(await paper()).to.equal(first);
+      await page.locator('[aria-label="Light or dark"]').click();
+      expect(await paper()).to.equal(second);
+    }
+    await page.close();
+  });
+
+  it("no string of a user becomes markup, or keeps a page from working", async () => {
+    const hostile = "</SCRIPT ><i id=escaped><!--<script>$&";
+    await lab.ok("new", "protocol", "marked.ts", "--like", "dbft");
+    await lab.ok("new", "lie", "marked-lie");
+    const [protocol, lie] = [join(lab.dir, "marked.ts"), join(lab.dir, "marked-lie.js")];
+    writeFileSync(
+      protocol,
+      readFileSync(protocol, "utf8").replace(': "dBFT 1.0",', () => `: String.raw\`${hostile}\`,`),
+    );
+    appendFileSync(lie, `\nglobalThis.note = ${JSON.stringify(hostile)};\n`);
+    const submit = `0 ms  client 0 submits ${JSON.stringify(`set x ${hostile}`)}`;
+    writeFileSync(
+      join(lab.dir, "marked.txt"),
+      ["protocol: ./marked.ts", "script:", submit, "50 ms  end of faults; none must finish"].join("\n"),
+    );
+    for (const command of [
+      ["play", "--no-open", "--protocol", "./marked.ts", "--behaviour", "./marked-lie.js", "--output"],
+      ["play", "--no-open", "./marked.ts", "--output"],
+      ["play", "--no-open", "marked.txt", "--output"],
+      ["sim", "replay", "marked.txt", "--page"],
+    ]) {
+      await lab.ok(...command, "marked.html");
+      expect(readFileSync(join(lab.dir, "marked.html"), "utf8"), command.join(" ")).not.to.include("<i id=escaped>");
+      const page = await browser.newPage();
+      await page.goto(pathToFileURL(join(lab.dir, "marked.html")).href);
+      await page.waitForSelector(".replica, .cells");
+      expect(await textOf(page, "#app"), command.join(" ")).to.include(hostile);
+      expect(await page.$("#escaped")).to.equal(null);
+      await page.close();
+    }
   });
 
   it("a name of two words books the seat", async () => {

@@ -1,5 +1,6 @@
 export { addressOfBoard } from "./board/address.js";
 export { captionOf } from "./board/captions.js";
+export { countText, notesOf, wordsBeside } from "./board/cell-words.js";
 export {
   attackOn,
   BOARD_LEVELS,

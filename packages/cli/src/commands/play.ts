@@ -25,14 +25,14 @@ export default folderCommand({
   summary: "break a cluster in the browser, and see why it survives or fails",
   description: [
     "The command writes one HTML file and opens it. The page runs a simulated cluster in slow motion, with the same code as a real one. Eight short chapters show what replicas do when one of them crashes or lies. In the ninth, you are the traitor among the Byzantine generals. The file works offline.",
-    "With an argument, the page is a board: you lose messages, fire timers and lie by clicks, and the real code answers. A lesson of bft flaws is a level, in which you break PBFT without one of its rules. A finding opens with its story, and you can change its run. A protocol of one file begins with two requests (docs/board.md).",
+    "With an argument, the page is a board: you lose messages, cause timeouts and lie by clicks, and the real code answers. A lesson of bft flaws is a level, in which you break PBFT without one of its rules. A finding opens with its counterexample, and you can change its run. A protocol of one file begins with two requests (docs/board.md).",
     "With --json: {output}, or {url} with --live.",
   ],
   examples: [
     "bft play # play with a simulated cluster",
     "bft play no-commit-phase # find out why PBFT has a commit phase",
     "bft play fork.txt # change the run of a finding",
-    "bft play fork.txt --protocol ./repaired.ts # play the same moves on another file",
+    "bft play fork.txt --protocol ./fixed.ts # see whether the violation is gone",
     "bft play --chapter 9 # be the traitor",
     "bft play --output lesson.html --no-open # write the file without opening it, for example to share it with students",
     "bft play --protocol hotstuff # play with another protocol",

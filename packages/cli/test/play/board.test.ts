@@ -2,33 +2,13 @@ import { range } from "@bft/core";
 import { Random } from "@bft/lies";
 import { attackOn, BOARD_LEVELS, RULE_LESSONS, wholeOf } from "@bft/play";
 import { parseTranscript, replayOf } from "@bft/sim";
-import type { Board, BoardMove, Position } from "@bft/sim/board";
+import type { Board, Position } from "@bft/sim/board";
 import { expect } from "chai";
-import { boardOf } from "./levels.js";
+import { boardOf, randomMove } from "./levels.js";
 
 function savedVerdict(position: Position): string | null {
   const parsed = parseTranscript(position.transcript());
   return parsed.ok ? (replayOf(parsed.transcript).report.violation?.checker ?? null) : expect.fail(parsed.error);
-}
-
-/** One of the moves that the page offers. */
-function randomMove(position: Position, random: Random): BoardMove | null {
-  const { views, liars } = position.picture;
-  const { view, rows } = random.pick(views);
-  const { chips, tick, moment } = random.pick(random.pick(rows).cells);
-  const { lies, timers, canAct } = position.inspect(moment.replica, tick, view);
-  if (!canAct) return null;
-  if (lies.length > 0 && random.chance(0.6)) {
-    const { message, questions } = random.pick(lies);
-    if (questions.some(({ choices }) => choices.length === 0)) return null;
-    const wording = `${message} {${questions.map(({ choices }) => random.pick(choices).words).join(", ")}}`;
-    return { kind: "lie", view, from: random.pick(liars), to: moment.replica, wording };
-  }
-  const clicks = chips.flatMap(({ click }) => (click !== null && "add" in click ? click.add : []));
-  if (clicks.length > 0 && random.chance(0.7)) return random.pick(clicks);
-  return timers.length > 0 && random.chance(0.6)
-    ? { kind: "fire", timer: random.pick(timers), ...moment }
-    : { kind: "restart", ...moment };
 }
 
 describe("the levels of the board", () => {

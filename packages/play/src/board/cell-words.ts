@@ -38,7 +38,8 @@ export function wordsBeside(picture: Picture, { chips }: Cell, isSlips: boolean)
   }
   if (first.fate !== "own") return `from ${first.from}: ${first.why}`;
   const sends = first.sentTo === null ? "sends it" : `sends it to ${idList(first.sentTo)}`;
-  return truthy([!isSlips && contentOf(picture, first), sends]).join(", ");
+  const isNamed = isSlips || picture.batches[first.batch ?? -1]?.isEmpty;
+  return truthy([!isNamed && contentOf(picture, first), sends]).join(", ");
 }
 
 function sendersOf(chips: readonly Chip[]): readonly number[] {

@@ -31,7 +31,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     question: "Why is there a commit phase?",
     change: "A replica executes as soon as it has enough prepares.",
     answer:
-      "A prepared replica might be the only one, and the next view can begin without it. A quorum of commits shows that so many are prepared that each view change hears of it.",
+      "One replica can have enough prepares while the others don't, and a view change can miss that replica. After three commits, no view change can miss the request.",
     hints: [
       "Let only replica 0 fill its slots for prepares. The next view then knows nothing of Alice.",
       "Lose the pre-prepare to replica 3, and the prepares between replicas 1 and 2.",
@@ -43,9 +43,9 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "empty-view-change",
     title: "Empty view change",
     question: "What must a view change carry?",
-    change: "A view-change doesn't list the requests for which its sender is prepared.",
+    change: "A view-change reports no requests.",
     answer:
-      "A replica might have executed what the others have only prepared. So each view-change carries those requests, with their prepares as proof, and the new primary proposes them again.",
+      "It must report each request for which its sender has enough prepares, because another replica might have executed it. The new primary then proposes it again.",
     hints: [
       "Let only replica 0 get three commits, and watch the next view.",
       "Lose the pre-prepare to replica 3, and the commits from replica 0 to replicas 1 and 2.",
@@ -56,9 +56,9 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "three-replicas",
     title: "Three replicas",
     question: "Why does one liar need four replicas?",
-    change: "There are three replicas, and two are a quorum, as in Paxos.",
+    change: "There are three replicas, and two votes are a quorum.",
     answer:
-      "Among three replicas, two quorums might share only the liar, which votes in both. Among four, a quorum is three, and any two of these share a correct replica.",
+      "Among three replicas, two quorums may have only the liar in common. Among four, two quorums of three votes always share a correct replica, which votes once.",
     hints: [
       "You are the primary, so you can propose Alice to one replica, and Bob to the other.",
       "Send replica 1 a pre-prepare for Alice, and replica 2 one for Bob. Then fill the empty slot in each row of commits.",
@@ -70,7 +70,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "trust-the-primary",
     title: "Trust the primary",
     question: "Why does everybody hear every vote?",
-    change: "Only the primary gets the commits. The others believe it when it says “decided”, as in Paxos.",
+    change: 'Backups count no commits, but believe the primary when it sends "decided".',
     answer:
       "A lying primary can say that all have voted when nobody has. So each replica counts the votes itself, or asks for the signed votes as proof.",
     hints: [
@@ -84,8 +84,9 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "no-signatures",
     title: "No signatures",
     question: "Why are messages signed?",
-    change: "A prepare or commit counts for the name in it, whoever has sent it.",
-    answer: "A liar that can use other names is a whole quorum by itself. With signatures, it has one vote, like everybody else.",
+    change: "A vote counts for the name in it, whoever has sent it.",
+    answer:
+      "A liar that can vote in the names of others is a whole quorum by itself. With signatures, it has one vote, like everybody else.",
     hints: [
       "Propose Bob to replicas 2 and 3, and add your commit. Propose Alice to replica 1.",
       "Replica 1 needs one more prepare and two more commits for Alice. Send them under different names.",
@@ -99,9 +100,9 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "few-prepares",
     title: "Too few prepares",
     question: "Why aren't f+1 prepares enough?",
-    change: "The primary and one backup are enough to prepare a request.",
+    change: "Two prepare votes are enough, instead of three.",
     answer:
-      "Two requests can then prepare in one view, and a view change can't tell which one was executed. Two quorums share a correct replica, which votes only once.",
+      "With f = 1 liar, two votes can be the liar's and just one more. So two requests can get enough prepares, and a view change can't tell which one was executed.",
     hints: [
       "Propose Alice to replica 1 and Bob to the others. Send your commit only to replica 2, which then gives Bob the seat.",
       "In view 1, replica 1 has proofs for both, and repeats its own. Give it your commit for Alice.",
@@ -115,7 +116,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     question: "Why does the primary send no prepare?",
     change: "A prepare of the primary counts, beside its pre-prepare.",
     answer:
-      "The pre-prepare is the primary's vote, so 2f prepares of backups make 2f+1 votes. If the primary counts twice, it needs only one backup for each of two requests.",
+      "The pre-prepare is already the primary's vote. If a lying primary could vote twice, it would need only one backup to prepare a rival request.",
     hints: [
       "Propose Alice to replica 1, and add your prepare. Propose Bob to the others, and send your commit only to replica 2.",
       "In view 1, replica 1 repeats Alice. Send your prepare to replicas 1 and 3, and your commit to replica 1.",
@@ -128,7 +129,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     question: "Why aren't f+1 commits enough?",
     change: "A replica executes after two commits instead of three.",
     answer:
-      "Of f+1 commits, only one is surely from a prepared replica, and a view change can leave that one out. Of 2f+1 commits, f+1 are, and a view change can leave out only f.",
+      "With f = 1 liar, one of two commits can be the liar's. Then just one replica has enough prepares, and a view change can miss it. Three commits prevent that.",
     hints: [
       "You need both kinds of moves. Lose prepares so that only replica 0 has enough, and give it your commit.",
       "Send replica 1 an empty view-change, so that it needn't wait for replica 0. Then give it your prepare and your commit for Bob.",
@@ -139,9 +140,9 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "trust-new-primary",
     title: "Trust the new primary",
     question: "Why do backups check a new primary?",
-    change: "Nobody checks that a new primary repeats what has prepared.",
+    change: "Backups vote for whatever a new primary proposes.",
     answer:
-      "A new primary can lie, too. So its new-view contains the signed view-changes, and each backup computes from them what it must propose, and votes for nothing else.",
+      "A new primary can lie, too. So its new-view must pass on three signed reports (view-changes), and backups check that it proposes the request in those reports.",
     hints: [
       "You lead view 1. First lose commits, so that only replica 0 gives Alice the seat.",
       "Send replicas 2 and 3 a new-view and a pre-prepare for Bob. Then add your commit.",

@@ -2,8 +2,9 @@ import { distinct } from "@bft/core";
 import type { Execution } from "../story/notes.js";
 import type { Chips } from "./chips.js";
 import { outcomeOf } from "./fates.js";
+import { isDown } from "./incidents.js";
 import type { Cell, Tally } from "./picture.js";
-import type { BoardRun, Shown } from "./run.js";
+import { type BoardRun, heardAt, type Shown } from "./run.js";
 import { type Arrival, type Count, Counter } from "./tally.js";
 import { isAddressedTo } from "./thresholds.js";
 
@@ -33,7 +34,9 @@ export class Column {
       .filter((shown) => this.#isMeantForIt(shown))
       .map((shown) => ({ shown, outcome: outcomeOf(this.#run, shown, this.#replica) }));
     const isOver = this.#hasDecidedBefore(arrivals);
-    const count = isOver || !this.#collects(message, arrivals) ? null : this.#count(message, arrivals);
+    const time = this.#timeOf(contents, arrivals);
+    const isAbsent = isDown(this.#run, this.#replica, time.tick + 1) && !arrivals.some(({ outcome }) => outcome.isInTime);
+    const count = isOver || isAbsent || !this.#collects(message, arrivals) ? null : this.#count(message, arrivals);
     const accepted = arrivals.filter(({ shown, outcome }) => shown.saying.phase === 0 && outcome.isInTime);
     this.#proposals.push(...accepted.map(({ shown }) => shown));
     const tally = count?.tally ?? null;
@@ -43,7 +46,7 @@ export class Column {
       tally,
       isOver,
       remark: tally && this.#whyNotEnough(message, tally, arrivals),
-      ...this.#timeOf(contents, arrivals),
+      ...time,
     };
     this.#above.push({ ...cell, message });
     return cell;
@@ -70,10 +73,6 @@ export class Column {
     return isAddressed && !this.#run.liars.includes(replica);
   }
 
-  #heardAt({ letter }: Shown): number | undefined {
-    return letter.from === this.#replica ? letter.tick : letter.taken.get(this.#replica);
-  }
-
   /** Whether the replica has executed the board's number before all these proposals or votes, and takes no part. */
   #hasDecidedBefore(arrivals: readonly Arrival[]): boolean {
     const run = this.#run;
@@ -81,7 +80,7 @@ export class Column {
     if (execution === undefined) return false;
     if (arrivals.length === 0) return run.viewOf(execution) < this.#view;
     return arrivals.every(({ shown }) => {
-      const isLater = (this.#heardAt(shown) ?? shown.letter.tick) > execution.tick;
+      const isLater = (heardAt(shown, this.#replica) ?? shown.letter.tick) > execution.tick;
       return isLater && shown.letter.from !== this.#replica && shown.saying.seq === run.seq;
     });
   }
@@ -108,10 +107,19 @@ export class Column {
     const isSame = (digest: string | null) => digest !== null && batches.isAt(digest, tally.batch);
     const hasExecuted = executions.some(({ replica, digest }) => replica === this.#replica && isSame(digest));
     const hasVoted = arrivals.some(({ shown, outcome }) => outcome.fate === "own" && isSame(shown.saying.digest));
-    if (hasExecuted || hasVoted) return null;
+    if (hasExecuted) return null;
+    if (hasVoted) return this.#whyStopped(phases[phases.indexOf(kind) + 1]);
     if (!this.#proposals.some(({ saying }) => isSame(saying.digest))) return `but it has accepted no such ${phases[0]}`;
     const lacking = this.#above.find((each) => phases.includes(each.message) && each.tally !== null && !isFull(each.tally));
     return lacking === undefined ? null : `but it has too few votes in the ${lacking.message} phase`;
+  }
+
+  /** Null unless the replica casts no vote in the next phase, and has asked for the next view. */
+  #whyStopped(next: string | undefined): string | null {
+    const run = this.#run;
+    if (next === undefined || run.sentBy(this.#replica, this.#view).some(({ saying }) => saying.kind === next)) return null;
+    const request = run.sentBy(this.#replica, this.#view + 1).find(({ saying }) => saying.phase === null);
+    return request === undefined ? null : `but it sends a ${request.saying.kind}, and no ${next}`;
   }
 
   #lastTick(): number {
@@ -122,7 +130,7 @@ export class Column {
   #timeOf({ message, inRow, ofKind }: RowContents, arrivals: readonly Arrival[]): Pick<Cell, "tick" | "moment"> {
     const { recording, beginnings } = this.#run;
     const delivered = arrivals.filter(({ outcome: { fate } }) => fate !== "lost" && fate !== "resent");
-    const ticks = delivered.flatMap(({ shown }) => this.#heardAt(shown) ?? []);
+    const ticks = delivered.flatMap(({ shown }) => heardAt(shown, this.#replica) ?? []);
     const first = inRow[0]?.letter.tick;
     // All replicas have started before anything happens.
     const started = recording.statesOf(this.#replica)[0]?.tick ?? 0;
@@ -130,7 +138,7 @@ export class Column {
     const above = this.#above.at(-1);
     if (above !== undefined && (above.tick > tick || first === undefined))
       return { tick: Math.max(above.tick, tick), moment: above.moment };
-    const inOtherRows = ofKind.filter((each) => !inRow.includes(each) && (this.#heardAt(each) ?? Number.NaN) <= tick);
+    const inOtherRows = ofKind.filter((each) => !inRow.includes(each) && (heardAt(each, this.#replica) ?? Number.NaN) <= tick);
     const heard = ticks.length + inOtherRows.length;
     return { tick, moment: { view: this.#view, replica: this.#replica, message: first === undefined ? null : message, heard } };
   }

@@ -40,7 +40,9 @@ export class Chips {
     const digest = run.batches.about(saying);
     const [votes] = certificatesIn(saying.details);
     const fields = Object.entries(saying.details).map(([field, value]) => `${field}: ${run.batches.textOf(value)}`);
-    const route = from === to ? `of replica ${from}` : `from ${isLie ? "liar " : ""}${from} to ${to}`;
+    const says = run.says(saying);
+    const alias = aliasOf(shown);
+    const route = `${alias === null ? "" : `in the name of ${alias} `}from ${isLie ? "liar " : ""}${from} to ${to}`;
     const click = from === to ? null : this.#clickOn(shown, to, fate);
     const receivers = ascending(without([...letter.to], from));
     const isForFew = from === to && !letter.isBroadcast && receivers.length > 0 && receivers.length < run.plan.replicas - 1;
@@ -48,7 +50,7 @@ export class Chips {
       from,
       batch: digest === null ? null : run.batches.indexOf(digest),
       isLie,
-      alias: aliasOf(shown),
+      alias,
       fate,
       isInTime,
       isCounted: count?.counted.has(shown) === true,
@@ -56,7 +58,7 @@ export class Chips {
       isReport: digest !== null && saying.digest === null,
       sentTo: isForFew ? receivers : null,
       signers: votes === undefined || digest !== null ? null : `signed by ${idList(ascending(votes.signers))}`,
-      text: `${capital(run.says(saying))} ${route}${how}.`,
+      text: from === to ? `Replica ${from} sends its ${says}.` : `${capital(says)} ${route}${how}.`,
       fields: fields.join(", "),
       click,
       others: this.#othersChangedBy(click, shown),

@@ -6,7 +6,7 @@ import type { Chips } from "./chips.js";
 import { VIEWS_MAX } from "./cutoff.js";
 import { type Happened, incidentsOf } from "./incidents.js";
 import type { BoardRow, Interlude, Picture, ViewRows } from "./picture.js";
-import type { BoardRun, Shown } from "./run.js";
+import { type BoardRun, heardAt, type Shown } from "./run.js";
 
 export function viewsOf(run: BoardRun, chips: Chips): Pick<Picture, "views" | "notes"> {
   const { protocol, lasso, seq, beginnings } = run;
@@ -110,18 +110,19 @@ function roleOf(run: BoardRun, view: number, kind: string): BoardRow["role"] {
   return announcementsIn(run, view).includes(kind) ? "announcement" : "other";
 }
 
-/** A timeout stands above the message that it causes, and a crash above the first message that comes after it. */
+/** A timeout stands above the message that it causes, and a crash below the last row that the replica has reached. */
 function interludesIn(
   run: BoardRun,
   view: number,
   rows: readonly BoardRow[],
   incidents: readonly Happened[],
 ): readonly Interlude[] {
-  function placeOf({ kind, sends, tick }: Happened): number {
-    const isLater = ({ message }: BoardRow) => run.inRow(view, message ?? "").some(({ letter }) => letter.tick > tick);
-    const isBelow =
-      kind === "crash" || kind === "restart" ? isLater : ({ message }: BoardRow) => sends !== null && message === sends;
-    const index = rows.findIndex(isBelow);
+  function placeOf({ kind, replica, sends, tick }: Happened): number {
+    const isEarlier = (shown: Shown) => (heardAt(shown, replica) ?? Number.NaN) < tick;
+    const hasExecuted = run.executions.some((each) => each.replica === replica && each.tick < tick);
+    const isReached = ({ message }: BoardRow) => (message === null ? hasExecuted : run.inRow(view, message).some(isEarlier));
+    if (kind === "crash" || kind === "restart") return rows.findLastIndex(isReached) + 1;
+    const index = sends === null ? -1 : rows.findIndex(({ message }) => message === sends);
     return index < 0 ? rows.length : index;
   }
   const timeouts = incidents.filter(({ kind, sends }) => kind === "timeout" && sends === null);

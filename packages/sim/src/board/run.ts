@@ -18,6 +18,11 @@ import { type Threshold, thresholdsOf } from "./thresholds.js";
 /** A message on the board. `row` is its view, else that of its certificate, else its sender's or first receiver's. */
 export type Shown = Readonly<{ letter: Letter; saying: Saying; row: number }>;
 
+/** The tick at which the replica has sent the message, or first taken it. */
+export function heardAt({ letter }: Shown, replica: number): number | undefined {
+  return letter.from === replica ? letter.tick : letter.taken.get(replica);
+}
+
 /** `judgement` is that of the same plan. Unless the run `isWhole`, it ends once the picture is complete. */
 export type RunOptions = Readonly<{ seq?: number | undefined; judgement?: Judgement | undefined; isWhole?: boolean }>;
 

@@ -29,6 +29,19 @@ describe("the board", () => {
     expect(after.verdict.text).to.equal("Replica 1 executes a, and replicas 0, 2 and 3 execute nothing yet.");
   });
 
+  it("shows a restart, and counts no vote that the replica has forgotten in it", () => {
+    const lines = ["kill 1", "restart 1", "deliver prepare-request from 1 to 3", "deliver prepare-response from 3 to 1"];
+    const later = lines.map((line, index) => `${10 + index} ms  ${line}\n`).join("");
+    const { picture } = new Board(SCRIPTED.replace(" 50 ms", `${later} 50 ms`)).play([]);
+    const { tally, chips } = cellOf(picture, 0, "prepare-response", 1);
+    expect([tally?.has, picture.endings[1]?.executed]).to.deep.equal([2, []]);
+    expect(chips.map(({ why }) => why)).to.deep.equal([null, "forgotten in a restart", null]);
+    expect(picture.views[0]?.interludes.flatMap(({ incidents }) => incidents.map(({ text }) => text))).to.deep.equal([
+      "crashes",
+      "restarts",
+    ]);
+  });
+
   it("says which lines and moves no longer fit", () => {
     const board = new Board(SCRIPTED);
     const before = board.play([]).picture;

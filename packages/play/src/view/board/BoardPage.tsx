@@ -1,4 +1,3 @@
-import { capital } from "@bft/core";
 import { captionOf, type Topic } from "../../board/captions.js";
 import type { BoardState, Drawn } from "../../board/state.js";
 import { screen } from "../../screen.js";
@@ -43,7 +42,7 @@ export function BoardPage({ board }: BoardProps) {
         <Tools board={board} />
         <div class="details">
           {subject.lesson?.map((text) => (
-            <p>{capital(text)}</p>
+            <p>{text}</p>
           ))}
           {drawn !== null && "text" in subject.setup && <Requests picture={drawn.picture} />}
           {drawn !== null && <Moves board={board} drawn={drawn} />}

@@ -1,4 +1,4 @@
-import { distinct, range } from "@bft/core";
+import { distinct, range, truthy } from "@bft/core";
 import type { BoardRow, Cell, Chip, Picture, Tally, ViewRows } from "@bft/sim/board";
 import { personIn } from "../../board/captions.js";
 import { countText, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.js";
@@ -30,15 +30,7 @@ export function BoardCell(props: Props) {
           <Execution {...props} batch={batch} />
         ))}
         {cell.tally === null ? <Messages {...props} /> : <Slots {...props} tally={cell.tally} />}
-        <button
-          type="button"
-          class="open"
-          aria-label={`Replica ${replica} at ${row.label} of ${view.label}`}
-          title="Look into this replica"
-          onClick={() => toggle(props, "replica")}
-        >
-          {cell.tally === null ? wordsOf(props) : <Count {...props} tally={cell.tally} />}
-        </button>
+        <Words {...props} />
       </div>
       {notesOf(picture, cell, hasSlips(row)).map((note) => (
         <small class="note">{note}</small>
@@ -123,19 +115,30 @@ function Slots(props: Props & Readonly<{ tally: Tally }>) {
   );
 }
 
-function Count({ drawn: { picture }, view, replica, tally }: Props & Readonly<{ tally: Tally }>) {
+/** The count of the votes, or where a slip comes from. A click on these words shows the replica. */
+function Words(props: Props) {
+  const { cell, view, row, replica } = props;
+  const { tally } = cell;
+  const words = tally === null ? wordsOf(props) : countOf(props, tally);
+  const tone = tally === null || tally.has === 0 ? "" : tally.has >= slotsOf(tally) ? "full" : "short";
+  return (
+    <button
+      type="button"
+      class={`open ${tone}`}
+      aria-label={`Replica ${replica} at ${row.label} of ${view.label}: ${words}`}
+      title="Look into this replica"
+      onClick={() => toggle(props, "replica")}
+    >
+      {words}
+    </button>
+  );
+}
+
+function countOf({ drawn: { picture }, view, replica }: Props, tally: Tally): string {
   const proposals = view.rows.find(({ role }) => role === "proposal")?.cells[replica]?.chips ?? [];
   const proposed = proposals.flatMap(({ fate, batch }) => (fate === "lost" ? [] : [batch]));
   const subject = subjectText(picture, tally, proposed);
-  const isFull = tally.has >= slotsOf(tally);
-  const tone = isFull ? "full" : tally.has > 0 ? "short" : "";
-  return (
-    <span class={`count ${tone}`}>
-      {subject !== null && `${subject}: `}
-      {countText(tally)}
-      {isFull && " ✓"}
-    </span>
-  );
+  return `${subject === null ? "" : `${subject}: `}${countText(tally)}${tally.has >= slotsOf(tally) ? " ✓" : ""}`;
 }
 
 function wordsOf({ drawn, cell, row, view, replica }: Props): string {
@@ -162,7 +165,7 @@ function LieButton(props: Props & Readonly<{ hasWord: boolean }>) {
 
 function Message({ board, drawn: { picture }, view, row, cell, replica, chip }: Props & Readonly<{ chip: Chip }>) {
   const { from, fate, click, isLie, isInTime } = chip;
-  const about = `${chip.text} ${promiseOf(chip)}`.trim();
+  const about = truthy([chip.text, chip.signers !== null && `Its proof is ${chip.signers}.`, promiseOf(chip)]).join(" ");
   const isSlip = hasSlips(row);
   const shape = isSlip ? "slip" : row.role === "first-vote" ? "ring" : "disc";
   const isPointed = board.pointed.some(

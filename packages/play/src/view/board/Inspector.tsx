@@ -15,7 +15,7 @@ export function Inspector(props: PanelProps) {
     <>
       <p>{standingText(props)}</p>
       <List title="In this row" items={cell.chips.map(({ text }) => text)} />
-      <List title="It waits for" items={waits} />
+      <List title="At this moment, it waits for" items={waits} />
       {canAct && board.offers("timeout") && <Disturbances {...props} />}
       <Fields summary="What it remembers, as variables of the code" fields={memory} />
       <Fields
