@@ -64,23 +64,21 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
     throw misuse(`a classic has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
   const playable = (page: string, notes: readonly Line[] = []) => ({ page, hash: "", about: WORKS_OFFLINE, notes });
   const { violated = null } = transcript ?? {};
-  const retrialOf = (stale: Stale | null) => (violated === null ? undefined : retrialFor(violated, plan, stale));
+  const retrialOf = (stale: Stale | null) =>
+    violated === null ? undefined : retrialFor(violated, plan, stale, protocol !== undefined);
   const name = path.basename(file);
-  // A violation is news only if other code has it too.
-  const ifViolated = protocol === undefined ? undefined : retrialOf(null);
   // A replay changes a run with a violation only if its script goes on after the faults. So one run is enough.
   if (whyNotPlayable(plan) === null && !outlastsFaults(plan)) {
     if (explaining(file, () => isSlowToJudge(plan)))
-      return playable(findingPage({ name, story: null, retrial: ifViolated }, plan), [[span(`${file}: ${JUDGED_LATER}`)]]);
+      return playable(findingPage({ name, story: null, retrial: retrialOf(null) }, plan), [[span(`${file}: ${JUDGED_LATER}`)]]);
     const story = explaining(file, () => storyFor(plan));
-    if (story !== null) return playable(findingPage({ name, story, retrial: ifViolated }, plan));
+    if (story !== null) return playable(findingPage({ name, story, retrial: retrialOf(null) }, plan));
   }
   const { report, stale } = replayed(file, transcript as Transcript, scriptLines);
   const story = report.violation && storyFor(report.plan);
   const notes = report.violation === null ? [[span(`${file}: `), ...(stale ? staleLine(stale) : verdictLine(null))]] : [];
   const why = whyNotPlayable(report.plan);
-  const retrial = story === null ? retrialOf(stale) : ifViolated;
-  if (why === null) return playable(findingPage({ name, story, retrial }, report.plan), notes);
+  if (why === null) return playable(findingPage({ name, story, retrial: retrialOf(stale) }, report.plan), notes);
   if (story === null)
     throw new CliError("no-board", `this run has no violation to tell, and the board cannot show it: ${why}`, 2);
   return { page: storyPage(story), hash: "", about: `it tells the story, but you can't change the run: ${why}`, notes };
@@ -98,10 +96,11 @@ function whyNotPlayable({ protocol, service, liars, lyingClients, actions, input
   return needed === undefined ? whyNoBoard(protocolNamed(protocol)) : `it imports ${needed}, which a browser does not have`;
 }
 
-function retrialFor(checker: string, { protocol }: Plan, stale: Stale | null): Retrial {
+function retrialFor(checker: string, { protocol, without = [] }: Plan, stale: Stale | null, isOtherFile: boolean): Retrial {
   return {
     violation: violationName(checker),
-    isUnchecked: uncheckedIn(stale?.reason ?? null) !== null,
+    isOtherFile,
+    isUnchecked: without.includes(checker) || uncheckedIn(stale?.reason ?? null) !== null,
     stale: stale && `from line ${stale.line} on: ${stale.reason}`,
     search: `bft test ${shellWord(protocol)}`,
   };

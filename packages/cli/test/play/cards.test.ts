@@ -248,6 +248,25 @@ describe("the caption of a level", () => {
     });
 });
 
+describe("the caption of a finding", () => {
+  const retrial = { violation: "fork", isOtherFile: true, isUnchecked: false, stale: null, search: "bft test ./fixed.ts" };
+  const CASES = [
+    ["dbft-repaired", {}, /^good: The fork is gone from this run\. .* Another attack might still work\. Search again: bft test/],
+    ["dbft-repaired", { stale: "from line 3 on" }, /^good: The fork is gone from this run\. .* The attack no longer fits/],
+    ["dbft-repaired", { isUnchecked: true }, /^plain: Replica .* This run was not checked for the finding's fork\.$/],
+    ["dbft", {}, /^bad: The fork is still there\. +A fork: /],
+    ["dbft", { isOtherFile: false }, /^bad: A fork: /],
+    ["dbft", { violation: "stall" }, /^bad: In place of the stall, this run has a fork\./],
+  ] as const;
+  for (const [file, change, expected] of CASES)
+    it(`says whether the violation is gone: ${file} ${JSON.stringify(change)}`, async () => {
+      const { picture } = new Board(keptRunOf("dbft", await addTemplate(file))).play([]);
+      const scene = { picture, moves: [], isWhole: false, isSolution: false, difference: null };
+      const { tone, lead, text, detail } = captionOf(scene, { kind: "finding", retrial: { ...retrial, ...change }, had: null });
+      expect(`${tone}: ${[lead, text, detail].join(" ").trim()}`).to.match(expected);
+    });
+});
+
 describe("the order of the levels", () => {
   it("introduces one kind of move at a time, and no attack needs a later kind", () => {
     expect(BOARD_LEVELS.flatMap(({ introduces }) => introduces ?? [])).to.deep.equal(["lose", "lie", "timeout"]);

@@ -15,9 +15,12 @@ export interface Scene {
   readonly difference: Difference | null;
 }
 
-/** What the board is about. `had` names the violation of the untouched transcript, and `headline` is its story's. */
+/** What the board is about. `headline` is that of the run's story. `had` names the violation without any moves. */
 export type Topic = Readonly<
-  { kind: "level" | "free" } | { kind: "finding"; retrial: Retrial | undefined; had: string | null; headline: string | undefined }
+  { headline?: string | undefined } & (
+    | { kind: "level" | "free" }
+    | { kind: "finding"; retrial: Retrial | undefined; had: string | null }
+  )
 >;
 
 export function isForked({ picture, isWhole }: Scene): boolean {
@@ -27,7 +30,7 @@ export function isForked({ picture, isWhole }: Scene): boolean {
 export function captionOf(scene: Scene, topic: Topic): Caption {
   if (topic.kind === "finding") return findingCaption(scene, topic);
   const { picture, isWhole, isSolution, difference, moves } = scene;
-  const { checker, text } = picture.verdict;
+  const { checker } = picture.verdict;
   if (isForked(scene)) {
     if (topic.kind === "free") return { tone: "bad", lead: "A fork!", text: forkText(picture), detail: "" };
     if (isSolution)
@@ -44,10 +47,10 @@ export function captionOf(scene: Scene, topic: Topic): Caption {
       detail: "That is a fork. Now put the rule back, and see what stops the same moves.",
     };
   }
-  if (checker !== null) return { tone: "bad", lead: text, text: "", detail: "" };
+  if (checker !== null) return { tone: "bad", lead: verdictText(picture, topic), text: "", detail: "" };
   if (isWhole) {
     const detail =
-      difference === null ? "These moves don't reach the rule." : `In the green frame, ${differenceText(picture, difference)}`;
+      difference === null ? "The rule stops no step of this run." : `In the green frame, ${differenceText(picture, difference)}`;
     return { tone: "good", lead: "With the rule, there is no fork.", text: seatText(picture), detail };
   }
   const detail = moves.length === 0 ? "This is the run without your moves." : "";
@@ -84,14 +87,20 @@ function seatText(picture: Picture): string {
   return idle.length === 0 ? `${given}.` : `${given}. ${capital(replicasDo(idle, "have", "has"))} not decided.`;
 }
 
+function verdictText({ verdict }: Picture, { headline }: Topic): string {
+  return verdict.isDrawn ? verdict.text : (headline ?? verdict.text);
+}
+
 function forkText(picture: Picture): string {
+  // The fork can be at a later number than the board shows.
+  if (!picture.verdict.isDrawn) return picture.verdict.text;
   const { sides } = sidesOf(picture);
   const isSoldTwice = sides.every(({ batch }) => personIn(picture, batch) !== null);
   const texts = sides.map((side) => sideText(picture, side, isSoldTwice ? "it" : "the seat"));
   return `${isSoldTwice ? "The seat is sold twice" : "The replicas disagree"}: ${texts.join(", but ")}.`;
 }
 
-/** What the replica does in place of the step that the rule changes, or the first thing in its card that prevents it. */
+/** What the replica does in place of the step that the rule changes, or what in its card prevents that step. */
 function differenceText(picture: Picture, { view, replica, message, batch }: Difference): string {
   const rows = picture.views.find((each) => each.view === view)?.rows ?? [];
   const cells = rows.map(({ label, cells }) => ({ label, cell: cells[replica] as Cell }));
@@ -132,13 +141,14 @@ function lackIn(label: string, { tally }: Cell): string | null {
   return `It has ${tally.has} of the ${needs} votes that it needs in the ${label} phase.`;
 }
 
-function findingCaption({ picture, moves }: Scene, { retrial, had, headline }: Extract<Topic, { kind: "finding" }>): Caption {
-  const { violation, isDrawn, isPending } = picture.verdict;
-  const text = isDrawn ? picture.verdict.text : (headline ?? picture.verdict.text);
+function findingCaption({ picture, moves }: Scene, topic: Extract<Topic, { kind: "finding" }>): Caption {
+  const { retrial, had } = topic;
+  const { violation, isPending } = picture.verdict;
+  const text = verdictText(picture, topic);
   const isRetrial = retrial !== undefined && moves.length === 0;
   if (violation !== null) {
-    if (!isRetrial) return { tone: "bad", lead: text, text: "", detail: "" };
-    const isSame = violation === retrial.violation;
+    const isSame = violation === retrial?.violation;
+    if (!isRetrial || (isSame && !retrial.isOtherFile)) return { tone: "bad", lead: text, text: "", detail: "" };
     const lead = isSame
       ? `The ${violation} is still there.`
       : `In place of the ${retrial.violation}, this run has a ${violation}.`;

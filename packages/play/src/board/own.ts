@@ -12,6 +12,8 @@ export type OwnBoard = Readonly<
 export interface Retrial {
   /** What the finding has recorded, such as `fork`. */
   readonly violation: string;
+  /** The player has chosen another protocol than that of the finding, so the same violation is worth a word. */
+  readonly isOtherFile: boolean;
   /** The replay has left out the checker that found it. */
   readonly isUnchecked: boolean;
   /** Why the replay has left the finding's script, if it has. */

@@ -126,7 +126,7 @@ function wordChip({ text, detail, colour, isLie, isLate, isWrong }: Word) {
   const shade = isLate ? undefined : COLOURS[colour ?? -1];
   const style = shade === undefined ? {} : { background: `var(--v${shade})`, color: shade % 2 === 0 ? "var(--paper)" : "#000" };
   return (
-    <b class={`chip ${isLie || isWrong ? "marked" : ""}`} style={style}>
+    <b class={`chip ${isLie || isWrong ? "marked" : ""} ${isLie ? "lie" : ""}`} style={style}>
       {truthy([isLie && SIGNS.lie, isLate && SIGNS.late, text, isWrong && ` ${SIGNS.wrong}`]).join("")}
       {detail !== undefined && <small>{detail}</small>}
     </b>

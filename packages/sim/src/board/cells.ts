@@ -99,7 +99,7 @@ export class Column {
     return new Counter(this.#run, kind, this.#replica, this.#proposals).count(arrivals);
   }
 
-  /** Full slots promise the next step. If the replica doesn't take it, this says what it lacks from an earlier phase. */
+  /** Full slots promise the next step. If the replica doesn't take it, this says what stands in its way. */
   #whyNotEnough(kind: string, tally: Tally, arrivals: readonly Arrival[]): string | null {
     const { protocol, executions, batches } = this.#run;
     const phases: readonly string[] = protocol.plain?.module.phases ?? [];

@@ -7,7 +7,7 @@ import type { Chip } from "./picture.js";
 import type { State } from "./record.js";
 import type { BoardRun, Shown } from "./run.js";
 
-/** What has become of a message at one replica. `how` ends a sentence about it, and `why` is the same in a few words. */
+/** What has become of a message at one replica. `how` ends a sentence about it, and `why` is shorter. */
 export type Outcome = Pick<Chip, "fate" | "why" | "isInTime"> & Readonly<{ how: string }>;
 
 /** Whether the message is missing for as long as the faults last. */
@@ -71,7 +71,7 @@ function whyUnproven({ protocol }: BoardRun, { saying }: Shown): string | null {
   return isUnproven ? "it has no signed votes as proof" : null;
 }
 
-/** `accepts` gives no reason. So this names what the table of messages shows to be wrong, if there is any such thing. */
+/** `accepts` gives no reason. So this names what the table of messages shows to be wrong, if anything. */
 function whyRefused(run: BoardRun, { letter: { from }, saying, row }: Shown): string {
   const { leaderWord, protocol } = run;
   const leader = run.beginnings.get(row)?.leader ?? null;

@@ -56,7 +56,7 @@ export function BoardPage({ board }: BoardProps) {
 }
 
 function topicOf({ subject, story }: BoardState): Topic {
-  if (!("text" in subject.setup)) return { kind: subject.level === null ? "free" : "level" };
+  if (!("text" in subject.setup)) return { kind: subject.level === null ? "free" : "level", headline: story?.headline };
   const had = subject.story?.harm?.replace("-", " ") ?? (subject.story ? "violation" : null);
   return { kind: "finding", retrial: subject.retrial, had, headline: story?.headline };
 }

@@ -13,7 +13,7 @@ export function colourOf({ batches }: Picture, batch: number | null): string {
   return batch === null || batches[batch]?.isEmpty ? "" : `v${batch % COLOURS}`;
 }
 
-/** What one replica gets in one row: slips or votes, then a few words, then a note on each message that doesn't count. */
+/** What one replica gets in one row: slips or votes, a few words, and a note on each message that doesn't count. */
 export function BoardCell(props: Props) {
   const { drawn, view, row, cell, replica } = props;
   const { picture, difference, place } = drawn;
@@ -22,7 +22,7 @@ export function BoardCell(props: Props) {
   const markedRow = view.rows.find(({ message }) => message === difference?.message) ?? view.rows.at(-1);
   const isMarked = difference?.view === view.view && difference.replica === replica && markedRow === row;
   return (
-    <td class={`${isChosen ? "chosen" : ""} ${isMarked ? "marked" : ""} ${cell.isOver ? "over" : ""}`} data-replica={replica}>
+    <td class={`${isChosen ? "chosen" : ""} ${isMarked ? "marked" : ""}`} data-replica={replica}>
       {view.rows[0] === row && <b class="phase">Replica {replica}</b>}
       {(row.role !== "execution" || cell.executed.length > 0) && <small class="phase">{row.label}</small>}
       <div class="line">
@@ -143,7 +143,8 @@ function countOf({ drawn: { picture }, view, replica }: Props, tally: Tally): st
 
 function wordsOf({ drawn, cell, row, view, replica }: Props): string {
   const above = view.rows[view.rows.indexOf(row) - 1]?.cells[replica];
-  if (cell.isOver) return cell.chips.length === 0 && above?.isOver ? "" : "has already decided";
+  if (cell.isOver && cell.chips.length > 0) return "not needed any more";
+  if (cell.isOver) return above?.isOver ? "" : "has already decided";
   if (cell.chips.length > 0 || !isForLeader(row)) return wordsBeside(drawn.picture, cell, hasSlips(row));
   return view.leader === replica ? "sends none" : "gets none";
 }

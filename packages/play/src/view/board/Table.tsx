@@ -45,7 +45,7 @@ function Head({ board, drawn: { picture }, id }: TableProps & Readonly<{ id: num
   const { executed = [], isDown = false } = picture.endings[id] ?? {};
   const isLiar = picture.liars.includes(id);
   const hasSeat = !("text" in board.subject.setup);
-  const isForked = picture.verdict.checker === "agreement" && executed.length > 0;
+  const isForked = picture.verdict.checker === "agreement" && picture.verdict.isDrawn && executed.length > 0;
   return (
     <div class={`head ${isForked ? "forked" : ""}`}>
       <b class="disc">{id}</b>
