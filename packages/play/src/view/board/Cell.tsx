@@ -143,7 +143,7 @@ function countOf({ drawn: { picture }, view, replica }: Props, tally: Tally): st
 
 function wordsOf({ drawn, cell, row, view, replica }: Props): string {
   const above = view.rows[view.rows.indexOf(row) - 1]?.cells[replica];
-  if (cell.isOver && cell.chips.length > 0) return "not needed any more";
+  if (cell.isOver && cell.chips.length > 0) return "too late: it has decided";
   if (cell.isOver) return above?.isOver ? "" : "has already decided";
   if (cell.chips.length > 0 || !isForLeader(row)) return wordsBeside(drawn.picture, cell, hasSlips(row));
   return view.leader === replica ? "sends none" : "gets none";
