@@ -167,6 +167,7 @@ describe("the cards of the board", () => {
     expect(cellAt(await attacked("empty-view-change"), 0, "commit", 3).remark).to.equal(
       "but it has accepted no such pre-prepare",
     );
+    expect(cellAt(await attacked("empty-view-change", true), 0, "commit", 3).remark).to.include("no such pre-prepare");
     const unprepared = (await boardOf(levelNamed("empty-view-change"))).play([lose("prepare", 1, 3), lose("prepare", 2, 3)]);
     expect(cellAt(unprepared, 0, "commit", 3).remark).to.equal("but it has too few votes in the prepare phase");
     const stuck = new Board(keptRunOf("dbft-lock", await addTemplate("dbft-lock"))).glance([]);

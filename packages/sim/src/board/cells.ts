@@ -105,7 +105,9 @@ export class Column {
     const phases: readonly string[] = protocol.plain?.module.phases ?? [];
     if (!isFull(tally) || tally.batch === null || !phases.includes(kind)) return null;
     const isSame = (digest: string | null) => digest !== null && batches.isAt(digest, tally.batch);
-    const hasExecuted = executions.some(({ replica, digest }) => replica === this.#replica && isSame(digest));
+    const hasExecuted = executions.some(
+      (each) => each.replica === this.#replica && isSame(each.digest) && this.#run.viewOf(each) <= this.#view,
+    );
     const hasVoted = arrivals.some(({ shown, outcome }) => outcome.fate === "own" && isSame(shown.saying.digest));
     if (hasExecuted) return null;
     if (hasVoted) return this.#whyStopped(phases[phases.indexOf(kind) + 1]);
