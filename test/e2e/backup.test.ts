@@ -93,7 +93,7 @@ describe("bft backup and bft restore @long", () => {
     await lab.ok("backup", file);
     await until("all replicas have ended", () => lab.pids().every((pid) => !isAlive(pid)));
     const backup = readFileSync(file, "latin1");
-    for (const name of readdirSync(join(lab.cluster, "keys"))) {
+    for (const name of readdirSync(join(lab.cluster, "keys")).filter((each) => each !== ".gitignore")) {
       const { seed } = JSON.parse(readFileSync(join(lab.cluster, "keys", name), "utf8")) as { readonly seed: string };
       expect(seed).to.match(/^[0-9a-f]{64}$/);
       expect(backup).to.not.include(seed);

@@ -2,6 +2,8 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { builtModule } from "@bft/modules";
+import { ClusterPaths, writeLie } from "@bft/replica";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
@@ -40,7 +42,9 @@ describe("bft in a git repository @long", () => {
 
   it("git sees nothing of a cluster, but all files of the user in its folder", async () => {
     await use();
-    const { names } = new UserFiles(lab.dir).add(".bft/keys/notes.txt", ".bft/notes.txt", ".bft/protocol.js");
+    writeLie(new ClusterPaths(lab.cluster), "attack.js", builtModule(inProject("test", "releases", "3", "modules", "attack.js")));
+    const inCluster = ["clients/client-2024-acme.json", "keys/client-1-prod.json", "lies/mine.js", "notes.txt", "protocol.js"];
+    const { names } = new UserFiles(lab.dir).add(...inCluster.map((name) => `.bft/${name}`));
     expect(staged()).to.deep.equal(names);
   });
 
@@ -69,12 +73,18 @@ describe("bft in a git repository @long", () => {
     await use();
     removeGitIgnores();
     expect(staged()).to.include(".bft/keys/operator.json");
-    const [, command = ""] = /git tracks secret keys of this cluster; .*?: git (rm .*?);/.exec(await use()) ?? [];
-    git(...command.split(" "));
-    expect(staged().filter((name) => name.includes("keys/"))).to.deep.equal([]);
+    new UserFiles(lab.dir).add(".bft/keys/deploy.pub");
+    const follow = (advice: RegExp, said: string) =>
+      execFileSync("sh", ["-c", advice.exec(said)?.[1] ?? "false"], { cwd: lab.dir });
+    const keys = () => git("ls-files", ".bft/keys");
+    staged();
+    follow(/git tracks secret keys of this cluster; .*?: (git .*?);/, await use());
+    expect(keys()).to.equal(".bft/keys/deploy.pub\n");
     removeGitIgnores();
     new UserFiles(lab.dir).add(".bft/.gitignore", ".bft/keys/.gitignore");
-    expect(await use()).to.contain("git doesn't ignore the secret keys of this cluster; add these lines to ");
+    follow(/git doesn't ignore the secret keys of this cluster; to change that: (.*)/, await use());
+    staged();
+    expect(keys()).to.equal(".bft/keys/.gitignore\n.bft/keys/deploy.pub\n");
   });
 
   it("the data of nodes, which contain their keys, are ignored even beside the user's .gitignore", async () => {

@@ -3,7 +3,7 @@ import { chownSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { orNull } from "@bft/modules";
-import { ClusterPaths, processesOf } from "@bft/replica";
+import { ClusterPaths, loadCluster, processesOf } from "@bft/replica";
 import { expect } from "chai";
 import { plainEnvironment } from "../support/environment.js";
 import { finished, isAlive, Lab, until } from "../support/lab.js";
@@ -158,17 +158,33 @@ describe("a cluster's processes and its folder", () => {
         stderr: `error: stopped replicas 0, 2 and 3, but replica 1 ${asRoot}\n`,
       });
       await lab.ok("down");
-      const [, command = ""] = /to take it back: sudo (chown .*)/.exec((await asUser(["status"])).stdout) ?? [];
+      const [, command = ""] = /to take it back: sudo (find .*)/.exec((await asUser(["status"])).stdout) ?? [];
       execFileSync("sh", ["-c", command]);
       expect((await asUser(["up", "--detach"])).stderr).to.contain("all replicas are up");
+    });
+
+    it("after sudo bft up, the user's commands say that the replicas run as root", async () => {
+      await up();
+      for (const command of ["status", "down"]) {
+        const { code, stderr } = await asUser([command]);
+        expect([code, stderr.split("replicas 0 to 3").slice(1)]).to.deep.equal([
+          1,
+          [" run as root; to stop them: sudo bft down\n"],
+        ]);
+      }
     });
 
     it("if the limit on processes is too low, bft up starts nothing, and it and bft status name the limit", async () => {
       const limit =
         /4 replicas need 44 threads, but your limit on processes \(ulimit -u\) allows 40, and \d+ are in use; raise it/;
-      const { code, stderr } = await asUser(["up", "--detach"], ["--nproc=40"]);
-      expect(stderr).to.match(limit);
-      expect([code, processesOf(lab.cluster)]).to.deep.equal([1, []]);
+      await asUser(["up", "--detach"]);
+      await asUser(["down"]);
+      const before = await loadCluster(lab.cluster);
+      for (const flags of [[], ["--fresh"]]) {
+        const { code, stderr } = await asUser(["up", "--detach", ...flags], ["--nproc=40"]);
+        expect(stderr).to.match(limit);
+        expect([code, processesOf(lab.cluster), await loadCluster(lab.cluster)]).to.deep.equal([1, [], before]);
+      }
       expect((await asUser(["status"], ["--nproc=40"])).stderr).to.match(limit);
     });
 

@@ -183,6 +183,21 @@ describe("bft deletes and overwrites only what it has written", () => {
     }
   });
 
+  it("bft up builds a service after it has looked at its own socket, which confuses the resolver of Node.js @long", async () => {
+    lab.reusesProcesses = false;
+    await lab.ok("new", "service", "votes");
+    await lab.ok("up", "--detach", "--service", "./votes.js");
+  });
+
+  it("an experiment keeps a file that the user has added to its folder of results @long", async () => {
+    await lab.ok("experiment", "run", "small.yaml", "--shard", "1/1");
+    const mine = new UserFiles(lab.dir).add("small/summary.md");
+    expect((await lab.run("experiment", "merge", "small")).stderr).to.match(/^error: small\/summary\.md is in the way/);
+    expect(mine.harmed()).to.deep.equal([]);
+    mine.moveAway("small/summary.md");
+    for (const _ of ["writes", "overwrites its own files"]) await lab.ok("experiment", "merge", "small");
+  });
+
   it("bft new gives the command that writes into another folder", async () => {
     const { code, stderr } = await lab.run("new", "protocol", "src/mine.ts", "--like", "pbft");
     const next = "mkdir -p src && cd src && bft new protocol mine.ts --like pbft";

@@ -121,9 +121,10 @@ export function whyOthersOwn(path: string): string | null {
   let at = resolve(path);
   for (; ownerOf(at) !== self && at !== dirname(at); at = dirname(at)) if (ownerOf(at) === 0) ofRoot = at;
   if (self === 0 || ofRoot === null || ownerOf(at) !== self) return null;
-  // A replica has many files, and the user should not have to repeat the command for each.
-  const all = shellWord(/^.*\/(?:replica-\d+|node-supervisor)(?=\/)/.exec(ofRoot)?.[0] ?? ofRoot);
-  return `${ofRoot} belongs to root, probably after a command with sudo; to take it back: sudo chown -R ${self} ${all}`;
+  // The command has probably left other files in the cluster's folder, too.
+  const [, cluster = ofRoot] = /^(.*)\/(?:replica-\d+|node-supervisor|clients|history|evidence|lies)(?:\/|$)/.exec(ofRoot) ?? [];
+  const next = `sudo find ${shellWord(cluster)} -user root -exec chown -h ${self} {} +`;
+  return `${ofRoot} belongs to root, probably after a command with sudo; to take it back: ${next}`;
 }
 
 /** For an error in `REFUSALS`, returns text such as `.bft/keys: permission denied; change its permissions`. */

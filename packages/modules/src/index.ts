@@ -13,7 +13,7 @@ export {
   userNamed,
   whyOthersOwn,
 } from "./errors.js";
-export { beginsLike, headOf, isPresent, refuseUnlessOwn, takenError } from "./own-files.js";
+export { beginsLike, entryAt, headOf, isPresent, refuseUnlessOwn, takenError } from "./own-files.js";
 export {
   decodeText,
   jsonProblem,

@@ -37,7 +37,6 @@ export {
   writeWithCopy,
 } from "./cluster/directory.js";
 export {
-  KEY_PATTERNS,
   keepManifestOutOfGit,
   keepNodeOutOfGit,
   keepOperatorOutOfGit,
@@ -47,6 +46,7 @@ export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export { keysIn } from "./cluster/keys.js";
 export * from "./cluster/new-cluster.js";
 export { contentOf, obstacleTo, refuseTaken, removeOwn, shownPath } from "./cluster/own-files.js";
+export { hasLog } from "./cluster/own-names.js";
 export * from "./cluster/paths.js";
 export { foreignFilesIn, makeRoomForCluster, removeCluster } from "./cluster/replace.js";
 export {

@@ -1,6 +1,7 @@
 import { CliError, refuseIfUnrunnable } from "@bft/cluster/base/errors";
 import { type AnyCluster, type Cluster, refuseIfEnded } from "@bft/cluster/folder/cluster";
 import { followed } from "@bft/cluster/folder/followed-cluster";
+import { whyOutOfReach } from "@bft/cluster/running/stop";
 import { ClusterError, refusalOf } from "@bft/modules";
 import { KeyFileError } from "@bft/net";
 import { nodesIn } from "@bft/nodes";
@@ -116,8 +117,10 @@ export function folderCommand<F extends FlagInput, A extends ArgInput>(definitio
     try {
       return await definition.run({ ...context, open, openAny: async () => nodesIn(dir) ?? open(true) } as never);
     } catch (error) {
-      const isMissing = error instanceof ClusterError && error.code === "no-cluster";
-      throw (isMissing ? whyNoCluster(dir) : null) ?? error;
+      const code = error instanceof ClusterError ? error.code : null;
+      const others = code === "cluster-damaged" ? whyOutOfReach(dir) : null;
+      if (others !== null) throw new CliError("other-user", `the cluster in ${dir} can't be read, and ${others}`);
+      throw (code === "no-cluster" ? whyNoCluster(dir) : null) ?? error;
     }
   }
   return command({ ...definition, flags: { dir, ...definition.flags }, run: run as never });

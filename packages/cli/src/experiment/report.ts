@@ -2,7 +2,7 @@ import { rmdirSync, rmSync } from "node:fs";
 import path from "node:path";
 import { counted, exact } from "@bft/cluster/base/text";
 import { titleOf } from "@bft/core/protocols";
-import { isPresent, orNull, takenError } from "@bft/modules";
+import { beginsLike, isPresent, orNull, takenError } from "@bft/modules";
 import { type Estimate, type Experiment, faultsOf, PLOTS, percentText, plainNumber } from "@bft/sim/perf";
 import type { Context } from "../command-line/command.js";
 import { COLUMN_MM } from "../picture/size.js";
@@ -40,13 +40,24 @@ function fileNamesOf({ plots }: Experiment): readonly string[] {
   return ["runs.csv", "live.csv", "summary.md", ...pictures];
 }
 
-/** Refuses a folder in which the results would overwrite files of the user. With a manifest, those names are bft's. */
+/** How the files of the results begin. A PNG has no such mark, and is bft's if the SVG with its name is. */
+const BEGINNINGS: Readonly<Record<string, RegExp>> = {
+  ".csv": /^protocol,replicas,faults,seed,|^\s*$/,
+  ".md": /^# .*\n\d+ seeds?, runs of at least /s,
+  ".svg": /^<svg [^>]*class="marks"/,
+  ".json": /vega-lite/,
+};
+
+/** Refuses a folder in which the results would overwrite files of the user. */
 export function refuseTakenNames({ folder, experiment }: Store): void {
-  if (hasManifest(folder)) return;
-  const names = fileNamesOf(experiment).flatMap((name) => [name, path.join(SO_FAR, name)]);
-  const taken = [MANIFEST, ...names].map((name) => path.join(folder, name)).find(isPresent);
-  // Another shard may have begun to write meanwhile, and it writes the manifest first.
-  if (taken !== undefined && !hasManifest(folder)) throw takenError(taken, "name another folder with --out");
+  const files = fileNamesOf(experiment).flatMap((name) => [path.join(folder, name), path.join(folder, SO_FAR, name)]);
+  const isOwn = (file: string) => {
+    const marked = file.replace(/\.png$/, ".svg");
+    return hasManifest(folder) && beginsLike(marked, BEGINNINGS[path.extname(marked)] ?? /$./);
+  };
+  const manifest = path.join(folder, MANIFEST);
+  const taken = isPresent(manifest) && !hasManifest(folder) ? manifest : files.find((file) => isPresent(file) && !isOwn(file));
+  if (taken !== undefined) throw takenError(taken, "keep the results in another folder");
 }
 
 /** Writes the tables and plots into the folder `within` the store. Returns the files that are for people. */
@@ -68,6 +79,8 @@ export async function writeFiles(store: Store, within: string, { experiment, row
 
 export async function writeReport(store: Store, live: readonly Row[], { output }: Context): Promise<number> {
   const { experiment } = store;
+  // The runs can have taken hours since the last check.
+  refuseTakenNames(store);
   const rows = store.rows();
   const table = tableOf(experiment, rows);
   const measured = live.length === 0 ? null : tableOf(experiment, live);

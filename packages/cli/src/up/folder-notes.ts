@@ -3,12 +3,13 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
-import { listed } from "@bft/core";
+import { distinct, listed } from "@bft/core";
 import { dirFlag, shellWord } from "@bft/modules";
-import { contentOf, foreignFilesIn, KEY_PATTERNS, shownPath } from "@bft/replica";
+import { contentOf, foreignFilesIn, shownPath } from "@bft/replica";
 import { clusterNearby, foldersFrom } from "../command-line/nearby-cluster.js";
 
 const NAMES_SHOWN = 10;
+const KEY_NAMES = ["operator.json", "*replica-[0-9]*.json", "*client-[0-9]*.json"];
 const GIT_MS_MAX = 5_000;
 
 export function keptFilesNote(dir: string): string | null {
@@ -25,17 +26,19 @@ export function exposedKeysNote(dir: string): string | null {
   const keysIn = (...flags: string[]) => filesInGit(dir, flags).filter(isOwn);
   const tracked = keysIn("--cached");
   if (tracked.length > 0) {
-    const remove = `git rm -r --cached ${shellWord(path.join(dir, tracked[0]?.startsWith("keys") ? "keys" : "."))}`;
+    const folders = distinct(tracked.map((file) => shellWord(path.join(dir, file.split("/")[0] ?? ""))));
+    // This lists only the files that git now ignores, so the user's own stay.
+    const remove = `git ls-files -ciz --exclude-standard ${folders.join(" ")} | xargs -0 git rm --cached`;
     const next = `to keep them out of later commits: ${remove}; if others have seen them: bft up --fresh${dirFlag(dir)}`;
     return `git tracks secret keys of this cluster; ${next}`;
   }
   if (keysIn("--others", "--exclude-standard").length === 0) return null;
   const file = path.join(dir, "keys", ".gitignore");
-  return `git doesn't ignore the secret keys of this cluster; add these lines to ${file}: ${KEY_PATTERNS.join(" ")}`;
+  return `git doesn't ignore the secret keys of this cluster; to change that: printf '%s\\n' ${KEY_NAMES.map(shellWord).join(" ")} >> ${shellWord(file)}`;
 }
 
 function filesInGit(dir: string, flags: readonly string[]): readonly string[] {
-  const secrets = [...KEY_PATTERNS.map((pattern) => `keys${pattern}`), "replica-*/node/*"];
+  const secrets = [...KEY_NAMES.map((name) => `keys/${name}`), "replica-*/node/*"];
   // A repository's settings could make git run a monitor of the file system.
   const args = ["-c", "core.fsmonitor=false", "ls-files", "-z", ...flags, "--", ...secrets];
   const { stdout } = spawnSync("git", args, { cwd: dir, encoding: "utf8", timeout: GIT_MS_MAX });

@@ -7,6 +7,7 @@ import { dirFlag, orNull } from "@bft/modules";
 import {
   ClusterPaths,
   dropLifeline,
+  hasRun,
   holdLifeline,
   isElsewhere,
   type Lifeline,
@@ -31,7 +32,7 @@ export function lockCluster(dir: string): { release(): void } & Disposable {
   // Other programs have files with these names, too, which must not pass for a damaged or an interrupted cluster.
   const converted = new ClusterPaths(paths.converted).config;
   const ofOthers = [paths.config, paths.copyOf(paths.config), paths.start, paths.downAsked, path.join(paths.dir, "up.sock")];
-  refuseTaken(dir, existsSync(converted) ? [...ofOthers, converted] : ofOthers);
+  refuseTaken(dir, existsSync(converted) && !hasRun(paths.converted) ? [...ofOthers, converted] : ofOthers);
   refuseOtherUser(dir);
   const isNewFolder = !existsSync(dir);
   const lock = takeLock(paths.start);

@@ -1,6 +1,6 @@
 import { once } from "node:events";
-import { existsSync, readdirSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
 import { sizeWarning } from "@bft/cluster/classic/size";
@@ -10,7 +10,7 @@ import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
 import { tooFewText } from "@bft/cluster/model/classic";
 import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
 import { stopOwn } from "@bft/cluster/running/stop";
-import { adviceAbout, isCustomModule, isLogName, mostFaulty, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
+import { adviceAbout, isCustomModule, mostFaulty, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
 import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
 import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
 import { nodesIn } from "@bft/nodes";
@@ -27,6 +27,7 @@ import {
   createCluster,
   DEFAULT_TIMEOUTS,
   dropLifeline,
+  hasLog,
   isMadeFrom,
   isOfOneMachine,
   isSpread,
@@ -38,6 +39,7 @@ import {
   refuseIfRunningElsewhere,
   replicaProcess,
   replicasIn,
+  requireThreads,
   restoreBackup,
   whyNotRead,
 } from "@bft/replica";
@@ -238,6 +240,7 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
   if (backup !== undefined) {
     if (clusterExists(dir))
       throw new CliError("cluster-exists", `${dir} already contains a cluster; choose a new folder with --dir`);
+    refuseIfNameless(dir);
     const service = request.service === undefined ? undefined : await serviceToReplicate(request.service);
     return { config: await restoreBackup(backup, { dir, basePort, service }), created: true };
   }
@@ -264,7 +267,16 @@ export async function prepareCluster(request: UpRequest, output?: Output): Promi
   const service = await serviceToReplicate(request.service ?? "kv");
   const classic = { replicas: request.replicas, roundMs: request.roundMs };
   const check = () => refuseUnfitFlags(protocol, request);
-  const config = await createCluster({ ...request, faults, protocol, service, basePort, classic, check });
+  const config = await createCluster({
+    ...request,
+    faults,
+    protocol,
+    service,
+    basePort,
+    classic,
+    check,
+    checkSize: requireThreads,
+  });
   const own = isCustomModule(protocol) ? (defaultExportOf(builtModule(protocol), protocol) as CustomProtocol) : null;
   for (const note of own === null ? [] : truthy([warningAbout(protocol, own), adviceAbout(protocol, own)])) output?.note(note);
   if (own !== null) warnOfDifferences(protocol);
@@ -283,13 +295,13 @@ function refuseIfSpread(dir: string, config: ClusterConfig | null): void {
 
 /** If the folder has replicas' data but no cluster.json, a new cluster would ignore that data. */
 function refuseIfNameless(dir: string): void {
-  const { config, copyOf } = new ClusterPaths(dir);
-  // When bft deletes a cluster, it begins with the folder of the spare cluster.json.
-  // If that folder is gone, the data is only a leftover.
+  const paths = new ClusterPaths(dir);
   const own = contentOf(dir).own.map(({ path }) => path);
-  if (!own.includes(dirname(copyOf(config)))) return;
-  const ids = replicasIn(dir).filter((id) => own.includes(new ClusterPaths(dir).replica(id)));
-  if (!ids.some((id) => readdirSync(join(dir, `replica-${id}`)).some(isLogName))) return;
+  // When bft deletes a cluster, it begins with the folder of the spare cluster.json, and ends with the keys.
+  // In between, the data is only a leftover.
+  if (!own.includes(paths.copies) && own.some((path) => dirname(path) === paths.keys)) return;
+  const ids = (own.length === 0 ? [] : replicasIn(dir)).filter((id) => own.includes(paths.replica(id)));
+  if (!ids.some((id) => hasLog(paths.replica(id)))) return;
   const next = `copy it back from where you keep it, or delete the data and start again with: bft up --fresh${dirFlag(dir)}`;
   throw new CliError("no-config", `${dir} contains the data of ${replicasNamed(ids)}, but not their cluster.json; ${next}`);
 }

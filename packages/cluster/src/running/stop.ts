@@ -1,5 +1,5 @@
-import { distinct, truthy } from "@bft/core";
-import { ignoring, orNull, reasonOf } from "@bft/modules";
+import { ascending, distinct, truthy } from "@bft/core";
+import { dirFlag, ignoring, orNull, reasonOf, systemCode, userNamed } from "@bft/modules";
 import { killNodes, stopNodes } from "@bft/nodes";
 import {
   type ClusterProcess,
@@ -12,6 +12,7 @@ import {
   replicasIn,
   stopReplica,
 } from "@bft/replica";
+import { replicasNamed } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 
 type InFolder = Pick<Cluster, "dir">;
@@ -59,27 +60,37 @@ export type StopOutcome = Readonly<{ stopped: readonly number[]; left: readonly 
 export async function stopEverything({ dir }: InFolder): Promise<StopOutcome> {
   const stopped: number[] = [];
   const left: string[] = [];
-  const note = (error: unknown) => void left.push(reasonOf(error));
-  // If the folder can't be read, the search below finds its processes.
+  // Where a permission is missing, the search below finds the processes, and says more about them.
+  const whyFailed = (error: unknown) => (systemCode(error) === "EACCES" ? null : reasonOf(error));
+  const note = (error: unknown) => void left.push(...truthy([whyFailed(error)]));
   const replicas = (orNull(() => idsIn(dir)) ?? []).map(async (id) => {
-    if (await stopReplica(dir, id, "stop-too")) stopped.push(id);
+    const isOfOthers = (replicaProcess(dir, id)?.otherUser ?? null) !== null;
+    if (!isOfOthers && (await stopReplica(dir, id, "stop-too"))) stopped.push(id);
   });
   await Promise.all(replicas.map((stopping) => stopping.catch(note)));
-  const whyNodesStay = await stopNodes(dir).then((ids) => void stopped.push(...ids), reasonOf);
+  const whyNodesStay = await stopNodes(dir).then((ids) => void stopped.push(...ids), whyFailed);
   const strays = processesOf(dir);
-  for (const stray of strays) {
-    const why = await whyStays(dir, stray);
-    if (why !== null) left.push(why);
+  for (const stray of strays.filter(canSignal)) {
+    if (!(await endProcess(stray, "SIGKILL")))
+      left.push(`process ${stray.pid} was killed, but has not ended, perhaps because its disk hangs`);
     else if (stray.replica !== null) stopped.push(stray.replica);
   }
+  left.push(...truthy([whyOutOfReach(dir, strays)]));
   const isExplained = strays.some(({ replica }) => replica === null);
-  return { stopped: distinct(stopped).sort((a, b) => a - b), left: distinct(truthy([...left, !isExplained && whyNodesStay])) };
+  return { stopped: ascending(distinct(stopped)), left: distinct(truthy([...left, !isExplained && whyNodesStay])) };
 }
 
-async function whyStays(dir: string, stray: ClusterProcess): Promise<string | null> {
-  const name = stray.replica === null ? "the supervisor of the nodes" : `replica ${stray.replica}`;
-  const self = process.getuid?.() ?? 0;
-  if (self !== 0 && self !== stray.uid) return `${name} ${otherUserText(dir, stray)}`;
-  const hasEnded = await endProcess(stray, "SIGKILL");
-  return hasEnded ? null : `${name} (process ${stray.pid}) was killed, but has not ended, perhaps because its disk hangs`;
+function canSignal({ uid }: ClusterProcess): boolean {
+  return [0, uid].includes(process.getuid?.() ?? 0);
+}
+
+/** Names the processes of a cluster that belong to another user. Null if there are none. */
+export function whyOutOfReach(dir: string, processes = processesOf(dir)): string | null {
+  const others = processes.filter((each) => !canSignal(each));
+  const [first] = others;
+  if (first === undefined) return null;
+  const name = first.replica === null ? "the supervisor of the nodes" : `replica ${first.replica}`;
+  if (others.length === 1) return `${name} ${otherUserText(dir, first)}`;
+  const ids = ascending(others.flatMap(({ replica }) => replica ?? []));
+  return `${replicasNamed(ids)} run as ${userNamed(first.uid)}; to stop them: sudo bft down${dirFlag(dir)}`;
 }

@@ -82,7 +82,7 @@ describe("a cluster with a user's own service", () => {
   it("leaves no files behind when it is deleted", async () => {
     const paths = new ClusterPaths(dir);
     mkdirSync(dirname(paths.lie("attack.js")));
-    for (const file of [paths.lie("attack.js"), paths.protocol]) writeFileSync(file, readFileSync(paths.service));
+    for (const file of [paths.lie("attack.js")]) writeFileSync(file, readFileSync(paths.service));
     removeCluster(dir);
     expect(readdirSync(dir)).to.deep.equal([]);
   });

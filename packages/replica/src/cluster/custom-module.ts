@@ -3,6 +3,7 @@ import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { truthy } from "@bft/core";
 import { ClusterError, dirFlag, openFile, replaceFile, takenError, textIfThere } from "@bft/modules";
+import { keepLiesOutOfGit } from "./git-ignore.js";
 import { obstacleTo } from "./own-files.js";
 import type { ClusterPaths } from "./paths.js";
 
@@ -11,6 +12,7 @@ export function writeLie(paths: ClusterPaths, name: string, code: string): void 
   if (obstacle !== null) throw takenError(obstacle, "give the file of your lie another name");
   mkdirSync(paths.lies, { recursive: true });
   replaceFile(paths.lie(name), code);
+  keepLiesOutOfGit(paths.dir);
 }
 
 /** Lets the code in `dir` run with the user's rights, even if that code belongs to another user. */

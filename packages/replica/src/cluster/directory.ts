@@ -25,13 +25,14 @@ import { CLUSTER_VERSION, type ClusterConfig, parseClusterConfig, VERSION_WITH_N
 import { readCode } from "./custom-module.js";
 import { keyFilesOf, newClientKeys, newKey, publicPart, writeKeys } from "./keys.js";
 import { refuseTaken } from "./own-files.js";
-import { ClusterPaths, hasEnded, replicaKeyFiles } from "./paths.js";
+import { ClusterPaths, hasEnded, hasRun, replicaKeyFiles } from "./paths.js";
 import { fittedTimeouts } from "./timeouts.js";
 
 /** Also true if only the copy of `cluster.json` is left, or if format-2/convert.ts was interrupted. */
 export function clusterExists(dir: string): boolean {
   const { config, copyOf, converted } = new ClusterPaths(dir);
-  return [config, copyOf(config), new ClusterPaths(converted).config].some((path) => existsSync(path));
+  const isConverting = existsSync(new ClusterPaths(converted).config) && !hasRun(converted);
+  return existsSync(config) || existsSync(copyOf(config)) || isConverting;
 }
 
 /** True for the content of a `cluster.json` that `bft up --node` has written. */

@@ -1,8 +1,10 @@
 // Keeps a cluster out of git. The patterns list bft's names, so that git still sees the user's files beside them.
+
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { distinct, range } from "@bft/core";
 import { beginsLike, namesIn, orNull } from "@bft/modules";
-import { contentOf } from "./own-files.js";
+import { contentOf, removeOwn } from "./own-files.js";
 import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, KEY, KEYS, type OwnName } from "./own-names.js";
 import { ClusterPaths, replicaKeyFiles } from "./paths.js";
 
@@ -13,14 +15,16 @@ const COMMON = ["protocol.js", "service.js", "initial-state"];
 /** These names occur rarely, or only for a moment, and hold no secret that `keys/.gitignore` doesn't cover. */
 const RARE = /^(?:\.gitignore|successor|converted|lies|initial-state\.new)$|%(?:\.new)?$/;
 
+const DIGITS_MAX = { id: 3, instance: 6 };
+
 function patternsOf(row: OwnName, above = "/"): readonly string[] {
   if (RARE.test(row.name)) return [];
-  // Git has no pattern for a number of any length, and `replica-[0-9]*` would also match `replica-1-notes`.
-  const names = row.name.endsWith("#") ? ["#", "##", "###", "####"].map((digits) => row.name.replace("#", digits)) : [];
-  if (names.length > 0) return names.map((name) => above + name.replaceAll("#", "[0-9]"));
-  const pattern = above + row.name.replaceAll("#", "[0-9]*").replaceAll("%", "*");
   const isShared = row.kind === "folder" && row.isOwn === undefined;
-  return isShared ? row.names.flatMap((each) => patternsOf(each, `${pattern}/`)) : [pattern];
+  if (isShared) return row.names.flatMap((each) => patternsOf(each, `${above}${row.name}/`));
+  // Git has no pattern for a number of any length, and `client-[0-9]*.json` would also match `client-1-notes.json`.
+  const lengths = row.name.includes("#") ? range(row.name === "#" ? DIGITS_MAX.instance : DIGITS_MAX.id, 1) : [0];
+  const names = lengths.map((length) => row.name.replace("#", "[0-9]".repeat(length)));
+  return names.map((name) => above + name.replaceAll("#", "[0-9]*").replaceAll("%", "*"));
 }
 
 /** Writes a .gitignore, unless the folder has one. A folder that can't be written stays as it is. */
@@ -29,7 +33,7 @@ function ignoreInGit(folder: string, patterns: readonly string[]): void {
   orNull(() => writeFileSync(join(folder, GIT_IGNORE), text, { flag: "wx", flush: true }));
 }
 
-export const KEY_PATTERNS = KEYS.flatMap((row) => patternsOf(row));
+const KEY_PATTERNS = KEYS.flatMap((row) => patternsOf(row));
 
 /** The keys have a .gitignore of their own, because the user's can already be in the cluster's folder. */
 export function keepKeysOutOfGit(dir: string): void {
@@ -54,6 +58,14 @@ export function keepManifestOutOfGit(home: string): void {
   if (beginsLike(join(home, "kubernetes.yaml"), /contains all keys/)) ignoreInGit(home, ["/kubernetes.yaml"]);
 }
 
+/** Lies have the names that their authors chose, so each is listed. */
+export function keepLiesOutOfGit(dir: string): void {
+  const { lies } = new ClusterPaths(dir);
+  const own = contentOf(dir, lies).own.filter(({ kind }) => kind === "file");
+  removeOwn(own.filter(({ path }) => basename(path) === GIT_IGNORE));
+  ignoreInGit(lies, distinct([...own.map(({ path }) => `/${basename(path)}`), `/${GIT_IGNORE}`]));
+}
+
 /** A node keeps its keys among its data. */
 export function keepNodeOutOfGit(dir: string, id: number): void {
   ignoreInGit(new ClusterPaths(dir).replica(id), ["/node", "/twin", "/node-tracked", "/twin-tracked", `/${GIT_IGNORE}`]);
@@ -62,14 +74,15 @@ export function keepNodeOutOfGit(dir: string, id: number): void {
 /** Ignores the rest of the cluster too, because a checkout without the keys could not start it. */
 export function keepOutOfGit(dir: string): void {
   keepKeysOutOfGit(dir);
+  keepLiesOutOfGit(dir);
   if (namesIn(dir).includes(GIT_IGNORE)) return;
   const paths = new ClusterPaths(dir);
   const { own, foreign } = contentOf(dir);
   const isOwn = (name: string) => own.some(({ path }) => path === join(paths.dir, name));
   const taken = foreign.filter(({ isTaken }) => isTaken).map(({ path }) => path.slice(paths.dir.length));
   const rows = CLUSTER.filter(({ name }) => !COMMON.includes(name) || isOwn(name));
-  const patterns = rows.flatMap((row) => patternsOf(row)).filter((pattern) => !taken.includes(pattern));
+  const patterns = distinct(rows.flatMap((row) => patternsOf(row))).filter((pattern) => !taken.includes(pattern));
   // In a project's folder, people add their own lines to this file, and then want to commit it.
   const isProject = paths.dir === process.cwd() || (foreign.length > 0 && !basename(paths.dir).startsWith("."));
-  ignoreInGit(dir, isProject ? patterns : [...patterns, "/lies", `/${GIT_IGNORE}`]);
+  ignoreInGit(dir, isProject ? patterns : [...patterns, `/${GIT_IGNORE}`]);
 }

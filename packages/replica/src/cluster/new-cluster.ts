@@ -118,6 +118,8 @@ export interface CreateClusterOptions extends NewClusterOptions {
   readonly classic?: Readonly<Record<"replicas" | "roundMs", number | undefined>>;
   /** Called once the protocol is loaded, and before any file changes. It can throw. */
   readonly check?: () => void;
+  /** The same, once the number of replicas is known. */
+  readonly checkSize?: (replicas: number) => void;
 }
 
 export async function createCluster(options: CreateClusterOptions): Promise<ClusterConfig> {
@@ -138,6 +140,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Clus
     : (stakes?.length ?? protocolNamed(plan.settings.protocol).replicasFor(faults));
   refuseStakes(plan, faults, count, false);
   refuseUnusable(plan, faults, count);
+  options.checkSize?.(count);
   const ports = basePort === null ? await freePorts(count) : await givenPorts(basePort, count);
   const metrics = await chooseMetrics(options.metrics, ports, null);
   const addresses = ports.map((port) => ({ host: LOOPBACK, port }));

@@ -1,10 +1,10 @@
 // Tells the files of a cluster from those of the user, by the table in own-names.ts, and deletes only the former.
-import { readdirSync, readFileSync, rmdirSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmdirSync, rmSync, unlinkSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
-import { getOrCreate } from "@bft/core";
+import { getOrCreate, isCustomModule, truthy } from "@bft/core";
 import { beginsLike, decodeText, ignoring, isPresent, linkAt, namesIn, orNull, readJson, takenError } from "@bft/modules";
 import * as v from "valibot";
-import { CLUSTER, type ClusterSigns, hasKind, KEY, type OwnName } from "./own-names.js";
+import { CLUSTER, type ClusterSigns, hasKind, hasLog, KEY, type OwnName } from "./own-names.js";
 import { ClusterPaths } from "./paths.js";
 
 /** The content of a cluster's folder, or of a part of it, as absolute paths. */
@@ -18,29 +18,50 @@ export interface FolderContent {
 /** A place in the table: the names that can occur in one folder, and the cluster to which that folder belongs. */
 type Scope = Readonly<{ names: readonly OwnName[]; cluster: ClusterSigns }>;
 
+/** Fits the `cluster.json` of every release, and of nodes. */
 const configSchema = v.object({
   clusterId: v.string(),
-  replicas: v.array(v.unknown()),
+  earlier: v.optional(v.array(v.string()), []),
+  replicas: v.array(v.object({ publicKey: v.optional(v.string()) })),
   clients: v.optional(v.array(v.unknown()), []),
   node: v.optional(v.string()),
+  protocol: v.optional(v.string(), ""),
+  module: v.optional(v.unknown(), null),
 });
+
+function configIn(paths: ClusterPaths): ClusterSigns["config"] {
+  const read = (file: string) => orNull(() => readJson(configSchema, decodeText(readFileSync(file))));
+  const config = read(paths.config) ?? read(paths.copyOf(paths.config));
+  if (config === null) return null;
+  return {
+    clusterIds: [config.clusterId, ...config.earlier],
+    replicaKeys: config.replicas.map(({ publicKey }) => publicKey),
+    clients: config.clients.length,
+    areNodes: config.node !== undefined,
+    code: truthy([isCustomModule(config.protocol) && paths.protocol, config.module !== null && paths.service]),
+  };
+}
+
+/** A power failure can empty all keys, but hardly the logs as well. */
+function hasTraces({ keys, replica }: ClusterPaths): boolean {
+  const names = namesIn(keys);
+  const hasKey = names.some((name) => beginsLike(join(keys, name), KEY));
+  return hasKey || (names.includes("replica-0.json") && hasLog(replica(0)));
+}
 
 /** Reads the folder only when a test asks, because most files can be recognised by themselves. */
 function scopeOfCluster(dir: string): Scope {
   const paths = new ClusterPaths(dir);
-  const read = (file: string) => orNull(() => readJson(configSchema, decodeText(readFileSync(file))));
-  let members: ClusterSigns["members"] | undefined;
+  let config: ClusterSigns["config"] | undefined;
   let exists: boolean | undefined;
   const cluster: ClusterSigns = {
     paths,
-    get members() {
-      if (members !== undefined) return members;
-      const config = read(paths.config) ?? read(paths.copyOf(paths.config));
-      members = config && { replicas: config.replicas.length, clients: config.clients.length, areNodes: "node" in config };
-      return members;
+    get config() {
+      if (config === undefined) config = configIn(paths);
+      return config;
     },
     get exists() {
-      exists ??= this.members !== null || namesIn(paths.keys).some((name) => beginsLike(join(paths.keys, name), KEY));
+      exists ??= this.config !== null || hasTraces(paths);
       return exists;
     },
   };
@@ -57,8 +78,8 @@ function patternOf({ name }: OwnName): RegExp {
 /** `unfinishedFor` appends this to the name of a file or folder that it is still writing. */
 const UNFINISHED = /\.new-[0-9a-f]{16}$/;
 
-/** Returns the row of the table that describes an existing file. */
-function recognise(path: string, { names, cluster }: Scope): OwnName | "taken" | "unknown" {
+/** Returns the row of the table that describes a file. Null if a process has just deleted the file. */
+function recognise(path: string, { names, cluster }: Scope): OwnName | "taken" | "unknown" | null {
   const name = basename(path);
   const final = name.replace(UNFINISHED, "");
   const rows = names.filter((row) => patternOf(row).test(final));
@@ -68,7 +89,7 @@ function recognise(path: string, { names, cluster }: Scope): OwnName | "taken" |
   const isEarlier = basename(dirname(cluster.paths.dir)) === "earlier";
   if (isEarlier && linkAt(path)?.startsWith("../../")) return { kind: "link", name };
   const passes = (row: OwnName) => row.isOwn?.(path, cluster, Number(patternOf(row).exec(name)?.[1])) ?? true;
-  return rows.find((row) => hasKind(row, path) && passes(row)) ?? "taken";
+  return rows.find((row) => hasKind(row, path) && passes(row)) ?? (isPresent(path) ? "taken" : null);
 }
 
 function scopeBelow(row: OwnName, path: string, { cluster }: Scope): Scope | null {
@@ -84,8 +105,7 @@ export function contentOf(dir: string, part = dir): FolderContent {
     const names = step === undefined ? (ignoring(["ENOENT", "ENOTDIR"], () => readdirSync(folder)) ?? []) : [step];
     for (const name of names) {
       const path = join(folder, name);
-      // The file is missing, or a process has just deleted it.
-      const row = ignoring(["ENOENT", "ENOTDIR"], () => (isPresent(path) ? recognise(path, scope) : null));
+      const row = isPresent(path) ? recognise(path, scope) : null;
       if (row === null) continue;
       if (typeof row === "string") {
         foreign.push({ path, isTaken: row === "taken" });
@@ -129,6 +149,7 @@ export function removeOwn(own: FolderContent["own"]): void {
     const isFolder = kind === "folder" || kind === "cluster";
     // A folder stays if it holds the user's files, is a mount point, or is a link to another disk.
     if (isFolder) ignoring(["ENOENT", "ENOTEMPTY", "EEXIST", "EBUSY", "ENOTDIR"], () => rmdirSync(path));
-    else rmSync(path, { recursive: kind === "data", force: true });
+    else if (kind === "data") rmSync(path, { recursive: true, force: true });
+    else ignoring(["ENOENT"], () => unlinkSync(path));
   }
 }

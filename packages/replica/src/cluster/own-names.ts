@@ -4,12 +4,12 @@
 // is bft's only if this table has its name, and its content passes the name's test. Below `replica-N`, the name is
 // enough, because bft has created that folder, and a crash can leave any content there.
 // `bft up --fresh` keeps what is missing here, and test/e2e/own-files.test.ts fails for such a name.
-import { lstatSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { constants, gunzipSync } from "node:zlib";
 import { jsonIn } from "@bft/core";
-import { beginsLike, headOf, linkAt, namesIn, orNull, splitOrigin } from "@bft/modules";
-import { type ClusterPaths, SOCKET_FOLDER } from "./paths.js";
+import { beginsLike, entryAt, headOf, linkAt, namesIn, orNull, splitOrigin } from "@bft/modules";
+import { type ClusterPaths, hasRun, SOCKET_FOLDER } from "./paths.js";
 
 /** What is known of the cluster in a folder, even if `cluster.json` is damaged or gone. */
 export interface ClusterSigns {
@@ -17,7 +17,16 @@ export interface ClusterSigns {
   /** True if bft has written a configuration or a key here. */
   readonly exists: boolean;
   /** Null if neither `cluster.json` nor its copy can be read. */
-  readonly members: Readonly<{ replicas: number; clients: number; areNodes: boolean }> | null;
+  readonly config: Readonly<{
+    /** Also those before each change of the members. */
+    clusterIds: readonly string[];
+    /** A node has no key in the configuration. */
+    replicaKeys: readonly (string | undefined)[];
+    clients: number;
+    areNodes: boolean;
+    /** The paths of the stored code that the cluster runs. */
+    code: readonly string[];
+  }> | null;
 }
 
 /** @param number the first number in the name, such as a replica's id */
@@ -49,15 +58,22 @@ const LOCK = /^\{"pid":\d+,"started":"/;
 const RECORD = /^\{"crc":\d+,"record":/;
 /** What a crash or a power failure leaves of a file that was not synced. */
 const BLANK = /^\0*$/;
-/** How earlier releases began the code that they built. */
-const OLD_CODE = /^(?:\/\/ (?:Made|Built) by bft from |var __(?:defProp|create) = Object\.)/;
+/** How earlier releases began the services that they built. */
+const OLD_SERVICE = /^\/\/ (?:Made|Built) by bft from /;
+const REPLICAS_MAX = 1_000;
 
 const begins = (beginning: RegExp) => (path: string) => beginsLike(path, beginning);
 const isBlank: Test = (path, cluster) => beginsLike(path, BLANK) && cluster.exists;
 const orBlank =
-  (test: (path: string) => boolean): Test =>
+  (test: Test): Test =>
   (path, cluster, number) =>
-    test(path) || isBlank(path, cluster, number);
+    test(path, cluster, number) || isBlank(path, cluster, number);
+
+/** Without a cluster, such a file is one that the user has saved. */
+const inCluster =
+  (test: Test): Test =>
+  (path, cluster, number) =>
+    test(path, cluster, number) && cluster.exists;
 
 const isLock = (path: string) => beginsLike(path, LOCK);
 const textOf = (path: string) => orNull(() => readFileSync(path, "utf8"));
@@ -69,19 +85,30 @@ const isConfig: Test = (path, cluster) => {
 };
 
 /** The key of a member is bft's even if it is damaged. */
-function isKeyOf(role: "replicas" | "clients"): Test {
-  const isMember = ({ members }: ClusterSigns, id: number) => members?.areNodes === false && id < members[role];
+function isKeyOf(role: "replica" | "client"): Test {
+  const isMember = ({ config }: ClusterSigns, id: number) =>
+    role === "client" ? id < (config?.clients ?? 0) : config?.replicaKeys[id] !== undefined;
   return (path, cluster, id) => beginsLike(path, KEY) || isMember(cluster, id) || isBlank(path, cluster, id);
 }
 
+/** The oldest releases did not mark the protocols and lies that they built, which look like any other bundle. */
 function isBuiltCode(path: string): boolean {
-  return beginsLike(path, OLD_CODE) || splitOrigin(textOf(path) ?? "").origin !== null;
+  return beginsLike(path, OLD_SERVICE) || splitOrigin(textOf(path) ?? "").origin !== null;
 }
 
+const isCopyOfCode: Test = (path, { config, exists }) =>
+  config === null ? exists && isBuiltCode(path) : config.code.some((each) => basename(each) === basename(path));
+
 /** The cluster's code is bft's only as long as it equals its copy, because people could edit it. */
-const isStoredCode: Test = (path, cluster) => {
+const isStoredCode: Test = (path, cluster, number) => {
   const copy = textOf(cluster.paths.copyOf(path));
-  return cluster.exists && isBuiltCode(path) && (copy === null || copy === textOf(path));
+  return isCopyOfCode(path, cluster, number) && (copy === null ? isBuiltCode(path) : copy === textOf(path));
+};
+
+/** People save the proofs of other clusters. */
+const isProof: Test = (path, { config, exists }) => {
+  const head = headOf(path)?.toString() ?? "";
+  return config === null ? exists && CONFIG.test(head) : config.clusterIds.some((id) => head.includes(id));
 };
 
 /** True for a client's history, also for a packed one. */
@@ -103,18 +130,23 @@ export function gitIgnoreEnd(lines: readonly string[]): string {
 }
 
 const isSupervisorFolder: Test = (path, cluster) =>
-  isLock(join(path, "process.json")) || namesIn(path).length === 0 || cluster.members?.areNodes === true;
+  isLock(join(path, "process.json")) || namesIn(path).length === 0 || cluster.config?.areNodes === true;
+
+export function hasLog(folder: string): boolean {
+  return namesIn(folder).some((name) => /^log-[0-9a-f]{8}-\d+$/.test(name));
+}
 
 /** While a cluster is created, changed or deleted, its configuration doesn't list every replica that has a folder. */
-const isReplicaFolder: Test = (path, cluster, id) => {
-  const { paths } = cluster;
-  const isMarked = beginsLike(join(path, "record.json"), RECORD) || isLock(join(path, "process.json"));
+const isReplicaFolder: Test = (path, { paths, config }, id) => {
+  const keys = config?.replicaKeys ?? [];
+  if (id < keys.length || [paths.replicaKey(id), paths.nextReplicaKey(id)].some(begins(KEY))) return true;
+  // People save a copy of a member's folder under a name such as replica-9 or replica-20260131.
+  const record = headOf(join(path, "record.json"))?.toString() ?? "";
+  if (id >= REPLICAS_MAX || keys.some((key) => key !== undefined && record.includes(`"key":"${key}"`))) return false;
   // A user can prepare the folder, to mount a disk there.
   const isEmpty = namesIn(path).every((name) => name === "lost+found");
-  const hasLog = namesIn(path).some((name) => /^log-[0-9a-f]{8}-\d+$/.test(name));
-  if (isMarked || hasLog || isEmpty || isGitIgnore(join(path, ".gitignore"))) return true;
-  const hasKey = [paths.replicaKey(id), paths.nextReplicaKey(id)].some(begins(KEY));
-  return hasKey || id < (cluster.members?.replicas ?? 0);
+  const isMarked = RECORD.test(record) || isLock(join(path, "process.json")) || isGitIgnore(join(path, ".gitignore"));
+  return isEmpty || isMarked || hasLog(path);
 };
 
 const LOCK_FILES = (name: string) => [...files(`${name}.%`), socket(`${name}.%.sock`)];
@@ -139,9 +171,12 @@ const REPLICA: readonly OwnName[] = [
 ];
 
 export const KEYS: readonly OwnName[] = [
-  file("operator.json", (path, cluster) => beginsLike(path, KEY) || cluster.members?.areNodes === false),
-  file("replica-#.json", isKeyOf("replicas")),
-  file("client-#.json", isKeyOf("clients")),
+  file(
+    "operator.json",
+    orBlank((path, { config }) => beginsLike(path, KEY) || config?.areNodes === false),
+  ),
+  file("replica-#.json", isKeyOf("replica")),
+  file("client-#.json", isKeyOf("client")),
   ...["next-replica-#.json", "next-client-#.json"].map((name) => file(name, orBlank(begins(KEY)))),
   file("next-replica-#-client.json", orBlank(begins(/^\{\s*"version": 1,\s*"name": "new replica /))),
   file(".gitignore", isGitIgnore),
@@ -149,10 +184,11 @@ export const KEYS: readonly OwnName[] = [
 
 export const CLUSTER: readonly OwnName[] = [
   file("cluster.json", isConfig),
+  { kind: "link", name: "cluster.json", isOwn: (path) => CONFIG.test(textOf(path) ?? "") },
   ...["service.js", "protocol.js"].map((name) => file(name, isStoredCode)),
   file("service-in-use.json", orBlank(begins(/^\{"name":".*?","code":"/))),
   ...["initial-state", "initial-state.new"].map((name) => file(name, orBlank(begins(/^.{0,32}\{"(?:leaves|seq)":/s)))),
-  file("verdicts.json", orBlank(begins(CONFIG))),
+  file("verdicts.json", orBlank(inCluster(begins(CONFIG)))),
   file("successor", (path, cluster) => cluster.exists && basename(dirname(dirname(path))) === "earlier"),
   ...["start.json", "replica-#.collecting.json"].flatMap((name) => [file(name, orBlank(isLock)), ...LOCK_FILES(name)]),
   file("down-asked", begins(/^$/)),
@@ -161,11 +197,8 @@ export const CLUSTER: readonly OwnName[] = [
   { kind: "link", name: "sockets", isOwn: (path) => SOCKET_FOLDER.test(linkAt(path) ?? "") },
   file(".gitignore", isGitIgnore),
   folder("keys", KEYS),
-  folder("copies", [
-    file("cluster.json", isConfig),
-    ...["service.js", "protocol.js"].map((name) => file(name, orBlank(isBuiltCode))),
-  ]),
-  folder("lies", [file("*", (path, cluster) => cluster.exists && isBuiltCode(path))]),
+  folder("copies", [file("cluster.json", isConfig), ...["service.js", "protocol.js"].map((name) => file(name, isCopyOfCode))]),
+  folder("lies", [file(".gitignore", isGitIgnore), file("*", inCluster(isBuiltCode))]),
   folder("clients", [
     file("client-#.json", orBlank(isLock)),
     ...LOCK_FILES("client-#.json"),
@@ -173,13 +206,13 @@ export const CLUSTER: readonly OwnName[] = [
     file("client-#.given", (path, cluster) => cluster.exists && beginsLike(path, /^(?:[\w.-]*|ended \d+|new replica .*)$/)),
   ]),
   folder("history", [
-    ...["client-#.jsonl", "client-#.#.jsonl", "client-#.#.jsonl.gz"].map((name) => file(name, orBlank(isHistory))),
+    ...["client-#.jsonl", "client-#.#.jsonl", "client-#.#.jsonl.gz"].map((name) => file(name, orBlank(inCluster(isHistory)))),
     ...files("client-#.#.jsonl.%-%-%-%-%.new"),
   ]),
-  folder("evidence", [file("replica-#-*-%.json", orBlank(begins(CONFIG)))]),
+  folder("evidence", [file("replica-#-*-%.json", orBlank(isProof))]),
   folder("instances", [file("#", orBlank(begins(/^\{"kind":"(?:violated|assumption-broken)"/)))]),
   folder("earlier", [{ kind: "cluster", name: "#" }]),
-  { kind: "cluster", name: "converted" },
+  { kind: "cluster", name: "converted", isOwn: (path) => !hasRun(path) },
   { ...folder("replica-#", REPLICA), isOwn: isReplicaFolder },
   {
     ...folder("node-supervisor", [
@@ -193,9 +226,9 @@ export const CLUSTER: readonly OwnName[] = [
 
 /** Files can be neither folders nor links. A user can move a folder to another disk, and leave a link to it. */
 export function hasKind({ kind }: OwnName, path: string): boolean {
-  const stats = lstatSync(path);
+  const stats = entryAt(kind === "folder" ? `${path}/` : path);
+  if (stats === null) return false;
   if (kind === "file") return stats.isFile();
   if (kind === "socket") return stats.isSocket();
-  if (kind === "link") return stats.isSymbolicLink();
-  return kind === "folder" ? orNull(() => lstatSync(`${path}/`).isDirectory()) === true : stats.isDirectory();
+  return kind === "link" ? stats.isSymbolicLink() : stats.isDirectory();
 }

@@ -144,6 +144,11 @@ export function hasEnded(dir: string): boolean {
   return existsSync(proofOfEnd) && existsSync(config) && !existsSync(keys);
 }
 
+/** False for the cluster in `converted`, which starts only in its final place. So a user's with that name differs. */
+export function hasRun(dir: string): boolean {
+  return existsSync(new ClusterPaths(dir).textLog(0));
+}
+
 /** Also lists the keys of replicas that are about to join. */
 export function replicaKeyFiles(dir: string): readonly { readonly id: number; readonly file: string }[] {
   const { keys } = new ClusterPaths(dir);

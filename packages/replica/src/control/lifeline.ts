@@ -4,8 +4,8 @@
 // The socket's file also says who is in charge. A command can be suspended for days, and wake up beside a newer
 // cluster. So whoever stops or starts the cluster deletes the file, and a command whose file is gone stops nothing.
 import { randomBytes } from "node:crypto";
-import { lstatSync, renameSync, rmSync } from "node:fs";
-import { orNull } from "@bft/modules";
+import { renameSync, unlinkSync } from "node:fs";
+import { entryAt, ignoring, orNull } from "@bft/modules";
 import { ClusterPaths } from "../cluster/paths.js";
 import { connected, serveSocket } from "../ports.js";
 import { folderOf } from "../processes/lock.js";
@@ -26,13 +26,13 @@ export async function openLifeline(dir: string): Promise<Lifeline> {
   const server = await serveSocket(first, (socket) => socket.resume());
   renameSync(first, path);
   // The system doesn't reuse the socket's inode while we listen.
-  const identity = () => orNull(() => `${lstatSync(path, { bigint: true }).ino} ${folderOf(paths.config)}`);
+  const identity = () => orNull(() => `${entryAt(path)?.ino} ${folderOf(paths.config)}`);
   const own = identity();
   const isInCharge = () => identity() === own;
   return {
     isInCharge,
     close() {
-      if (isInCharge()) rmSync(path, { force: true });
+      if (isInCharge()) ignoring(["ENOENT"], () => unlinkSync(path));
       return server.close();
     },
   };
@@ -41,7 +41,7 @@ export async function openLifeline(dir: string): Promise<Lifeline> {
 /** Relieves the command that is in charge of the cluster, if there is one. */
 export function dropLifeline(dir: string): void {
   const path = orNull(() => new ClusterPaths(dir).lifeline);
-  if (path !== null && orNull(() => lstatSync(path).isSocket())) rmSync(path, { force: true });
+  if (path !== null && entryAt(path)?.isSocket()) ignoring(["ENOENT"], () => unlinkSync(path));
 }
 
 export async function holdLifeline(dir: string, onBroken: () => void): Promise<{ close(): void } | null> {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "chai";
@@ -7,6 +7,7 @@ import { createCluster } from "../../src/cluster/new-cluster.js";
 import { contentOf } from "../../src/cluster/own-files.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";
 import { foreignFilesIn, removeCluster } from "../../src/cluster/replace.js";
+import { writeSuperblock } from "../../src/disk/superblock.js";
 import { packParts } from "../../src/trace/packing.js";
 import { Folders } from "../support/folders.js";
 
@@ -16,9 +17,9 @@ describe("the files of a cluster", () => {
   const folders = new Folders();
   afterEach(() => folders.remove());
   const create = (dir: string, fresh = false) => createCluster({ dir, faults: 1, service: "kv", basePort: null, fresh });
-  const write = (dir: string, name: string) => {
+  const write = (dir: string, name: string, text = "mine") => {
     mkdirSync(dirname(join(dir, name)), { recursive: true });
-    writeFileSync(join(dir, name), "mine");
+    writeFileSync(join(dir, name), text);
   };
 
   it("are all recognised in the clusters of every earlier release, so that deleting one leaves nothing @long", () => {
@@ -41,6 +42,43 @@ describe("the files of a cluster", () => {
     for (const file of [paths.config, paths.replicaKey(1), join(paths.replica(2), "record.json")]) writeFileSync(file, "{");
     await create(dir, true);
     expect(foreignFilesIn(dir)).to.deep.equal([]);
+  });
+
+  it("are replaced even if a power failure has emptied the configuration and all keys", async () => {
+    const dir = folders.make();
+    await create(dir);
+    const paths = new ClusterPaths(dir);
+    mkdirSync(join(paths.replica(0), "log-0123abcd-1"));
+    const keys = readdirSync(paths.keys).map((name) => join(paths.keys, name));
+    for (const file of [paths.config, paths.copyOf(paths.config), ...keys.filter((key) => key.endsWith(".json"))])
+      writeFileSync(file, "");
+    await create(dir, true);
+    expect(foreignFilesIn(dir)).to.deep.equal([]);
+  });
+
+  it("don't include the user's bundles, nor saved copies of a replica, of a proof or of a cluster", async () => {
+    const dir = folders.make();
+    const { replicas } = await create(dir);
+    const paths = new ClusterPaths(dir);
+    for (const name of ["service.js", "lies/mine.js"]) write(dir, name, "var __defProp = Object.defineProperty;");
+    write(dir, "evidence/replica-0-two-commits-0123456789ab.json", `{"clusterId": "${"a".repeat(32)}"}`);
+    writeSuperblock(paths.replica(1), { key: replicas[1]?.publicKey ?? "", logs: [], heard: null });
+    for (const id of [9, 20260131]) cpSync(paths.replica(1), paths.replica(id), { recursive: true });
+    await create(paths.converted);
+    write(paths.converted, "replica-0/replica.log");
+    expect(foreignFilesIn(dir).map((path) => relative(dir, path).split("/")[0])).to.have.members([
+      ...["service.js", "lies", "evidence", "replica-9", "replica-20260131", "converted"],
+    ]);
+  });
+
+  it("include a cluster.json that is a link to the configuration", async () => {
+    const [dir, elsewhere] = [folders.make(), join(folders.make(), "shared.json")];
+    await create(dir);
+    renameSync(new ClusterPaths(dir).config, elsewhere);
+    symlinkSync(elsewhere, new ClusterPaths(dir).config);
+    expect(foreignFilesIn(dir)).to.deep.equal([]);
+    await create(dir, true);
+    expect(existsSync(elsewhere)).to.equal(true);
   });
 
   it("can lie on another disk: the link and the user's files there stay", async () => {

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
 import { keepKeysOutOfGit } from "../../cluster/git-ignore.js";
 import { contentOf, refuseTaken, removeOwn } from "../../cluster/own-files.js";
-import { ClusterPaths } from "../../cluster/paths.js";
+import { ClusterPaths, hasRun } from "../../cluster/paths.js";
 import { firstServiceOf } from "../../cluster/service.js";
 import { readWholeLog } from "../../disk/durable-log.js";
 import { segmentPath, segmentsIn } from "../../disk/segmented-log.js";
@@ -34,7 +34,7 @@ export async function convertFormat2(dir: string): Promise<string | null> {
   if (!existsSync(paths.dir)) return null;
   const old = readJson(configSchema, textIfThere(paths.config) ?? "");
   // After a crash, the new cluster might already be complete.
-  if (!existsSync(new ClusterPaths(converted).config)) {
+  if (!existsSync(new ClusterPaths(converted).config) || hasRun(converted)) {
     if (old === null) return null;
     const { replicas, metrics } = old;
     const running = replicas.find(({ id }) => lockHolder(paths.process(id)) !== null);
