@@ -237,7 +237,7 @@ describe("bft deletes and overwrites only what it has written", () => {
         const typed = `bft ${each.args.join(" ")}\n${stdout}${stderr}`;
         expect(mine.harmed(), typed).to.deep.equal([]);
         const [, named] =
-          /^error: (?:could not test: )?(\S+) (?:is in the way|exists|already exists|is damaged|cannot be replayed)/m.exec(
+          /^error: (?:could not test: )?(\S+?),? (?:is in the way|line 1:|exists|already exists|is damaged|cannot be replayed)/m.exec(
             stderr,
           ) ?? [];
         if (named === undefined) {

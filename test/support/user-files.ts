@@ -8,8 +8,8 @@ export function filesIn(folder: string, within = ""): string[] {
   return entries.flatMap((entry) => (entry.isDirectory() ? filesIn(folder, join(within, entry.name)) : join(within, entry.name)));
 }
 
-/** Valid JSON, as a user's file with such a name would often be. */
-const textOf = (name: string) => `${JSON.stringify({ mine: name })}\n`;
+/** A user's file can be valid JSON, or any text. */
+const textOf = (name: string) => (name.includes("/") ? `my ${name}\n` : `${JSON.stringify({ mine: name })}\n`);
 
 /** The files that a user keeps in a folder in which bft works. Their names are relative to the folder. */
 export class UserFiles {

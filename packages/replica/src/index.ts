@@ -46,7 +46,6 @@ export { newInstanceNumber } from "./cluster/instance-numbers.js";
 export { keysIn } from "./cluster/keys.js";
 export * from "./cluster/new-cluster.js";
 export { contentOf, obstacleTo, refuseTaken, removeOwn, shownPath } from "./cluster/own-files.js";
-export { hasLog } from "./cluster/own-names.js";
 export * from "./cluster/paths.js";
 export { foreignFilesIn, makeRoomForCluster, removeCluster } from "./cluster/replace.js";
 export {

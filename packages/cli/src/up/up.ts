@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
@@ -10,7 +10,7 @@ import { boundText, heldBy, stakeNote } from "@bft/cluster/folder/stakes";
 import { tooFewText } from "@bft/cluster/model/classic";
 import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
 import { stopOwn } from "@bft/cluster/running/stop";
-import { adviceAbout, isCustomModule, mostFaulty, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
+import { adviceAbout, isCustomModule, isLogName, mostFaulty, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
 import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
 import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
 import { nodesIn } from "@bft/nodes";
@@ -27,7 +27,6 @@ import {
   createCluster,
   DEFAULT_TIMEOUTS,
   dropLifeline,
-  hasLog,
   isMadeFrom,
   isOfOneMachine,
   isSpread,
@@ -301,7 +300,7 @@ function refuseIfNameless(dir: string): void {
   // In between, the data is only a leftover.
   if (!own.includes(paths.copies) && own.some((path) => dirname(path) === paths.keys)) return;
   const ids = (own.length === 0 ? [] : replicasIn(dir)).filter((id) => own.includes(paths.replica(id)));
-  if (!ids.some((id) => hasLog(paths.replica(id)))) return;
+  if (!ids.some((id) => readdirSync(paths.replica(id)).some(isLogName))) return;
   const next = `copy it back from where you keep it, or delete the data and start again with: bft up --fresh${dirFlag(dir)}`;
   throw new CliError("no-config", `${dir} contains the data of ${replicasNamed(ids)}, but not their cluster.json; ${next}`);
 }

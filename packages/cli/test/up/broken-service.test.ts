@@ -73,6 +73,7 @@ describe("bft up --fresh", () => {
     const dir = mkdtempSync(join(tmpdir(), "bft-nameless-"));
     try {
       for (const folder of ["replica-2/log-6b5eaa7a-1", "copies"]) mkdirSync(join(dir, folder), { recursive: true });
+      writeFileSync(join(dir, "replica-2", "record.json"), '{"crc":1,"record":{}}');
       const failed = await prepareCluster({ dir, fresh: false }).catch((error: Error) => error.message);
       expect(failed).to.include("contains the data of replica 2, but not their cluster.json");
       expect((await prepareCluster({ dir, fresh: true })).created).to.equal(true);

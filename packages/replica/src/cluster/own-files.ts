@@ -4,7 +4,7 @@ import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { getOrCreate, isCustomModule, truthy } from "@bft/core";
 import { beginsLike, decodeText, ignoring, isPresent, linkAt, namesIn, orNull, readJson, takenError } from "@bft/modules";
 import * as v from "valibot";
-import { CLUSTER, type ClusterSigns, hasKind, hasLog, KEY, type OwnName } from "./own-names.js";
+import { CLUSTER, type ClusterSigns, hasKind, hasRecord, KEY, type OwnName } from "./own-names.js";
 import { ClusterPaths } from "./paths.js";
 
 /** The content of a cluster's folder, or of a part of it, as absolute paths. */
@@ -42,11 +42,11 @@ function configIn(paths: ClusterPaths): ClusterSigns["config"] {
   };
 }
 
-/** A power failure can empty all keys, but hardly the logs as well. */
+/** A power failure can empty all keys, but hardly a replica's record as well. */
 function hasTraces({ keys, replica }: ClusterPaths): boolean {
   const names = namesIn(keys);
   const hasKey = names.some((name) => beginsLike(join(keys, name), KEY));
-  return hasKey || (names.includes("replica-0.json") && hasLog(replica(0)));
+  return hasKey || (names.includes("replica-0.json") && hasRecord(replica(0)));
 }
 
 /** Reads the folder only when a test asks, because most files can be recognised by themselves. */

@@ -132,8 +132,8 @@ export function gitIgnoreEnd(lines: readonly string[]): string {
 const isSupervisorFolder: Test = (path, cluster) =>
   isLock(join(path, "process.json")) || namesIn(path).length === 0 || cluster.config?.areNodes === true;
 
-export function hasLog(folder: string): boolean {
-  return namesIn(folder).some((name) => /^log-[0-9a-f]{8}-\d+$/.test(name));
+export function hasRecord(folder: string): boolean {
+  return beginsLike(join(folder, "record.json"), RECORD);
 }
 
 /** While a cluster is created, changed or deleted, its configuration doesn't list every replica that has a folder. */
@@ -146,7 +146,7 @@ const isReplicaFolder: Test = (path, { paths, config }, id) => {
   // A user can prepare the folder, to mount a disk there.
   const isEmpty = namesIn(path).every((name) => name === "lost+found");
   const isMarked = RECORD.test(record) || isLock(join(path, "process.json")) || isGitIgnore(join(path, ".gitignore"));
-  return isEmpty || isMarked || hasLog(path);
+  return isEmpty || isMarked;
 };
 
 const LOCK_FILES = (name: string) => [...files(`${name}.%`), socket(`${name}.%.sock`)];

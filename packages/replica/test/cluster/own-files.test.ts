@@ -48,7 +48,6 @@ describe("the files of a cluster", () => {
     const dir = folders.make();
     await create(dir);
     const paths = new ClusterPaths(dir);
-    mkdirSync(join(paths.replica(0), "log-0123abcd-1"));
     const keys = readdirSync(paths.keys).map((name) => join(paths.keys, name));
     for (const file of [paths.config, paths.copyOf(paths.config), ...keys.filter((key) => key.endsWith(".json"))])
       writeFileSync(file, "");
