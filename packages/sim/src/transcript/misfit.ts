@@ -123,14 +123,15 @@ function offCourse(course: Course, { report: { plan }, watcher }: Observed, miss
   return isHarmLater && timeout !== null ? { action: actions.length, reason: `the rest depends on time, and ${timeout}` } : null;
 }
 
+export const NO_COURSE = 'the file has no line "course", so nothing shows that this run reaches the situation of the finding';
+
 /** The lines alone prove enough only if they have delivered every message until the violation. */
 function withoutCourse({ plan, violated, trace }: Transcript): Misfit | null {
   if (violated === null) return null;
   const isScripted = plan.network.drop === 1 && plan.actions.some(({ kind }) => kind === "deliver");
   const violatedAt = Number.parseFloat(trace?.at(-1) ?? "");
   if (isScripted && violatedAt < plan.heal.at) return null;
-  const reason = 'the file has no line "course", so nothing shows that this run reaches the situation of the finding';
-  return { action: isScripted ? plan.actions.length : 0, reason };
+  return { action: isScripted ? plan.actions.length : 0, reason: NO_COURSE };
 }
 
 /** A lie that has failed might only have an outdated form, which a real liar would correct. */
