@@ -171,7 +171,7 @@ function showKeptRun(flaw: Flaw, { out, page }: Files, output: Output, width: nu
   output.lines([...lessonLines(lesson, { width, rows: rowsBeside(page) }), ...wrote]);
 }
 
-/** The shell's next prompt takes a row, and so does the news of a page. */
+/** The shell's next prompt takes a row, and so does the line that names the written page. */
 function rowsBeside(page: string | undefined): number {
   return Math.max(ROWS.min, process.stdout.rows || ROWS.usual) - (page === undefined ? 1 : 2);
 }

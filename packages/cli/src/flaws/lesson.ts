@@ -1,3 +1,4 @@
+import { plural } from "@bft/cluster/base/text";
 import { distinct, invariant, listed } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
@@ -5,17 +6,7 @@ import type { Flaw } from "./catalogue.js";
 import { paragraphWith } from "./diagram/emphasis.js";
 import type { Replay } from "./diagram/replay.js";
 import { lowered, repairLines } from "./lines.js";
-import {
-  type Comparison,
-  cellTexts,
-  commandLines,
-  departureLines,
-  faultsText,
-  proseWidth,
-  type Screen,
-  screenLines,
-  sidesOf,
-} from "./screen.js";
+import { type Comparison, cellTexts, commandLines, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.js";
 
 /** A flaw, the source of its protocol, its saved run without the fix and with it, and the file of that run. */
 export type Lesson = Readonly<{ flaw: Flaw; source: string; comparison: Comparison; transcript: string }>;
@@ -28,7 +19,7 @@ export function lessonLines({ flaw, source, comparison, transcript }: Lesson, sc
     question: questionLines(flaw, width),
     answer: paragraph(flaw.about, width),
     background: paragraph(`How ${flaw.protocol} works: ${lowered(flaw.rules)}`, width, "dim"),
-    setting: paragraph(`${contestText(comparison)} ${faultsText(comparison)}`, width),
+    setting: paragraph(`${contestText(comparison)} ${faultsText(comparison)}${startText(comparison)}`, width),
     harm: paragraph(harmText(flaw, comparison.flawed), width, "bad"),
     remedy: [...fix, ...remedyLines(flaw, comparison, width)],
     code: (rows: number) => (code.length <= rows ? code : []),
@@ -58,6 +49,13 @@ function contestText(comparison: Comparison): string {
   return `${hasEmpty ? "Proposals" : "Requests"} ${listed(letters)} compete.`;
 }
 
+/** Empty unless the diagram leaves out the first views. */
+function startText({ flawed, steps }: Comparison): string {
+  const first = steps[0]?.view ?? 0;
+  const skipsViews = flawed.messages.some(({ view, phase }) => phase === 0 && view !== null && view < first);
+  return skipsViews ? ` Earlier ${plural(flawed.protocol.words.view)} are not shown.` : "";
+}
+
 function harmText({ harm }: Flaw, run: Replay): string {
   if (harm === "fork") {
     const sides = sidesOf(run).map(({ replica, name }) => `replica ${replica} executes ${name}`);
@@ -73,9 +71,9 @@ function remedyLines({ harm }: Flaw, comparison: Comparison, width: number): rea
   invariant(departure !== null, "the fix changes the saved run");
   const { step, text } = departure;
   if (harm === "fork")
-    return departureLines(`With the fix, the attack stops at ${step.name}: ${text}. No fork follows.`, departure, width);
+    return paragraph(`With the fix, the attack stops at ${step.name}: ${text}. No fork follows.`, width, "good");
   const name = fixed.names.of(fixed.executions[0]?.digest ?? null);
   const executed = lettersIn(comparison).includes(name) ? name : "a request";
   const end = `No ${harm} follows: the replicas execute ${executed}.`;
-  return departureLines(`With the fix, the run changes at ${step.name}: ${text}. ${end}`, departure, width);
+  return paragraph(`With the fix, the run changes at ${step.name}: ${text}. ${end}`, width, "good");
 }

@@ -22,7 +22,7 @@ export function changeLines(name: string, width: number, rows: number): readonly
     place.flatMap(({ sign, code }) => paragraph(code, width, sign === "+" ? "bad" : "plain", span(`${sign} `, "dim"), 2)),
   );
   const titled = (title: string, code: readonly Line[]) => [
-    ...paragraph(`${title} in the code (- with the rule, + without it):`, width, "strong"),
+    ...paragraph(`${title} in the code (- real PBFT, + this lesson):`, width, "strong"),
     ...code,
   ];
   const versions = [titled("The change", places.flat()), titled("The main change", places[0] ?? [])];

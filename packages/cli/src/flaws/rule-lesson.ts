@@ -3,22 +3,11 @@ import { attackOn, type BoardLevel, openingOf, wholeOf } from "@bft/play";
 import { Board, openingText } from "@bft/sim/board";
 import type { Output } from "../command-line/output.js";
 import { ResultsFolder } from "../sim/results.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
+import { type Line, paragraph } from "../terminal/line.js";
 import { allowCustomModules } from "../user-code/custom-code.js";
-import { paragraphWith } from "./diagram/emphasis.js";
 import { lowered } from "./lines.js";
 import { changeLines } from "./rule-change.js";
-import {
-  type Comparison,
-  commandLines,
-  compare,
-  departureLines,
-  faultsText,
-  proseWidth,
-  type Screen,
-  screenLines,
-  sidesOf,
-} from "./screen.js";
+import { type Comparison, commandLines, compare, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.js";
 import { planIn, sourceOf } from "./source.js";
 
 export function ruleFields({ name, question, change, answer }: BoardLevel) {
@@ -43,14 +32,14 @@ export function teachRule(rule: BoardLevel, out: string, screen: Screen, output:
 
 export function ruleLessonLines(rule: BoardLevel, comparison: Comparison, screen: Screen): readonly Line[] {
   const width = proseWidth(screen);
-  const setting = `Without the rule, ${lowered(rule.change)} Alice and Bob want the same seat. ${faultsText(comparison)}`;
+  const setting = `Suppose that ${lowered(rule.change)} Alice and Bob want the same seat. ${faultsText(comparison)}`;
   const text = {
     question: paragraph(rule.question, width, "strong"),
     background: [],
     answer: paragraph(rule.answer, width),
-    setting: paragraphWith(setting, width, "plain", span("Without the rule", "strong")),
+    setting: paragraph(setting, width),
     harm: paragraph(forkText(comparison), width, "bad"),
-    remedy: remedyLines(comparison, width),
+    remedy: remedyLines(rule, comparison, width),
     code: (rows: number) => changeLines(rule.name, screen.width, rows),
     command: commandLines("find the attack yourself", `bft play ${rule.name}`, screen),
     moreCommands: commandLines("copy the protocol", `bft new protocol mine.ts --like ${rule.name}`, screen),
@@ -63,11 +52,9 @@ function forkText({ flawed }: Comparison): string {
   return `A fork: replica ${one.replica} gives the seat to ${one.name}, but replica ${other.replica} gives it to ${other.name}.`;
 }
 
-function remedyLines({ flawed, fixed, departure }: Comparison, width: number): readonly Line[] {
+function remedyLines({ rule }: BoardLevel, { fixed, departure }: Comparison, width: number): readonly Line[] {
   invariant(departure !== null, "the rule stops the attack of its lesson");
-  const { replicas } = fixed.plan;
-  const rule = replicas === flawed.plan.replicas ? "the rule" : `the rule (${replicas} replicas)`;
   const [first] = fixed.executions;
   const end = first === undefined ? "No fork follows." : `Only ${fixed.names.of(first.digest)} gets the seat.`;
-  return departureLines(`With ${rule}, the attack stops at ${departure.step.name}: ${departure.text}. ${end}`, departure, width);
+  return paragraph(`With ${rule}, the attack stops at ${departure.step.name}: ${departure.text}. ${end}`, width, "good");
 }

@@ -63,7 +63,7 @@ type Extra =
 
 /** The attack always has its diagram and its sentences. The extras and the code get the rows that are left. */
 export function screenLines(comparison: Comparison, text: LessonText, { width, rows }: Screen): readonly Line[] {
-  const { flawed, steps, departure } = comparison;
+  const { flawed, steps } = comparison;
   function linesWith(extras: readonly Extra[], code: readonly Line[]): readonly Line[] {
     const optional = (extra: Extra, lines: readonly Line[] = [[]]) => (extras.includes(extra) ? lines : []);
     const detailed = steps.filter((step) => extras.includes(step));
@@ -74,7 +74,7 @@ export function screenLines(comparison: Comparison, text: LessonText, { width, r
       ...optional("gap above the setting"),
       ...text.setting,
       ...optional("gap above the diagram"),
-      ...diagramLines(flawed, steps, { width, marked: departure?.step, detailed }),
+      ...diagramLines(flawed, steps, { width, detailed }),
       ...optional("gap below the diagram"),
       ...text.harm,
       ...text.remedy,
@@ -96,11 +96,6 @@ export function screenLines(comparison: Comparison, text: LessonText, { width, r
   return linesWith(extras, code);
 }
 
-/** The name of the step stands out, as its label does in the diagram. */
-export function departureLines(text: string, { step }: Departure, width: number): readonly Line[] {
-  return paragraphWith(text, width, "good", span(step.name, "goodBar"));
-}
-
 /** A suggested command. Its rows count, because the name of the program can be a long path. */
 export function commandLines(label: string, command: string, { width }: Screen): readonly Line[] {
   return paragraphWith(`${label}: ${command}`, width, "plain", span(`${label}:`, "dim"));
@@ -111,14 +106,13 @@ export function cellTexts({ steps }: Comparison): readonly string[] {
   return steps.flatMap(({ cells }) => cells.flatMap(({ words, detail }) => [words.text, detail?.text ?? ""]));
 }
 
-/** Announces the faults that the diagram shows, such as `Nobody lies, but messages get lost.` */
+/** Announces the faults that the diagram shows, such as `Replica 1 lies, and messages get lost.` */
 export function faultsText(comparison: Comparison): string {
   const { liars, replicas } = comparison.flawed;
   const crashed = replicas.filter((id) => comparison.flawed.isDown(id, NEVER));
-  const others = truthy([
-    cellTexts(comparison).some((text) => text.endsWith(" lost")) && "messages get lost",
-    crashed.length > 0 && replicasDo(crashed, "crash", "crashes"),
-  ]);
+  const hasLosses = cellTexts(comparison).some((text) => text.endsWith(" lost"));
+  if (hasLosses && liars.length === 0 && crashed.length === 0) return "Nobody lies; the attack only loses messages.";
+  const others = truthy([hasLosses && "messages get lost", crashed.length > 0 && replicasDo(crashed, "crash", "crashes")]);
   const lies = liars.length === 0 ? "Nobody lies" : capital(replicasDo(liars, "lie"));
   if (others.length === 0) return `${lies}.`;
   if (others.length > 1) return `${lies}; ${others.join(", and ")}.`;

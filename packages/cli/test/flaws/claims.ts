@@ -55,13 +55,19 @@ function votersAt(place: Place): readonly number[] {
 function areSlotsTrue(place: Place, full: string, empty: string): boolean {
   const { trace, id, view, step, batch } = place;
   if (full.length + empty.length !== step.needed) return false;
-  if (isLiar(place)) return 1 + trace.sent(view).filter(({ name, seq }) => name === batch && seq === 1).length === full.length;
   const detail = step.cells[id]?.detail?.text ?? "";
   const forged = detail.includes("forged") ? 1 : 0;
   const commits = kindOf(place) === "vote" && said(place, "commit").includes(batch);
   const executes = trace.executedBy(id) === batch && trace.firstExecutionOf(id)?.view === view;
   const goesOn = commits || executes || detail === "drops its lock";
   return votersAt(place).length + forged >= full.length && goesOn === (empty === "");
+}
+
+/** The replicas that have sent a vote for the cell's batch, and whose link to this replica has lost a message. */
+function lostVotersOf(place: Place): readonly number[] {
+  const { trace, id, view, batch } = place;
+  const votes = trace.sent(view).filter(({ kind, seq, name }) => kind === kindOf(place) && seq === 1 && name === batch);
+  return trace.lostFrom(id).filter((sender) => votes.some(({ from }) => from === sender));
 }
 
 function areSendersTrue(place: Place, list: string): boolean {
@@ -93,6 +99,33 @@ function reportsOf(place: Place): number {
   return preparedReplicas.filter((id) => hasTaken({ ...place, id }, "new-view")).length;
 }
 
+function earlierVoters(place: Place, name: string): number {
+  return replicasAt(place).filter((id) => hadSaid({ ...place, id }, "vote", name)).length;
+}
+
+function hasReported(place: Place): boolean {
+  return isLiar(place) || place.trace.hasAskedFor(place.id, place.view);
+}
+
+/** What a liar reports depends on nothing that it has had. */
+function hadNoQuorum(place: Place): boolean {
+  const { trace, id, view } = place;
+  const hasCommitted = range(view).some((earlier) => said({ ...place, view: earlier }, "commit").length > 0);
+  return isLiar(place) || (!hasCommitted && (trace.firstExecutionOf(id)?.view ?? view) >= view);
+}
+
+/** The new leader would repeat what this replica has committed, if any replica had reported it. */
+function isForgotten(place: Place): boolean {
+  const proposals = place.trace.took(place.view).filter(({ kind }) => kind === "proposal");
+  return proposals.length > 0 && proposals.every(({ name }) => !hadSaid(place, "commit", name));
+}
+
+/** What the replicas execute that have taken an announcement of this liar. */
+function believersOf({ trace, id }: Place): readonly (string | null)[] {
+  const told = trace.all("took").filter(({ signer, message }) => signer === `replica ${id}` && /decided|block/.test(message));
+  return distinct(told.map(({ replica }) => trace.executedBy(replica)));
+}
+
 const PROPOSALS: Claims = {
   "proposes X": (place, name) => said(place, "proposal").includes(name),
   "proposes both": (place) => said(place, "proposal").length === 2,
@@ -101,18 +134,27 @@ const PROPOSALS: Claims = {
   "refuses X": (place, name) => hasProposal(place, name) && !said(place, "vote").includes(name),
   "message lost": (place) => place.trace.lostFrom(place.id).length > 0 && said(place, "vote").length === 0,
   "has crashed": isDown,
-  "(?:reports|locked on) X": (place, name) => isLiar(place) || isPrepared(place, name),
+  // A liar needs the votes of correct replicas for its proof.
+  "(?:reports|locked on) X": (place, name) => (isLiar(place) ? earlierVoters(place, name) >= 2 : isPrepared(place, name)),
   "voted for X": (place, name) => hadSaid(place, "vote", name),
-  "certificate for X": (place, name) => replicasAt(place).filter((id) => hadSaid({ ...place, id }, "vote", name)).length >= 2,
-  "from view (.)": (place, view) =>
-    isLiar(place) || place.trace.saidBy(place.id, Number(view)).some(({ name }) => name === place.batch),
-  "empty report": (place) => isLiar(place) || place.trace.hasAskedFor(place.id, place.view),
+  "certificate for X": (place, name) => earlierVoters({ ...place, view: place.view + 1 }, name) >= 2,
+  "(?:as of|since|made in|in) view (.)": (place, view) => {
+    const witnesses = isLiar(place) ? replicasAt(place) : [place.id];
+    return witnesses.some((id) => place.trace.saidBy(id, Number(view)).some(({ name }) => name === place.batch));
+  },
+  "empty report": (place) => hasReported(place) && (hadNoQuorum(place) || isForgotten(place)),
+  "too few votes": (place) => said({ ...place, view: place.view - 1 }, "vote").length > 0 && hadNoQuorum(place),
+  "either is valid": (place) =>
+    ["Alice", "Bob"].every((name) => replicasAt(place).some((id) => hadSaid({ ...place, id }, "commit", name))),
   // The leader would have repeated that batch otherwise.
-  "comes too late": ({ trace, view, batch }) => !trace.took(view).some(({ kind, name }) => kind === "proposal" && name === batch),
+  "4th, too late": ({ trace, view, batch }) => !trace.took(view).some(({ kind, name }) => kind === "proposal" && name === batch),
   "sends 3 reports": (place) => replicasAt(place).some((id) => hasTaken({ ...place, id }, "new-view")),
   "sees X": (place, name) => hasTaken(place, "new-view") && isPrepared(place, name),
-  "in (.) reports": (place, count) => reportsOf(place) === Number(count),
-  "announces (?:X|both)|with (?:no votes|3 commits)": isLiar,
+  "reported twice": (place) => reportsOf(place) === 2,
+  "announces X": (place, name) => believersOf(place).includes(name),
+  "announces both": (place) => believersOf(place).length === 2,
+  "with no votes": (place) => isLiar(place) && place.trace.sent(place.view).every(({ kind }) => kind !== "commit"),
+  "with 3 commits": (place) => replicasAt(place).filter((id) => hadSaid({ ...place, id }, "commit", place.batch)).length === 3,
   "believes X": ({ trace, id }, name) => trace.executedBy(id) === name,
 };
 
@@ -124,20 +166,19 @@ const VOTES: Claims = {
   "(●+)() locks X": (place, full, empty, name) => areSlotsTrue(place, full, empty) && said(place, "commit").includes(name),
   "from ([0-9,]+|. and .)": areSendersTrue,
   "only its own": (place) => votersAt(place).join() === `${place.id}`,
-  "vote of (.) lost": ({ trace, id }, from) => trace.lostFrom(id).includes(Number(from)),
-  "(.) votes lost": ({ trace, id }, count) => trace.lostFrom(id).length >= Number(count),
-  "(.) counts twice": (place, liar) => votersAt(place).filter((id) => id === Number(liar)).length === 2,
-  ".*, forged (.)": (place, victim) => !votersAt(place).includes(Number(victim)),
-  "only to (.*)": (place, list) => receiversOf(place).join() === idsIn(list).join(),
+  "(.) votes? lost": (place, count) => lostVotersOf(place).length === Number(count),
+  "two from liar": (place) => votersAt(place).filter((id) => place.trace.liars.includes(id)).length === 2,
+  "1 vote forged": (place) => distinct(votersAt(place)).length + 1 === place.step.needed,
+  "to replicas? (.*)": (place, list) => receiversOf(place).join() === idsIn(list).join(),
   "votes again": (place) => said(place, "proposal").length > 0 && said(place, "vote").length > 0,
   "forges a vote|of replica .|with a bad seal": (place) => isLiar(place) && said(place, kindOf(place)).length > 0,
-  "keeps it secret": (place) => isLiar(place) && said(place, "vote").length === 0,
+  "hides its vote": (place) => isLiar(place) && said(place, "vote").length === 0,
   "drops its lock": (place) => said({ ...place, view: place.view + 1 }, "vote").some((name) => name !== place.batch),
   "(?:seat for|executes) X": ({ trace, id }, name) => trace.executedBy(id) === name,
   "(●+)○+ to leave": (place, full) =>
     replicasAt(place).filter((id) => place.trace.hasAskedFor(id, place.view + 1)).length === full.length,
   "won't leave": ({ trace, id, view }) => !trace.hasAskedFor(id, view + 1),
-  "has committed": (place) => hadSaid({ ...place, view: place.view + 1 }, "commit", "A"),
+  "has committed": (place) => range(place.view + 1).some((view) => said({ ...place, view }, "commit").length > 0),
 };
 
 function votesAddressedTo({ trace, view, id }: Place): number {
@@ -209,7 +250,9 @@ const DAGS: Claims = {
   "(.) of 3 needed": (place, count) => certifiersOf(place) === Number(count),
   "●● commits it": (place) => typeof decisionAt(place)?.block === "string",
   "●○ skips it": (place) => decisionAt(place)?.block === null,
-  "(?:from|lacks vote of) (.*)": (place, list) => idsIn(list).every((id) => isVote(place, id)),
+  "from (.*)": (place, list) => idsIn(list).every((id) => isVote(place, id)),
+  "misses 1 vote": (place) =>
+    replicasAt(place).filter((id) => isVote(place, id)).length === 2 && decisionAt(place)?.block === null,
   "X first": ({ trace, id }, name) => trace.executedBy(id) === name,
 };
 

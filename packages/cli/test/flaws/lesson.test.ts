@@ -14,7 +14,7 @@ import { falseTexts } from "./claims.js";
 import { Trace } from "./trace.js";
 
 const SLOW = ["fab", "two-phase-hotstuff", "aleo-commit", "mysticeti-jump"];
-/** The prompt takes one row, and the news of a page another. */
+/** The prompt takes one row, and the name of a page another. */
 const SMALL = { width: 80, rows: 23 };
 const WITH_PAGE = { width: 80, rows: 22 };
 const LARGE = { width: 140, rows: 44 };
@@ -26,22 +26,28 @@ const EXPECTED: Readonly<Record<string, readonly [departure: string, subject: Re
   "trust-the-primary": ['step 1: replicas 1 and 2 refuse a "decided" message with no votes', /decided +announces both/],
   "no-signatures": [
     "step 2: replica 1 gets only 2 of the 3 votes needed for Alice, because the liar's prepare is refused",
-    /forged 2/,
+    /of replica 2 +1 vote forged/,
   ],
-  "no-commit-phase": ["step 3: replica 0 gets only 1 of the 3 commits needed for Alice", /reports Alice.*\n +comes too late/],
+  "no-commit-phase": [
+    "step 3: replica 0 gets only 1 of the 3 commits needed for Alice",
+    /reports Alice.*\n +first 3 count +4th, too late +too few votes/,
+  ],
   "empty-view-change": ["step 5: replicas 0, 1 and 2 report Alice in the view-change", /view-change( +empty report){4}/],
   "few-commits": ["step 3: replica 0 gets only 2 of the 3 commits needed for Alice", /commit +●● for Alice.*\n +needs 2/],
-  "few-prepares": ["step 2: replica 1 gets only 2 of the 3 votes needed for Alice", /prepare +●● for Alice +●● for Bob/],
+  "few-prepares": [
+    "step 2: replica 1 gets only 2 of the 3 votes needed for Alice",
+    /prepare +●● for Alice +●● for Bob[\s\S]*either is valid/,
+  ],
   "primary-counts-twice": [
     "step 2: replica 1 gets only 2 of the 3 votes needed for Alice, because the liar's prepare is refused",
-    /0 counts twice/,
+    /to replica 1 +two from liar/,
   ],
   "trust-new-primary": [
     "step 6: replicas 2 and 3 refuse to vote for Bob, because the new-view reports Alice",
-    /new-view +sends 3 reports +sees Alice +sees Alice\n +from 1,2,3 +in 2 reports/,
+    /new-view +sends 3 reports +sees Alice +sees Alice\n +from 1,2,3 +reported twice/,
   ],
   fab: ["step 3: replica 2 proposes B", /voted for B +voted for A[\s\S]*no proposal/],
-  zyzzyva: ["step 6: replica 3 proposes B", /certificate for A.*\n.*from view 0/],
+  zyzzyva: ["step 6: replica 3 proposes B", /certificate for A.*\n.*made in view 0/],
   dbft: ["step 3: replica 2 gets only 1 of the 3 commits needed for A", /executes A[\s\S]*votes for B/],
   ibft: ["step 3: replica 1 votes for B", /locked on A[\s\S]*locked on B/],
   "ibft-quorum": ["step 2: replicas 0 and 2 get only 3 of the 4 votes needed for A", /from 0,1,2 +from 1,3,4/],
@@ -50,7 +56,7 @@ const EXPECTED: Readonly<Record<string, readonly [departure: string, subject: Re
     /drops its lock +with a bad seal/,
   ],
   "tendermint-draft": ["step 3: replica 1 votes for B", /locks B[\s\S]*refuses B/],
-  "two-phase-hotstuff": ["step 2: replica 3 proposes B", /comes too late[\s\S]*refuses A[\s\S]*comes too late[\s\S]*refuses B/],
+  "two-phase-hotstuff": ["step 2: replica 3 proposes B", /too late[\s\S]*refuses A[\s\S]*too late[\s\S]*refuses B/],
   "chained-hotstuff": ["view 3: replicas 1, 2 and 3 get the 3 votes needed to execute A", /view 3 +misses 3 votes/],
   "dbft-lock": ["step 4: replica 2 asks to leave view 0, too", /won't leave +has crashed/],
   "dbft-four": ["step 5: replicas 0, 1 and 3 get all 3 commits needed for A", /won't leave +won't leave/],
@@ -83,6 +89,24 @@ async function planOfFlaw({ name }: Flaw, protocol: string) {
   return planIn(keptRunOf(name, await addTemplate(protocol)));
 }
 
+/** The labels of the step for each kind of message, in the order of the phases. */
+const PHASE_LABELS = { proposal: /pre-prepare|proposal/, vote: /[ :,] ?prepare|voting/, commit: /commit/ };
+
+/** Before the last step of a view, each phase that has taken place has either a step or a mention in the caption. */
+function expectSkippedPhasesAnnounced(steps: Comparison["steps"], trace: Trace): void {
+  for (const { view, caption } of steps) {
+    if (caption === null || trace.all("block-added").length > 0) continue;
+    const labels = steps.flatMap((step) => (step.view === view ? step.label : [])).join();
+    const skipped = /Not shown(:.*)/.exec(caption)?.[1] ?? "";
+    const phases = Object.entries(PHASE_LABELS);
+    const last = labels.includes("execute") ? phases.length : phases.findLastIndex(([, label]) => label.test(labels));
+    for (const [index, [kind, label]] of phases.entries()) {
+      const hasTakenPlace = [...trace.took(view), ...trace.sent(view)].some((each) => each.kind === kind);
+      expect(label.test(skipped), `${kind} in ${caption}`).to.equal(hasTakenPlace && index < last && !label.test(labels));
+    }
+  }
+}
+
 /** What holds for each lesson. Returns the traces of the run with the flaw, and of the one without. */
 function expectLesson(name: string, comparison: Comparison, linesOn: (screen: Screen) => readonly Line[]) {
   const { flawed, fixed, steps } = comparison;
@@ -105,6 +129,8 @@ function expectLesson(name: string, comparison: Comparison, linesOn: (screen: Sc
   const prose = proseOf(small);
   expect(prose).to.include(traces[0].liars.length === 0 ? "Nobody lies" : `Replica ${traces[0].liars.join()} lies`);
   expect(/replica \d crashes/.test(prose)).to.equal(traces[0].all("crashed").length > 0);
+  if (/messages get lost|only loses messages/.test(prose)) expect(traces[0].all("lost")).to.not.be.empty;
+  expectSkippedPhasesAnnounced(steps, traces[0]);
   for (const [, view, leader] of prose.matchAll(/(?:View|Round) (\d): (?:after a timeout, )?replica (\d)/g)) {
     const proposals = traces[0].took(Number(view)).filter(({ kind }) => kind === "proposal");
     expect(proposals.filter(({ from }) => from !== Number(leader))).to.deep.equal([]);
@@ -136,9 +162,10 @@ describe("a lesson of bft flaws", () => {
       const linesOn = (screen: Screen) => ruleLessonLines(rule, comparison, screen);
       const [flawed, fixed] = expectLesson(rule.name, comparison, linesOn);
       const prose = proseOf(linesOn(SMALL));
-      expect(prose.startsWith(`${rule.question} ${rule.answer} Without the rule, `), prose).to.equal(true);
+      expect(prose.startsWith(`${rule.question} ${rule.answer} Suppose that `), prose).to.equal(true);
       expectFork(prose, /A fork: replica (\d) gives the seat to (\w+), but replica (\d) gives it to (\w+)\./, flawed);
       expect(prose).to.include(`Only ${winnersIn(fixed).join()} gets the seat.`);
+      expect(prose).to.include(`With ${rule.rule}, the attack stops at step `);
       expect(prose).to.not.match(/leader|batch/);
       expect(textOf(linesOn(LARGE))).to.match(/change in the code.*\n[\s\S]*^\+ \/\/ Flaw: [\s\S]*bft play/m);
     });
@@ -154,6 +181,7 @@ describe("a lesson of bft flaws", () => {
       expect(prose).to.include(
         `${flaw.protocol} (${flaw.year}): why can it ${harm}? Found by ${flaw.foundBy} in ${flaw.foundIn}. ${flaw.about}`,
       );
+      expect(prose.includes("Earlier views are not shown.")).to.equal(name === "two-phase-hotstuff");
       expect(comparison.flawed.violation?.checker).to.equal(harm === "fork" ? "agreement" : "liveness");
       expect(textOf(linesOn({ width: 140, rows: 60 }))).to.match(/The fix in the code[\s\S]*\/\/ Flaw: /);
       if (harm === "fork") {

@@ -66,9 +66,11 @@ export class Trace {
     );
   }
 
-  /** The senders of the messages that were lost on their way to a replica. */
+  /** The replicas whose messages were lost on their way to this one. */
   lostFrom(replica: number): readonly number[] {
-    return distinct(this.all("lost").flatMap(({ from, to }) => (to === `replica ${replica}` ? idIn(from) : [])));
+    return distinct(
+      this.all("lost").flatMap(({ from, to }) => (to === `replica ${replica}` && from.startsWith("replica") ? idIn(from) : [])),
+    );
   }
 
   firstExecutionOf(replica: number): EventOf<"executed"> | undefined {

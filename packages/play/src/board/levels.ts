@@ -9,6 +9,8 @@ export interface BoardLevel {
   readonly name: keyof typeof ATTACKS;
   readonly title: string;
   readonly question: string;
+  /** The rule's name, which follows the word "with". */
+  readonly rule: string;
   /** What the replicas do instead of the rule. */
   readonly change: string;
   /** Why the rule is there. */
@@ -29,9 +31,10 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "no-commit-phase",
     title: "No commit phase",
     question: "Why is there a commit phase?",
+    rule: "a commit phase",
     change: "A replica executes as soon as it has enough prepares.",
     answer:
-      "One replica can have enough prepares while the others don't, and a view change can miss that replica. After three commits, no view change can miss the request.",
+      "A new primary hears only three replicas, so it can miss the one that had enough prepares. Three commits prove that three had enough, and it can't miss them all.",
     hints: [
       "Let only replica 0 fill its slots for prepares. The next view then knows nothing of Alice.",
       "Lose the pre-prepare to replica 3, and the prepares between replicas 1 and 2.",
@@ -43,6 +46,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "empty-view-change",
     title: "Empty view change",
     question: "What must a view change carry?",
+    rule: "full reports",
     change: "A view-change reports no requests.",
     answer:
       "It must report each request for which its sender has enough prepares, because another replica might have executed it. The new primary then proposes it again.",
@@ -56,6 +60,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "three-replicas",
     title: "Three replicas",
     question: "Why does one liar need four replicas?",
+    rule: "four replicas",
     change: "There are three replicas, and two votes are a quorum.",
     answer:
       "Among three replicas, two quorums may have only the liar in common. Among four, two quorums of three votes always share a correct replica, which votes once.",
@@ -70,6 +75,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "trust-the-primary",
     title: "Trust the primary",
     question: "Why does everybody hear every vote?",
+    rule: "signed votes as proof",
     change: 'Backups count no commits, but believe the primary when it sends "decided".',
     answer:
       "A lying primary can say that all have voted when nobody has. So each replica counts the votes itself, or asks for the signed votes as proof.",
@@ -84,6 +90,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "no-signatures",
     title: "No signatures",
     question: "Why are messages signed?",
+    rule: "signatures",
     change: "A vote counts for the name in it, whoever has sent it.",
     answer:
       "A liar that can vote in the names of others is a whole quorum by itself. With signatures, it has one vote, like everybody else.",
@@ -100,9 +107,10 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "few-prepares",
     title: "Too few prepares",
     question: "Why aren't f+1 prepares enough?",
+    rule: "three prepares",
     change: "Two prepare votes are enough, instead of three.",
     answer:
-      "With f = 1 liar, two votes can be the liar's and just one more. So two requests can get enough prepares, and a view change can't tell which one was executed.",
+      "With f = 1, a lying primary and any one backup make two prepare votes. So the next primary gets valid proofs for both Alice and Bob, and may pick either.",
     hints: [
       "Propose Alice to replica 1 and Bob to the others. Send your commit only to replica 2, which then gives Bob the seat.",
       "In view 1, replica 1 has proofs for both, and repeats its own. Give it your commit for Alice.",
@@ -114,6 +122,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "primary-counts-twice",
     title: "The primary counts twice",
     question: "Why does the primary send no prepare?",
+    rule: "one vote each",
     change: "A prepare of the primary counts, beside its pre-prepare.",
     answer:
       "The pre-prepare is already the primary's vote. If a lying primary could vote twice, it would need only one backup to prepare a rival request.",
@@ -127,6 +136,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "few-commits",
     title: "Too few commits",
     question: "Why aren't f+1 commits enough?",
+    rule: "three commits",
     change: "A replica executes after two commits instead of three.",
     answer:
       "With f = 1 liar, one of two commits can be the liar's. Then just one replica has enough prepares, and a view change can miss it. Three commits prevent that.",
@@ -140,9 +150,10 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "trust-new-primary",
     title: "Trust the new primary",
     question: "Why do backups check a new primary?",
+    rule: "the backups' check",
     change: "Backups vote for whatever a new primary proposes.",
     answer:
-      "A new primary can lie, too. So its new-view must pass on three signed reports (view-changes), and backups check that it proposes the request in those reports.",
+      "A new primary can lie, too. So its new-view must pass on three signed reports (view-changes), and backups check that it repeats the request that they name.",
     hints: [
       "You lead view 1. First lose commits, so that only replica 0 gives Alice the seat.",
       "Send replicas 2 and 3 a new-view and a pre-prepare for Bob. Then add your commit.",
@@ -153,6 +164,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "dbft",
     title: "dBFT",
     question: "Has anybody left out the commit phase?",
+    rule: "a commit phase",
     change: "NEO's dBFT 1.0 decided after one round of votes, from 2016 to 2019.",
     answer: "It could fork without a liar. dBFT 2.0 has a commit phase, and a replica that has committed never leaves its view.",
     hints: [
@@ -167,6 +179,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     name: "zyzzyva",
     title: "Zyzzyva",
     question: "Which evidence wins in a view change?",
+    rule: "the fix",
     change: "In Zyzzyva, all four responses decide at once. But in a view change, any certificate beats mere responses.",
     answer: "The evidence from the latest view must win. This flaw stood in an award-winning paper for ten years.",
     hints: [

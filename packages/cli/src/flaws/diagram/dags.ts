@@ -1,3 +1,4 @@
+import { counted } from "@bft/cluster/base/text";
 import { type DagBlock, distinct, listed, without } from "@bft/core";
 import { span } from "../../terminal/line.js";
 import type { Replay } from "./replay.js";
@@ -123,7 +124,8 @@ export const anchorDecision: StepDrawer = (run, round) => {
     const because = grounds === undefined ? "" : `, because ${grounds.because}`;
     return {
       words: span(`${slots(voters.length, needed)} ${verb}s it`, block === null ? "warn" : "good"),
-      detail: block === null ? span(`lacks vote of ${briefList(lacked)}`, "warn") : span(`from ${briefList(voters)}`, "dim"),
+      detail:
+        block === null ? span(`misses ${counted(lacked.length, "vote")}`, "warn") : span(`from ${briefList(voters)}`, "dim"),
       deed: { gist: verb, verb, object: `this anchor${because}` },
     };
   });

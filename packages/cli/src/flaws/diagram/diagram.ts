@@ -1,5 +1,5 @@
 import { glyphs, widthOf } from "@bft/cluster/base/text";
-import { groupBy, range, replicasDo } from "@bft/core";
+import { groupBy, replicasDo } from "@bft/core";
 import { type DiagramRow, diagramLayout } from "../../sim/grid.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { paragraphWith } from "./emphasis.js";
@@ -15,7 +15,7 @@ import type { LessonStep, StepDrawer } from "./step.js";
 export interface Section {
   readonly view: number;
   /** The heading of the steps. Without one, their labels name the view. */
-  readonly caption: ((run: Replay, view: number) => string) | null;
+  readonly caption: ((run: Replay, view: number, steps: readonly LessonStep[]) => string) | null;
   /** A `brief` step shows the details of its cells only if the screen has room. */
   readonly steps: readonly (StepDrawer | Readonly<{ brief: StepDrawer }>)[];
 }
@@ -36,15 +36,18 @@ export interface DrawnStep extends LessonStep {
 }
 
 export function stepsOf(outline: Outline, run: Replay): readonly DrawnStep[] {
-  const all = outline.flatMap((section) => section.steps.map((entry, place) => ({ ...section, entry, place })));
-  return all.map(({ view, caption, entry, place }, index) => {
-    const isBrief = "brief" in entry;
-    const step = (isBrief ? entry.brief : entry)(run, view);
-    if (caption === null) return { ...step, name: step.label, view, caption, isBrief };
-    const number = index + 1;
-    const heading = place === 0 ? caption(run, view) : null;
-    return { ...step, label: `${number}. ${step.label}`, name: `step ${number}`, view, caption: heading, isBrief };
-  });
+  const all = outline.flatMap((section) => sectionSteps(section, run));
+  return all.map(({ isNumbered, ...step }, index) =>
+    isNumbered ? { ...step, label: `${index + 1}. ${step.label}`, name: `step ${index + 1}` } : { ...step, name: step.label },
+  );
+}
+
+function sectionSteps({ view, caption, steps }: Section, run: Replay) {
+  const drawn = steps.map((entry) =>
+    "brief" in entry ? { ...entry.brief(run, view), isBrief: true } : { ...entry(run, view), isBrief: false },
+  );
+  const heading = caption?.(run, view, drawn) ?? null;
+  return drawn.map((step, place) => ({ ...step, view, caption: place === 0 ? heading : null, isNumbered: caption !== null }));
 }
 
 /** The step at which a run departs from the attack, and what correct replicas do there instead. */
@@ -72,8 +75,6 @@ export function departureOf(attack: readonly DrawnStep[], other: readonly DrawnS
 
 export interface DiagramOptions {
   readonly width: number;
-  /** Its label stands out. */
-  readonly marked: DrawnStep | undefined;
   /** The brief steps that show their details, too. */
   readonly detailed: readonly DrawnStep[];
 }
@@ -82,11 +83,13 @@ export interface DiagramOptions {
 const ROOMY_WIDTH = 100;
 const GAPS = { narrow: 2, roomy: 5 };
 
+export function replicaTitle(id: number, liars: readonly number[]): Span {
+  return liars.includes(id) ? span(`replica ${id} LIES`, "lying") : span(`replica ${id}`, "strong");
+}
+
 export function diagramLines(run: Replay, steps: readonly DrawnStep[], options: DiagramOptions): readonly Line[] {
   const { width } = options;
-  const titles = range(run.plan.replicas).map((id) =>
-    run.liars.includes(id) ? [span(`replica ${id} LIES`, "lying")] : [span(`replica ${id}`, "strong")],
-  );
+  const titles = run.replicas.map((id) => [replicaTitle(id, run.liars)]);
   const heading: DiagramRow = { label: [], cells: titles };
   function layoutWith(noun: string) {
     const rows = steps.map((step) => ({ ...rowOf(step, noun, options), caption: step.caption }));
@@ -98,10 +101,11 @@ export function diagramLines(run: Replay, steps: readonly DrawnStep[], options: 
   return [...layout.draw(heading), ...body];
 }
 
-function rowOf(step: DrawnStep, noun: string, { marked, detailed }: DiagramOptions): DiagramRow {
+function rowOf(step: DrawnStep, noun: string, { detailed }: DiagramOptions): DiagramRow {
   const showsDetails = !step.isBrief || detailed.includes(step);
-  const label: Span[] = [span(step.label, step === marked ? "goodBar" : "strong")];
-  if (showsDetails && step.needed !== undefined) label.push(span(`  needs ${step.needed}${noun}`, "dim"));
+  const label: Span[] = [span(step.label, "strong")];
+  const remark = step.needed === undefined ? step.remark : `needs ${step.needed}${noun}`;
+  if (showsDetails && remark !== undefined) label.push(span(`  ${remark}`, "dim"));
   const cells = step.cells.map(({ words, detail }) => (showsDetails && detail ? [words, detail] : [words]));
   return { label, cells: cells.map((cell) => cell.filter(({ text }) => text !== "")) };
 }

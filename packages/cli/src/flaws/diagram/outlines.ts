@@ -1,4 +1,4 @@
-import { capital, range } from "@bft/core";
+import { ascending, capital, distinct, range, truthy } from "@bft/core";
 import { chainedView } from "./chains.js";
 import {
   anchorDecision,
@@ -13,7 +13,7 @@ import {
 import { AFTER_TIMEOUT, type Outline, type Section } from "./diagram.js";
 import { announcement, newView, proposal, reports } from "./proposals.js";
 import type { Replay } from "./replay.js";
-import type { StepDrawer } from "./step.js";
+import type { LessonStep, StepDrawer } from "./step.js";
 import { execution, votes, wishesToLeave } from "./votes.js";
 
 // Which steps each lesson shows. diagram.ts says why these are chosen by hand.
@@ -24,18 +24,44 @@ function leaderText(run: Replay, view: number, word = run.protocol.words.primary
   const role = word === "primary" || word === "leader" ? word : `${word} (leader)`;
   const leader = `replica ${run.leaderOf(view)}`;
   const hasTimedOut = run.messages.some((each) => each.view === view && each.phase === null && each.isAfterTimeout);
-  const text = view > 0 && hasTimedOut ? `${AFTER_TIMEOUT}, ${leader} becomes the` : `${leader} is the`;
-  return `${capital(run.protocol.words.view)} ${view}: ${text} ${role}.`;
+  const text = view > 0 && hasTimedOut ? `${AFTER_TIMEOUT}, ${leader}` : leader;
+  return `${capital(run.protocol.words.view)} ${view}: ${text} is the ${role}.`;
+}
+
+/** The phases of a published protocol, in the words of its diagram. */
+const PLAIN_PHASES = ["proposal", "voting", "commit"];
+
+/** The phases that have taken place before the last of these steps, but have no step. */
+function skippedPhases(run: Replay, view: number, steps: readonly LessonStep[], names: readonly string[]): readonly string[] {
+  const shown = steps.flatMap(({ phase }) => phase ?? []);
+  const played = ascending(distinct(run.sentIn(view).flatMap(({ phase }) => phase ?? [])));
+  const skipped = played.filter((phase) => phase < Math.max(...shown) && !shown.includes(phase));
+  return skipped.flatMap((phase) => names[phase] ?? []);
+}
+
+function skippedText(names: readonly string[]): string {
+  return names.length === 0 ? "" : ` Not shown: ${names.join(", ")}.`;
 }
 
 function view(number: number, ...steps: Steps): Section {
-  return { view: number, caption: leaderText, steps };
+  function caption(run: Replay, _: number, drawn: readonly LessonStep[]): string {
+    const hasReports = run.sentIn(number).some(({ kind }) => kind === "view-change");
+    const skipsReports = hasReports && drawn.every(({ label }) => label !== "report");
+    const phases = skippedPhases(run, number, drawn, PLAIN_PHASES);
+    return leaderText(run, number) + skippedText(truthy([skipsReports && "report", ...phases]));
+  }
+  return { view: number, caption, steps };
 }
 
 function pbftView(number: number, ...steps: Steps): Section {
-  const showsPrepares = number === 0 && steps.some((step) => ("brief" in step ? step.brief : step) === prepare);
-  const remark = showsPrepares ? " Its pre-prepare counts as its prepare vote." : "";
-  return { view: number, caption: (run) => leaderText(run, number, "primary") + remark, steps };
+  function caption(run: Replay, _: number, drawn: readonly LessonStep[]): string {
+    const shows = (kind: string) => drawn.some(({ label }) => label === kind);
+    const skipsNewView = !shows("new-view") && run.sentIn(number).some(({ kind }) => kind === "new-view");
+    const phases = skippedPhases(run, number, drawn, ["pre-prepare", "prepare", "commit"]);
+    const remark = number === 0 && shows("prepare") ? " Its pre-prepare counts as its prepare vote." : "";
+    return leaderText(run, number, "primary") + remark + skippedText(truthy([skipsNewView && "new-view", ...phases]));
+  }
+  return { view: number, caption, steps };
 }
 
 /** The rounds of a DAG that decide the leader of one round. */

@@ -1,5 +1,5 @@
 import { counted, plural } from "@bft/cluster/base/text";
-import { isObject } from "@bft/core";
+import { distinct, isObject } from "@bft/core";
 import { certificatesIn } from "@bft/sim";
 import { span } from "../../terminal/line.js";
 import { digestIn, NEVER, type Replay, type SentMessage } from "./replay.js";
@@ -22,19 +22,21 @@ export function proposal({ label = "proposal", showsVotes = true, lock }: Propos
     const tick = (proposals[0] ?? run.sentIn(view).at(-1))?.tick ?? NEVER;
     const cells = run.replicas.map((id) => {
       if (run.isDown(id, tick)) return DOWN;
-      if (id === run.leaderOf(view)) return proposerCell(run, id, proposals);
+      if (id === run.leaderOf(view)) return proposerCell(run, view, id);
       if (run.liars.includes(id) || run.hasExecutedBefore(id, view) || proposals.length === 0) return BLANK;
       return receiverCell(run, view, id, { showsVotes, lock });
     });
-    return { label, cells };
+    return { label, phase: 0, cells };
   };
 }
 
-function proposerCell(run: Replay, leader: number, proposals: readonly SentMessage[]): StepCell {
+function proposerCell(run: Replay, view: number, leader: number): StepCell {
+  const proposals = run.proposalsIn(view);
   const name = run.names.ofAll(proposals.map(({ digest }) => digest));
   const tone = run.liars.includes(leader) ? "lying" : proposals.length === 0 ? "warn" : "strong";
   const words = span(proposals.length === 0 ? "no proposal" : `proposes ${name}`, tone);
-  return { words, deed: { gist: proposals.length === 0 ? "" : name, verb: "propose", object: name } };
+  const detail = hasRivalReports(run, view) ? span("either is valid", "warn") : undefined;
+  return { words, detail, deed: { gist: proposals.length === 0 ? "" : name, verb: "propose", object: name } };
 }
 
 function receiverCell(run: Replay, view: number, id: number, { showsVotes, lock }: ProposalOptions): StepCell {
@@ -53,8 +55,8 @@ function receiverCell(run: Replay, view: number, id: number, { showsVotes, lock 
   }
   const name = run.names.of(refused.digest);
   const locked = lock === undefined ? null : run.remembered(id, lock, refused.taken.get(id) ?? 0);
-  const rival = reportedInNewView(run, view).find((digest) => digest !== refused.digest);
-  const because = rival === undefined ? "" : `, because the new-view reports ${run.names.of(rival)}`;
+  const rival = reportedInNewView(run, view).find(({ digest }) => digest !== refused.digest);
+  const because = rival === undefined ? "" : `, because the new-view reports ${run.names.of(rival.digest)}`;
   return {
     words: span(`refuses ${name}`, "warn"),
     detail: locked === null ? undefined : span(`locked on ${run.names.of(locked)}`, "warn"),
@@ -63,7 +65,12 @@ function receiverCell(run: Replay, view: number, id: number, { showsVotes, lock 
 }
 
 /** The words for each field in which a report can name a batch. The strongest evidence comes first. */
-const EVIDENCE = { proofs: "reports", lock: "locked on", certified: "certificate for", voted: "voted for" };
+const EVIDENCE = {
+  proofs: { beforeBatch: "reports", beforeView: "as of" },
+  lock: { beforeBatch: "locked on", beforeView: "since" },
+  certified: { beforeBatch: "certificate for", beforeView: "made in" },
+  voted: { beforeBatch: "voted for", beforeView: "in" },
+};
 
 /** Each replica tells the new leader what it knows. A report is late if the leader has already spoken. */
 export function reports(kind: string, label = kind): StepDrawer {
@@ -72,33 +79,55 @@ export function reports(kind: string, label = kind): StepDrawer {
     const sent = run.sentIn(view);
     const opening = sent.find((each) => each.from === leader && each.kind !== kind)?.tick ?? NEVER;
     const isInTime = ({ taken }: SentMessage) => run.liars.includes(leader) || (taken.get(leader) ?? NEVER) <= opening;
-    const cells = run.replicas.map((id): StepCell => {
+    const chosen = run.replicas.map((id) => {
       const own = sent.filter((each) => each.from === id && each.kind === kind);
-      const report = own.findLast(isInTime) ?? own[0];
-      if (report === undefined) return BLANK;
-      const { text, digest, view: since } = evidenceIn(run, report);
-      const tone = run.liars.includes(id) ? "lying" : "plain";
-      const age = span(`from ${run.protocol.words.view} ${since}`, run.liars.includes(id) ? "lying" : "dim");
-      const detail = isInTime(report) ? age : span("comes too late", "warn");
-      return {
-        words: span(text, tone),
-        detail: digest === null ? undefined : detail,
-        deed: { gist: text, verb: "report", object: `${run.names.of(digest)} in the ${kind}` },
-      };
+      return own.findLast(isInTime) ?? own[0];
     });
-    return { label, cells };
+    // It doesn't matter when an empty report arrives.
+    const late = chosen.filter((report) => report !== undefined && !isInTime(report) && evidenceIn(run, report) !== null);
+    const cells = chosen.map((report) => {
+      if (report === undefined) return BLANK;
+      const cell = reportCell(run, view, report);
+      return late.includes(report) ? { ...cell, detail: span(`${run.quorum + 1}th, too late`, "warn") } : cell;
+    });
+    return { label, remark: late.length > 0 ? `first ${run.quorum} count` : undefined, cells };
   };
 }
 
-function evidenceIn(run: Replay, { details }: SentMessage) {
-  for (const [field, words] of Object.entries(EVIDENCE)) {
+function reportCell(run: Replay, view: number, report: SentMessage): StepCell {
+  const evidence = evidenceIn(run, report);
+  const isLie = run.liars.includes(report.from);
+  const text = evidence?.text ?? "empty report";
+  const detail = evidence?.age ?? (hasVotedInVain(run, view, report) ? "too few votes" : undefined);
+  return {
+    words: span(text, isLie ? "lying" : "plain"),
+    detail: detail === undefined ? undefined : span(detail, isLie ? "lying" : "dim"),
+    deed: { gist: text, verb: "report", object: `${run.names.of(evidence?.digest ?? null)} in the ${report.kind}` },
+  };
+}
+
+/** A replica of PBFT reports a request only if it has had enough prepares, and so has gone on to commit or execute. */
+function hasVotedInVain(run: Replay, view: number, { from, kind }: SentMessage): boolean {
+  const earlier = run.sentIn(view - 1).filter((each) => each.from === from);
+  const hasGoneOn = earlier.some((each) => each.kind === "commit") || run.hasExecutedBefore(from, view);
+  return kind === "view-change" && run.correct.includes(from) && earlier.some((each) => each.kind === "prepare") && !hasGoneOn;
+}
+
+/** The batch that a report names, and the view from which its evidence is. */
+type Evidence = Readonly<{ digest: string; view: number | null; text: string; age: string }>;
+
+/** Null for an empty report. */
+function evidenceIn(run: Replay, { details }: SentMessage): Evidence | null {
+  for (const [field, { beforeBatch, beforeView }] of Object.entries(EVIDENCE)) {
     const value = details[field];
     const digest = digestIn(value);
     if (digest === null) continue;
     const fields = certificatesIn(value)[0]?.fields ?? value;
-    return { text: `${words} ${run.names.of(digest)}`, digest, view: isObject(fields) ? run.viewIn(fields) : null };
+    const view = isObject(fields) ? run.viewIn(fields) : null;
+    const age = `${beforeView} ${run.protocol.words.view} ${view}`;
+    return { digest, view, text: `${beforeBatch} ${run.names.of(digest)}`, age };
   }
-  return { text: "empty report", digest: null, view: null };
+  return null;
 }
 
 function newViewIn(run: Replay, view: number) {
@@ -108,10 +137,21 @@ function newViewIn(run: Replay, view: number) {
 }
 
 /** The batches that the view-changes in PBFT's new-view report, once for each report. */
-function reportedInNewView(run: Replay, view: number): readonly string[] {
+function reportedInNewView(run: Replay, view: number): readonly Evidence[] {
   const { kind, signers = [] } = newViewIn(run, view) ?? {};
   const included = run.sentIn(view).filter((each) => each.kind === kind && signers.includes(each.from));
-  return included.flatMap((each) => evidenceIn(run, each).digest ?? []);
+  return included.flatMap((each) => evidenceIn(run, each) ?? []);
+}
+
+/** Reports are proofs, and no votes. So if two from the same view disagree, their numbers don't matter. */
+function hasRivalReports(run: Replay, view: number): boolean {
+  const reported = reportedInNewView(run, view);
+  const isOneView = distinct(reported.map((each) => each.view)).length === 1;
+  return isOneView && distinct(reported.map(({ digest }) => digest)).length > 1;
+}
+
+function timesText(count: number): string {
+  return ["once", "twice"][count - 1] ?? `${count} times`;
 }
 
 /** PBFT's new primary passes the view-changes on, so that each backup can check its proposal. */
@@ -121,8 +161,8 @@ export const newView: StepDrawer = (run, view) => {
   const cells = run.replicas.map((id): StepCell => {
     if (message === undefined || !message.taken.has(id)) return BLANK;
     if (id !== message.from) {
-      const name = run.names.ofAll(reported);
-      return { words: span(`sees ${name}`), detail: span(`in ${counted(reported.length, "report")}`, "dim") };
+      const name = run.names.ofAll(reported.map(({ digest }) => digest));
+      return { words: span(`sees ${name}`), detail: span(`reported ${timesText(reported.length)}`, "dim") };
     }
     const tone = run.liars.includes(id) ? "lying" : "plain";
     return { words: span(`sends ${counted(signers.length, "report")}`, tone), detail: span(`from ${briefList(signers)}`, tone) };

@@ -1,7 +1,7 @@
-import { getOrCreate, isObject, messageIdOf, type Protocol, range, votesNeeded, without } from "@bft/core";
+import { getOrCreate, isObject, type Protocol, range, votesNeeded, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
-import { type Flight, lyingReplicas, type Plan, Reader, Recording, type Saying, simulate } from "@bft/sim";
+import { type Flight, keyOf, lyingReplicas, type Plan, Reader, Recording, type Saying, simulate } from "@bft/sim";
 import type { RequestNames } from "./request-names.js";
 
 /** Each lesson is about the first sequence number. */
@@ -140,10 +140,6 @@ export class Replay {
 }
 
 type Letter = Recording["letters"][number];
-
-function keyOf(signed: Flight["signed"]): string {
-  return `${signed.signer.id} ${messageIdOf(signed)}`;
-}
 
 /** Finds the digest in a digest, a batch, a certificate, or a record or list that has one of these. */
 export function digestIn(value: unknown): string | null {

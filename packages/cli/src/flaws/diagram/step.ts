@@ -24,6 +24,10 @@ export interface LessonStep {
   readonly label: string;
   /** How many votes fill the slots in its cells. */
   readonly needed?: number;
+  /** Stands below the label of a step without slots, such as `first 3 count`. */
+  readonly remark?: string | undefined;
+  /** The index of the protocol's phase that the step shows. An execution comes after all phases. */
+  readonly phase?: number | undefined;
   readonly cells: readonly StepCell[];
 }
 

@@ -1,5 +1,5 @@
-import { plural } from "@bft/cluster/base/text";
-import { ascending, distinct, groupBy, without } from "@bft/core";
+import { counted, plural } from "@bft/cluster/base/text";
+import { distinct, groupBy, replicaList, without } from "@bft/core";
 import { certificatesIn } from "@bft/sim";
 import { type Span, span } from "../../terminal/line.js";
 import { NEVER, type Replay, type SentMessage } from "./replay.js";
@@ -31,7 +31,7 @@ export function votes(certificate: string, options: VoteOptions = {}): StepDrawe
   return (run, view) => {
     const poll = pollOf(run, view, certificate, options);
     const cells = run.replicas.map((id) => (run.liars.includes(id) ? liarCell(poll, id) : voterCell(poll, id)));
-    return { label: options.label ?? poll.kind, needed: poll.needed, cells };
+    return { label: options.label ?? poll.kind, needed: poll.needed, phase: poll.sent[0]?.phase ?? undefined, cells };
   };
 }
 
@@ -118,13 +118,11 @@ function lockChangeOf({ run, lock }: Poll, { own, votes }: Tally, id: number): "
 /** Whose votes a replica has, or how many of those that it lacks are lost. */
 function sourcesOf({ votes, missed }: Tally, id: number, isEnough: boolean): Span {
   const lost = distinct(missed.filter(({ lostFor }) => lostFor.has(id)).map(({ from }) => from));
-  if (!isEnough && lost.length > 0)
-    return span(lost.length === 1 ? `vote of ${lost[0]} lost` : `${lost.length} votes lost`, "warn");
-  const forged = votes.filter(isForged).map(voterOf);
-  const voters = votes.filter((vote) => !isForged(vote)).map(voterOf);
-  if (forged.length > 0) return span(`${ascending(voters).join(", ")}, forged ${briefList(forged)}`, "lying");
-  const twice = voters.find((voter, index) => voters.indexOf(voter) < index);
-  if (twice !== undefined) return span(`${twice} counts twice`, "lying");
+  if (!isEnough && lost.length > 0) return span(`${counted(lost.length, "vote")} lost`, "warn");
+  const forged = votes.filter(isForged);
+  if (forged.length > 0) return span(`${counted(forged.length, "vote")} forged`, "lying");
+  const voters = votes.map(voterOf);
+  if (distinct(voters).length < voters.length) return span("two from liar", "lying");
   return span(voters.length === 1 ? "only its own" : `from ${briefList(voters)}`, "dim");
 }
 
@@ -133,7 +131,7 @@ function refusalIn({ missed }: Tally, id: number): string {
   return refused === undefined ? "" : `, because the liar's ${refused.kind} is refused`;
 }
 
-function liarCell({ run, view, kind, sent, needed, countsProposal }: Poll, liar: number): StepCell {
+function liarCell({ run, view, kind, sent, countsProposal }: Poll, liar: number): StepCell {
   const cell = (words: string, detail: string) => ({ words: span(words, "lying"), detail: span(detail, "lying") });
   const own = sent.filter(({ from }) => from === liar);
   const forged = own.find(isForged);
@@ -143,15 +141,12 @@ function liarCell({ run, view, kind, sent, needed, countsProposal }: Poll, liar:
     const later = run.messages.filter(({ from }) => from === liar).flatMap(({ details }) => certificatesIn(details));
     const secret = later.find((each) => each.kind === kind && run.viewIn(each.fields) === view);
     if (secret === undefined) return BLANK;
-    return cell(
-      `${slots(secret.signers.length, needed)} for ${run.names.of(String(secret.fields["digest"]))}`,
-      "keeps it secret",
-    );
+    return cell(`certificate for ${run.names.of(String(secret.fields["digest"]))}`, "hides its vote");
   }
   const name = run.names.ofAll(own.map(({ digest }) => digest));
   if (own.some(({ details }) => details["malformedSeal"] === true)) return cell(`votes for ${name}`, "with a bad seal");
   const receivers = run.correct.filter((id) => own.some(({ to }) => to.has(id)));
-  const whom = receivers.length < run.correct.length ? `only to ${briefList(receivers)}` : "";
+  const whom = receivers.length < run.correct.length ? `to ${replicaList(receivers)}` : "";
   const hasVoted = countsProposal && run.leaderOf(view) === liar;
   return cell(hasVoted ? "votes again" : `votes for ${name}`, whom);
 }
@@ -186,7 +181,7 @@ export function execution(wordsFor = (name: string) => `executes ${name}`): Step
       const name = run.names.of(executed.digest);
       return { words: span(wordsFor(name), "badBar"), deed: { gist: name, verb: "execute", object: name } };
     });
-    return { label: "execute", cells };
+    return { label: "execute", phase: Number.POSITIVE_INFINITY, cells };
   };
 }
 
