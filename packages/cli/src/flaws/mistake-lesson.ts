@@ -14,6 +14,7 @@ import { ResultsFolder } from "../sim/results.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { pairLines } from "../terminal/rounds.js";
 import { type Mistake, mistakeFields, templateOf } from "./mistakes.js";
+import { roundsLines } from "./rounds-in-words.js";
 
 /** What a lesson shows: the simulator's run, and perhaps one that a replica can't tell from it. */
 export type Shown = ReturnType<typeof shownOf>;
@@ -51,7 +52,7 @@ export async function teachMistake(mistake: Mistake, order: LessonOrder, output:
     return searched.interrupted ? 130 : 2;
   }
   const shown = shownOf(flawed, found, attack);
-  output.lines(lessonLines(mistake, shown, order, width));
+  output.lines(mistakeLines(mistake, shown, order, width));
   order.onShown(shown);
   if (repairBudgetMs === null) return 0;
 
@@ -81,21 +82,26 @@ function shownOf({ classic }: ClassicOrder, found: Finding, attack: Attack | und
   return { classic, found, run, lookalike: attack === undefined ? null : lookalikeOf(classic, attack) };
 }
 
-function lessonLines(
+/** A small screen leaves out the empty lines, and then the commands. */
+export function mistakeLines(
   mistake: Mistake,
   { classic, found, run, lookalike }: Shown,
-  { out, rows }: LessonOrder,
+  { out, rows }: Pick<LessonOrder, "out" | "rows">,
   width: number,
 ): readonly Line[] {
   const { name, title, about, repair } = mistake;
+  const { checker, what } = found.violation;
   const head = [...paragraph(`${classic.title}: ${title}`, width, "strong"), ...paragraph(about, width)];
-  const foot = [
-    ...paragraph(`The fix: ${repair}`, width, "good"),
+  const picture =
+    lookalike === null
+      ? [...roundsLines(classic, run, width), ...paragraph(`${checker} is violated: ${what}`, width, "bad")]
+      : pairLines(classic, run, lookalike, width);
+  const fix = paragraph(`The fix: ${repair}`, width, "good");
+  const commands = [
     [span("  the whole run  ", "dim"), span(`bft sim replay ${shellWord(path.join(out, "latest", `${name}.txt`))}`)],
     [span("  fix it         ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
   ];
-  const room = rows - head.length - foot.length;
-  const picture = lookalike === null ? attackLines(classic, found, width, room) : pairLines(classic, run, lookalike, width);
-  const gap = picture.length + 2 <= room ? [[]] : [];
-  return [...head, ...gap, ...picture, ...gap, ...foot];
+  const room = Math.max(0, rows - head.length - picture.length - fix.length);
+  const gap = room >= commands.length + 2 ? [[]] : [];
+  return [...head, ...gap, ...picture, ...gap, ...fix, ...commands.slice(0, room)];
 }

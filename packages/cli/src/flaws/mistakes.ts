@@ -44,8 +44,9 @@ export const MISTAKES: readonly Mistake[] = [
     protocol: "oral-messages",
     title: "nobody passes the order on",
     breaks: "agreement",
-    about: "Each lieutenant obeys the commander at once. Without an order, it retreats (0).",
-    repair: "f more rounds, in which the lieutenants compare their orders.",
+    about:
+      "Replica 0, the commander, orders an attack (1) or a retreat (0). Here, each replica obeys at once, and asks nobody else. Without an order, it retreats.",
+    repair: "f more rounds, in which the replicas compare their orders.",
     edit: ["=> faults + 1", "=> faults"],
   },
   {
@@ -53,7 +54,8 @@ export const MISTAKES: readonly Mistake[] = [
     protocol: "phase-king",
     title: "f kings instead of f+1",
     breaks: "agreement",
-    about: "In each phase, replicas that are not sure obey a king. With only f phases, each king can be a liar.",
+    about:
+      "In a phase, replicas vote, and propose a value that has three votes. A replica with fewer than three proposals takes the value of that phase's king. Here, there is only f = 1 phase, and its king can be the liar.",
     repair: "f+1 phases, so that one king is correct.",
     edit: ["3 * (faults + 1)", "3 * faults"],
   },
@@ -62,7 +64,8 @@ export const MISTAKES: readonly Mistake[] = [
     protocol: "phase-king",
     title: "all obey the king",
     breaks: "validity",
-    about: "Each phase ends with the value of a king. Here, even a replica that has seen n-f equal proposals takes it.",
+    about:
+      "In a phase, replicas vote, propose, and hear a king. A replica with three equal proposals is sure of its value. Here, it still takes the value of the king.",
     repair: "a replica that is sure keeps its value.",
     edit: [" && !my.isSure", ""],
   },
@@ -92,7 +95,7 @@ export const MISTAKES: readonly Mistake[] = [
     title: "a chain without the sender",
     breaks: "validity",
     about:
-      "A replica accepts a value with any r signatures in round r. Two values seem to prove that the sender lies, and the output is then 0.",
+      "Here, any r signatures make a value valid in round r, even without that of the sender, replica 0. A replica that gets two valid values outputs 0.",
     repair: "one of the signatures must be the sender's.",
     edit: [" && signatures.some(({ from }) => from === SENDER)", ""],
   },
@@ -101,7 +104,8 @@ export const MISTAKES: readonly Mistake[] = [
     protocol: "bracha",
     title: "f+1 readies convince nobody",
     breaks: "totality",
-    about: "A replica is ready after enough echoes, and outputs after 2f+1 readies. Here, f+1 readies don't make it ready.",
+    about:
+      "Each replica echoes the sender's value. It is ready after three equal echoes, and outputs once three replicas are ready. Hearing that f+1 = 2 are ready should make it ready, too, but here it doesn't.",
     repair: "f+1 readies make a replica ready, because one of them is correct.",
     edit: ['count("ready", value) > f)', 'count("ready", value) > 2 * f)'],
   },
@@ -110,7 +114,8 @@ export const MISTAKES: readonly Mistake[] = [
     protocol: "bracha",
     title: "ready after f+1 echoes",
     breaks: "totality",
-    about: "A replica outputs after 2f+1 readies. Here, f+1 echoes make it ready, so replicas can be ready for different values.",
+    about:
+      "Each replica echoes the sender's value, and outputs a value once three replicas are ready for it. Here, f+1 = 2 equal echoes make a replica ready instead of three, so replicas can be ready for different values.",
     repair: "more than (n+f)/2 echoes, which only one value can get.",
     edit: ["> (n + f) / 2", "> f"],
   },
@@ -120,7 +125,7 @@ export const MISTAKES: readonly Mistake[] = [
     title: "0 instead of a coin",
     breaks: "termination",
     about:
-      "Each replica hears n-f votes, and then n-f proposals. If those give it no value, it takes 0. So the adversary can foresee each step, as in the proof of FLP.",
+      "In each round, a replica waits for only five of the six messages, and the network chooses which. It proposes a value that has four votes, or else a blank. It then takes a value that has two proposals. Without one, it should toss a coin, but here it takes 0. So the network can foresee each step, as in FLP's proof.",
     repair: "a coin. Sooner or later, all coins fall the same way.",
     edit: ["replica.coin()", "0"],
   },
@@ -130,7 +135,7 @@ export const MISTAKES: readonly Mistake[] = [
     title: "f+1 proposals decide",
     breaks: "agreement",
     about:
-      "A replica decides as soon as f+1 replicas propose a value. The others can miss those proposals, and toss their coins.",
+      "A replica hears five of six messages, and proposes a value with four votes. Here, f+1 = 2 proposals decide, but others can hear just one, and toss a coin.",
     repair: "more than (n+f)/2 proposals, so that all hear f+1 of them.",
     edit: ['(n + f) / 2, "propose"', 'f, "propose"'],
   },

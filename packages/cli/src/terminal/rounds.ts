@@ -1,4 +1,4 @@
-import { distinct, range, runsOf } from "@bft/core";
+import { range, runsOf } from "@bft/core";
 import type { Classic, ClassicRun } from "@bft/core/classics";
 import { type DrawnRun, layoutsFor, type Picture, pictureOfPair, pictureOfRun, type SecondRun } from "@bft/observe/picture";
 import { type Line, lineWidth, paragraph, span } from "./line.js";
@@ -53,7 +53,6 @@ export function pairLines(classic: Classic, run: ClassicRun, second: SecondRun, 
   const fits = left.length === right.length && beside.every((line) => lineWidth(line) <= columns);
   return [
     ...(fits ? beside : drawn(() => true).flat()),
-    ...legendLines(distinct(runs.flatMap(({ picture }) => picture.legend)), columns),
     [],
     ...paragraph(premise, columns),
     ...choices.flatMap((choice) => paragraph(choice, columns, "strong", span("  "))),

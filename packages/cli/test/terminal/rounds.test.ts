@@ -48,7 +48,6 @@ round 2             │     ●──────▶ attack                │  
                     │  retreat ◀──────▲ lie              │  retreat ◀──────●
 does       attack   │ retreat ✗ │                        │  retreat  │  retreat
                     └───────────┘                        └───────────┘
-▲ a lie   ✗ breaks a promise
 
 General 1 hears the same in both runs: compare the boxes. It can't tell who the
 traitor is, so it must do the same in both.
