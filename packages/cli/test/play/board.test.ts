@@ -19,7 +19,8 @@ describe("the levels of the board", () => {
       const [broken, held] = [board.play(attack), whole.play(attack)];
       expect([broken.picture.verdict.checker, savedVerdict(broken)]).to.deep.equal(["agreement", "agreement"]);
       expect([held.picture.verdict.checker, savedVerdict(held)]).to.deep.equal([null, null]);
-      expect(broken.differenceTo(held)?.text).to.match(/^In view \d, replica \d /);
+      expect(broken.differenceTo(held)).to.not.equal(null);
+      expect(broken.differenceTo(broken)).to.equal(null);
       for (const needed of attack)
         expect(board.play(attack.filter((move) => move !== needed)).picture.verdict.checker, JSON.stringify(needed)).to.equal(
           null,
@@ -30,10 +31,11 @@ describe("the levels of the board", () => {
     const level = BOARD_LEVELS.find(({ name }) => name === "trust-new-primary") ?? expect.fail();
     const broken = (await boardOf(level)).play(attackOn(level));
     const held = (await boardOf(level, wholeOf(level))).play(attackOn(level));
-    const fateIn = ({ picture }: Position) =>
-      picture.views[1]?.rows.find(({ message }) => message === "pre-prepare")?.cells[2]?.chips[0]?.fate;
-    expect([broken, held].map(fateIn)).to.deep.equal(["arrives", "unvoted"]);
-    expect(broken.differenceTo(held)?.text).to.include("It has the pre-prepare for Bob, but remembers repeated = [Alice].");
+    const chipIn = ({ picture }: Position) =>
+      picture.views[1]?.rows.find(({ message }) => message === "pre-prepare")?.cells[2]?.chips[0];
+    expect([broken, held].map((each) => chipIn(each)?.fate)).to.deep.equal(["arrives", "unvoted"]);
+    expect(broken.differenceTo(held)).to.deep.equal({ view: 1, replica: 2, message: "prepare", batch: "Bob" });
+    expect(chipIn(held)?.why).to.equal("gets no vote: it holds on to Alice");
   });
 
   it("the commit phase leaves the order of the view change as it was", async () => {

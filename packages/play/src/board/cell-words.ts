@@ -8,13 +8,14 @@ export function slotsOf({ goals }: Tally): number {
   return goals.at(-1)?.needs ?? 0;
 }
 
-/** For example `2 of 3 needed`, or `3 of 3` once the slots are full. */
+/** For example `2 of 3 needed`, `3 of 3` once the slots are full, or `enough` if more votes lie beside them. */
 export function countText(tally: Tally): string {
   const { has, goals, isStake } = tally;
   const next = goals.find(({ needs }) => has < needs);
   const unit = isStake ? "stake " : "";
-  if (next === undefined) return isStake ? `stake ${has}, enough` : `${slotsOf(tally)} of ${slotsOf(tally)}`;
-  return `${unit}${has} of ${next.needs} needed${goals.length > 1 ? ` for “${next.name}”` : ""}`;
+  if (next !== undefined) return `${unit}${has} of ${next.needs} needed${goals.length > 1 ? ` for “${next.name}”` : ""}`;
+  if (isStake) return `stake ${has}, enough`;
+  return has > slotsOf(tally) ? "enough" : `${has} of ${has}`;
 }
 
 /** What the votes are for, unless that is the one proposal which the replica has above them. */
@@ -34,7 +35,7 @@ export function wordsBeside(picture: Picture, { chips }: Cell, isSlips: boolean)
   if (first === undefined) return "";
   if (!isToldBeside(chips, isSlips)) {
     const had = chips.filter(({ isInTime, sentTo }) => isInTime && sentTo === null);
-    return isSlips ? `from ${idList(sendersOf(chips))}` : `has ${sendersOf(had).length}`;
+    return isSlips ? `from ${idList(sendersOf(chips))}` : `${sendersOf(had).length} in all`;
   }
   if (first.fate !== "own") return `from ${first.from}: ${first.why}`;
   const sends = first.sentTo === null ? "sends it" : `sends it to ${idList(first.sentTo)}`;
@@ -54,33 +55,46 @@ function isToldBeside(chips: readonly Chip[], isSlips: boolean): boolean {
 /** The lines below a cell's messages. */
 export function notesOf(picture: Picture, cell: Cell, isSlips: boolean): readonly string[] {
   const { chips, tally, remark, isOver } = cell;
-  if (isOver || (tally === null && isToldBeside(chips, isSlips))) return [];
+  if (isOver) return [];
+  const carried = isSlips ? carriedIn(chips) : [];
+  if (tally === null && isToldBeside(chips, isSlips)) return carried;
   const reached = tally?.goals.findLast(({ needs }) => tally.has >= needs);
   const enough = tally !== null && tally.goals.length > 1 && reached !== undefined && `enough for “${reached.name}”`;
   const byNote = groupBy(chips, (chip) => noteOn(picture, cell, chip, isSlips));
   const lines = [...byNote].map(([note, all]) => {
     // The words beside a single slip name its sender.
     const isClear = note === "" || (isSlips && chips.length === 1);
-    return isClear ? note : `from ${idList(sendersOf(all))}: ${note}`;
+    const senders = sendersOf(all);
+    return isClear ? note : `from ${idList(senders)}: ${noteOn(picture, cell, all[0], isSlips, senders.length)}`;
   });
-  return truthy([enough, remark, ...lines]);
+  return truthy([enough, remark, ...carried, ...lines]);
+}
+
+/** A slip without a request, such as a new-view, matters for the signed messages in it. */
+function carriedIn(chips: readonly Chip[]): readonly string[] {
+  return distinct(chips.flatMap(({ carries, fate }) => (carries === null || fate === "lost" ? [] : `with ${carries}`)));
 }
 
 /** A circle has no room for a name. So it gets a note, unless the slots say what it is for. */
-function noteOn(picture: Picture, { tally, chips }: Cell, chip: Chip, isSlips: boolean): string {
+function noteOn(picture: Picture, { tally, chips }: Cell, chip: Chip, isSlips: boolean, senders = 1): string {
   const { alias, why, fate, sentTo, isReport, batch } = chip;
   const isNamed = isSlips ? why === null || chips.length === 1 : fate === "lost" || (!isReport && tally?.batch === batch);
   const parts = truthy([
     alias !== null && `in the name of ${alias}`,
-    !isNamed && contentOf(picture, chip),
+    !isNamed && contentOf(picture, chip, senders),
     why,
     sentTo !== null && !chip.isCounted && `sent to ${idList(sentTo)}`,
   ]);
   return distinct(parts).join(", ");
 }
 
-function contentOf({ batches }: Picture, { batch, isReport }: Chip): string | null {
+function contentOf({ batches }: Picture, { batch, isReport }: Chip, senders = 1): string | null {
   const named = batches[batch ?? -1];
   if (named === undefined) return null;
-  return `${isReport ? "reports" : "for"} ${named.isEmpty ? named.operations : named.name}`;
+  const reports = senders === 1 ? "reports" : "each reports";
+  return `${isReport ? reports : "for"} ${nameInSentence(named)}`;
+}
+
+export function nameInSentence({ name, operations, isEmpty }: Picture["batches"][number]): string {
+  return isEmpty ? operations : name;
 }

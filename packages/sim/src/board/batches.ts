@@ -12,7 +12,7 @@ import type { BatchName } from "./picture.js";
 const NAME_MAX = 8;
 const EMPTY = "empty";
 const EMPTY_PROPOSAL = "an empty proposal";
-const SPARE_SIGNS = "CDEFGHJKLMNPQRSTUVWXYZ";
+const SPARE_LETTERS = "CDEFGHJKLMNPQRSTUVWXYZ";
 
 /** The value of a single `set`, such as `Alice`. */
 function wordFor(operations: readonly string[]): string | undefined {
@@ -57,12 +57,12 @@ export class Batches {
     if (known >= 0) return known;
     const operations = this.#reader.batches.get(digest);
     const word = operations && wordFor(operations);
-    const isFree = (sign: string) =>
-      this.names.every((each) => each.sign !== sign) && ![...this.#letters.values()].includes(sign);
-    const isFitting = word !== undefined && word.length <= NAME_MAX && /^[a-z]/i.test(word) && isFree(word.charAt(0));
-    const name = this.#letters.get(digest) ?? (isFitting ? word : ([...SPARE_SIGNS].find(isFree) ?? "?"));
+    const isFree = (name: string) =>
+      this.names.every((each) => each.name !== name) && ![...this.#letters.values()].includes(name);
+    const isFitting = word !== undefined && word.length <= NAME_MAX && /^[a-z]/i.test(word) && isFree(word);
+    const name = this.#letters.get(digest) ?? (isFitting ? word : ([...SPARE_LETTERS].find(isFree) ?? "?"));
     const content = operations === undefined ? `an unknown batch, ${digest.slice(0, 8)}` : operations.join("; ");
-    this.names.push({ name, sign: name.charAt(0), operations: clipped(content) || EMPTY_PROPOSAL, isEmpty: content === "" });
+    this.names.push({ name, operations: clipped(content) || EMPTY_PROPOSAL, isEmpty: content === "" });
     return this.#digests.push(digest) - 1;
   }
 

@@ -1,6 +1,6 @@
 import { ascending, capital, groupBy, idList, messageIdOf, without } from "@bft/core";
 import type { Action } from "../plan/plan.js";
-import { certificatesIn } from "../story/certificates.js";
+import { certificatesIn, type Votes } from "../story/certificates.js";
 import { type Compiled, isScripted } from "./compile.js";
 import { isLost, outcomeOf } from "./fates.js";
 import { type BoardMove, covers, type Slot } from "./moves.js";
@@ -57,7 +57,7 @@ export class Chips {
       why: count?.excuses.get(shown) ?? why,
       isReport: digest !== null && saying.digest === null,
       sentTo: isForFew ? receivers : null,
-      signers: votes === undefined || digest !== null ? null : `signed by ${idList(ascending(votes.signers))}`,
+      carries: votes === undefined || digest !== null ? null : votesText(votes),
       text: from === to ? `Replica ${from} sends its ${says}.` : `${capital(says)} ${route}${how}.`,
       fields: fields.join(", "),
       click,
@@ -93,4 +93,8 @@ export class Chips {
     const isChanged = (each: Shown) => isLost(outcomeOf(this.#run, each, move.to).fate) === (move.kind === "deliver");
     return others.filter((each) => this.#changes(move, slots.slotOf(each.letter.signed, move.to)) && isChanged(each)).length;
   }
+}
+
+function votesText({ kind, signers }: Votes): string {
+  return `the ${kind}${signers.length === 1 ? "" : "s"} of ${idList(ascending(signers))}`;
 }

@@ -25,8 +25,8 @@ export interface Picture {
   readonly lines: readonly (Listed & Readonly<{ line: number; isOmitted: boolean }>)[];
 }
 
-/** For example `Alice`, `A` and `set seat Alice`. */
-export type BatchName = Readonly<{ name: string; sign: string; operations: string; isEmpty: boolean }>;
+/** For example `Alice` and `set seat Alice`. */
+export type BatchName = Readonly<{ name: string; operations: string; isEmpty: boolean }>;
 
 /** The batches that a replica has executed at the board's number. It can have two if it has lost its disk. */
 export type Ending = Readonly<{ executed: readonly number[]; isDown: boolean }>;
@@ -137,8 +137,8 @@ export interface Chip {
   readonly isReport: boolean;
   /** The receivers of the column's own message, unless it goes to all replicas. */
   readonly sentTo: readonly number[] | null;
-  /** If it names no batch, the signers of its certificate, such as `signed by 1, 2, 3`. */
-  readonly signers: string | null;
+  /** If it names no batch, the messages in its certificate, such as `the view-changes of 1, 2, 3`. */
+  readonly carries: string | null;
   readonly text: string;
   /** Its other fields, as the protocol's code sees them. */
   readonly fields: string;
@@ -183,7 +183,6 @@ export interface Difference {
   readonly replica: number;
   /** The name of the batch that the replica executes, or sends the message for. */
   readonly batch: string | null;
-  readonly text: string;
 }
 
 /** What a lesson knows about its protocol, beyond the table of messages. */

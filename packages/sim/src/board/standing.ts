@@ -30,7 +30,7 @@ export function standingOf(run: BoardRun, replica: number, tick: number): Omit<I
     position: { view, isPast, executed: isPast && execution ? batches.indexOf(execution.digest) : null },
     standing: `It is in ${view}, and ${isPast ? ifPast : ifOpen} ${protocol.words.seq} ${seq}.`,
     memory: [...shown, ...slots].map(([name, value]) => [name, batches.textOf(value)]),
-    waits: isPast ? [] : waitsOf(run, replica, { ...state, tick }).map(({ text }) => text),
+    waits: isPast ? [] : waitsOf(run, replica, { ...state, tick }),
     timers: state.timers.length > 0 ? state.timers : nextTimersOf(run, replica, state),
     canAct: tick <= run.healed,
   };
@@ -47,14 +47,11 @@ function isUnused(fields: unknown): boolean {
   return isObject(fields) && Object.values(fields).every((value) => value === null || value === -1);
 }
 
-/** `phase` and `digest` are those of the messages that a replica lacks. */
-export type Wait = Readonly<{ text: string; phase: number | null; digest: string | null }>;
-
 /**
  * What it lacks from the leader of its view, and each certificate for which it has some votes but too few.
  * This follows from the table of messages, so it misses what the rules count by themselves.
  */
-export function waitsOf(run: BoardRun, replica: number, { view, leader, tick, started }: State): readonly Wait[] {
+function waitsOf(run: BoardRun, replica: number, { view, leader, tick, started }: State): readonly string[] {
   const { protocol, plan } = run;
   const had = run.shown.filter(({ letter, row }) => {
     const since = letter.from === replica ? letter.tick : letter.taken.get(replica);
@@ -78,7 +75,7 @@ export function waitsOf(run: BoardRun, replica: number, { view, leader, tick, st
     return [...groupBy(votes, keyOf).values()].flatMap((alike) => {
       const voters = distinct(alike.map((vote) => voterOf(vote, rule))).sort((a, b) => a - b);
       const has = stakeOf(plan, voters);
-      const { digest, phase } = alike[0].saying;
+      const { digest } = alike[0].saying;
       const subject = digest === null ? rule.of : `${rule.of} for ${run.batches.nameOf(digest)}`;
       const amount = `${plan.stakes === undefined ? "" : "stake "}${needs}${rule.countsProposal ? " besides the proposal" : ""}`;
       const isNamed = paths.length > 0 || kinds.filter((kind) => kind === rule.of).length > 1;
@@ -86,22 +83,18 @@ export function waitsOf(run: BoardRun, replica: number, { view, leader, tick, st
       const size = isNamed ? `${amount} for "${name}"${decides ? " (which decides)" : ""}` : amount;
       const about = `${subject} in ${protocol.words.view} ${viewName(alike[0].row)}`;
       const heard = `${voters.length > 1 ? "replicas" : "replica"} ${listed(voters)}`;
-      return has >= needs ? [] : { about, size, heard, needs, phase, digest };
+      return has >= needs ? [] : { about, size, heard, needs };
     });
   });
   // The same votes can count for several certificates.
-  const waits = [...groupBy(ballots, ({ about, heard }) => `${about} ${heard}`).values()].map((all): Wait => {
-    const [{ about, heard, phase, digest }] = all;
+  const waits = [...groupBy(ballots, ({ about, heard }) => `${about} ${heard}`).values()].map((all) => {
+    const [{ about, heard }] = all;
     const sizes = all.toSorted((a, b) => a.needs - b.needs).map(({ size }) => size);
-    return { text: `${about}: it needs ${sizes.join(", or ")}, and has heard only ${heard}`, phase, digest };
+    return `${about}: it needs ${sizes.join(", or ")}, and has heard only ${heard}`;
   });
   const isMissing = (kind: string) => isLed && !had.some(({ saying, row }) => saying.kind === kind && row === view);
   const missing = truthy([...announcementsIn(run, view).filter(isMissing), isLed && !hasProposal && proposal]);
-  const fromLeader = missing.map((kind) => ({
-    text: `${kind} from ${run.leaderWord} ${leader}`,
-    phase: 0,
-    digest: null,
-  }));
+  const fromLeader = missing.map((kind) => `${kind} from ${run.leaderWord} ${leader}`);
   return [...fromLeader, ...waits];
 }
 

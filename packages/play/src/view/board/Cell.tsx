@@ -1,7 +1,7 @@
 import { distinct, range, truthy } from "@bft/core";
 import type { BoardRow, Cell, Chip, Picture, Tally, ViewRows } from "@bft/sim/board";
 import { personIn } from "../../board/captions.js";
-import { countText, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.js";
+import { countText, nameInSentence, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.js";
 import type { BoardState, Drawn, OpenPlace } from "../../board/state.js";
 
 const COLOURS = 6;
@@ -62,7 +62,8 @@ function canLie({ board, drawn: { picture }, view, row, cell }: Props): boolean 
 
 function Execution({ board, drawn: { picture }, batch }: Props & Readonly<{ batch: number }>) {
   const person = "text" in board.subject.setup ? null : personIn(picture, batch);
-  const text = person === null ? `executes ${picture.batches[batch]?.name}` : `${person} gets the seat`;
+  const named = picture.batches[batch];
+  const text = person === null ? `executes ${named && nameInSentence(named)}` : `${person} gets the seat`;
   return <b class={`executed ${colourOf(picture, batch)}`}>{text}</b>;
 }
 
@@ -166,7 +167,7 @@ function LieButton(props: Props & Readonly<{ hasWord: boolean }>) {
 
 function Message({ board, drawn: { picture }, view, row, cell, replica, chip }: Props & Readonly<{ chip: Chip }>) {
   const { from, fate, click, isLie, isInTime } = chip;
-  const about = truthy([chip.text, chip.signers !== null && `Its proof is ${chip.signers}.`, promiseOf(chip)]).join(" ");
+  const about = truthy([chip.text, chip.carries !== null && `It carries ${chip.carries}.`, promiseOf(chip)]).join(" ");
   const isSlip = hasSlips(row);
   const shape = isSlip ? "slip" : row.role === "first-vote" ? "ring" : "disc";
   const isPointed = board.pointed.some(
@@ -187,7 +188,7 @@ function Message({ board, drawn: { picture }, view, row, cell, replica, chip }: 
       onMouseLeave={() => board.set({ about: "" })}
       onFocus={point}
     >
-      {isSlip ? (picture.batches[chip.batch ?? -1]?.name ?? chip.signers ?? row.message) : (chip.alias ?? from)}
+      {isSlip ? (picture.batches[chip.batch ?? -1]?.name ?? row.message) : (chip.alias ?? from)}
     </button>
   );
 }
