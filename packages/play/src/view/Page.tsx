@@ -129,6 +129,9 @@ function TimeControls({ playback, onBegin }: Pick<PageProps, "playback" | "onBeg
     playback.isPlaying && !isEmpty ? (["Pause", "M8 5v14M16 5v14"] as const) : (["Play", "M8 5l11 7-11 7z"] as const);
   const [name, icon] = isOver ? ["Watch again", AGAIN] : toggle;
   const ifAny = (what: () => void) => (isEmpty ? undefined : what);
+  const rewind = ifAny(() => playback.seek(playback.start));
+  const stepBack = ifAny(() => playback.step(-1));
+  const stepOn = ifAny(() => playback.step(1));
   const control = (label: string, keys: string, path: string, what: (() => void) | undefined, style = "") => (
     <button type="button" class={style} aria-label={label} title={`${label} (${keys})`} disabled={!what} onClick={what}>
       <svg width="20" viewBox="0 0 24 24" fill={path === AGAIN ? "none" : "currentColor"} aria-hidden="true">
@@ -138,26 +141,10 @@ function TimeControls({ playback, onBegin }: Pick<PageProps, "playback" | "onBeg
   );
   return (
     <div class="time row" role="group" aria-label="Time">
-      {control(
-        "Back to the start",
-        "Home",
-        "M6 5v14M19 5L9 12l10 7z",
-        ifAny(() => playback.seek(playback.start)),
-        "wide",
-      )}
-      {control(
-        "Back to the previous messages",
-        "←",
-        "M17 5L7 12l10 7z",
-        ifAny(() => playback.step(-1)),
-      )}
+      {control("Back to the start", "Home", "M6 5v14M19 5L9 12l10 7z", rewind, "wide")}
+      {control("Back to the previous messages", "←", "M17 5L7 12l10 7z", stepBack)}
       {control(name, "Space", icon, isEmpty ? onBegin : () => playback.toggle(), "primary")}
-      {control(
-        "On to the next messages",
-        "→",
-        "M7 5l10 7-10 7z",
-        ifAny(() => playback.step(1)),
-      )}
+      {control("On to the next messages", "→", "M7 5l10 7-10 7z", stepOn)}
       <Button
         class="hint"
         title="Speed (+ and −)"
