@@ -301,7 +301,7 @@ describe("the board in a browser @long", () => {
     writeFileSync(join(lab.dir, "ten.txt"), ["protocol: ./ten.ts", "f: 3", "script:", ...script].join("\n"));
     await lab.ok("play", "ten.txt", "--output", "ten.html", "--no-open");
     await open("ten.html");
-    expect(await textOf('[data-row="1 new-view"]')).to.include("signed by ");
+    expect(await textOf('[data-row="1 new-view"]')).to.include("with the view-changes of ");
     expect(await page.evaluate("((field) => field.scrollWidth - field.clientWidth)(document.querySelector('.field'))")).to.equal(
       0,
     );

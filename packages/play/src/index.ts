@@ -1,5 +1,5 @@
 export { addressOfBoard } from "./board/address.js";
-export { captionOf } from "./board/captions.js";
+export { captionOf, doubtAbout } from "./board/captions.js";
 export { countText, notesOf, wordsBeside } from "./board/cell-words.js";
 export {
   attackOn,

@@ -5,13 +5,13 @@ import { isCustomModule, SERVICES } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { addressOfBoard, BOARD_LEVELS, type OwnBoard, type Retrial } from "@bft/play";
-import { outlastsFaults, type Plan, type Story, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
+import { NO_COURSE, outlastsFaults, type Plan, type Story, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
 import { isSlowToJudge, violationName, whyNoBoard } from "@bft/sim/board";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
 import { writingTo } from "../command-line/output.js";
 import { verdictLine } from "../sim/lines.js";
-import { replayed, type Stale, staleLine } from "../sim/outcome.js";
+import { hasLeftScript, replayed, type Stale, staleLine } from "../sim/outcome.js";
 import { storyFor } from "../sim/story.js";
 import { explaining, subjectOf } from "../sim/subject.js";
 import { type Line, span } from "../terminal/line.js";
@@ -97,11 +97,13 @@ function whyNotPlayable({ protocol, service, liars, lyingClients, actions, input
 }
 
 function retrialFor(checker: string, { protocol, without = [] }: Plan, stale: Stale | null, isOtherFile: boolean): Retrial {
+  const isUnconfirmed = stale?.reason === NO_COURSE;
   return {
     violation: violationName(checker),
     isOtherFile,
     isUnchecked: without.includes(checker) || uncheckedIn(stale?.reason ?? null) !== null,
-    stale: stale && `from line ${stale.line} on: ${stale.reason}`,
+    misfit: hasLeftScript(stale) && !isUnconfirmed ? stale : null,
+    isUnconfirmed,
     search: `bft test ${shellWord(protocol)}`,
   };
 }

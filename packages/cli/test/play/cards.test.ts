@@ -1,6 +1,17 @@
 import { range } from "@bft/core";
 import { Random } from "@bft/lies";
-import { attackOn, BOARD_LEVELS, type BoardLevel, captionOf, countText, offersMove, RULE_LESSONS, wholeOf } from "@bft/play";
+import {
+  attackOn,
+  BOARD_LEVELS,
+  type BoardLevel,
+  captionOf,
+  countText,
+  doubtAbout,
+  notesOf,
+  offersMove,
+  RULE_LESSONS,
+  wholeOf,
+} from "@bft/play";
 import { Board, type BoardMove, type Cell, openingText, type Position } from "@bft/sim/board";
 import { expect } from "chai";
 import { keptRunOf } from "../../src/flaws/source.js";
@@ -98,6 +109,19 @@ describe("the cards of the board", () => {
     const position = await attacked(level.name);
     expect(cellAt(position, 0, "commit", 1).chips.filter(({ isCounted }) => isCounted)).to.have.lengthOf(3);
     expect(cellAt(new Board(position.transcript()).play([]), 0, "commit", 1).tally).to.equal(null);
+  });
+
+  it("give no count that is smaller than the number of their votes", async () => {
+    const position = (await boardOf(levelNamed("empty-view-change"))).play([]);
+    expect(cellAt(position, 0, "prepare", 1).tally?.has).to.equal(4);
+    expect(countAt(position, 0, "prepare", 1)).to.equal("enough");
+  });
+
+  it("say who reports a request, and whose view-changes a new-view carries", async () => {
+    const position = await attacked("trust-new-primary");
+    const notesAt = (label: string, isSlips: boolean) => notesOf(position.picture, cellAt(position, 1, label, 2), isSlips);
+    expect(notesAt("view-change", false)).to.deep.equal(["from 0, 2, 3: each reports Alice"]);
+    expect(notesAt("new-view", true)).to.deep.equal(["with the view-changes of 1, 2, 3"]);
   });
 
   it("name each size of certificate", async () => {
@@ -250,10 +274,19 @@ describe("the caption of a level", () => {
 });
 
 describe("the caption of a finding", () => {
-  const retrial = { violation: "fork", isOtherFile: true, isUnchecked: false, stale: null, search: "bft test ./fixed.ts" };
+  const retrial = {
+    violation: "fork",
+    isOtherFile: true,
+    isUnchecked: false,
+    misfit: null,
+    isUnconfirmed: false,
+    search: "bft test ./fixed.ts",
+  };
+  const misfit = { line: 3, reason: "nobody sends this" };
   const CASES = [
     ["dbft-repaired", {}, /^good: The fork is gone from this run\. .* Another attack might still work\. Search again: bft test/],
-    ["dbft-repaired", { stale: "from line 3 on" }, /^good: The fork is gone from this run\. .* The attack no longer fits/],
+    ["dbft-repaired", { isUnconfirmed: true }, /^good: The fork is gone from this run\. .* Another attack might still work/],
+    ["dbft-repaired", { misfit }, /^good: The fork is gone from this run\. .* The attack no longer fits/],
     ["dbft-repaired", { isUnchecked: true }, /^plain: Replica .* This run was not checked for the finding's fork\.$/],
     ["dbft", {}, /^bad: The fork is still there\. +A fork: /],
     ["dbft", { isOtherFile: false }, /^bad: A fork: /],
@@ -266,6 +299,14 @@ describe("the caption of a finding", () => {
       const { tone, lead, text, detail } = captionOf(scene, { kind: "finding", retrial: { ...retrial, ...change }, had: null });
       expect(`${tone}: ${[lead, text, detail].join(" ").trim()}`).to.match(expected);
     });
+
+  it("says that the attack no longer fits only if the replay has left the script", () => {
+    expect(doubtAbout(retrial)).to.equal(null);
+    expect(doubtAbout({ ...retrial, misfit })).to.equal(
+      "From line 3 of the file on, the attack no longer fits: nobody sends this.",
+    );
+    expect(doubtAbout({ ...retrial, isUnconfirmed: true })).to.match(/^The file doesn't record .* caused the fork\.$/);
+  });
 });
 
 describe("the order of the levels", () => {

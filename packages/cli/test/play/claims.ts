@@ -43,9 +43,8 @@ function countIsThatOfTheSlots({ cell: { tally, chips }, where }: Located): void
   const needs = tally.goals.at(-1)?.needs ?? 0;
   const slots = needs - Number(tally.proposal !== null);
   const filled = Math.min(counted.length, slots) + Number(tally.proposal?.from != null);
-  expect(countText(tally), where).to.match(
-    filled === needs ? new RegExp(`^${needs} of ${needs}$`) : new RegExp(`^${filled} of \\d+ needed`),
-  );
+  const ifFull = counted.length > slots ? "^enough$" : `^${needs} of ${needs}$`;
+  expect(countText(tally), where).to.match(new RegExp(filled === needs ? ifFull : `^${filled} of \\d+ needed`));
 }
 
 function idleMessagesSayWhy(picture: Picture, { cell, row, replica, where }: Located): void {

@@ -1,5 +1,6 @@
 import { capital, groupBy, listed, replicasDo, truthy } from "@bft/core";
 import type { Cell, Difference, Picture } from "@bft/sim/board";
+import { nameInSentence } from "./cell-words.js";
 import type { Retrial } from "./own.js";
 
 /** The large sentence above the board, and the smaller one below it. `lead` has the colour of `tone`. */
@@ -121,8 +122,9 @@ function stepIn(picture: Picture, replica: number, message: string | null, cell:
   if (batch !== undefined) return `${sideText(picture, { batch, ids: [replica] })} instead`;
   const own = cell?.chips.find(({ fate }) => fate === "own");
   if (own === undefined) return null;
-  const name = picture.batches[own.batch ?? -1]?.name;
-  if (name === undefined) return `replica ${replica} sends another ${message}`;
+  const named = picture.batches[own.batch ?? -1];
+  if (named === undefined) return `replica ${replica} sends another ${message}`;
+  const name = nameInSentence(named);
   return own.isReport
     ? `the ${message} of replica ${replica} reports ${name}`
     : `replica ${replica} sends its ${message} for ${name} instead`;
@@ -164,8 +166,15 @@ function findingCaption({ picture, moves }: Scene, topic: Extract<Topic, { kind:
   };
 }
 
-function retrialCaption({ violation, isUnchecked, stale, search }: Retrial, text: string): Caption {
+/** Why this run might say little about the finding. Null if it has followed the finding's script. */
+export function doubtAbout({ violation, misfit, isUnconfirmed }: Retrial): string | null {
+  if (misfit !== null) return `From line ${misfit.line} of the file on, the attack no longer fits: ${misfit.reason}.`;
+  if (!isUnconfirmed) return null;
+  return `The file doesn't record the whole original run. So this replay might have missed the moment that caused the ${violation}.`;
+}
+
+function retrialCaption({ violation, isUnchecked, misfit, search }: Retrial, text: string): Caption {
   if (isUnchecked) return { tone: "plain", lead: "", text, detail: `This run was not checked for the finding's ${violation}.` };
-  const doubt = stale === null ? "Another attack might still work" : "The attack no longer fits, but a similar one might";
+  const doubt = misfit === null ? "Another attack might still work" : "The attack no longer fits, but a similar one might";
   return { tone: "good", lead: `The ${violation} is gone from this run.`, text, detail: `${doubt}. Search again: ${search}` };
 }

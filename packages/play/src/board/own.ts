@@ -16,8 +16,10 @@ export interface Retrial {
   readonly isOtherFile: boolean;
   /** The replay has left out the checker that found it. */
   readonly isUnchecked: boolean;
-  /** Why the replay has left the finding's script, if it has. */
-  readonly stale: string | null;
+  /** Where and why the replay has left the finding's script, if it has. */
+  readonly misfit: Readonly<{ line: number; reason: string }> | null;
+  /** The file records too little to tell whether the replay has left the script. */
+  readonly isUnconfirmed: boolean;
   /** The command that searches the changed code. */
   readonly search: string;
 }

@@ -94,13 +94,13 @@ export class Counter {
   }
 
   #excuseFor(vote: Shown, main: Ballot, threshold: Threshold): string {
-    if (main.kept.includes(vote)) return "counts only once";
+    if (main.kept.includes(vote)) return "counted only once";
     if (main.votes.includes(vote)) return "forgotten in a restart";
     const [other = vote] = main.votes;
     const { digest } = vote.saying;
     if (digest !== null && digest !== other.saying.digest) return `for ${this.#run.batches.nameOf(digest)}`;
     const [mine, theirs] = [vote, other].map((each) => ballotOf(this.#run.protocol, each, threshold));
-    return `has another ${threshold.same.find((_, index) => mine?.[index] !== theirs?.[index])}`;
+    return `with another ${threshold.same.find((_, index) => mine?.[index] !== theirs?.[index])}`;
   }
 
   #tallyOf({ votes, proposal, has }: Ballot, threshold: Threshold): Tally {

@@ -74,12 +74,18 @@ function Caption({ board }: BoardProps) {
   return (
     <div class={`outcome ${tone}`} role="status">
       <p class={lead.length + text.length > CAPTION_MAX ? "long" : ""}>
-        {lead !== "" && <b>{lead} </b>}
-        {text}
+        {lead !== "" && <b>{unbroken(lead)} </b>}
+        <span class="sentence">{unbroken(text)}</span>
       </p>
       {drawn.picture.verdict.isPending ? <small class="pending">{waiting}</small> : detail !== "" && <small>{detail}</small>}
     </div>
   );
+}
+
+/** A line must not end before a short name, as in `executes b` or `replica 3`. */
+function unbroken(text: string) {
+  const parts = text.split(/\b((?:executes?|replicas?) \w{1,2})\b/i);
+  return parts.map((part, index) => (index % 2 === 0 ? part : <span class="unbroken">{part}</span>));
 }
 
 function Keeping({ board }: BoardProps) {

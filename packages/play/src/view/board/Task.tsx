@@ -1,6 +1,6 @@
 import { range } from "@bft/core";
 import { addressOfBoard } from "../../board/address.js";
-import { isForked } from "../../board/captions.js";
+import { doubtAbout, isForked } from "../../board/captions.js";
 import { BOARD_LEVELS, type BoardLevel, type MoveKind } from "../../board/levels.js";
 import type { BoardState } from "../../board/state.js";
 import { Button } from "../drawing.js";
@@ -21,12 +21,13 @@ function openingOf({ drawn }: BoardState): string {
 
 export function Task({ board }: Props) {
   const { heading, level, liar, retrial } = board.subject;
+  const doubt = retrial === undefined ? null : doubtAbout(retrial);
   return (
     <section class="task" aria-label="Your task">
       <h1>{heading}</h1>
       {level !== null && <LevelTask board={board} level={level} />}
       {liar !== undefined && <FreePlay board={board} />}
-      {retrial?.stale != null && <p>The finding's script no longer applies {retrial.stale}.</p>}
+      {doubt !== null && <p>{doubt}</p>}
       {level === null && <p class="hint">{usageOf(board)}</p>}
     </section>
   );
@@ -154,6 +155,7 @@ function Progress({ board, level }: LevelProps) {
     <>
       <Button
         class={`switch ${isDone && !isWhole ? "primary" : "outlined"} ${isDone ? "" : "early"} ${isDone || isWhole ? "" : "wide"}`}
+        title={`Play the same moves ${isWhole ? "without" : "with"} ${level.rule}`}
         onClick={() => board.switchRule()}
         text={isWhole ? "Take the rule out" : "Put the rule back"}
       />
