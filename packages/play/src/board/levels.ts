@@ -153,7 +153,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     rule: "the backups' check",
     change: "Backups vote for whatever a new primary proposes.",
     answer:
-      "A new primary can lie, too. So its new-view must pass on three signed reports (view-changes), and backups check that it repeats the request that they name.",
+      "A new primary can lie, too. So its new-view must pass on three signed reports (view-changes), and backups check that it proposes any reported request again.",
     hints: [
       "You lead view 1. First lose commits, so that only replica 0 gives Alice the seat.",
       "Send replicas 2 and 3 a new-view and a pre-prepare for Bob. Then add your commit.",
