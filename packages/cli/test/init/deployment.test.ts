@@ -190,7 +190,7 @@ describe("bft init: the files for other tools @long", () => {
     const [shell, flags, script] = named("Pod").spec.initContainers[0].command;
     const start = () => execFileSync(shell, [flags, script.replaceAll("/etc/bft", secret).replaceAll("/var/lib/bft", state)]);
     start();
-    expect(readdirSync(join(state, "keys"))).to.deep.equal(readdirSync(join(dir, "operator", "keys")));
+    expect([".gitignore", ...readdirSync(join(state, "keys"))]).to.deep.equal(readdirSync(join(dir, "operator", "keys")));
     const [config, replaced, deleted] = [
       join(state, "cluster.json"),
       join(state, "keys/client-0.json"),
