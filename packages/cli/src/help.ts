@@ -1,6 +1,7 @@
 import { type Command, Help } from "@oclif/core";
 import { allCommandsLines, commandLines, overviewLines, topicLines } from "./command-line/help-lines.js";
 import { type Line, painter, wantsColour } from "./terminal/line.js";
+import { wantsAscii } from "./terminal/rows.js";
 
 /** Beyond this, sentences are hard to read. */
 const COLUMNS_MAX = 120;
@@ -36,7 +37,7 @@ export default class BftHelp extends Help {
   }
 
   #print(lines: readonly Line[]): void {
-    const paint = painter(wantsColour(process.stdout, process.env) ? "colour" : "text");
+    const paint = painter(wantsColour(process.stdout, process.env) ? "colour" : "text", wantsAscii(process.env));
     this.log(lines.map((line) => paint(line).trimEnd()).join("\n"));
   }
 }

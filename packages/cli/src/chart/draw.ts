@@ -20,7 +20,7 @@ import {
 } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { SOUND_LINK } from "@bft/net";
-import { batchName, proofName, proofSize, resultsText } from "@bft/observe/account";
+import { batchName, EMPTY_NAME, proofName, proofSize, resultsText } from "@bft/observe/account";
 import type { Chart, ChartMessage, Lane, Mark, MarkKind } from "@bft/observe/chart";
 import { type Accounts, accountsOf, findingsIn, ledgerFor, markFalseNewViews, markFalseReplies, markLies } from "./accounts.js";
 import { type Arranged, arrange, processOf } from "./arrange.js";
@@ -144,17 +144,17 @@ type Marks = { readonly [Kind in TraceEvent["kind"]]?: MarkKind | Describe<Event
 
 /** If a number has several batches, their names tell them apart. The requests that took effect might be the same. */
 function executionMark(accounts: Accounts): Describe<EventOf<"executed">> {
-  return ({ seq, digest, proof, requests: [first, ...others] }, { noOp }) => {
+  return ({ seq, digest, proof, requests: [first, ...others] }) => {
     const account = accounts.get(seq);
     const by = account && proof ? `, by ${proofName(account, proof)}` : "";
     const size = account && proof?.length === 1 && proof[0] ? ` (${proofSize(account, proof[0])})` : "";
-    const name = account === undefined ? noOp : batchName(account, digest);
+    const name = account === undefined ? EMPTY_NAME : batchName(account, digest);
     const mark = (subject: string, rest = ""): Description => [
       "executed",
       `executes ${seq}: ${subject}${rest}${by}`,
       { subject, brief: `executes ${subject}${size}` },
     ];
-    if (first === undefined) return mark(digest === EMPTY_DIGEST ? noOp : `${name}, which changes nothing`);
+    if (first === undefined) return mark(digest === EMPTY_DIGEST ? EMPTY_NAME : `${name}, which changes nothing`);
     const results = resultsText(first.results);
     if ((account?.batches.length ?? 0) > 1) return mark(name, ` → ${results}`);
     const more = others.length === 0 ? "" : ` and ${others.length} more`;
@@ -194,7 +194,7 @@ const MARKS: Marks = {
   behaves: (event) => (event.behaviour === null ? ["honest", untimedEventText(event)] : lieMark(event)),
   "client-restarted": "note",
   "client-behaves": lieMark,
-  evidence: ({ accused }) => ["evidence", `has evidence against replica ${accused}`, { accused }],
+  evidence: ({ accused }) => ["evidence", `has proof that replica ${accused} lied`, { accused }],
   "link-fault": (event) => [
     "link",
     untimedEventText({ ...event, fault: event.fault && storedFaultInWords(event.fault) }),

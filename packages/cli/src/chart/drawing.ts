@@ -41,6 +41,7 @@ const CROSS = { ...drawn(ALARM, 2.4), "stroke-linecap": "round" };
 const SQUARE = "M-5-5H5V5H-5Z";
 const DIAMOND = "M0-7L7 0L0 7L-7 0Z";
 const TRIANGLE = "M0-8L8 8H-8Z";
+const TICK = "M-6 0L-2 5L6-6";
 
 type Outline = readonly [path: string, style: Attributes];
 const WARNING: readonly Outline[] = [
@@ -59,8 +60,8 @@ interface MarkLook {
 const look = (name: string, sign: string, tone: Tone, ...outlines: readonly Outline[]) => ({ name, sign, tone, outlines });
 
 export const MARK_LOOKS: Readonly<Record<MarkKind, MarkLook>> = {
-  executed: look("executes the batch", "■", "good", [SQUARE, { fill: INK }]),
-  prepared: look("has prepared the batch", glyphs.off, "good", [circle(4.5), hollow(1.6)]),
+  executed: look("executes the proposal", "■", "good", [SQUARE, { fill: INK }]),
+  prepared: look("has prepared the proposal", glyphs.off, "good", [circle(4.5), hollow(1.6)]),
   answered: look("the client receives its answer", "■", "good", [circle(5.5), { fill: INK }]),
   checkpoint: look("checkpoint or state", "□", "good", [SQUARE, hollow(2)]),
   timer: look("a timer fires", "!", "warn", [`${circle(7)}M0-4V0H3`, hollow(1.5)]),
@@ -70,7 +71,7 @@ export const MARK_LOOKS: Readonly<Record<MarkKind, MarkLook>> = {
   started: look("starts", glyphs.chosen, "good", ["M-4-6L7 0L-4 6Z", hollow(1.5)]),
   lies: look("starts to lie", glyphs.lying, "lying", ...WARNING),
   honest: look("is honest again", "△", "good", [TRIANGLE, hollow(1.5)]),
-  evidence: look("has evidence of a lie", glyphs.lying, "bad", ...WARNING),
+  evidence: look("has proof of a lie", glyphs.enough, "good", [TICK, drawn(INK, 2.2)]),
   link: look("link faults change", "/", "bad", ["M-5 7L1-7M0 7L6-7", drawn(ALARM, 2)]),
   note: look("other", "*", "good", [circle(4), { fill: FAINT }]),
 };

@@ -1,6 +1,6 @@
 import { userInfo } from "node:os";
 import { type Command, Config, Errors, run } from "@oclif/core";
-import { rowsFor } from "../terminal/rows.js";
+import { guardCharacterSet, rowsFor } from "../terminal/rows.js";
 import { bundled } from "./bundled.js";
 import { explainError } from "./explain-error.js";
 import { writeError } from "./output.js";
@@ -38,6 +38,7 @@ export async function runCommandLine(dispatch: (argv: string[], config: Config) 
   for (const stream of [process.stdout, process.stderr]) {
     stream.removeAllListeners("error");
     stream.on("error", () => {});
+    guardCharacterSet(stream);
   }
   process.on("uncaughtException", (error) => process.exit(report(error, argv, [])));
 

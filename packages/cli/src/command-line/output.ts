@@ -3,7 +3,7 @@ import { CliError, whyUnwritable } from "@bft/cluster/base/errors";
 import { printable } from "@bft/cluster/base/text";
 import { asTyped } from "../terminal/commands.js";
 import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";
-import { rowsFor, wantsAscii } from "../terminal/rows.js";
+import { escapedFor, inLocale, rowsFor, wantsAscii } from "../terminal/rows.js";
 
 /**
  * Writes the answer to stdout, and notes to stderr.
@@ -27,11 +27,11 @@ export class Output {
   /** Escapes control characters only if the output is a terminal. */
   values(values: readonly string[]): void {
     const shown = process.stdout.isTTY ? values.map(printable) : values;
-    if (!this.json) process.stdout.write(`${shown.join("\n")}\n`);
+    if (!this.json) process.stdout.write(escapedFor(process.stdout, `${shown.join("\n")}\n`));
   }
 
   object(value: unknown): void {
-    if (this.json) writeRows(`${JSON.stringify(value)}\n`);
+    if (this.json) writeRows(escapedFor(process.stdout, `${JSON.stringify(value)}\n`));
   }
 
   answer(value: unknown, lines: string | readonly (Line | string)[]): void {
@@ -73,7 +73,7 @@ export function outputWidth(otherwise: number): number {
 }
 
 export function writeError(message: string): void {
-  const lines = rowsFor(process.stderr, `error: ${asTyped(message)}`).split("\n");
+  const lines = rowsFor(process.stderr, `error: ${inLocale(asTyped(message))}`).split("\n");
   const rows = lines.flatMap((line) => folded([span(line)], widthOfStream(process.stderr)));
   process.stderr.write(`${rows.map(lineText).join("\n")}\n`);
 }

@@ -1,5 +1,6 @@
 import { CliError, misuse } from "@bft/cluster/base/errors";
 import { isNodes, parseReplicaId } from "@bft/cluster/folder/cluster";
+import { listed } from "@bft/core";
 import { classicNamed } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { folderCommand } from "../command-line/command.js";
@@ -15,15 +16,16 @@ import {
 } from "../command-line/flags.js";
 import { type Output, saveFile } from "../command-line/output.js";
 import { hasScreen, printFeed } from "../dashboard/plain-lines.js";
-import { pages, type Size } from "../dashboard/state.js";
+import { pages, pagesOf, type Size } from "../dashboard/state.js";
+import { running } from "../running/running.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 
 export default folderCommand({
   summary: "watch and control a running cluster",
   description: [
-    "The first page replays each request in slow motion: who was told what, who voted for what, and who lied. Space pauses, and the arrows step. The other pages are the grid of sequence numbers, one replica, the links and the message chart. Tab changes the page, and ? explains it. When you leave, the cluster keeps running.",
+    "The first page says whether the cluster works, replays each request in slow motion, and tells what has happened so far, and why. Space pauses, and the arrows step. The other pages are the grid of sequence numbers, one replica, the links, the message chart, who voted for what, the metrics and all events. Tab changes the page, and ? explains it. When you leave, the cluster keeps running.",
     "With the transcript of a finding, it replays that simulated run in the same way, and Tab shows its story.",
-    "A classic, such as phase-king, has one page, with the rounds of an instance. For its transcript, the command prints that picture.",
+    "For a single-shot protocol, such as phase-king, the first page shows the rounds of an instance. For its transcript, the command prints that picture.",
     "Without a terminal, the command prints events line by line, or the story.",
     'With --json, it prints one object per line: {event: "feed", atMs, replicas, text} or {event: "verdict", ...}. With --svg: {svg, page}. With a transcript: {story}, or for a classic {instance}.',
   ],
@@ -58,10 +60,10 @@ export default folderCommand({
     }
     if (flags.protocol !== undefined) throw misuse("--protocol works only with the file of a transcript");
     const cluster = await openAny();
-    if (isNodes(cluster) && (flags.page !== "overview" || flags.seq !== undefined))
-      throw misuse("nodes have only one page, because bft cannot read their messages; omit --page and --seq");
-    if (!isNodes(cluster) && flags.page !== "overview" && classicNamed(cluster.config.protocol) !== null)
-      throw misuse(`${cluster.config.protocol} keeps no log, so its dashboard has only one page; omit --page`);
+    if (isNodes(cluster) && flags.seq !== undefined) throw misuse("bft cannot read the messages of nodes; omit --seq");
+    const { facts } = running(cluster);
+    if (!pagesOf(facts).includes(flags.page))
+      throw misuse(`the dashboard of ${facts.protocol} has no page ${flags.page}; its pages are ${listed(pagesOf(facts))}`);
     const selected = parseReplicaId(String(flags.replica ?? 0), cluster.config);
     const view = { page: flags.page, selected, cursor: flags.seq ?? null };
     const until = signals().first;

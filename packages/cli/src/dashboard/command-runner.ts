@@ -7,6 +7,7 @@ import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import { faultsText } from "@bft/cluster/model/fault-list";
+import type { FeedFact } from "@bft/cluster/model/model";
 import type { Tone } from "@bft/cluster/model/tone";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { classicNamed } from "@bft/core/protocols";
@@ -39,7 +40,8 @@ const DOING: Readonly<Record<Fault["kind"], string>> = {
 export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardAction) => void) {
   const client = running(cluster);
   const closing = new AbortController();
-  const note = (text: string, tone: Tone) => onAction({ kind: "note", atMs: Date.now(), text, tone });
+  const note = (text: string, tone: Tone, fact?: FeedFact) =>
+    onAction({ kind: "note", atMs: Date.now(), text, tone, ...(fact && { fact }) });
 
   async function cause(replica: number, fault: Fault): Promise<void> {
     onAction({ kind: "busy", replica, doing: DOING[fault.kind] });
@@ -69,7 +71,9 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
     if ("verdict" in outcome)
       return note(`instance ${outcome.instance}: ${verdictText(outcome)}`, INSTANCE_TONES[outcome.verdict.kind]);
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
-    note("agreed" in outcome ? outcomeSentence(outcome, client.facts.protocol) : receiptText(outcome), tone);
+    if (!("agreed" in outcome)) return note(receiptText(outcome), tone);
+    const fact = outcome.ordered ? ({ kind: "answer", seq: outcome.seq } as const) : undefined;
+    note(outcomeSentence(outcome, client.facts.protocol), tone, fact);
   }
 
   /** Submits one operation after the other, until `stop` is aborted. An unanswered one is no reason to stop. */

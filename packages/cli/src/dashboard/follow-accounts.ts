@@ -54,7 +54,7 @@ function followTraces(cluster: Cluster, report: (action: DashboardAction) => voi
     const began = process.cpuUsage();
     const news = live.accounts.look(state.cluster.replicas.flatMap(({ id, process }) => (process === "down" ? id : [])));
     const { user, system } = process.cpuUsage(began);
-    if (news.accounts.length + news.gone.length > 0) report({ kind: "accounts", news, atMs: Date.now() });
+    if (news.accounts.length + news.gone.length > 0 || news.reasons) report({ kind: "accounts", news, atMs: Date.now() });
     const costMs = (user + system) / 1000;
     if (costMs < COSTLY_MS || news.accounts.length < 8) return;
     restsUntilMs = performance.now() + Math.min(REST_MS_MAX, REST_FACTOR * costMs);
@@ -94,7 +94,8 @@ function valuesAsker(cluster: Cluster, report: (action: DashboardAction) => void
   let asked = "";
   let isBusy = false;
   return ({ replay: { account }, size, page, cluster: { replicas, facts } }: DashboardState): void => {
-    if (account === null || page !== "overview" || size.columns < DATA_FROM || isBusy) return;
+    const showsData = page === "overview" || page === "votes";
+    if (account === null || !showsData || size.columns < DATA_FROM || isBusy) return;
     const keys = keysIn(account, facts.service);
     const question = JSON.stringify([account.seq, keys, replicas.map(lastExecutedBy)]);
     if (keys.length === 0 || question === asked) return;

@@ -12,9 +12,9 @@ import { chartedSlot } from "./chart-view.js";
 import { chartDrawer } from "./command-runner.js";
 import { stepped } from "./figure/replay.js";
 import { followAccounts } from "./follow-accounts.js";
-import { dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
 import { type DashboardState, type FirstView, initialState, type Size } from "./state.js";
+import { dashboardStore } from "./store.js";
 
 export interface PictureOptions {
   readonly size: Size;

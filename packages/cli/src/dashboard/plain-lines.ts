@@ -3,9 +3,10 @@ import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import { emptyFeed, entryText } from "@bft/cluster/model/feed";
 import { hasNotReported } from "@bft/cluster/model/model";
 import { newModel, observe } from "@bft/cluster/model/observe";
-import { toneOf, verdictOf } from "@bft/cluster/model/verdict";
+import { verdictOf } from "@bft/cluster/model/verdict";
 import type { Output } from "../command-line/output.js";
 import { running } from "../running/running.js";
+import { verdictTone } from "../status/report.js";
 import { span } from "../terminal/line.js";
 import { whileTerminalLasts } from "./terminal-end.js";
 
@@ -36,7 +37,7 @@ export async function printFeed(cluster: AnyCluster, output: Output, until: Prom
     const news = kind === "waits" ? kind : headline;
     if (news === printed) return;
     printed = news;
-    output.lines([[span(headline, toneOf(verdict)), span(prefixed(": ", why))]]);
+    output.lines([[span(headline, verdictTone(verdict)), span(prefixed(": ", why))]]);
     output.object({ event: "verdict", atMs: model.nowMs, ...verdict });
   };
   const timer = setInterval(print, GATHER_MS);

@@ -1,31 +1,26 @@
+import type { AccountNews } from "@bft/cluster/account/live-accounts";
 import { isDag } from "@bft/cluster/model/dag";
-import { throughput } from "@bft/cluster/model/model";
 import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";
 import { observe } from "@bft/cluster/model/observe";
-import { liarsTurns } from "@bft/cluster/model/turns";
-import { verdictOf } from "@bft/cluster/model/verdict";
-import { clamp } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
 import type { Fault } from "@bft/sim/faults";
-import isEqual from "react-fast-compare";
-import { stateSpan } from "../status/replica-cells.js";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { dagKey } from "./figure/dag.js";
 import { afterKey, played, withNews } from "./figure/replay.js";
-import { instanceKey } from "./sections/rounds-page.js";
+import { instanceKey } from "./overview/rounds-panel.js";
 import { reachOf } from "./sections/slots-page.js";
+import { select, typedDigit, unknownReplica } from "./selection.js";
 import {
-  type Command,
   classicOf,
   type DashboardAction,
   type DashboardState,
-  hasOnePage,
   initialState,
   next,
+  PAGE_KEYS,
   type Page,
   type Press,
-  pages,
+  pagesOf,
   type Transition,
 } from "./state.js";
 import { pasted, startTyping, typingKey } from "./typing.js";
@@ -33,8 +28,7 @@ import { pasted, startTyping, typingKey } from "./typing.js";
 export function reduce(state: DashboardState, action: DashboardAction): Transition {
   if (action.kind === "key") return onKey(state, action.press, action.atMs);
   if (action.kind === "paste") return next(pasted(state, action.text));
-  if (action.kind === "accounts")
-    return next(playing({ ...state, accounts: withNews(state.accounts, action.news) }, action.atMs));
+  if (action.kind === "accounts") return next(playing(withAccounts(state, action.news), action.atMs));
   if (action.kind === "instances") return next({ ...state, instances: action.instances });
   if (action.kind === "values") return next({ ...state, values: action.values });
   if (action.kind === "resize") return next({ ...state, size: action.size });
@@ -46,8 +40,16 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
   const seen = { ...state, cluster: observe(state.cluster, action) };
   if (action.kind === "replaced") return afresh(seen);
   // The selected replica might have been removed.
-  if (action.kind === "members") return next(select(seen, state.selected));
+  if (action.kind === "members") return next({ ...select(seen, state.selected), hasChosen: state.hasChosen });
   return action.kind === "tick" ? withChart(playing(seen, action.atMs), action.atMs) : next(seen);
+}
+
+/** Enough for each replica's reason for the latest few views. */
+const REASONS_MAX = 128;
+
+function withAccounts(state: DashboardState, news: AccountNews): DashboardState {
+  const reasons = news.reasons === undefined ? state.reasons : [...state.reasons, ...news.reasons].slice(-REASONS_MAX);
+  return { ...state, accounts: withNews(state.accounts, news), reasons, clockBeganMs: news.clockBeganMs ?? state.clockBeganMs };
 }
 
 /** Keeps only the user's settings. Traffic that was meant for the earlier cluster stops. */
@@ -56,7 +58,7 @@ function afresh({ cluster, size, owned, page, history, replay, hasTraffic, mode 
     cluster,
     size,
     owned,
-    page: hasOnePage(cluster.facts) ? "overview" : page,
+    page: pagesOf(cluster.facts).includes(page) ? page : "overview",
     behaviours: cluster.facts.hasNodes ? [] : behavioursOf(cluster.facts.protocol),
   });
   const kept = {
@@ -71,7 +73,7 @@ function playing(state: DashboardState, atMs: number): DashboardState {
   return { ...state, replay: played(state.replay, state.accounts, state.cursor, atMs) };
 }
 
-/** The keys of the figure on the first page. Returns null for all other keys. */
+/** The keys of the replay. Returns null for all other keys. */
 function figureKey(state: DashboardState, press: Press, atMs: number): DashboardState | null {
   const { replay, accounts } = state;
   const { input } = press;
@@ -104,15 +106,29 @@ function onKey(state: DashboardState, press: Press, atMs: number): Transition {
   if (mode.kind === "help") return next({ ...state, mode: { kind: "watch" } });
   const logKey = isDag(state.cluster.facts.protocol) ? dagKey : figureKey;
   const overviewKey = classicOf(state.cluster.facts) === null ? logKey : instanceKey;
-  const moved = state.page === "overview" ? overviewKey(state, press, atMs) : null;
+  if (/^\d$/.test(input)) return refusingUnknown(typedDigit(state, input, atMs), atMs);
+  // The user meant a replica that doesn't exist, so this key must not hit the one that was selected before.
+  if (/^[KRPXL]$/.test(input) && unknownReplica(state) !== null) return next(state);
+  const untyped = state.typedId === null ? state : { ...state, typedId: null };
+  const moved = hasReplay(state) ? overviewKey(untyped, press, atMs) : null;
   if (moved !== null) return next(moved);
   const isCharacter = input !== "" && !press.tab && !press.return && !press.escape;
-  return isCharacter ? characterKey(state, input, atMs) : withChart(navigated(state, press), atMs);
+  return isCharacter ? characterKey(untyped, input, atMs) : withChart(navigated(untyped, press), atMs);
+}
+
+export function hasReplay({ page }: Pick<DashboardState, "page">): boolean {
+  return page === "overview" || page === "votes";
+}
+
+function refusingUnknown(state: DashboardState, atMs: number): Transition {
+  const text = unknownReplica(state);
+  return text === null ? next(state) : reduce(state, { kind: "note", atMs, text, tone: "warn" });
 }
 
 function navigated(state: DashboardState, press: Press): DashboardState {
   const { page, selected, cluster } = state;
   const step = press.upArrow || press.leftArrow || (press.tab && press.shift) ? -1 : 1;
+  const pages = pagesOf(cluster.facts);
   if (press.tab) return openPage(state, pages[(pages.indexOf(page) + step + pages.length) % pages.length] ?? "overview");
   if (press.return) return page === "chart" ? redrawn(state) : openPage(state, "replica");
   if (press.escape) return openPage(state, page === "overview" ? page : state.cameFrom);
@@ -132,7 +148,7 @@ function navigated(state: DashboardState, press: Press): DashboardState {
  * Elsewhere, it opens the overview.
  */
 function openPage(state: DashboardState, page: Page): DashboardState {
-  if (page === state.page || hasOnePage(state.cluster.facts)) return state;
+  if (page === state.page || !pagesOf(state.cluster.facts).includes(page)) return state;
   const isDetail = (each: Page) => each === "replica" || each === "chart";
   const cameFrom = isDetail(state.page) ? state.cameFrom : state.page;
   return { ...state, page, cameFrom: isDetail(page) ? cameFrom : "overview" };
@@ -155,22 +171,10 @@ function withCursor(state: DashboardState, step: 1 | -1): DashboardState {
   return { ...state, cursor: cursor > reach.last ? null : cursor };
 }
 
-function select(state: DashboardState, wanted: number): DashboardState {
-  return { ...state, selected: clamp(wanted, 0, state.cluster.replicas.length - 1) };
-}
-
-const pageKeys: Readonly<Record<string, Page>> = { o: "overview", g: "slots", i: "replica", n: "links", c: "chart" };
-
 function characterKey(state: DashboardState, character: string, atMs: number): Transition {
   const { selected: replica, cluster } = state;
-  const page = pageKeys[character];
+  const page = pagesOf(cluster.facts).find((each) => PAGE_KEYS[each] === character);
   if (page !== undefined) return withChart(openPage(state, page), atMs);
-  if (/^\d$/.test(character)) {
-    const last = cluster.replicas.length - 1;
-    if (Number(character) <= last) return next(select(state, Number(character)));
-    const text = `replica ${character} does not exist; this cluster has replicas 0 to ${last}`;
-    return reduce(state, { kind: "note", atMs, text, tone: "warn" });
-  }
   const replicas = [replica];
   const isPaused = cluster.replicas[replica]?.process === "paused";
   const cause = (fault: Fault) => next(state, { kind: "fault", replica, fault });
@@ -188,75 +192,4 @@ function characterKey(state: DashboardState, character: string, atMs: number): T
   if ("s/".includes(character)) return next(startTyping(state));
   if ("?h".includes(character)) return next({ ...state, mode: { kind: "help" } });
   return next(state);
-}
-
-/** If only counters such as messages per second have changed, the screen is redrawn only this often. */
-const COUNTERS_MS = 20_000;
-
-/** Holds the dashboard's latest state, and the possibly older one that is on the screen. */
-export interface DashboardStore {
-  state: DashboardState;
-  dispatch(action: DashboardAction): void;
-  /** Shows the latest state. */
-  flush(): void;
-  /** Skips frames without news, because drawing is expensive. `pauseMs` is the least time between two frames. */
-  flushNews(pauseMs?: number): void;
-  shown(): DashboardState;
-  subscribe(onFlush: () => void): () => void;
-}
-
-/** Returns the parts of the state whose changes need a new frame. */
-function newsIn({ cluster, ...others }: DashboardState) {
-  const { feed, replicas, executedTo, waitingSinceMs, changingSinceMs, nowMs } = cluster;
-  const verdict = verdictOf(cluster);
-  const waits = verdict.kind === "waits" || waitingSinceMs !== null || changingSinceMs !== null;
-  const second = waits || others.page === "replica" ? Math.floor(nowMs / 1000) : 0;
-  const transfers = replicas.map(({ status }) => status?.machine.transfer);
-  const states = replicas.map(stateSpan);
-  // The other pages don't show the replay.
-  const replay = others.page === "overview" ? others.replay : null;
-  const blocks = replicas.map(({ status }) => status?.machine.dag?.blocks.at(-1)?.block);
-  return {
-    ...others,
-    nodes: cluster.nodes,
-    replay,
-    blocks,
-    turns: liarsTurns(cluster),
-    feed,
-    executedTo,
-    verdict,
-    second,
-    transfers,
-    states,
-    rate: throughput(replicas),
-  };
-}
-
-export function dashboardStore(initial: DashboardState, run: (command: Command) => void): DashboardStore {
-  let shown = initial;
-  let redraw = () => {};
-  const store = {
-    state: initial,
-    dispatch(action: DashboardAction): void {
-      const { state, commands } = reduce(store.state, action);
-      store.state = state;
-      // Run only one command on a replica at a time.
-      for (const command of commands) if (!("replica" in command && command.replica in state.busy)) run(command);
-    },
-    flush(): void {
-      shown = store.state;
-      redraw();
-    },
-    flushNews(pauseMs = 0): void {
-      const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
-      const isNews = () => ageMs >= COUNTERS_MS || !isEqual(newsIn(store.state), newsIn(shown));
-      if (ageMs >= pauseMs && isNews()) store.flush();
-    },
-    shown: () => shown,
-    subscribe(onFlush: () => void) {
-      redraw = onFlush;
-      return () => {};
-    },
-  };
-  return store;
 }

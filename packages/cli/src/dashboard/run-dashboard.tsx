@@ -1,19 +1,19 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { asciiOf, charactersOf } from "@bft/cluster/base/text";
+import { asciiOf, charactersOf, widthOf } from "@bft/cluster/base/text";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
 import { newModel } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
-import { type Key, render, useApp, useInput, usePaste } from "ink";
+import { type Key, render, useApp, useInput, usePaste, useStdout } from "ink";
 import { type ReactNode, useEffect, useRef, useSyncExternalStore } from "react";
 import { running } from "../running/running.js";
 import { painter, wantsColour } from "../terminal/line.js";
-import { wantsAscii } from "../terminal/rows.js";
+import { isUtf8, wantsAscii } from "../terminal/rows.js";
 import { chartDrawer, commandRunner } from "./command-runner.js";
 import { followAccounts } from "./follow-accounts.js";
-import { type DashboardStore, dashboardStore } from "./reducer.js";
 import { Screen } from "./screen.js";
 import { Paint } from "./sections/parts.js";
 import { type DashboardState, type FirstView, initialState, type Press } from "./state.js";
+import { type DashboardStore, dashboardStore } from "./store.js";
 import { whileTerminalLasts } from "./terminal-end.js";
 
 const SLOW_FRAME_MS = 20;
@@ -42,6 +42,23 @@ function isPasted(input: string, { mode }: DashboardState): boolean {
   return /[A-Zq/s\r\n]/.test(input) || (characters.length > 3 && new Set(characters).size > 1);
 }
 
+const ERASE_SCREEN = "\u001b[2J\u001b[H";
+
+/**
+ * Ink writes only the rows that have changed. But a terminal that is resized cuts, wraps or moves its rows, each in its
+ * own way. So once the frame for the new size is ready, erase the screen; Ink then writes the whole frame again.
+ * This listens to the signal, because Node.js reports no resize if the window has already got its old size back.
+ */
+function useRepaintAfterResize(): void {
+  const { waitUntilRenderFlush } = useApp();
+  const { write } = useStdout();
+  useEffect(() => {
+    const repaint = () => void waitUntilRenderFlush().then(() => write(ERASE_SCREEN));
+    process.on("SIGWINCH", repaint);
+    return () => void process.off("SIGWINCH", repaint);
+  }, [waitUntilRenderFlush, write]);
+}
+
 /** Lends the terminal to the shell while the process is stopped, and redraws the whole screen afterwards. */
 export function useJobControl() {
   const { suspendTerminal } = useApp();
@@ -67,6 +84,7 @@ export function useJobControl() {
     });
   };
   const redraw = () => void lend(() => {});
+  useRepaintAfterResize();
   useEffect(() => {
     process.on("SIGCONT", redraw);
     return () => void process.off("SIGCONT", redraw);
@@ -102,10 +120,15 @@ function Shown({ store }: { readonly store: DashboardStore }) {
   return <Screen state={useSyncExternalStore(store.subscribe, store.shown)} />;
 }
 
+/** An escape such as `\u00e9` would be wider than its character, and would move the rest of the row. */
+function onlyAscii(text: string): string {
+  return asciiOf(text).replace(/\P{ASCII}+/gu, (others) => "?".repeat(widthOf(others)));
+}
+
 /** Draws on the alternate screen, until the caller unmounts the result. */
 export function renderScreen(screen: ReactNode, onRender: (ms: number) => void = () => {}) {
   const { stdout, env } = process;
-  const write = (text: string, ...others: []) => stdout.write(asciiOf(text), ...others);
+  const write = (text: string, ...others: []) => stdout.write(isUtf8(env) ? asciiOf(text) : onlyAscii(text), ...others);
   return render(<Paint value={painter(wantsColour(stdout, env) ? "colour" : "plain")}>{screen}</Paint>, {
     stdout: wantsAscii(env) ? Object.create(stdout, { write: { value: write } }) : stdout,
     alternateScreen: true,

@@ -1,30 +1,27 @@
-import { compact, glyphs, prefixed, widthOf } from "@bft/cluster/base/text";
-import { heldBy, sizeText } from "@bft/cluster/folder/stakes";
+import { glyphs, widthOf } from "@bft/cluster/base/text";
 import { isDag } from "@bft/cluster/model/dag";
-import { excessOf, faultsOf } from "@bft/cluster/model/fault-count";
-import { type ClusterModel, currentPrimary, currentView, isLying, rateOf, throughput } from "@bft/cluster/model/model";
-import { isCutOff, nodeFaults, twinnedIn } from "@bft/cluster/model/nodes";
-import { toneOf, verdictOf } from "@bft/cluster/model/verdict";
-import { sum, truthy, viewName } from "@bft/core";
-import { wordsOf } from "@bft/core/protocols";
-import { missingStake } from "@bft/nodes";
+import type { ClusterModel } from "@bft/cluster/model/model";
+import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";
+import { truthy } from "@bft/core";
 import { Box } from "ink";
-import { systemText } from "../status/nodes.js";
 import { authBanner } from "../status/unauthenticated.js";
-import { type Line, lineWidth, type Span, span } from "../terminal/line.js";
+import { fitLine, type Line, lineWidth, span } from "../terminal/line.js";
 import { BehaviourMenu } from "./behaviour-menu.js";
 import { ChartPage } from "./chart-view.js";
-import { figureRows } from "./figure/figure.js";
+import { isAtEnd } from "./figure/replay.js";
+import { titleLine, verdictLines } from "./headline.js";
+import { isHighEnough, noteLines, overviewLines } from "./overview/overview.js";
+import { EventsPage } from "./sections/events-page.js";
 import { Help } from "./sections/help.js";
 import { LinksPage } from "./sections/links-page.js";
+import { MetricsPage } from "./sections/metrics-page.js";
 import { NodesPage } from "./sections/nodes-page.js";
-import { Overview } from "./sections/overview.js";
-import { Fitting, Heading, type Height, Shown, section, Texts } from "./sections/parts.js";
-import { Pulse } from "./sections/pulse.js";
+import { Fitting, type Height, Rows, Shown, section, Texts } from "./sections/parts.js";
 import { ReplicaPage } from "./sections/replica-page.js";
-import { RoundsPage } from "./sections/rounds-page.js";
 import { SlotsPage } from "./sections/slots-page.js";
-import { classicOf, type DashboardState, hasOnePage, type Page, pages } from "./state.js";
+import { VotesPage } from "./sections/votes-page.js";
+import { unknownReplica } from "./selection.js";
+import { classicOf, type DashboardState, pagesOf, pageTitle } from "./state.js";
 import { promptFor, typingLine } from "./typing.js";
 
 export function Screen({ state }: { readonly state: DashboardState }) {
@@ -35,144 +32,65 @@ export function Screen({ state }: { readonly state: DashboardState }) {
   );
 }
 
+const NARROW_BELOW = 60;
+const TABS_FROM = 17;
+const VERDICT_ROWS_MAX = 3;
+
 const Parts = section((state) => {
-  const { cluster, size, mode, page } = state;
-  const isUnsigned = cluster.facts.auth === "none";
-  // Writing to the terminal's last row could scroll the screen.
-  const height = Math.max(1, size.rows - 1);
-  const rows = height - (isUnsigned ? 1 : 0);
-  // The title, the verdict, the tabs, the head of the replicas' table and the footer take five rows.
-  // On the first page, the graphs also make way for the figure.
-  const spare =
-    rows -
-    cluster.replicas.length -
-    5 -
-    (page === "overview" ? figureRows(cluster.replicas.length, size.columns, state.accounts) : 0);
-  const isNarrow = size.columns < 60;
-  const isBare = isNarrow || hasOnePage(cluster.facts) || (mode.kind === "help" && rows < 29);
-  const hasFooter = rows > 1;
-  const hasTitle = rows > 3;
-  const hasTabs = height > 15 && !isBare;
-  const graphRows = spare < 20 ? 1 : 3;
-  const pulse = spare < 10 || isBare ? 0 : graphRows;
+  const { columns, rows } = state.size;
+  const hasFooter = rows > 2;
+  const head = headLines(state).slice(0, hasFooter ? rows - 1 : rows);
   return (
-    <Box flexDirection="column" width={size.columns} height={height} overflow={isNarrow ? "hidden" : "visible"}>
-      {isUnsigned && <Texts of={authBanner(size.columns)} />}
-      {hasTitle && <Title />}
-      {rows > 0 && <VerdictLine rates={pulse === 0} />}
-      {pulse > 0 && <Pulse rows={pulse} />}
-      {hasTabs && <Tabs />}
+    <Box flexDirection="column" width={columns} height={rows} overflow={columns < NARROW_BELOW ? "hidden" : "visible"}>
+      <Rows of={head} />
       <Box flexDirection="column" flexGrow={1} flexBasis={0} overflowY="hidden">
-        <Body rows={rows - 1 - pulse - [hasFooter, hasTitle, hasTabs].filter(Boolean).length} />
+        <Body rows={rows - head.length - (hasFooter ? 1 : 0)} />
       </Box>
       {hasFooter && <Footer />}
     </Box>
   );
 });
 
-const Body = section<Height>(({ cluster, mode, page, selected, cursor }, { rows }) => {
+/** A small first page and the help need all their rows, so they have no tabs. */
+function headLines(state: DashboardState): readonly Line[] {
+  const { cluster, size, mode, page } = state;
+  const { columns, rows } = size;
+  const isCovered = mode.kind === "help" || mode.kind === "behaviours";
+  const isFirst = page === "overview" && !isCovered;
+  const verdict = verdictLines(cluster, columns, isCovered || rows < TABS_FROM ? 1 : VERDICT_ROWS_MAX);
+  const isFull = (isFirst || mode.kind === "help") && !isHighEnough(rows);
+  return truthy<Line>([
+    cluster.facts.auth === "none" && authBanner(columns),
+    rows > 4 && titleLine(cluster, columns),
+    ...verdict,
+    ...(isFirst ? noteLines(state, verdict.length) : []),
+    !isFull && rows >= TABS_FROM && columns >= NARROW_BELOW && tabsLine(state),
+  ]);
+}
+
+function tabsLine({ page, selected, cluster, size: { columns } }: DashboardState): Line {
+  const tabs = pagesOf(cluster.facts).flatMap((each) => {
+    const title = each === "replica" ? `replica ${selected}` : pageTitle(each);
+    return [span(glyphs.rule, "dim"), span(` ${title} `, each === page ? "chosen" : "dim")];
+  });
+  const hint = " Tab: next page ──";
+  const room = columns - lineWidth(tabs);
+  const end = room > hint.length ? hint : "";
+  return fitLine([...tabs, span(glyphs.rule.repeat(Math.max(0, room - end.length)) + end, "dim")], columns);
+}
+
+const Body = section<Height>((state, { rows }) => {
+  const { cluster, mode, page, selected, cursor } = state;
   if (mode.kind === "help") return <Help rows={rows} />;
   if (mode.kind === "behaviours") return <BehaviourMenu rows={rows} />;
-  if (cluster.facts.hasNodes) return <NodesPage rows={rows} />;
-  if (classicOf(cluster.facts) !== null) return <RoundsPage rows={rows} />;
-  if (page === "overview") return <Overview rows={rows} />;
+  if (page === "overview") return <Rows of={overviewLines(state, rows)} />;
+  if (page === "votes") return cluster.facts.hasNodes ? <NodesPage rows={rows} /> : <VotesPage rows={rows} />;
+  if (page === "metrics") return <MetricsPage rows={rows} />;
+  if (page === "events") return <EventsPage />;
   if (page === "slots") return <SlotsPage rows={rows} />;
   // A new React `key` resets the page's scroll position.
   if (page === "replica") return <ReplicaPage key={selected} />;
   return page === "links" ? <LinksPage /> : <ChartPage key={cursor} rows={rows} />;
-});
-
-const Title = section(({ cluster, size: { columns } }) => {
-  const { facts, replicas } = cluster;
-  const view = currentView(replicas);
-  const primary = isDag(facts.protocol) ? null : currentPrimary(replicas);
-  const classic = classicOf(facts);
-  const words = wordsOf(facts.protocol);
-  const between = span(` ${glyphs.separator} `, "dim");
-  const position = [
-    between,
-    span(`${words.view} ${view === null ? "–" : viewName(view)}`, "strong"),
-    span(primary === null ? "" : `, ${words.primary} ${primary.id}`),
-  ];
-  const leftWith = (sizes: string) => [
-    span(" bft ", "strong"),
-    span(facts.hasNodes ? systemText(facts) : `${facts.protocol} ${classic?.problem ?? facts.service}`),
-    between,
-    span(sizes),
-    ...(hasOnePage(facts) ? [] : position),
-  ];
-  // Stakes can have many digits. Then the faulty stake becomes a share, and the total and f make way for the quorum.
-  const whole = leftWith(classic === null ? sizeText(facts, replicas.length) : `n = ${replicas.length}, f = ${facts.faults}`);
-  const fits = (line: Line, right: Span) => facts.stakes === undefined || lineWidth([...line, right]) + 3 <= columns;
-  const faulty = faultsSpan(cluster, !fits(whole, faultsSpan(cluster, false)));
-  const left = fits(whole, faulty) ? whole : leftWith(`quorum ${facts.quorum}`);
-  const settings = truthy([facts.auth === "macs" && "with MACs", facts.crypto === "noble" && "crypto noble", `${facts.dir} `]);
-  const texts = [left, ...settings.map((text) => [span(text, "dim")])];
-  const faults = [faulty, span(" ")];
-  if (faultyStakeIn(cluster) === 0) return <Fitting apart of={[...texts, faults]} />;
-  // In a narrow terminal, everything else makes way for a fault.
-  return (
-    <Box height={1} minHeight={1} columnGap={2}>
-      <Box flexDirection="column" flexGrow={1} flexBasis={0}>
-        <Fitting apart of={texts} />
-      </Box>
-      <Box flexShrink={0}>
-        <Texts of={faults} />
-      </Box>
-    </Box>
-  );
-});
-
-function faultyStakeIn(cluster: ClusterModel): number {
-  const { nodes, facts } = cluster;
-  return nodes === undefined
-    ? heldBy(facts, [...faultsOf(cluster).keys()])
-    : missingStake(facts, facts.addresses.length, nodeFaults(nodes, facts).keys());
-}
-
-function faultsSpan(cluster: ClusterModel, isShare: boolean): Span {
-  const size = faultyStakeIn(cluster);
-  const { faults, crashes = 0, stakes } = cluster.facts;
-  const what = stakes ? "faulty stake" : "faults";
-  const shareOf = (held: number) => (isShare && stakes ? `${Math.round((1_000 * held) / sum(stakes, Number)) / 10}%` : null);
-  const share = shareOf(size);
-  if (crashes > 0) {
-    const lying = heldBy(cluster.facts, cluster.replicas.filter(isLying));
-    const within = (held: number, most: number, bound: string) =>
-      held > most ? `${shareOf(held) ?? held} > ${bound}` : (shareOf(held) ?? `${held} of ${most}`);
-    const text = `${what} ${within(size, faults + crashes, "f+c")}, lying ${within(lying, faults, "f")}`;
-    if (excessOf(cluster) !== null) return span(text, "badBar");
-    return span(text, size === 0 ? "plain" : "warn");
-  }
-  if (size > faults) return span(`${what} ${share ?? size} > f`, "badBar");
-  if (excessOf(cluster) !== null) return span("tolerates no lies", "badBar");
-  return span(`${what} ${share ?? `${size} of ${faults}`}`, size === 0 ? "plain" : "warn");
-}
-
-const VerdictLine = section<{ readonly rates: boolean }>(({ cluster }, { rates }) => {
-  const { replicas, executedTo } = cluster;
-  const verdict = verdictOf(cluster);
-  const { kind, headline, why } = verdict;
-  const bar = kind === "waits" ? "warnBar" : (`${toneOf(verdict)}Bar` as const);
-  const messages = sum(replicas, (replica) => rateOf(replica, "messages") ?? 0);
-  const operations = rates && `${compact(throughput(replicas) ?? 0)} op/s`;
-  const counts = cluster.facts.hasNodes
-    ? [executedTo > 0 && `height ${executedTo}`]
-    : [`executed ${executedTo}`, operations, `${compact(messages)} msg/s`];
-  const load = classicOf(cluster.facts) === null ? truthy(counts).join(` ${glyphs.separator} `) : "";
-  return <Fitting apart of={[[span(` ${headline} `, bar), span(prefixed(" ", why))], [span(`${load} `, "dim")]]} />;
-});
-
-function pageTitle(page: Page): string {
-  return page === "slots" ? "grid" : page;
-}
-
-const Tabs = section(({ page, selected }) => {
-  const tabs = pages.flatMap((each) => {
-    const title = each === "replica" ? `replica ${selected}` : pageTitle(each);
-    return [span(glyphs.rule, "dim"), span(` ${title} `, each === page ? "chosen" : "dim")];
-  });
-  return <Heading left={[span(glyphs.rule, "dim"), ...tabs]} right=" Tab: next page ──" />;
 });
 
 type Hints = Readonly<Record<string, string>>;
@@ -188,6 +106,8 @@ const Footer = section((state) => {
     const Esc = mode.filter === "" ? "cancel" : "show all";
     return <Keys hints={{ "↑↓": "choose", "←→": "group", "a-z": "find", Enter: "switch on", Esc }} />;
   }
+  const complaint = unknownReplica(state);
+  if (complaint !== null) return <Texts of={[span(` ${complaint}`, "warn")]} />;
   const always = { "?": "help", q: owned ? "stop all" : "quit" };
   return (
     <Box justifyContent="space-between" columnGap={1}>
@@ -212,7 +132,7 @@ function widthOfHints(hints: Hints): number {
 }
 
 /** If the row is full, these keys make way in this order. Those that select, kill and make lie stay. */
-const SPARE_KEYS = ["Enter", "[]", "+-", "End", "P", "T", "X", "R", "c", "Esc", "space", "s", "←→"];
+const SPARE_KEYS = ["Enter", "[]", "+-", "End", "P", "T", "X", "R", "c", "Esc", "space", "←→", "Tab", "s"];
 
 function fittingHints(hints: Hints, columns: number): Hints {
   const shown = { ...hints };
@@ -225,15 +145,14 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
   const faults = faultHints(cluster, selected);
   const actOnSelected = { "↑↓": `replica ${selected}:`, ...faults };
   const back = { Esc: pageTitle(cameFrom) };
-  if (page === "overview") {
+  if (page === "overview" || page === "votes") {
     const traffic = { T: hasTraffic ? "stop traffic" : "traffic" };
-    if (cluster.facts.hasNodes) return { s: "submit", ...actOnSelected, ...traffic };
-    if (classicOf(cluster.facts) !== null) return { s: "submit", ...actOnSelected, ...traffic };
-    if (isDag(cluster.facts.protocol))
-      return { "←→": "leader", s: "submit", ...traffic, space: stillDag ? "go on" : "hold", ...actOnSelected };
-    if (replay.account === null) return { s: "submit", ...actOnSelected, ...traffic, Enter: "details" };
-    const playing = { space: replay.isPaused ? "play" : "pause", "←→": "step", "+-": "speed", "[]": "request" };
-    return { ...playing, s: "submit", ...traffic, ...actOnSelected };
+    const usual = { s: "submit", ...actOnSelected, ...traffic, ...(page === "overview" ? { Tab: "more" } : back) };
+    if (cluster.facts.hasNodes || classicOf(cluster.facts) !== null) return usual;
+    if (isDag(cluster.facts.protocol)) return { "←→": "leader", space: stillDag ? "go on" : "hold", ...usual };
+    if (replay.account === null) return usual;
+    const playing = replay.isPaused ? "play" : "pause";
+    return { space: isAtEnd(replay) ? "replay" : playing, "←→": "step", "+-": "speed", "[]": "request", ...usual };
   }
   if (page === "slots") return { "←→": "sequence number", End: "newest", c: "chart", ...back, s: "submit", ...actOnSelected };
   if (page === "chart")
@@ -246,7 +165,7 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
       "0-9": `replica ${selected}:`,
       ...faults,
     };
-  return { "↑↓": "replica", ...back, ...faults };
+  return { ...back, ...actOnSelected };
 }
 
 function faultHints(cluster: ClusterModel, id: number): Hints {

@@ -1,4 +1,5 @@
-import type { AccountNews } from "@bft/cluster/account/live-accounts";
+import type { AccountNews, ViewReason } from "@bft/cluster/account/live-accounts";
+import { isDag } from "@bft/cluster/model/dag";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import type { WatchAction } from "@bft/cluster/model/observe";
 import type { Classic } from "@bft/core/classics";
@@ -11,13 +12,31 @@ import type { Key } from "ink";
 import type { Line } from "../terminal/line.js";
 import { noReplay, type Replay } from "./figure/replay.js";
 
-export const pages = ["overview", "slots", "replica", "links", "chart"] as const;
+export const pages = ["overview", "slots", "replica", "links", "chart", "votes", "metrics", "events"] as const;
 
 export type Page = (typeof pages)[number];
 
-/** The other pages show a log. A classic has none, and bft cannot read that of nodes. */
-export function hasOnePage(facts: ClusterFacts): boolean {
-  return facts.hasNodes === true || classicOf(facts) !== null;
+/** Most pages show a log. A classic has none, and bft cannot read that of nodes. A DAG has blocks instead of votes. */
+export function pagesOf(facts: ClusterFacts): readonly Page[] {
+  if (facts.hasNodes) return ["overview", "votes", "events"];
+  if (classicOf(facts) !== null) return ["overview", "events"];
+  return isDag(facts.protocol) ? pages.filter((page) => page !== "votes") : pages;
+}
+
+/** The keys that open the pages. */
+export const PAGE_KEYS: Readonly<Record<Page, string>> = {
+  overview: "o",
+  slots: "g",
+  replica: "i",
+  links: "n",
+  chart: "c",
+  votes: "v",
+  metrics: "m",
+  events: "e",
+};
+
+export function pageTitle(page: Page): string {
+  return page === "slots" ? "grid" : page;
 }
 
 export function classicOf({ hasNodes, protocol }: ClusterFacts): Classic | null {
@@ -34,15 +53,27 @@ export interface DashboardState {
   readonly size: Size;
   /** Whether leaving the dashboard stops the cluster. */
   readonly owned: boolean;
+  /** When the dashboard began to look. What happened earlier is known only from the replicas' records. */
+  readonly openedMs: number;
   readonly selected: number;
+  /** The first page marks the selected replica only once the user has chosen one. */
+  readonly hasChosen: boolean;
+  /** The digits of a replica's number that the user has just typed. */
+  readonly typedId: Readonly<{ digits: string; atMs: number }> | null;
   readonly page: Page;
   readonly cameFrom: Page;
   /** The selected slot, or null to follow the newest one. */
   readonly cursor: number | null;
   /** What happened to the latest numbers, in ascending order. Under load, this is a sample. */
   readonly accounts: readonly Account[];
+  /** The time of day at which the clock of the traces began. */
+  readonly clockBeganMs: number;
+  /** What the traces say about the latest view changes. */
+  readonly reasons: readonly ViewReason[];
   /** With a classic: its latest instances, in ascending order. `cursor` selects one. */
   readonly instances: readonly InstanceRun[];
+  /** With a classic: how often the user has turned the page of a picture that is too high. */
+  readonly turned: number;
   readonly replay: Replay;
   /** While the picture of a DAG is paused: the cluster at that moment, and the round that the user has chosen. */
   readonly stillDag: { readonly cluster: ClusterModel; readonly round: number | null } | null;
@@ -120,12 +151,18 @@ type Given = Pick<DashboardState, "cluster" | "size" | "owned" | "behaviours"> &
 
 export function initialState(given: Given): DashboardState {
   return {
+    openedMs: given.cluster.nowMs,
     selected: 0,
+    hasChosen: (given.selected ?? 0) !== 0,
+    typedId: null,
     page: "overview",
     cameFrom: "overview",
     cursor: null,
     accounts: [],
+    clockBeganMs: 0,
+    reasons: [],
     instances: [],
+    turned: 0,
     replay: noReplay,
     stillDag: null,
     values: null,

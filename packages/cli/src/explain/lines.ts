@@ -1,12 +1,15 @@
-import { counted, fit, plural, prefixed, printable, replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { counted, fit, plural, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
 import type { Explanation, ReplicaProgress } from "@bft/cluster/explain/explain";
 import { KINDS, type Point, type Refusal } from "@bft/cluster/explain/situation";
 import type { Upcoming } from "@bft/cluster/explain/upcoming";
 import { isDag } from "@bft/cluster/model/dag";
 import { faultsText } from "@bft/cluster/model/fault-list";
-import { groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
+import { capital, groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
+import { kindOfFinding } from "@bft/observe/account";
+import { lieInWords } from "../status/lie-words.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { FINDING_TONES, slotsText } from "../terminal/votes.js";
 
 const SHOWN_MAX = 5;
 const REQUESTS_SHOWN = 4;
@@ -24,21 +27,31 @@ export function explainLines(explanation: Explanation, width: number): readonly 
   const why = truthy([...causes.slice(0, SHOWN_MAX).map(withSection), rest]).flatMap((text) => indented(text, "plain"));
   const refused = refusalTexts(refusals).flatMap(({ text, tone }) => indented(text, tone));
   const steps = next.slice(0, SHOWN_MAX).flatMap((step) => indented(nextText(step), "plain"));
+  const lies = [
+    ...liarTexts(explanation).flatMap((text) => indented(text, "lying")),
+    ...explanation.lies.flatMap((text) => indented(text, FINDING_TONES[kindOfFinding(text)])),
+  ];
   return [
     ...whole(withSection(verdict), KINDS[kind]),
     ...requestTexts(explanation).flatMap((text) => whole(text, "dim")),
-    ...section(
-      "lies",
-      explanation.lies.flatMap((text) => indented(text, "lying")),
-    ),
+    ...section("lies", lies),
     ...section("replicas", replicaLines(explanation, width)),
     ...section("why", why),
     ...section("refused", refused),
-    ...section("next", advice === null ? steps : [...steps, ...indented(`try: ${advice}`, "good")]),
+    ...section("next", advice === null ? steps : [...steps, ...indented(`try: ${advice}`, "strong")]),
     ...(chart === null ? [] : [[], ...whole(`to see every message: ${chart}`, "dim")]),
     ...notes.flatMap((note) => [[], ...whole(note, "dim")]),
     ...truthy([paperOf(explanation)]).flatMap((text) => whole(text, "dim")),
   ];
+}
+
+/** Says in words what the liars do, unless the traces show their lies about this very number. */
+function liarTexts({ protocol, replicas, lies }: Explanation): readonly string[] {
+  if (lies.some((text) => kindOfFinding(text) === "lied")) return [];
+  const byWords = groupBy(replicas, ({ note }) => lieInWords(protocol, /lies: ([^,]+)/.exec(note)?.[1] ?? ""));
+  return [...byWords].flatMap(([words, liars]) =>
+    words === null ? [] : `${capital(replicasThat(liars, "is set to lie: it", "are set to lie: each"))} ${words}.`,
+  );
 }
 
 export function shortLines(explanation: Explanation): readonly string[] {
@@ -75,7 +88,7 @@ function withSection({ text, section }: Point): string {
 }
 
 function requestTexts({ requests, requestCount, batch, kind }: Explanation): readonly string[] {
-  const subject = kind === "diverged" ? "one batch" : "it";
+  const subject = kind === "diverged" ? "one proposal" : "it";
   if (batch !== null) return [`${subject} contains ${batch}`];
   if (requests.length === 0) return [];
   const named = requests.slice(0, REQUESTS_SHOWN).map(requestText);
@@ -85,7 +98,7 @@ function requestTexts({ requests, requestCount, batch, kind }: Explanation): rea
 
 const PHASES = { unknown: "no answer", nothing: "does not have it", requested: "has the request", executed: "executed" };
 
-/** Returns rows such as `0  primary  prepared  2 of 3 commits (0 2), missing 1 3`. */
+/** Returns rows such as `0  primary  prepared  ●●○ 2 of 3 needed commits (0 2), missing 1 3`. */
 function replicaLines(explanation: Explanation, width: number): readonly Line[] {
   const { replicas, protocol } = explanation;
   const phases = { ...PHASES, ...protocolNamed(protocol).explanations.slot.phases };
@@ -103,7 +116,7 @@ function replicaLines(explanation: Explanation, width: number): readonly Line[] 
       span(`${fit(phases[each.phase], phaseWidth)}  `, each.phase === "executed" ? "good" : "plain"),
     ];
     const text = detail(explanation, each);
-    const rowsAt = (indent: number) => paragraph(text, width, "plain", span(" ".repeat(indent)));
+    const rowsAt = (indent: number) => paragraph(text, width, each.votes ? "warn" : "plain", span(" ".repeat(indent)));
     if (width - used < DETAIL_WIDTH_MIN && text !== "") return [start, ...rowsAt(2 * INDENT + 2)];
     const [first = [], ...rest] = rowsAt(used);
     return [[...start, ...first.slice(1)], ...rest];
@@ -119,7 +132,8 @@ const STATE_TONES: Partial<Readonly<Record<ReplicaProgress["state"], Tone>>> = {
 };
 
 function votesText({ have, stake, needed }: NonNullable<ReplicaProgress["votes"]>, votes: string): string {
-  return stake === undefined ? `${have.length} of ${needed} ${votes}` : `${votes} with stake ${stake} of ${needed}`;
+  if (stake !== undefined) return `${votes} with stake ${stake} of ${needed} needed`;
+  return `${slotsText(have.length, needed)}${have.length} of ${needed} needed ${votes}`;
 }
 
 function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress): string {
@@ -129,7 +143,8 @@ function detail({ protocol, replicas }: Explanation, progress: ReplicaProgress):
   const have = votes === null || votes.have.length === 0 ? "" : ` (${idsText(votes.have)})`;
   const showsView = phase !== "executed" && state !== "view-change" && differ("view");
   return truthy([
-    votes && `${votesText(votes, plural(words[votes.of]))}${have}`,
+    // A leader's proposal can count as its first vote, so these are not all prepares.
+    votes && `${votesText(votes, votes.of === "prepare" ? "votes" : plural(words.commit))}${have}`,
     votes && votes.missing.length > 0 && `missing ${idsText(votes.missing)}`,
     differ("digest") && batch,
     view !== null && showsView && `${wordsOf(protocol).view} ${viewName(view)}`,

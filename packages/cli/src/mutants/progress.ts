@@ -1,8 +1,8 @@
-import { asciiOf, counted, glyphs } from "@bft/cluster/base/text";
+import { counted, glyphs } from "@bft/cluster/base/text";
 import type { Budget } from "@bft/runner";
 import { budgetText } from "../explore/budget.js";
 import { ProgressLine } from "../sim/lines.js";
-import { wantsAscii } from "../terminal/rows.js";
+import { inLocale } from "../terminal/rows.js";
 import type { Candidate, Passes } from "./passes.js";
 import { type Fate, isSurvivor } from "./report.js";
 
@@ -31,7 +31,7 @@ export function showProgress(passes: Passes, copies: readonly Candidate[], unit:
   function text(): string {
     const fates = copies.map(({ fate }) => fate);
     const whole = progressText({ pass: passes.number, fates, elapsedMs: passes.usedMs, leftMs: passes.leftMs }, unit);
-    return wantsAscii(process.env) ? asciiOf(whole) : whole;
+    return inLocale(whole);
   }
   const line = new ProgressLine(true);
   const timer = setInterval(() => line.update(text), DRAW_EVERY_MS);

@@ -3,11 +3,12 @@ import { sizeText } from "@bft/cluster/folder/stakes";
 import { faultWords } from "@bft/cluster/model/links";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import { nodeFaults, replicasOf } from "@bft/cluster/model/nodes";
-import { toneOf, verdictOf } from "@bft/cluster/model/verdict";
+import { verdictOf } from "@bft/cluster/model/verdict";
 import { distinct, groupBy, stakeOfOne, stakesField, truthy, without } from "@bft/core";
 import { evidenceText, type NodesView, type NodeView } from "@bft/nodes";
 import { type Line, type Span, span } from "../terminal/line.js";
 import { column, columnsThatFit, tableLines } from "../terminal/table.js";
+import { verdictTone } from "./report.js";
 
 // What `bft status` and the dashboard show of nodes.
 
@@ -16,7 +17,7 @@ const LABEL_WIDTH = 10;
 const LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
 /** Such as `CometBFT noop`. */
-export function systemText({ protocol, service }: Pick<ClusterFacts, "protocol" | "service">): string {
+function systemText({ protocol, service }: Pick<ClusterFacts, "protocol" | "service">): string {
   return truthy([protocol, shorten(service, 24)]).join(" ");
 }
 
@@ -25,7 +26,7 @@ export function nodeRows({ nodes }: NodesView): readonly NodeView[] {
   return nodes.toSorted((a, b) => a.replica - b.replica);
 }
 
-function stateOf(node: NodeView, view: NodesView, facts: ClusterFacts): Span {
+export function nodeState(node: NodeView, view: NodesView, facts: ClusterFacts): Span {
   const { replica, process, height, hasHalted, isReady, isTwin, position } = node;
   const fault = nodeFaults(view, facts).get(replica);
   if (hasHalted) return span(`${glyphs.cut} failed`, "bad");
@@ -65,7 +66,7 @@ export function nodeTable(view: NodesView, facts: ClusterFacts, width: number): 
   const stakeWidth = String(Math.max(...(facts.stakes ?? [1]))).length;
   const columns = truthy([
     column<NodeView>("id", 3, 10, nameOf, "left"),
-    column<NodeView>("state", 10, 10, (node) => stateOf(node, view, facts), "left"),
+    column<NodeView>("state", 10, 10, (node) => nodeState(node, view, facts), "left"),
     facts.stakes && column<NodeView>("stake", stakeWidth, 3, ({ replica }) => text(stakeOfOne(facts, replica))),
     column<NodeView>("height", 7, 9, ({ height }) => text(height)),
     hasPositions && column<NodeView>("round", 5, 8, ({ position }) => text(position?.round)),
@@ -139,7 +140,7 @@ export function nodeFindings({ nodes, evidence, links }: NodesView): readonly Sp
       span(`links ${words}: ${all.map(({ from, to }) => `${from}→${to}`).join(" ")}`, "warn"),
     ),
     ...replicas.flatMap(({ replica, whyDown }) =>
-      whyDown === null ? [] : span(`replica ${replica} is down: ${whyDown}`, "warn"),
+      whyDown === null ? [] : span(`replica ${replica} is down: ${whyDown}`, "bad"),
     ),
     ...unread.map(({ replica, problem }) => span(`replica ${replica}: ${problem}`, "warn")),
     ...replicas.flatMap(restartNotes),
@@ -164,7 +165,7 @@ export function nodesStatusLines(model: ClusterModel, view: NodesView, width: nu
     [span(systemText(facts), "strong"), span(`  ${sizeText(facts, facts.addresses.length)}  ${facts.dir}`, "dim")],
     ...nodeTable(view, facts, width),
     ...nodeFindings(view).map((each) => [each]),
-    [span(verdict.headline, toneOf(verdict)), span(prefixed(": ", verdict.why))],
+    [span(verdict.headline, verdictTone(verdict)), span(prefixed(": ", verdict.why))],
   ];
 }
 

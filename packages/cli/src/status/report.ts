@@ -12,6 +12,7 @@ import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
+import { lieInWords } from "./lie-words.js";
 import { replicaColumns } from "./replica-cells.js";
 import { authWarning } from "./unauthenticated.js";
 import { strandedLines, upgradeLines } from "./upgrade.js";
@@ -29,7 +30,7 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
   ];
   if (isOfClassic(model)) {
     const title = [span(facts.protocol, "strong"), span(`  ${sizeText(facts, replicas.length)}`)];
-    return [title, ...table, [span(`${verdict.headline}${prefixed(": ", verdict.why)}`, toneOf(verdict))]];
+    return [title, ...table, [span(`${verdict.headline}${prefixed(": ", verdict.why)}`, verdictTone(verdict))]];
   }
   const answering = replicas.filter(({ answers }) => answers);
   return [
@@ -44,14 +45,19 @@ export function statusLines(model: ClusterModel, width: number): readonly Line[]
     ...table,
     ...upgradeLines(model, verdict),
     ...strandedLines(model),
-    [span(servesText(verdict, stakeNote(facts, heldBy(facts, answering))), toneOf(verdict))],
+    [span(servesText(verdict, stakeNote(facts, heldBy(facts, answering))), verdictTone(verdict))],
   ];
+}
+
+/** A wait is yellow, even if it will end well. */
+export function verdictTone(verdict: Verdict): "good" | "warn" | "bad" {
+  return verdict.kind === "waits" ? "warn" : toneOf(verdict);
 }
 
 function servesText({ kind, serves, up, of, quorum, headline, why }: Verdict, stake: string): string {
   if (serves) return `serves: ${up} of ${of} up${stake}, quorum ${quorum}${why === null ? "" : ` (${why})`}`;
   const cannot = kind === "beyond" || kind === "diverged" ? "answers cannot be trusted" : "does not serve";
-  return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed("; ", why)}`;
+  return `${serves === null ? "might serve" : cannot}: ${headline}${prefixed(kind === "diverged" ? "; a fork: " : "; ", why)}`;
 }
 
 /** Returns lines such as `replica 0 to replicas 1, 2 and 3: cut (120 messages cut off)`. */
@@ -88,11 +94,12 @@ function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): re
   const more = `NODE_OPTIONS=--max-old-space-size=${2 * megabytes} bft ${facts.isSpread ? "run" : `restart ${id}`}`;
   const isFull = `has almost filled its ${megabytes} MB for objects, and crashes if it needs more`;
   return truthy([
+    status?.behaviour && note(`is set to lie${prefixed(": it ", lieInWords(facts.protocol, status.behaviour))}`, "lying"),
     refused !== "" && note(`refused: ${refused}`),
     status?.metrics && note(`serves metrics at ${status.metrics}`, "dim"),
     status?.machine.abstaining && note(LOST_DISK),
     status?.memory.heapAlmostFull && note(`${isFull}; give it more: ${more}`),
-    detail !== null && [span(printable(detail), "warn")],
+    detail !== null && [span(printable(detail), replica.process === "down" ? "bad" : "warn")],
   ]);
 }
 

@@ -12,6 +12,7 @@ import type { Finding } from "@bft/observe/account";
 import { ClusterClient, quorumOf, rulesForClients, type SubmitOptions, type SubmitOutcome } from "@bft/replica";
 import { refuseOddSpace } from "../command-line/pasted.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { FINDING_TONES } from "../terminal/votes.js";
 import { ALL_WELL, type Standing } from "./lies.js";
 
 /**
@@ -127,24 +128,24 @@ export function outcomeSentence(outcome: SubmitOutcome, protocol: string): strin
   const { operations, results, seq, ordered, agreed, disagreed, latencyMs } = outcome;
   const answers = results.map((result, index) => `${operations[index]} → ${resultText(result)}`).join("; ");
   const against = disagreed.length > 0 ? `, ${counted(disagreed.length, "replica")} answered differently` : "";
-  const by = trustsLeader(protocol) ? `from ${replicasNamed(agreed)}` : `${agreed.length} matching answers`;
+  const by = trustsLeader(protocol) ? `from ${replicasNamed(agreed)}` : `${agreed.length} matching replies`;
   return `${answers}  (${ordered ? `${wordsOf(protocol).seq} ${seq}` : "not ordered"}, ${by}${against}, ${timeSpan(latencyMs)})`;
 }
 
-const FINDINGS: Readonly<Record<Finding["kind"], readonly [label: string, tone: Tone]>> = {
-  lied: ["lied", "lying"],
-  deceived: ["deceived", "warn"],
-  held: ["outcome", "plain"],
-  open: ["outcome", "warn"],
-  broken: ["outcome", "bad"],
-  hint: ["", "dim"],
+const FINDING_LABELS: Readonly<Record<Finding["kind"], string>> = {
+  lied: "lied",
+  deceived: "deceived",
+  held: "outcome",
+  open: "outcome",
+  broken: "outcome",
+  hint: "",
 };
 
 const label = (text: string) => span(`${text.padEnd(8)} `, "dim");
 const row = (name: string, text: string, tone: Tone = "plain") => [label(name), span(text, tone)];
 
 export function findingLines(findings: readonly Finding[], columns: number): readonly Line[] {
-  return findings.flatMap(({ kind, text }) => paragraph(text, columns, FINDINGS[kind][1], label(FINDINGS[kind][0])));
+  return findings.flatMap(({ kind, text }) => paragraph(text, columns, FINDING_TONES[kind], label(FINDING_LABELS[kind])));
 }
 
 export function outcomeLines(outcome: SubmitOutcome, protocol: string, standing = ALL_WELL): readonly Line[] {
@@ -185,11 +186,12 @@ function replyLines({ agreed, disagreed, silent }: SubmitOutcome, protocol: stri
     trustsLeader(protocol) ? from : row("agreed", agreedText(honest, agreeingLiars), honest.length === 0 ? "bad" : "good"),
     agreeingLiars.length > 0 &&
       row("liar", `${replicasThat(agreeingLiars, "is", "are")} set to lie, and sent this result`, "lying"),
-    ...disagreed.map(({ replica, results }) =>
-      row("differs", `replica ${replica} answered "${results.map(resultText).join("; ")}", which the client ignored`, "lying"),
-    ),
+    ...disagreed.map(({ replica, results }) => {
+      const text = `replica ${replica} answered "${results.map(resultText).join("; ")}", which the client ignored`;
+      return row("differs", text, liars.includes(replica) ? "lying" : "warn");
+    }),
     mute.length > 0 && row("liar", `${replicasThat(mute, "is", "are")} set to lie, and sent no result in time`, "lying"),
-    dead.length > 0 && row("down", replicasNamed(dead), "warn"),
+    dead.length > 0 && row("down", replicasNamed(dead), "bad"),
     slow.length > 0 && !trustsLeader(protocol) && row("later", `the client did not wait for ${replicasNamed(slow)}`, "dim"),
   ]);
 }

@@ -63,11 +63,11 @@ export function paragraph(text: string, columns: number, tone: Tone = "plain", l
 /** A label such as `  undo  `, under whose end a long line continues. */
 const LABEL = /^ *\S.{0,20}? {2,}(?=\S)/;
 
-/** Breaks a line that is too long between words, but not inside a command. */
-export function folded(line: Line, columns: number): readonly Line[] {
+/** Breaks a line that is too long between words, but not inside a command. `hanging` indents the later rows. */
+export function folded(line: Line, columns: number, hanging?: number): readonly Line[] {
   if (lineWidth(line) <= columns) return [line];
   const text = lineText(line);
-  const indent = widthOf(LABEL.exec(text)?.[0] ?? `${/^ */.exec(text)?.[0]}  `);
+  const indent = hanging ?? widthOf(LABEL.exec(text)?.[0] ?? `${/^ */.exec(text)?.[0]}  `);
   const rows: Span[][] = [];
   let [at, width] = [0, 0];
   for (const { gap, piece } of piecesOf(text)) {

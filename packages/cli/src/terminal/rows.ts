@@ -1,4 +1,4 @@
-import { printable, widthOf } from "@bft/cluster/base/text";
+import { asciiOf, printable, widthOf } from "@bft/cluster/base/text";
 import { piecesOf } from "./commands.js";
 
 /** Escapes text only for a terminal. Files and programs get every byte unchanged. */
@@ -18,7 +18,32 @@ export function wrapped(text: string, columns: number): string[] {
   return rows.length === 0 ? [""] : rows;
 }
 
-export function wantsAscii(env: NodeJS.ProcessEnv): boolean {
+/** A locale that names no character set, such as `C` or `de_DE`, has one byte for each character. */
+export function isUtf8(env: NodeJS.ProcessEnv): boolean {
   const locale = env["LC_ALL"] || env["LC_CTYPE"] || env["LANG"] || "";
-  return env["BFT_ASCII"] === "1" || env["TERM"] === "linux" || locale === "C" || locale === "POSIX";
+  return locale === "" || /utf-?8/i.test(locale);
+}
+
+/** Whether bft's own symbols must become ASCII. */
+export function wantsAscii(env: NodeJS.ProcessEnv): boolean {
+  return env["BFT_ASCII"] === "1" || env["TERM"] === "linux" || !isUtf8(env);
+}
+
+/** Replaces bft's own symbols in a text for people, if the user's terminal needs that. */
+export function inLocale(text: string): string {
+  return wantsAscii(process.env) ? asciiOf(text) : text;
+}
+
+/** On a terminal without UTF-8, escapes all other characters than ASCII as JSON does, so that no data is lost. */
+export function escapedFor(stream: { readonly isTTY?: boolean | undefined }, text: string): string {
+  if (stream.isTTY !== true || isUtf8(process.env)) return text;
+  return text.replace(/[\u0080-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
+/** Makes sure that a terminal without UTF-8 gets only ASCII, whichever code writes to it. */
+export function guardCharacterSet(stream: NodeJS.WriteStream): void {
+  if (!stream.isTTY || isUtf8(process.env)) return;
+  const write = stream.write.bind(stream);
+  stream.write = (chunk: string | Uint8Array, ...others: never[]) =>
+    write(typeof chunk === "string" ? escapedFor(stream, asciiOf(chunk)) : chunk, ...others);
 }

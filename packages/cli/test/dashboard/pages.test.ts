@@ -242,7 +242,10 @@ describe("the dashboard", () => {
 
   it("has help for every page", () => {
     const expected: Readonly<Record<DashboardState["page"], string>> = {
-      overview: "next to an id: there is proof",
+      overview: "Its circles fill with matching votes",
+      votes: "A row shows which votes one replica got",
+      metrics: "next to an id: there is proof",
+      events: "The newest event comes first",
       slots: "A fuller symbol means more progress",
       replica: "This page shows everything that the replica reports",
       links: "Each row shows the links from one replica",

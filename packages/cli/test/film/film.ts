@@ -7,8 +7,8 @@ import type { ClusterFacts } from "@bft/cluster/model/model";
 import { newModel } from "@bft/cluster/model/observe";
 import { inProject } from "../../../../test/support/project.js";
 import { frameOf } from "../../src/dashboard/picture.js";
-import { type DashboardStore, dashboardStore } from "../../src/dashboard/reducer.js";
 import { type DashboardAction, initialState } from "../../src/dashboard/state.js";
+import { type DashboardStore, dashboardStore } from "../../src/dashboard/store.js";
 import { type Frame, svgFilm } from "../../src/picture/svg-screen.js";
 import { type Line, span } from "../../src/terminal/line.js";
 

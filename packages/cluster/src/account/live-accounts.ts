@@ -20,11 +20,18 @@ function isProposal(event: TraceEvent): boolean {
   return event.kind === "sent" && (event.statement.kind === "pre-prepare" || event.statement.kind === "accept");
 }
 
+/** Why a replica has asked for a view. */
+export type ViewReason = Readonly<{ at: number; replica: number; view: number; because: string }>;
+
 /** What has changed since the last look. */
 export interface AccountNews {
   readonly accounts: readonly Account[];
   /** The numbers that have no account any more. */
   readonly gone: readonly number[];
+  /** Why replicas have asked for views. Traces reach further back than the events that replicas report. */
+  readonly reasons?: readonly ViewReason[];
+  /** The time of day at which the clock of the traces began. */
+  readonly clockBeganMs?: number;
 }
 
 export function rulesIn({ config: { protocol, replicas, faults, reads, stakes } }: Cluster): Rules {
@@ -62,6 +69,7 @@ export class LiveAccounts {
   /** `down` lists the replicas whose processes have ended. */
   look(down: readonly number[]): AccountNews {
     const now = traceNow();
+    const clockBeganMs = Date.now() - now;
     const settled = now - SETTLED_MS;
     const news = this.#followers.map((follower, id) => {
       const clock = measuredClock(this.#paths, id);
@@ -70,6 +78,7 @@ export class LiveAccounts {
     });
     this.#bytesMax = UNREAD_BYTES_MAX;
     const all = [...this.#young, ...news.flatMap(({ skipped, events }) => [...(skipped ?? []), ...events])].sort(byTime);
+    const reasons = all.flatMap((event) => (event.kind === "view-change-started" ? event : []));
     const gaps = news.flatMap(({ skipped, events }) => (skipped === null ? [] : (events[0]?.at ?? settled)));
     if (gaps.length > 0) {
       // Accounts are whole only from the first proposal after the moment at which all traces continue.
@@ -86,7 +95,7 @@ export class LiveAccounts {
     const merged = [...all, ...ofClients].sort(byTime);
     for (const event of merged) if (event.at <= settled) this.#ledger.observe(event);
     this.#young = merged.filter(({ at }) => at > settled);
-    return this.#news();
+    return { ...this.#news(), clockBeganMs, ...(reasons.length > 0 && { reasons }) };
   }
 
   accountOf(seq: number): Account | null {

@@ -103,6 +103,7 @@ export const glyphs = {
   down: "○",
   busy: "◌",
   on: "●",
+  unfilled: "○",
   off: "·",
   chosen: "▸",
   separator: "·",
@@ -122,15 +123,17 @@ export const glyphs = {
 export const blocks = " ▁▂▃▄▅▆▇█";
 
 /** On an ASCII terminal, each symbol becomes the character at the same position in `inAscii`. */
-const unicode = "◆●▲‖○◌·▸─…–→↑↓←✗×◔◑◕━▴▁▂▃▄▅▆▇█│┼▶◀▷◁■□◇△✓≠┌├└┬┴┐┘┤⊥";
-const inAscii = "*o!=x~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'+#++++++++_";
-const symbols = new RegExp(`[${unicode}]`, "g");
+const unicode = "◆●▲‖○◌·▸─…–→↑↓←✗×◔◑◕━▴▁▂▃▄▅▆▇█│┼▶◀▷◁■□◇△✓≠┌├└┬┴┐┘┤⊥╭╮╰╯§µ—";
+const inAscii = "*o!=x~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'+#++++++++_++++Su-";
+/** One character would change the meaning of these symbols. */
+const spelled: Readonly<Record<string, string>> = { "≤": "<=", "≥": ">=", "±": "+/-" };
+const symbols = new RegExp(`[${unicode}${Object.keys(spelled).join("")}]`, "g");
 
 /** Matches text in which every character is one column wide. */
 const singleWidth = new RegExp(`^[\\x20-\\x7e${unicode}]*$`);
 
 export function asciiOf(text: string): string {
-  return text.replace(symbols, (symbol) => inAscii[unicode.indexOf(symbol)] ?? symbol);
+  return text.replace(symbols, (symbol) => inAscii[unicode.indexOf(symbol)] ?? spelled[symbol] ?? symbol);
 }
 
 /** Returns at most five characters, such as 0, 950, 12.3k or 4.6M. */

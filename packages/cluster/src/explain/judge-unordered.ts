@@ -1,4 +1,5 @@
 import { distinct, listed, type MachineStatus, type RequestName, SLOTS_SHOWN, type SlotStatus } from "@bft/core";
+import { EMPTY_NAME } from "@bft/observe/account";
 import { counted, idsOf, plural, replicasNamed, replicasThat } from "../base/text.js";
 import { tallyText } from "../folder/stakes.js";
 import { isCut } from "../model/links.js";
@@ -28,7 +29,7 @@ export function judgeNumber(s: Situation, seq: number): Judgement {
   if (seq <= last) {
     if (blocker?.kind === "view-change") return { ...blocker, text: `is not decided: ${blocker.text}` };
     const text = `is missing: ${words.seq} ${last} is in use, but no replica has a ${slotWords.proposal} for ${seq}`;
-    const why = `the ${words.primary} skipped it, or its ${slotWords.proposal} was lost; the next ${words.primary} fills the gap with a ${words.noOp}`;
+    const why = `the ${words.primary} skipped it, or its ${slotWords.proposal} was lost; the next ${words.primary} fills the gap with ${EMPTY_NAME}`;
     return { kind: "waits-for-proposal", text, section, causes: [blocker, { text: why, section: sections.viewChange }] };
   }
   const high = widest.highWaterMark;

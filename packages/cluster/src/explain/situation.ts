@@ -95,7 +95,7 @@ export function slotOf({ status, answers }: Observation, seq: number | null): Sl
 export function batchOf({ trace: { account }, replicas, seq }: Situation, digest: string): string {
   if (account?.batches.some((batch) => batch.digest === digest && batch.operations !== null)) return batchText(account, digest);
   const digests = distinct([...replicas.flatMap((replica) => slotOf(replica, seq)?.digest ?? []), digest]);
-  return `batch ${String.fromCharCode("A".charCodeAt(0) + digests.indexOf(digest))}`;
+  return `proposal ${String.fromCharCode("A".charCodeAt(0) + digests.indexOf(digest))}`;
 }
 
 export function voteAwaited({ toleratesLies }: Situation, slot: SlotStatus) {

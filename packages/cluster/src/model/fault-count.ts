@@ -14,7 +14,7 @@ import { divergence } from "./slots.js";
 /** How a replica counts against f. */
 type Fault = "down" | "paused" | "out of reach" | "cut off" | "abstaining" | "lying";
 
-const SAID: Readonly<Record<Fault, Said>> = {
+export const FAULT_WORDS: Readonly<Record<Fault, Said>> = {
   down: being("down"),
   paused: being("paused"),
   "out of reach": being("out of reach"),
@@ -69,7 +69,7 @@ export function excessOf(model: ClusterModel): Excess | null {
   const divided = dividedIn(model, faults);
   const saidOf = (replica: Observation) => {
     const fault = faults.get(replica);
-    return fault === undefined || divided.includes(replica) ? null : SAID[fault];
+    return fault === undefined || divided.includes(replica) ? null : FAULT_WORDS[fault];
   };
   return {
     count: isUnprotected ? `${titleOf(protocol)} tolerates no lies` : countText(model.facts, faulty, liars),

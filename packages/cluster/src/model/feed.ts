@@ -4,10 +4,12 @@ import type { ReplicaEvent } from "@bft/replica";
 import { plural, prefixed, printable, replicasNamed } from "../base/text.js";
 import { isDag } from "./dag.js";
 import { faultWords } from "./links.js";
-import { type ExecutedRange, type Feed, type FeedEntry, LOST_DISK } from "./model.js";
+import { type ExecutedRange, type Feed, type FeedEntry, type FeedFact, LOST_DISK } from "./model.js";
 import type { Tone } from "./tone.js";
 
 const ENTRIES_MAX = 200;
+/** Under load, routine entries would push out the rare ones. So only this many of them displace others. */
+const ROUTINE_MAX = 100;
 
 export const emptyFeed: Feed = { entries: [], executedTo: 0 };
 
@@ -20,8 +22,8 @@ function isSameSecond(entry: FeedEntry, atMs: number): boolean {
   return Math.floor(entry.atMs / 1000) === Math.floor(atMs / 1000);
 }
 
-export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "plain", key = "note"): Feed {
-  return append(feed, { atMs, tone, key, replicas: [], text, executed: null });
+export function withNote(feed: Feed, atMs: number, text: string, tone: Tone = "plain", fact?: FeedFact): Feed {
+  return append(feed, { atMs, tone, key: "note", replicas: [], text, executed: null, ...(fact && { fact }) });
 }
 
 /**
@@ -32,7 +34,8 @@ const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
   const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !entry.isReconnection;
-  return withNote({ ...feed, entries: feed.entries.filter(isNews) }, atMs, text, "plain", MEMBERS);
+  const entry: FeedEntry = { atMs, tone: "plain", key: MEMBERS, replicas: [], text, executed: null };
+  return append({ ...feed, entries: feed.entries.filter(isNews) }, entry);
 }
 
 const MEMBERS = "members";
@@ -49,7 +52,7 @@ export function withEvent(feed: Feed, replica: number, { atMs, event }: ReplicaE
   // So merge only with the latest entry about that link.
   const same = feed.entries.findLast((entry) => (entry.topic ?? entry.key) === topic);
   if (same?.key !== key || !isSameSecond(same, atMs))
-    return append(feed, { atMs, ...described, replicas: [replica], executed: null });
+    return append(feed, { atMs, ...described, ...factIn(event), replicas: [replica], executed: null });
   return replace(feed, same, { ...same, replicas: ascending(new Set([...same.replicas, replica])), text });
 }
 
@@ -133,10 +136,42 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
   }
 }
 
+function factIn(event: ReplicaEvent["event"]): { readonly fact?: FeedFact } {
+  switch (event.kind) {
+    case "view-change-started":
+      return { fact: { kind: "asks-for-view", view: event.view, because: event.because } };
+    case "view-entered":
+      return { fact: { kind: "enters-view", view: event.view, primary: event.primary } };
+    case "evidence":
+      return { fact: { kind: "proof", accused: event.accused, message: event.message, seq: event.seq } };
+    case "link":
+      return { fact: { kind: "link", replica: event.replica, isUp: event.up } };
+    case "link-fault":
+      return { fact: { kind: "link-fault", to: event.replicas, words: event.fault && faultWords(event.fault) } };
+    case "behaviour":
+      return { fact: { kind: "behaviour", behaviour: event.behaviour } };
+    case "checkpoint-stable":
+    case "refused":
+      return { fact: { kind: "detail" } };
+    default:
+      return {};
+  }
+}
+
 function append(feed: Feed, entry: FeedEntry): Feed {
   // Entries can arrive out of order, because a replica sends its past events whenever this program connects to it.
   const place = feed.entries.findLastIndex(({ atMs }) => atMs <= entry.atMs) + 1;
-  return { ...feed, entries: feed.entries.toSpliced(place, 0, entry).slice(-ENTRIES_MAX) };
+  return { ...feed, entries: trimmed(feed.entries.toSpliced(place, 0, entry)) };
+}
+
+/** Drops the oldest entry that can be spared. The entries about the latest view stay, because they say why it began. */
+function trimmed(entries: readonly FeedEntry[]): readonly FeedEntry[] {
+  if (entries.length <= ENTRIES_MAX) return entries;
+  const routine = entries.filter(({ executed, fact }) => executed !== null || fact?.kind === "detail");
+  const latest = Math.max(...entries.map(({ fact }) => (fact?.kind === "enters-view" ? fact.view : 0)));
+  const isOfLatest = ({ fact }: FeedEntry) => fact !== undefined && "view" in fact && fact.view === latest;
+  const oldest = routine.length > ROUTINE_MAX ? routine[0] : (entries.find((entry) => !isOfLatest(entry)) ?? entries[0]);
+  return entries.filter((entry) => entry !== oldest);
 }
 
 function replace(feed: Feed, old: FeedEntry, entry: FeedEntry): Feed {

@@ -77,7 +77,27 @@ export interface FeedEntry {
   readonly replicas: readonly number[];
   readonly text: string;
   readonly executed: ExecutedRange | null;
+  /** Set if the dashboard's history says this in words of its own, or leaves it out. */
+  readonly fact?: FeedFact;
 }
+
+/** What an entry of the feed reports, as data. */
+export type FeedFact = Readonly<
+  /** If `isFirstSight`, the replica went down before this program began to look. */
+  | { kind: "down"; replica: number; wasPrimary: boolean; isFirstSight: boolean; why: string | null }
+  | { kind: "up"; replica: number }
+  | { kind: "link"; replica: number; isUp: boolean }
+  /** `words` is null if the faults were removed. */
+  | { kind: "link-fault"; to: readonly number[]; words: string | null }
+  | { kind: "asks-for-view"; view: number; because: string }
+  | { kind: "enters-view"; view: number; primary: number }
+  | { kind: "behaviour"; behaviour: string | null }
+  | { kind: "proof"; accused: number; message: string; seq: number | null }
+  /** The answer to an operation that the user has typed. */
+  | { kind: "answer"; seq: number }
+  /** Too minor for the history. */
+  | { kind: "detail" }
+>;
 
 export type ExecutedRange = Readonly<Record<"from" | "to" | "view" | "operations", number>>;
 

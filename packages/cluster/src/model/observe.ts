@@ -5,6 +5,8 @@ import { counted, prefixed, replicasNamed } from "../base/text.js";
 import { emptyFeed, withEvent, withMembers, withNote } from "./feed.js";
 import {
   type ClusterModel,
+  currentPrimary,
+  type FeedFact,
   isHonest,
   type Observation,
   type ObservedProcess,
@@ -29,7 +31,7 @@ type Observed =
   /** Another cluster has taken the place of the one that was watched. */
   | { kind: "replaced"; facts: ClusterModel["facts"] }
   | { kind: "nodes"; view: NodesView }
-  | { kind: "note"; text: string; tone: Tone }
+  | { kind: "note"; text: string; tone: Tone; fact?: FeedFact }
   | { kind: "tick" };
 
 export type WatchAction<Kind = Observed["kind"]> = Readonly<Extract<Observed, { kind: Kind }> & { atMs: number }>;
@@ -70,7 +72,7 @@ export function newModel(facts: ClusterModel["facts"], nowMs = Date.now()): Clus
 }
 
 export function observe(model: ClusterModel, action: WatchAction): ClusterModel {
-  if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone);
+  if (action.kind === "note") return noted(model, action.atMs, action.text, action.tone, action.fact);
   if (action.kind === "nodes") return withNodes(model, action.view, action.atMs);
   if (action.kind === "tick") return onTick(model, action.atMs);
   if (action.kind === "members") return onMembers(model, action);
@@ -92,8 +94,8 @@ function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction
   return { ...model, facts, replicas, feed: withMembers(model.feed, atMs, text + news) };
 }
 
-function noted(model: ClusterModel, atMs: number, text: string, tone?: Tone): ClusterModel {
-  return { ...model, feed: withNote(model.feed, atMs, text, tone) };
+function noted(model: ClusterModel, atMs: number, text: string, tone?: Tone, fact?: FeedFact): ClusterModel {
+  return { ...model, feed: withNote(model.feed, atMs, text, tone, fact) };
 }
 
 function withReplica(model: ClusterModel, replica: Observation): ClusterModel {
@@ -148,12 +150,16 @@ function onProcess(model: ClusterModel, before: Observation, { kind: _, id, atMs
     return noted(withReplica(model, { ...before, ...QUIET, process, pid }), atMs, `replica ${id} is paused`, "warn");
   const isSame = process === "running" && before.pid === pid;
   const next = withReplica(model, { ...before, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs });
-  const note = (text: string, tone?: Tone) => noted(next, atMs, `replica ${id} ${text}`, tone);
-  if (process === "down") return note(`is down${prefixed(": ", whyDown)}`, "bad");
-  if (process === "starting") return note("is starting");
+  const note = (text: string, tone?: Tone, fact?: FeedFact) => noted(next, atMs, `replica ${id} ${text}`, tone, fact);
+  if (process === "down") {
+    const wasPrimary = currentPrimary(model.replicas)?.id === id;
+    const fact = { kind: "down", replica: id, wasPrimary, isFirstSight: before.process === "unknown", why: whyDown } as const;
+    return note(`is down${prefixed(": ", whyDown)}`, "bad", fact);
+  }
+  if (process === "starting") return note("is starting", "plain", { kind: "detail" });
   if (before.process === "paused") return note("continues");
   // A replica that is seen for the first time gets no note, because it might have started long ago.
-  return before.process === "down" || before.process === "starting" ? note("is up") : next;
+  return before.process === "down" || before.process === "starting" ? note("is up", "plain", { kind: "up", replica: id }) : next;
 }
 
 function unanswered(replica: Observation): Observation {

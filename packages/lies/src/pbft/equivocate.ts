@@ -7,7 +7,7 @@ import { batchOf, otherDigest, type PbftBehaviour, type PbftEffects, type PbftLi
 const SLOTS_MAX = 1024;
 
 export const equivocate: PbftLie = {
-  summary: "sends conflicting messages to two halves of the cluster: two batches for one sequence number, and votes for both",
+  summary: "sends conflicting messages to two halves of the cluster: two proposals for one sequence number, and votes for both",
   holds: "no two correct replicas execute different batches; at worst the view changes",
   create(liar) {
     const second = new SecondBatches(liar.context.isWatched);
@@ -32,7 +32,7 @@ export const equivocate: PbftLie = {
 /** With f+1 liars and n = 3f+1, both halves can get a quorum, because only liars are in both quorums (§3, §4.2). */
 export const collude: PbftLie = {
   summary:
-    "sends one batch to half of the correct replicas and another to the rest; its accomplices vote for both, and confirm both to clients",
+    "sends one proposal to half of the correct replicas and another to the rest; its accomplices vote for both, and confirm both to clients",
   holds: "up to f accomplices cannot make two correct replicas execute different batches; f+1 can",
   create(liar) {
     const accomplices = liar.others.filter((id) => liar.context.accomplices.includes(id));

@@ -10,13 +10,17 @@ export { decidedByText, isNeedless, proofName, proofSize, shownRound } from "./p
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { type Rules, rulesOf } from "./rules.js";
 export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";
+export { type SummarySentence, summaryOf } from "./summary.js";
 export {
   answerText,
   batchName,
   batchText,
+  countsProposal,
   divergenceText,
+  EMPTY_NAME,
   type Finding,
   findingsOf,
+  kindOfFinding,
   operationsName,
   resultsText,
   subjectName,

@@ -30,7 +30,17 @@ import {
 import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { decidedByText, decidingRound, isNeedless } from "./proof.js";
-import { answerText, batchText, divergenceText, findingsOf, lieText, operationsName, votesName, winnersIn } from "./words.js";
+import {
+  answerText,
+  batchText,
+  countsProposal,
+  divergenceText,
+  findingsOf,
+  lieText,
+  operationsName,
+  votesNameIn,
+  winnersIn,
+} from "./words.js";
 
 /** One moment in the replay of a number. */
 export interface AccountStep {
@@ -177,7 +187,7 @@ function proposalText(account: Account, act: Act, phase: Phase, isLie: boolean):
   const missed = lacking.filter((id) => told.includes(id) && !isRefused(id));
   return sentences(
     versions.length < 2 && (told.length === 0 ? `${gives}.` : `${gives}, and tells ${toWhom}.`),
-    versions.length > 1 && !isLie && `Replica ${leader} proposes several batches for ${seqName(account)}.`,
+    versions.length > 1 && !isLie && `Replica ${leader} proposes several things for ${seqName(account)}.`,
     missed.length > 0 && `${capital(replicasDo(missed, "do", "does"))} not get it in time.`,
   );
 }
@@ -186,14 +196,14 @@ function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): 
   const { rules } = account;
   const { quorum } = rules;
   const counters = countersIn(phase);
-  const votes = votesName(phase.name);
+  const votes = votesNameIn(account, act, phase);
   const winners = hasLiarsQuorum(account, act, phase)
     ? winnersIn({ ...account, liars: new Map() }, act, phase)
     : winnersIn(account, act, phase);
   const [only] = counters.length === 1 && sendersIn(phase).length > 1 ? counters : [];
   const rule =
     phase === act.phases[2]
-      ? `A replica with ${amountText(rules, quorum, `matching ${votesName(act.phases[1]?.name ?? "vote")}`)} sends its ${phase.name}.`
+      ? `A replica with ${amountText(rules, quorum, `matching ${votesNameIn(account, act, act.phases[1] as Phase)}`)} sends its ${phase.name}.`
       : only === undefined
         ? "The replicas tell each other what they were told."
         : `The replicas send their votes only to replica ${only}.`;
@@ -218,6 +228,7 @@ function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): 
     isPlain && rule,
     `${capital(gets.join(", but "))}: ${winners.size > 1 ? "two quorums" : "a quorum"}.`,
     ...lost,
+    countsProposal(account, act, phase) && `The ${act.phases[0]?.name} counts as the ${rules.words.primary}'s vote.`,
     phase === act.phases[1] &&
       rules.fastPath !== undefined &&
       `${capital(amountText(rules, rules.fastPath, votes))} decide at once.`,
@@ -229,13 +240,13 @@ function votesText(account: Account, act: Act, phase: Phase, isBrief: boolean): 
 function lackText(account: Account, act: Act, phase: Phase): string {
   const { rules, liars } = account;
   // A file that doesn't declare what decides can have certificates of fewer votes than a quorum.
-  if (act === decidingRound(account)) return `The batch is ${decidedByText(account)}.`;
+  if (act === decidingRound(account)) return `The proposal is ${decidedByText(account)}.`;
   const counters = countersIn(phase).filter((id) => !act.down.includes(id));
   const correct = counters.filter((id) => !liars.has(id));
   const candidates = act.collector !== null ? [act.collector] : correct.length > 0 ? correct : counters;
   const tallies = candidates.map((id) => ({ id, ...tallyOf(rules, act, phase, id) }));
   const [best] = tallies.sort((a, b) => stakeOf(rules, b.voters) - stakeOf(rules, a.voters));
-  const needed = amountText(rules, rules.quorum, `${act.kind === "round" ? "matching " : ""}${votesName(phase.name)}`);
+  const needed = amountText(rules, rules.quorum, `${act.kind === "round" ? "matching " : ""}${votesNameIn(account, act, phase)}`);
   if (best === undefined) {
     const addressed = countersIn(phase);
     const why = addressed.length > 0 ? `they go to ${replicaList(addressed)}` : "no replica has sent one";

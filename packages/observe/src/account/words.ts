@@ -46,22 +46,23 @@ export function operationsName(operations: readonly string[], count: number, mar
   return first === second ? `two copies of ${mark(first)}` : `${mark(first)} then ${mark(second)}`;
 }
 
-const unknownName = (batch?: Batch) => (batch?.isProposed === false ? "made-up batch" : "batch of unknown content");
+const unknownName = (batch?: Batch) => (batch?.isProposed === false ? "made-up proposal" : "proposal of unknown content");
 
-function contentOf({ batches, rules }: Account, batch: Batch | undefined, mark: (text: string) => string): string {
+/** What screens call a batch without requests. */
+export const EMPTY_NAME = "an empty proposal";
+
+function contentOf(batch: Batch | undefined, mark: (text: string) => string): string {
   if (batch?.operations == null) return `a ${unknownName(batch)}`;
-  if (batch.count > 0) return operationsName(batch.operations, batch.count, mark);
-  // Beside another batch, it is no mere filler.
-  return batches.length > 1 ? "an empty batch" : `a ${rules.words.noOp}`;
+  return batch.count > 0 ? operationsName(batch.operations, batch.count, mark) : EMPTY_NAME;
 }
 
 /** Two batches can have the same operations, but they never get the same name. */
 function nameWith(account: Account, digest: string | null, mark: (text: string) => string): string {
   const place = account.batches.findIndex((each) => each.digest === digest);
   const batch = account.batches[place];
-  const name = contentOf(account, batch, mark);
-  const quoted = contentOf(account, batch, inQuotes);
-  const alike = account.batches.slice(0, Math.max(0, place)).filter((each) => contentOf(account, each, inQuotes) === quoted);
+  const name = contentOf(batch, mark);
+  const quoted = contentOf(batch, inQuotes);
+  const alike = account.batches.slice(0, Math.max(0, place)).filter((each) => contentOf(each, inQuotes) === quoted);
   if (alike.length === 0) return name;
   return `another ${batch?.operations == null ? unknownName(batch) : name}${alike.length > 1 ? ` (${alike.length + 1})` : ""}`;
 }
@@ -118,6 +119,16 @@ export function votesName(word: string): string {
   return /(s|ed|^acknowledge)$/.test(word) ? "votes" : `${word}s`;
 }
 
+/** Whether the leader's proposal is one of the votes of this phase, as the pre-prepare is in PBFT (§4.2). */
+export function countsProposal({ rules }: Account, act: Act, phase: Phase): boolean {
+  return rules.proposalIsVote && act.kind === "round" && phase === act.phases[1];
+}
+
+/** What a quorum of this phase consists of. If a proposal is among them, they are not all "prepares". */
+export function votesNameIn(account: Account, act: Act, phase: Phase): string {
+  return countsProposal(account, act, phase) ? "votes" : votesName(phase.name);
+}
+
 /** The batches that have a quorum at a correct replica, with these replicas. */
 export function winnersIn(account: Account, act: Act, phase: Phase): ReadonlyMap<string | null, readonly number[]> {
   const tallies = correctIn(account).map((id) => ({ id, ...tallyOf(account.rules, act, phase, id) }));
@@ -164,6 +175,15 @@ export function findingsOf(account: Account): readonly Finding[] {
     ending,
     ending?.kind === "held" && planHint(account),
   ]);
+}
+
+/** Charts and explanations keep only the text of a finding, because their JSON has no place for its kind. */
+export function kindOfFinding(text: string): Finding["kind"] {
+  if (text.includes("The lie failed: ")) return "held";
+  if (/The lie worked: |, but replicas? [^"]* (executed|skipped) /.test(text)) return "broken";
+  if (/ (was|were) deceived[.,]/.test(text)) return "deceived";
+  if (/So far, the lie has failed: |No correct replica has executed | show no contradiction\.$/.test(text)) return "open";
+  return text.includes("have no common plan; ") ? "hint" : "lied";
 }
 
 /** Too many liars seldom break anything by chance. */
@@ -236,8 +256,11 @@ function whyItFailed(account: Account, lies: readonly Lie[]): string {
   const { act } = lie;
   const [, votes] = act.phases;
   const winners = act.kind === "round" && votes !== undefined ? [...winnersIn(account, act, votes).keys()] : null;
-  if (winners?.length === 1 && winners[0] === digest)
-    return `a batch needs ${amountText(account.rules, quorum, `matching ${votesName(votes?.name ?? "vote")}`)}, and only ${executed} got them`;
+  if (votes !== undefined && winners?.length === 1 && winners[0] === digest) {
+    const needed = amountText(account.rules, quorum, `matching ${votesNameIn(account, act, votes)}`);
+    const included = countsProposal(account, act, votes) ? ` (the ${act.phases[0]?.name} counts as one)` : "";
+    return `a proposal needs ${needed}${included}, and only ${executed} got them`;
+  }
   const isReplaced = account.acts.some((later) => later.kind === "round" && (later.view ?? 0) > (act.view ?? 0));
   if (winners?.length === 0 && isReplaced)
     return `no correct replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;

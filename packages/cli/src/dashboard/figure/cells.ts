@@ -58,9 +58,10 @@ export function letterOf({ batches }: Account, digest: string | null): string {
   return digest === null ? glyphs.on : (LETTERS[batches.findIndex((batch) => batch.digest === digest)] ?? "Z");
 }
 
-/** The first batch is plain, so that each other one stands out. */
-export function batchTone({ batches }: Account, digest: string | null): Tone {
-  return digest === null || batches[0]?.digest === digest ? "plain" : "lying";
+/** The first batch is plain, so that each other one stands out. Without a liar, another batch is no lie. */
+export function batchTone({ batches, liars }: Account, digest: string | null): Tone {
+  if (digest === null || batches[0]?.digest === digest) return "plain";
+  return liars.size > 0 ? "lying" : "strong";
 }
 
 export function roleCell({ account, act, lies }: Scene, id: number): Span {
@@ -111,7 +112,7 @@ function markOf({ account }: Scene, { says, fate }: Delivery, hasQuorum: boolean
   if (fate === "lost") return mark(glyphs.cut, "bad", "lost");
   if (fate === "refused") return mark(glyphs.convicted, "bad", "refused");
   if (fate === "sent" && !hasQuorum) return mark(glyphs.off, "dim", "none");
-  const tone = batchTone(account, says) === "plain" ? "dim" : "lying";
+  const tone = batchTone(account, says) === "lying" ? "lying" : "dim";
   return mark(says === null ? glyphs.busy : letterOf(account, says).toLowerCase(), tone, "late");
 }
 
@@ -142,7 +143,7 @@ function countOf({ account, isWordy }: Scene, { says, voters, contrary, hasQuoru
 }
 
 /** A quorum is nothing good if it has helped a lie. */
-function quorumTone(account: Account): Tone {
+export function quorumTone(account: Account): Tone {
   const { kind } = outcomeOf(account);
   return kind === "diverged" || kind === "misled" ? "bad" : "good";
 }

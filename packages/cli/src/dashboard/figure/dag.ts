@@ -15,13 +15,6 @@ const ROUNDS_AFTER = 3;
 /** Between two rounds, there is room for the lines from a leader to its votes. */
 const GAP = 4;
 
-const sentenceRows = (columns: number) => (columns < 110 ? 4 : 3);
-
-/** Besides the replicas and the sentences: the heading, the rounds, the decisions, a lie, and the legend. */
-export function dagRows(replicas: number, columns: number): number {
-  return replicas + sentenceRows(columns) + 6;
-}
-
 /** Space holds the picture, and the arrows choose the leader that it explains. Null for all other keys. */
 export function dagKey(state: DashboardState, { input, leftArrow, rightArrow }: Press): DashboardState | null {
   const { stillDag } = state;
@@ -54,16 +47,15 @@ export function dagLines(state: DashboardState, rows: number, columns: number): 
   const { cluster } = state.stillDag ?? state;
   const picture = dagOf(cluster);
   if (picture.rounds.length === 0) return [];
-  const width = columns - 2;
   const focus = focusOf(state, picture);
   const liars = idsOf(cluster.replicas.filter(isLying));
-  const grid = picture.grid(roundsAround(picture, focus), { liars, width, gap: GAP, focus });
+  const grid = picture.grid(roundsAround(picture, focus), { liars, width: columns, gap: GAP, focus });
   const [heading = [], ...body] = wiredLines(picture, grid, focus);
   const { length } = cluster.replicas;
   const decisions = body.slice(length);
-  const why = focus === undefined ? [] : paragraph(picture.verdictText(focus, cluster.facts), width);
+  const why = focus === undefined ? [] : paragraph(picture.verdictText(focus, cluster.facts), columns);
   const isDisputed = focus !== undefined && picture.sidesAt(focus.round).length > 1;
-  const dispute = isDisputed ? paragraph(picture.disputeText(focus.round), width, "bad") : [];
+  const dispute = isDisputed ? paragraph(picture.disputeText(focus.round), columns, "bad") : [];
   const rivals = isDisputed ? null : picture.rivalsText(grid.rounds);
   const shown = clamp(rows - 1 - decisions.length - dispute.length - why.length, 1, length);
   const first = firstShown(length, shown, state.selected);
@@ -73,10 +65,10 @@ export function dagLines(state: DashboardState, rows: number, columns: number): 
     ...decisions,
     ...dispute,
     ...why,
-    ...(rivals === null ? [[]] : paragraph(rivals, width, "lying")),
-    ...legendLines(grid, width),
+    ...(rivals === null ? [[]] : paragraph(rivals, columns, "lying")),
+    ...legendLines(grid, columns),
   ];
-  return lines.slice(0, Math.max(1, rows)).map((line) => fitLine([span(" "), ...line], columns));
+  return lines.slice(0, Math.max(1, rows)).map((line) => fitLine(line, columns));
 }
 
 /** The most important rounds come first. */

@@ -1,18 +1,21 @@
 import { glyphs, printable, shorten, timeSpan, withoutFiller } from "@bft/cluster/base/text";
-import { isDag } from "@bft/cluster/model/dag";
 import { truthy, viewName } from "@bft/core";
 import { type Account, type AccountStep, chainOf, outcomeOf, stepsOf, subjectName, tookMs } from "@bft/observe/account";
 import { Box } from "ink";
 import { fitLine, type Line, lineWidth, span, type Tone } from "../../terminal/line.js";
 import { wrapped } from "../../terminal/rows.js";
-import { type Height, Rows, section } from "../sections/parts.js";
+import { type Height, Rows, remarks, section } from "../sections/parts.js";
 import type { DashboardState } from "../state.js";
 import { CHAIN_ROWS, chainLines } from "./chain.js";
-import { dagLines } from "./dag.js";
 import { type DataColumn, type GridOptions, gridLines } from "./grid.js";
 import { newestIn, STEP_MS } from "./replay.js";
 
-const TONES: Readonly<Record<AccountStep["mood"], Tone>> = { plain: "plain", waits: "warn", lie: "lying", broken: "bad" };
+const TONES: Readonly<Record<AccountStep["mood"], Tone>> = {
+  plain: "plain",
+  waits: "warn",
+  lie: "lying",
+  broken: "bad",
+};
 /** Besides the replicas: the heading, the names of the phases, the ruler, the client, and two rows of the legend. */
 const AROUND = 6;
 
@@ -37,24 +40,9 @@ export const Figure = section<Height & { readonly columns: number }>((state, { r
 ));
 
 function figureLines(state: DashboardState, rows: number, columns: number): readonly Line[] {
-  if (isDag(state.cluster.facts.protocol)) return dagFigure(state, rows, columns);
   const { account } = state.replay;
-  if (account === null) return [rule([], [], columns), ...placeholder(state)];
+  if (account === null) return remarks([obstacleText(state) ?? "The votes on the next request are shown here."], columns);
   return replayLines(state, account, stepsOf(account), { rows, columns, data: dataOf(state, account) });
-}
-
-function dagFigure(state: DashboardState, rows: number, columns: number): readonly Line[] {
-  const lines = dagLines(state, rows - 1, columns);
-  const title = [span(" the DAG ", "strong"), span("of the honest replicas ", "dim")];
-  const empty = [
-    [span("  No honest replica reports a block. Rounds run only while requests wait.", "dim")],
-    [],
-    ...firstKeys(state),
-  ];
-  return [
-    rule(title, state.stillDag === null ? [] : [span(" held; space goes on ", "warn")], columns),
-    ...(lines.length > 0 ? lines : empty),
-  ];
 }
 
 type Playing = Pick<DashboardState, "replay" | "accounts">;
@@ -129,7 +117,7 @@ function progress(
   return [span(` ${what}`), span(pace ? ` (${pace}) ` : " ", replay.isPaused ? "warn" : "dim")];
 }
 
-function dataOf({ values, cluster }: DashboardState, account: Account): DataColumn | null {
+export function dataOf({ values, cluster }: DashboardState, account: Account): DataColumn | null {
   if (values?.seq !== account.seq) return null;
   const { keys, byReplica } = values;
   const shown = keys.flatMap((key, index) => (byReplica.some((own) => (own?.[index] ?? null) !== null) ? { key, index } : []));
@@ -148,24 +136,9 @@ function dataOf({ values, cluster }: DashboardState, account: Account): DataColu
   });
 }
 
-function placeholder({ cluster, cursor, size }: DashboardState): readonly Line[] {
-  const { facts, executedTo, replicas } = cluster;
-  const note = (text: string) => wrapped(text, size.columns - 4).map((row): Line => [span(`  ${row}`, "dim")]);
-  if (!facts.isTraced)
-    return note("This cluster records no traces, so its votes cannot be shown. To record them: bft up --trace full");
-  if (!replicas.some(({ answers }) => answers)) return note("no replica answers, so the sequence numbers are not known");
-  if (cursor !== null) return note(`The newest traces do not contain sequence number ${cursor}; try: bft trace --seq ${cursor}`);
-  const which = executedTo > 0 ? "The next request" : "Each request";
-  return [...note(`${which} is replayed here in slow motion, phase by phase.`), [], ...firstKeys({ cluster })];
-}
-
-function firstKeys({ cluster: { facts } }: Pick<DashboardState, "cluster">): readonly Line[] {
-  const steps = {
-    s: `submit an operation${facts.service === "kv" ? ", such as set x 1" : ""}`,
-    T: "keep submitting operations",
-    K: "kill the selected replica, and see how the others manage",
-    L: "make it lie, and see what the others do about it",
-    X: "cut it off from the others; X reconnects it",
-  };
-  return Object.entries(steps).map(([key, does]): Line => [span(`   ${key}`, "strong"), span(`  ${does}`, "dim")]);
+/** Why no request can be replayed, or null if the next one can. */
+export function obstacleText({ cluster: { facts, replicas }, cursor }: DashboardState): string | null {
+  if (!facts.isTraced) return "This cluster records no traces, so its votes cannot be shown. To record them: bft up --trace full";
+  if (!replicas.some(({ answers }) => answers)) return "no replica answers, so the sequence numbers are not known";
+  return cursor === null ? null : `The newest traces do not contain sequence number ${cursor}; try: bft trace --seq ${cursor}`;
 }

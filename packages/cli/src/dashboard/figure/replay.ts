@@ -42,7 +42,10 @@ export const noReplay: Replay = {
 export function withNews(accounts: readonly Account[], news: AccountNews): readonly Account[] {
   const replaced = new Set([...news.gone, ...news.accounts.map(({ seq }) => seq)]);
   const all = [...accounts.filter(({ seq }) => !replaced.has(seq)), ...news.accounts.filter(isReal)];
-  return all.sort((a, b) => a.seq - b.seq).slice(-ACCOUNTS_MAX);
+  const older = all.sort((a, b) => a.seq - b.seq).slice(0, -ACCOUNTS_MAX);
+  // The history tells the latest view change, however long ago it was.
+  const changed = all.findLast(hasChange);
+  return [...older.filter((account) => account === changed), ...all.slice(-ACCOUNTS_MAX)];
 }
 
 /** A liar can vote for any number. And in HotStuff, the last empty block stays open until the next request comes. */
@@ -55,12 +58,16 @@ function isReal(account: Account): boolean {
 
 const isDecided = (account: Account) => correctExecutions(account).length > 0;
 
+export function hasChange({ acts }: Account): boolean {
+  return acts.some(({ kind }) => kind === "change");
+}
+
 function isNotable(account: Account): boolean {
-  return account.acts.some(({ kind }) => kind === "change") || (account.liars.size > 0 && liesIn(account).length > 0);
+  return hasChange(account) || (account.liars.size > 0 && liesIn(account).length > 0);
 }
 
 /** The decided numbers, and the first one after them. Empty batches are left out, unless something happened to them. */
-function playable(accounts: readonly Account[]): readonly Account[] {
+export function playable(accounts: readonly Account[]): readonly Account[] {
   const told = accounts.filter((account) => !isEmpty(account) || isNotable(account));
   const last = accounts.findLast(isDecided)?.seq ?? 0;
   return [...told.filter(isDecided), ...told.filter(({ seq }) => seq > last).slice(0, 1)];
@@ -95,7 +102,7 @@ export function played(earlier: Replay, accounts: readonly Account[], cursor: nu
 }
 
 /** After a fork, one side still waits for the request. That must not push the fork off the screen. */
-function isAftermath({ request }: Account, shown: Account): boolean {
+export function isAftermath({ request }: Account, shown: Account): boolean {
   const executions = correctExecutions(shown);
   if (executions.every(({ digest }) => digest === executions[0]?.digest)) return false;
   const done = executions.flatMap(({ requests }) => requests);
@@ -141,10 +148,14 @@ export function stepped(replay: Replay, by: number): Replay {
   return { ...replay, step: clamp(Math.min(replay.step, last) + by, 0, last), isPaused: true };
 }
 
+export function isAtEnd({ account, step }: Replay): boolean {
+  return account !== null && step >= stepsOf(account).length - 1;
+}
+
 /** Pauses the replay or lets it continue. At its end, it begins again. */
 function toggled(replay: Replay, atMs: number): Replay {
-  const isAtEnd = replay.account !== null && replay.step >= stepsOf(replay.account).length - 1;
-  return { ...replay, step: isAtEnd ? 0 : replay.step, sinceMs: atMs, isPaused: !isAtEnd && !replay.isPaused };
+  const isOver = isAtEnd(replay);
+  return { ...replay, step: isOver ? 0 : replay.step, sinceMs: atMs, isPaused: !isOver && !replay.isPaused };
 }
 
 function faster(replay: Replay, by: number): Replay {

@@ -1,37 +1,52 @@
 import { fit, glyphs } from "@bft/cluster/base/text";
 import { isDag } from "@bft/cluster/model/dag";
+import type { ClusterFacts } from "@bft/cluster/model/model";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { lineText, span } from "../../terminal/line.js";
-import { classicOf, hasOnePage, type Page } from "../state.js";
+import { classicOf, PAGE_KEYS, type Page, pagesOf, pageTitle } from "../state.js";
 import { type Height, Rows, remarks, section } from "./parts.js";
 import { legend } from "./slots-page.js";
 
 export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) => {
-  const { hasNodes, protocol } = cluster.facts;
-  const ofPage = page === "overview" && isDag(protocol) ? DAG_KEYS : pageKeys[page];
-  const isClassic = classicOf(cluster.facts) !== null;
-  const onlyPage = hasOnePage(cluster.facts) ? ONLY_PAGES[hasNodes ? "nodes" : "classic"] : null;
+  const { facts } = cluster;
+  const own = ownHelp(facts, page);
+  const pages = pagesOf(facts);
   const keys = {
-    ...(onlyPage?.keys ?? ofPage),
-    ...(cluster.facts.isSpread
-      ? { K: "kill the replica" }
-      : { "K  R  P": "kill the replica, restart it, or pause and resume it" }),
+    ...(own?.keys ?? pageKeys[page]),
+    ...(facts.isSpread ? { K: "kill the replica" } : { "K  R  P": "kill the replica, restart it, or pause and resume it" }),
     L: "make the replica lie, or make it honest again",
     X: "cut the replica off from the others, or reconnect it",
-    "s or /": `type ${isClassic ? "the input of an instance" : "an operation"}; Enter sends it, Esc cancels`,
-    ...(onlyPage === null && { "Tab, o g i n c": "change the page: overview, grid, replica, links, chart" }),
-    "Ctrl-Z": "return to the shell; fg brings the dashboard back",
+    "s or /": `type ${classicOf(facts) === null ? "an operation" : "the input of an instance"}; Enter sends it, Esc cancels`,
+    "Tab, or a letter": `change the page: ${pageList(pages.slice(0, 3))}${pages.length > 3 ? "," : ""}`,
+    ...(pages.length > 3 && { "": pageList(pages.slice(3)) }),
+    "Ctrl-Z  Ctrl-L": "return to the shell until fg; draw the screen again",
     "q or Ctrl-C": owned ? "stop the whole cluster, and keep its data" : "leave; the cluster keeps running",
   };
   const keyLines = Object.entries(keys).map(([key, does]) => [span(`  ${fit(key, 17)}`, "strong"), span(does)]);
-  const texts = remarks(onlyPage?.meanings ?? meanings[page](protocol), size.columns);
+  const texts = remarks(own?.meanings ?? meanings[page](facts.protocol), size.columns);
   const spare = rows - keyLines.length - texts.length;
   const gap = spare > 0 ? [[]] : [];
   return <Rows of={[...(spare > 1 ? gap : []), ...keyLines, ...gap, ...texts]} />;
 });
 
+function pageList(pages: readonly Page[]): string {
+  return pages.map((page) => `${PAGE_KEYS[page]} ${pageTitle(page)}`).join(", ");
+}
+
+/** Null if the page is the same for this cluster as for PBFT. */
+function ownHelp(facts: ClusterFacts, page: Page) {
+  if (facts.hasNodes && page !== "events") return { keys: NODE_KEYS, meanings: page === "votes" ? NODE_MEANINGS : NODE_OVERVIEW };
+  if (page !== "overview") return null;
+  if (classicOf(facts) !== null) return { keys: CLASSIC_KEYS, meanings: CLASSIC_MEANINGS };
+  return isDag(facts.protocol) ? { keys: DAG_KEYS, meanings: DAG_MEANINGS } : null;
+}
+
 const OVERVIEW_KEYS = { "↑ ↓ j k 0-9": "select a replica; Enter shows its page", T: "keep submitting operations, or stop that" };
 const NODE_KEYS = { ...OVERVIEW_KEYS, "↑ ↓ j k 0-9": "select a replica" };
+const NODE_OVERVIEW = [
+  "Each row is what one node answers, twice a second. Its circles fill with the votes that it has for one block.",
+  "A twin is a second process with the same key. The page votes shows the twins, who voted for what, and the blocks.",
+];
 const NODE_MEANINGS = [
   "Each row is what one node answers, twice a second. height is its latest block. The round, the step and the votes are about the next one; previous has the votes for the latest.",
   `Votes have one sign for each replica: a letter names a block, - is a vote for no block, and ${glyphs.off} has not arrived.`,
@@ -47,10 +62,6 @@ const CLASSIC_MEANINGS = [
   'Below "hears from", each sender has its place. In its own place, a replica has what it tells the others.',
   `${glyphs.lying} marks a lie. Without synchronous rounds, it marks all that a liar says.`,
 ];
-const ONLY_PAGES = {
-  nodes: { keys: NODE_KEYS, meanings: NODE_MEANINGS },
-  classic: { keys: CLASSIC_KEYS, meanings: CLASSIC_MEANINGS },
-};
 const DAG_KEYS = { "← →": "explain an earlier or a later leader", space: "hold the picture, or let it go on", ...OVERVIEW_KEYS };
 const DAG_MEANINGS = [
   "Each column is a round, and each row has the blocks of one replica. A line leads from each vote to its leader; other links are not drawn. ✓ marks the blocks that a replica counted when it decided.",
@@ -58,12 +69,17 @@ const DAG_MEANINGS = [
   "A liar's blocks for one round stand side by side, as a and b.",
 ];
 
+const REPLAY_KEYS = {
+  "space  ← →  + -": "pause the replay or play it again; step; change its speed",
+  "[ ]  End": "play an earlier or a later request; follow the newest one",
+  ...OVERVIEW_KEYS,
+};
+
 const pageKeys: Readonly<Record<Page, Readonly<Record<string, string>>>> = {
-  overview: {
-    "space  ← →  + -": "pause the replay or play it again; step; change its speed",
-    "[ ]  End": "play an earlier or a later request; follow the newest one",
-    ...OVERVIEW_KEYS,
-  },
+  overview: REPLAY_KEYS,
+  votes: REPLAY_KEYS,
+  metrics: OVERVIEW_KEYS,
+  events: { "PgUp PgDn": "scroll", "↑ ↓ j k 0-9": "select a replica" },
   slots: {
     "← →": "select a sequence number; its figure is below the grid",
     "Home End": "go to the oldest sequence number, or follow the newest one",
@@ -81,13 +97,21 @@ const pageKeys: Readonly<Record<Page, Readonly<Record<string, string>>>> = {
 };
 
 const meanings: Readonly<Record<Page, (protocol: string) => readonly string[]>> = {
-  overview(protocol) {
-    if (isDag(protocol)) return DAG_MEANINGS;
+  overview: (protocol) => [
+    `A request takes milliseconds, so the upper panel replays in slow motion how ${titleOf(protocol)} agreed on it. A row shows what one replica got in each phase. Its circles fill with matching votes, until they are a quorum.`,
+    "Green is enough or done, yellow waits, red is a crash or a violation, and magenta is a lie.",
+    "If the history is too long, it keeps the latest view change, and leaves out routine requests first.",
+  ],
+  metrics: (protocol) => [
+    `stable h is a replica's last checkpoint, and high H the highest ${wordsOf(protocol).seq} that it accepts. ${glyphs.convicted} next to an id: there is proof that this replica lied.`,
+    "The graphs show the last two minutes. A wider terminal has more columns, and the page of a replica has all of them.",
+  ],
+  events: () => ["This page lists what the replicas have reported, and the answers to your keys. The newest event comes first."],
+  votes(protocol) {
     const { seq, primary } = wordsOf(protocol);
     return [
-      `The figure replays how ${titleOf(protocol)} agreed on one ${seq}. A row shows which votes one replica got: a letter for each sender, which names the batch. A small letter came too late to count.`,
-      `In the list, each light is one replica: ${glyphs.on} has voted or executed, ${glyphs.primary} is the ${primary}, ${glyphs.off} has not, ${glyphs.down} was down, ${glyphs.lying} lied, ${glyphs.deceived} was deceived. Letters: replicas executed different batches.`,
-      `${glyphs.convicted} next to an id: there is proof that this replica lied. In the table, stable h is its last checkpoint, and high H the highest ${seq} that it accepts.`,
+      `The figure replays how ${titleOf(protocol)} agreed on one ${seq}. A row shows which votes one replica got: a letter for each sender, which names the proposal. A small letter came too late to count.`,
+      `In the list, each light is one replica: ${glyphs.on} has voted or executed, ${glyphs.primary} is the ${primary}, ${glyphs.off} has not, ${glyphs.down} was down, ${glyphs.lying} lied, ${glyphs.deceived} was deceived. Letters: replicas executed different things.`,
     ];
   },
   slots(protocol) {
@@ -95,7 +119,7 @@ const meanings: Readonly<Record<Page, (protocol: string) => readonly string[]>> 
     return [
       `Each column is one ${seq}, and each row is one replica. A fuller symbol means more progress.`,
       `${legend(protocol).map(lineText).join(", ")}.`,
-      "deceived: honest, but got another batch from a liar. If a replica lies, a column that was not in the sample is dim.",
+      "deceived: honest, but got another proposal from a liar. If a replica lies, a column that was not in the sample is dim.",
       `Below the grid, h and H mark the window (h is the last ${checkpoint})${trustsLeader(protocol) ? "" : ", and c marks the next checkpoint"}. A replica that does not answer is dim.`,
     ];
   },

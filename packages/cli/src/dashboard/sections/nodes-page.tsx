@@ -2,14 +2,11 @@ import { glyphs } from "@bft/cluster/base/text";
 import { clamp } from "@bft/core";
 import { blockLines, nodeFindings, nodeRows, nodeTable } from "../../status/nodes.js";
 import { type Line, paragraph, span } from "../../terminal/line.js";
-import { Events } from "./overview.js";
 import { firstShown, Heading, type Height, Rows, section } from "./parts.js";
 
-/** The heading of the events, and the newest one, which answers the user's keys. */
-const EVENT_ROWS = 3;
 const FINDING_ROWS = 4;
 
-/** The only page for nodes. The table gets its rows first, then the findings, the blocks and the events. */
+/** Who voted for what, among nodes. The table gets its rows first, then the findings, and then the blocks. */
 export const NodesPage = section<Height>(({ cluster: { nodes: view, facts }, selected, size }, { rows }) => {
   if (view === undefined) return null;
   const width = size.columns - 2;
@@ -17,11 +14,11 @@ export const NodesPage = section<Height>(({ cluster: { nodes: view, facts }, sel
   const chosen = nodeRows(view).findIndex(({ replica }) => replica === selected);
   const [head = [], ...all] = nodeTable(view, facts, width);
   const marked = all.map((line, row) => (row === chosen ? [span(`${glyphs.chosen} `, "strong"), ...line] : indented(line)));
-  const count = Math.min(all.length, Math.max(1, rows - 1 - EVENT_ROWS));
+  const count = Math.min(all.length, Math.max(1, rows - 1));
   const first = firstShown(all.length, count, chosen);
   const findings = nodeFindings(view).flatMap(({ text, tone }) => paragraph(text, width, tone).map(indented));
   const blocks = blockLines(view, width).map(indented);
-  const free = rows - 1 - count - EVENT_ROWS;
+  const free = rows - 1 - count;
   const hasBlocks = view.blocks.length > 0 && 1 + blocks.length + Math.min(findings.length, 2) <= free;
   const room = clamp(hasBlocks ? free - 1 - blocks.length : free, 0, FINDING_ROWS);
   const more = indented([span("bft status shows more", "dim")]);
@@ -34,7 +31,6 @@ export const NodesPage = section<Height>(({ cluster: { nodes: view, facts }, sel
         <Heading left={[span("── blocks ", "dim")]} right={` ${glyphs.convicted} evidence  ${glyphs.unequal} they differ ──`} />
       )}
       {hasBlocks && <Rows of={blocks} />}
-      <Events rows={Math.max(1, rows - top.length - (hasBlocks ? 1 + blocks.length : 0))} />
     </>
   );
 });

@@ -16,7 +16,7 @@ export function progressLines(cluster: ClusterModel): readonly Line[] {
   });
   const convictions = Array.from(convictionsOf(cluster.replicas), ([accused, holders]) =>
     fieldLine(
-      "convicted",
+      "proven liar",
       span(`${glyphs.convicted} replica ${accused}`, "lying"),
       span(`, proven by ${replicasNamed(holders)}`),
       span("; see: bft evidence", "dim"),
@@ -75,19 +75,23 @@ function nextSteps({ facts, nowMs }: ClusterModel, { timer, view, wanting, prima
   ]);
 }
 
-function pendingChangeLines({ facts, replicas, waitingSinceMs, nowMs }: ClusterModel): Line[] {
+function pendingChangeLines(cluster: ClusterModel): Line[] {
+  const text = pendingChangeText(cluster);
+  return text === null ? [] : [fieldLine(wordsOf(cluster.facts.protocol).viewChange, span(text, "warn"))];
+}
+
+/** Says which timeout will start a view change. Null if none is near. */
+export function pendingChangeText({ facts, replicas, waitingSinceMs, nowMs }: ClusterModel): string | null {
   const timer = nextViewChangeTimer(replicas);
-  if (timer === null) return [];
-  const words = wordsOf(facts.protocol);
+  if (timer === null) return null;
   const due = dueIn(timer.dueAtMs - nowMs);
   if (trustsLeader(facts.protocol)) {
-    if (currentPrimary(replicas)?.answers) return [];
-    return [fieldLine(words.viewChange, span(`replica ${timer.replica} tries to become ${words.primary} ${due}`, "warn"))];
+    if (currentPrimary(replicas)?.answers) return null;
+    return `replica ${timer.replica} tries to become ${wordsOf(facts.protocol).primary} ${due}`;
   }
-  if (waitingSinceMs === null || nowMs - waitingSinceMs < ANNOUNCE_AFTER_MS) return [];
+  if (waitingSinceMs === null || nowMs - waitingSinceMs < ANNOUNCE_AFTER_MS) return null;
   const view = (currentView(replicas) ?? 0) + 1;
-  const text = `replica ${timer.replica} asks for view ${viewName(view)} ${due}, unless its request is executed`;
-  return [fieldLine(words.viewChange, span(text, "warn"))];
+  return `replica ${timer.replica} asks for view ${viewName(view)} ${due}, unless its request is executed`;
 }
 
 /** Shows no exact time below one second, because the digits would change too fast to read. */

@@ -43,7 +43,7 @@ function head({ replicas, facts }: ClusterModel, replica: Observation, doing?: s
   const { id, pid, status } = replica;
   const convictions = convictionsOf(replicas);
   const holders = convictions.get(id) ?? [];
-  const proof = `  convicted, ${replicasThat(holders, "has", "have")} a proof`;
+  const proof = `  a proven liar, ${replicasThat(holders, "has", "have")} a proof`;
   const state = doing === undefined ? stateSpan(replica) : span(doing, "warn");
   const left = [span(" replica", "strong"), ...idSpans(id, convictions), span(" "), state];
   const right = [facts.addresses[id], pid !== null && `pid ${pid}`, status !== null && `up ${timeSpan(status.uptimeMs)}`];

@@ -1,0 +1,161 @@
+import { counted, glyphs, replicasThat } from "@bft/cluster/base/text";
+import { heldBy } from "@bft/cluster/folder/stakes";
+import { isDag } from "@bft/cluster/model/dag";
+import { FAULT_WORDS, faultsOf } from "@bft/cluster/model/fault-count";
+import { type ClusterFacts, type ClusterModel, currentPrimary, currentView, isLying } from "@bft/cluster/model/model";
+import { missingText, nodeFaults } from "@bft/cluster/model/nodes";
+import { divergence } from "@bft/cluster/model/slots";
+import { type Verdict, verdictOf } from "@bft/cluster/model/verdict";
+import { capital, groupBy, listed, mostMissing, sum, truthy, viewName } from "@bft/core";
+import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
+import { dirFlag } from "@bft/modules";
+import { missingStake } from "@bft/nodes";
+import { verdictTone } from "../status/report.js";
+import { asTyped } from "../terminal/commands.js";
+import { fitLine, type Line, lineWidth, type Span, span } from "../terminal/line.js";
+import { sentenceLines } from "./overview/panel.js";
+import { classicOf } from "./state.js";
+
+// The first rows of each page: what the cluster is, and whether it works.
+
+export function titleLine(cluster: ClusterModel, columns: number): Line {
+  const { facts, replicas } = cluster;
+  const between = span(` ${glyphs.separator} `, "dim");
+  const name = [span(" bft", "strong"), between, span(facts.hasNodes ? facts.protocol : titleOf(facts.protocol))];
+  const size = [
+    between,
+    span(`${counted(replicas.length, "replica")} tolerate${replicas.length === 1 ? "s" : ""} ${toleratedText(facts)}`),
+  ];
+  const settings = truthy([facts.auth === "macs" && "with MACs", facts.crypto === "noble" && "crypto noble"]);
+  const extras = settings.flatMap((text) => [between, span(text, "dim")]);
+  const right = [span(`${positionText(cluster)} `, "strong")];
+  const lefts = [
+    [...name, ...size, ...extras, between, span(facts.dir, "dim")],
+    [...name, ...size, ...extras],
+    [...name, ...size],
+    name,
+  ];
+  // The folder matters only if it isn't the usual one.
+  const left = lefts.slice(facts.dir === ".bft" ? 1 : 0).find((each) => lineWidth([...each, ...right]) < columns) ?? name;
+  return fitLine([...left, span(" ".repeat(Math.max(1, columns - lineWidth([...left, ...right])))), ...right], columns);
+}
+
+function amountOf({ stakes }: ClusterFacts, held: number, thing: string, things?: string): string {
+  if (stakes === undefined) return counted(held, thing, things);
+  return `${things ?? `${thing}s`} with ${Math.floor((1000 * held) / sum(stakes, Number)) / 10}% of the stake`;
+}
+
+function toleratedText(facts: ClusterFacts): string {
+  const { faults, crashes = 0 } = facts;
+  if (crashes > 0) return `${amountOf(facts, faults, "liar")} and ${amountOf(facts, crashes, "crash", "crashes")}`;
+  return believesLeader(facts) ? amountOf(facts, faults, "crash", "crashes") : amountOf(facts, faults, "fault");
+}
+
+function believesLeader({ hasNodes, protocol }: ClusterFacts): boolean {
+  return !hasNodes && trustsLeader(protocol);
+}
+
+function positionText({ facts, replicas, executedTo }: ClusterModel): string {
+  if (facts.hasNodes) return executedTo > 0 ? `height ${executedTo}` : "";
+  const view = classicOf(facts) === null ? currentView(replicas) : null;
+  const primary = view === null || isDag(facts.protocol) ? null : currentPrimary(replicas);
+  const words = wordsOf(facts.protocol);
+  const parts = truthy([view !== null && `${words.view} ${viewName(view)}`, primary && `${words.primary} ${primary.id}`]);
+  return parts.join(` ${glyphs.separator} `);
+}
+
+/** The verdict of `bft status` on a coloured bar, and what it means. */
+export function verdictLines(cluster: ClusterModel, columns: number, rowsMax: number): readonly Line[] {
+  const verdict = verdictOf(cluster);
+  const { bar, sentences } = verdictWords(cluster, verdict);
+  const badge = span(` ${bar} `, `${verdictTone(verdict)}Bar`);
+  // The sentences flow around the bar as around a long first word.
+  const [opening = span(""), ...later] = sentences;
+  const word = span("x".repeat(badge.text.length), badge.tone);
+  const [first = [], ...others] = sentenceLines([[word, span(" "), opening], ...later.map((each) => [each])], columns - 2, 1);
+  const all = [[badge, ...first.slice(1)], ...others];
+  // The last row takes the rest, so that it ends with an ellipsis if the text is cut.
+  const lines =
+    all.length > rowsMax ? [...all.slice(0, rowsMax - 1), all.slice(rowsMax - 1).flatMap((line) => [...line, span(" ")])] : all;
+  return lines.map((line) => fitLine([span(" "), ...line], columns));
+}
+
+type VerdictWords = Readonly<{ bar: string; sentences: readonly Span[] }>;
+
+function sentence(text: string): Span {
+  const typed = asTyped(text);
+  const endsInCommand = /bft [a-z][^;]*$/.test(typed);
+  return span(`${capital(typed)}${endsInCommand ? "" : "."}`);
+}
+
+function verdictWords(cluster: ClusterModel, { kind, headline, why }: Verdict): VerdictWords {
+  const { facts, replicas } = cluster;
+  const words = (bar: string, ...texts: readonly (string | null | false | undefined)[]) => ({
+    bar,
+    sentences: truthy(texts).map(sentence),
+  });
+  const isClassic = classicOf(facts) !== null;
+  const faults = faultsText(cluster);
+  if (kind === "agrees") {
+    const works = `the cluster works${facts.hasNodes ? "" : ", and no replica is faulty"}`;
+    return words(headline, why === null ? works : why);
+  }
+  if (kind === "serves" && !isClassic) return words("SERVES", `works, although ${faults ?? why}`, marginText(cluster));
+  const fork = kind === "diverged" ? divergence(replicas) : null;
+  if (fork !== null) {
+    const forked = `a fork at ${wordsOf(facts.protocol).seq} ${fork.seq}: honest replicas ${listed(fork.replicas)} executed different things`;
+    return words("DIVERGED", forked, excessText(cluster), `answers cannot be trusted; see: bft check${dirFlag(facts.dir)}`);
+  }
+  if (kind === "beyond" && !isClassic && !facts.hasNodes)
+    return words("BEYOND THE LIMIT", excessText(cluster), "honest replicas could execute different things (a fork)");
+  const [bar = "", ...rest] = headline.split(": ");
+  const isTroubled = kind === "stalled" || kind === "waits" || kind === "unknown";
+  const isStarting = bar === "STARTING" || bar === "STOPPED";
+  const margin = isTroubled && !isStarting && faults !== null && marginText(cluster);
+  // A command comes last, so that people can copy it.
+  const hasCommand = why?.includes("bft ") === true;
+  const isNamed = `${headline} ${why}`.includes(" is ") || facts.hasNodes;
+  const named = isTroubled && !isStarting && !isNamed && faults;
+  return words(bar, rest.join(": "), !hasCommand && why, named, margin, hasCommand && why);
+}
+
+/** Such as `replica 0 is down and replica 1 lies`. Null without faults. */
+function faultsText(cluster: ClusterModel): string | null {
+  const { nodes, facts } = cluster;
+  if (nodes !== undefined) return missingText(nodes, facts, nodeFaults(nodes, facts)) || null;
+  const groups = [...groupBy([...faultsOf(cluster)], ([, fault]) => fault)];
+  const texts = groups.map(([fault, some]) => {
+    const { one, many } = FAULT_WORDS[fault];
+    const faulty = some.map(([replica]) => replica);
+    return replicasThat(faulty, one, many);
+  });
+  return texts.length === 0 ? null : listed(texts);
+}
+
+export function faultyStakeIn(cluster: ClusterModel): number {
+  const { nodes, facts } = cluster;
+  return nodes === undefined
+    ? heldBy(facts, [...faultsOf(cluster).keys()])
+    : missingStake(facts, facts.addresses.length, nodeFaults(nodes, facts).keys());
+}
+
+/** How far the faults are from what the cluster tolerates. */
+function marginText(cluster: ClusterModel): string | null {
+  const { facts } = cluster;
+  const faulty = faultyStakeIn(cluster);
+  const left = mostMissing(facts) - faulty;
+  if (faulty === 0) return null;
+  if (left < 0) return `${amountOf(facts, faulty, "fault")} are too many`;
+  if (left === 0) return "one more fault would be too many";
+  const [thing, things] = facts.crashes ? ["more crash", "more crashes"] : ["more fault", "more faults"];
+  return `it tolerates ${amountOf(facts, left, thing, things)}`;
+}
+
+/** Null unless more replicas lie than the protocol tolerates. */
+function excessText({ facts, replicas }: ClusterModel): string | null {
+  const liars = replicas.filter(isLying);
+  const lie = replicasThat(liars, "lies", "lie");
+  if (liars.length > 0 && believesLeader(facts)) return `${lie}, but ${titleOf(facts.protocol)} tolerates only crashes`;
+  const isTooMany = heldBy(facts, liars) > facts.faults;
+  return isTooMany ? `${lie}, but the cluster tolerates only ${amountOf(facts, facts.faults, "liar")}` : null;
+}

@@ -1,0 +1,136 @@
+import { prefixed, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { isDag } from "@bft/cluster/model/dag";
+import { entryText } from "@bft/cluster/model/feed";
+import type { FeedEntry, FeedFact } from "@bft/cluster/model/model";
+import { ascending, capital, distinct, groupBy, runsOf, truthy } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { lieInWords } from "../../status/lie-words.js";
+import { span, type Tone } from "../../terminal/line.js";
+import { classicOf, type DashboardState } from "../state.js";
+import type { HistoryItem } from "./item.js";
+
+type FactOf<Kind> = Extract<FeedFact, { kind: Kind }>;
+type Told<Kind> = Pick<FeedEntry, "atMs" | "replicas"> & FactOf<Kind>;
+
+/** One command that hits several replicas causes events within this time. */
+const TOGETHER_MS = 1500;
+
+const ENDED = "That ended later.";
+
+function toldOf<Kind extends FeedFact["kind"]>({ cluster }: DashboardState, kind: Kind): readonly Told<Kind>[] {
+  return cluster.feed.entries.flatMap(({ atMs, replicas, fact }) =>
+    fact?.kind === kind ? { atMs, replicas, ...(fact as FactOf<Kind>) } : [],
+  );
+}
+
+/** Groups the events that follow each other closely, and that `alike` cannot tell apart. */
+function together<Event extends { readonly atMs: number }>(events: readonly Event[], alike: (event: Event) => unknown) {
+  const runs = runsOf(events, ([first], event) => first !== undefined && event.atMs - first.atMs <= TOGETHER_MS);
+  return runs.flatMap((run) => [...groupBy(run, alike).values()]);
+}
+
+function item(atMs: number, text: string, tone: Tone, weight: HistoryItem["weight"] = "event"): HistoryItem {
+  return { atMs, sentences: [[span(text, tone)]], weight };
+}
+
+/** Everything but requests and view changes. */
+export function eventItems(state: DashboardState): readonly HistoryItem[] {
+  const others = state.cluster.feed.entries.filter(({ fact, executed }) => fact === undefined && executed === null);
+  return [
+    ...outageItems(state),
+    ...lieItems(state),
+    ...linkItems(state),
+    ...others.map((entry) => item(entry.atMs, entryText(entry).replace(/^replica/, "Replica"), entry.tone)),
+  ];
+}
+
+/** A replica that went down or came back. */
+type Outage = Readonly<{ atMs: number; replica: number; isUp: boolean; wasPrimary?: boolean; why?: string | null }>;
+
+/**
+ * No replica reports its own crash. So for the time before the dashboard was opened, this takes the moment at which the
+ * others lost their link to a replica that is down now, or that has started since.
+ */
+function earlierOutages(state: DashboardState): readonly Outage[] {
+  const { cluster, openedMs } = state;
+  const links = toldOf(state, "link").filter(({ atMs }) => atMs < openedMs);
+  const downs = toldOf(state, "down");
+  return cluster.replicas.flatMap(({ id: replica, status, heardAtMs }): Outage[] => {
+    const lost = links.findLast((each) => each.replica === replica && !each.isUp);
+    if (lost === undefined) return [];
+    const down = { atMs: lost.atMs, replica, isUp: false };
+    if (downs.some((each) => each.replica === replica && each.isFirstSight)) return [down];
+    const back = links.find((each) => each.replica === replica && each.isUp && each.atMs >= lost.atMs);
+    const hasRestarted = status !== null && heardAtMs !== null && heardAtMs - status.uptimeMs > lost.atMs - TOGETHER_MS;
+    return back !== undefined && hasRestarted ? [down, { atMs: back.atMs, replica, isUp: true }] : [];
+  });
+}
+
+function outageItems(state: DashboardState): readonly HistoryItem[] {
+  const { facts } = state.cluster;
+  const links = toldOf(state, "link");
+  // The other replicas notice an outage sooner than the dashboard, which must tell it before its effects.
+  const dated = (outage: Outage): Outage => {
+    const { replica, isUp, atMs } = outage;
+    const link = links.findLast((each) => each.replica === replica && each.isUp === isUp && each.atMs <= atMs);
+    return link !== undefined && atMs - link.atMs <= TOGETHER_MS ? { ...outage, atMs: link.atMs } : outage;
+  };
+  const seen = toldOf(state, "down").flatMap((each) => (each.isFirstSight ? [] : dated({ ...each, isUp: false })));
+  const downs = [...earlierOutages(state), ...seen];
+  // A cluster that starts has no outage to end.
+  const isReturn = ({ replica, atMs }: Told<"up">) => downs.some((down) => down.replica === replica && down.atMs <= atMs);
+  const ups = toldOf(state, "up").flatMap((each) => (isReturn(each) ? dated({ ...each, isUp: true }) : []));
+  const all: readonly Outage[] = [...downs, ...ups].sort((a, b) => a.atMs - b.atMs);
+  const hasRoles = !isDag(facts.protocol) && classicOf(facts) === null;
+  return together(all, ({ isUp, why }) => `${isUp} ${why ?? ""}`).map((group) => {
+    const [{ atMs, isUp, wasPrimary, why = null }] = group;
+    const who = capital(replicasNamed(ascending(distinct(group.map(({ replica }) => replica)))));
+    if (isUp) return item(atMs, `${who} came back.`, "plain");
+    const role = hasRoles && wasPrimary && group.length === 1 ? `, the ${wordsOf(facts.protocol).primary},` : "";
+    const areBack = group.every(({ replica }) =>
+      all.some((later) => later.isUp && later.replica === replica && later.atMs >= atMs),
+    );
+    const ending = `${group.length === 1 ? "It" : "They"} came back later.`;
+    return { ...item(atMs, `${who}${role} went down${prefixed(": ", why)}.`, "bad", "cause"), ...(areBack && { ending }) };
+  });
+}
+
+function lieItems(state: DashboardState): readonly HistoryItem[] {
+  return together(toldOf(state, "behaviour"), ({ behaviour }) => behaviour).map((group) => {
+    const [{ atMs, behaviour }] = group;
+    const ids = ascending(distinct(group.flatMap(({ replicas }) => replicas)));
+    if (behaviour === null) return item(atMs, `${capital(replicasNamed(ids))} became honest again.`, "plain");
+    const began = `${capital(replicasThat(ids, "was", "were"))} set to lie${behaviour === "collude" && ids.length > 1 ? " together" : ""}`;
+    const isOver = !state.cluster.replicas.some((replica) => ids.includes(replica.id) && replica.status?.behaviour === behaviour);
+    const words = lieInWords(state.cluster.facts.protocol, behaviour);
+    const how = words === null ? ` (${behaviour})` : `: ${ids.length === 1 ? "it" : "each"} ${words}`;
+    return {
+      ...item(atMs, `${began}${how}.`, "lying", "cause"),
+      brief: [span(`${began}.`, "lying")],
+      ...(isOver && { ending: ENDED }),
+    };
+  });
+}
+
+function linkItems(state: DashboardState): readonly HistoryItem[] {
+  return together(toldOf(state, "link-fault"), ({ words, to }) => words && `${words} ${to}`).map((group) => {
+    const [{ atMs, words, to }] = group;
+    if (words === null) return item(atMs, "Link faults were removed.", "plain");
+    const from = replicasNamed(ascending(distinct(group.flatMap(({ replicas }) => replicas))));
+    const links = `The links from ${from} to ${replicasNamed(to)}`;
+    const text = words === "cut" ? `${links} were cut.` : `${links} got a fault: ${words}.`;
+    const isOver = state.cluster.replicas.every(({ status }) => status?.links.every(({ fault }) => fault === null));
+    return { ...item(atMs, text, "warn", "cause"), ...(isOver && { ending: ENDED }) };
+  });
+}
+
+/** The first proof against each liar, by the number that it is about. */
+export function proofItems(state: DashboardState): readonly HistoryItem[] {
+  return [...groupBy(toldOf(state, "proof"), ({ accused }) => accused).values()].map((all) => {
+    const [{ atMs, accused, message, seq }] = all;
+    const holders = ascending(distinct(all.flatMap((each) => (each.seq === seq ? each.replicas : []))));
+    const found = `${capital(replicasNamed(holders))} got proof that replica ${accused} lied`;
+    const text = truthy([found, `it signed two conflicting ${message} messages.`]).join(": ");
+    return { ...item(atMs, text, "lying", "minor"), ...(seq !== null && { seq }) };
+  });
+}

@@ -1,0 +1,133 @@
+/**
+ * What has happened so far, and why: requests, faults and view changes in the order of time.
+ *
+ * A small terminal has about seven rows for this, and a few requests would push everything else out. So the rows go to
+ * the items in the order of their importance: the newest one, the latest view change and its cause, and then the
+ * others from new to old. Only the latest routine requests can displace an event.
+ */
+
+import { clockTime } from "@bft/cluster/base/text";
+import { distinct, getOrCreate, truthy } from "@bft/core";
+import { type Line, lineText, lineWidth, span } from "../../terminal/line.js";
+import { type Panel, sentenceLines } from "../overview/panel.js";
+import type { DashboardState } from "../state.js";
+import { promptFor } from "../typing.js";
+import { eventItems, proofItems } from "./events.js";
+import type { HistoryItem } from "./item.js";
+import { requestItems, showsAnswer } from "./requests.js";
+import { viewItems } from "./views.js";
+
+/** From this width on, each item begins with its time. */
+const TIMES_FROM = 84;
+const TIME_WIDTH = "00:00:00  ".length;
+const HANGING = 2;
+
+/** In the order of time. Requests come in the order of their numbers, and a proof follows its request. */
+export function historyItems(state: DashboardState, count: number, columns: number): readonly HistoryItem[] {
+  const requests = requestItems(state, count, columns);
+  const proofs = proofItems(state).map(({ seq, ...proof }) => {
+    const request = requests.find((each) => each.seq === seq);
+    return { ...proof, atMs: Math.max(proof.atMs ?? 0, request?.atMs ?? 0) };
+  });
+  const all = [...viewItems(state), ...requests, ...proofs, ...eventItems(state), ...answerItems(state)];
+  return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
+}
+
+/** The answers to what the user has typed, unless the row of the request has them. */
+function answerItems({ cluster, accounts }: DashboardState): readonly HistoryItem[] {
+  return cluster.feed.entries.flatMap(({ atMs, text, tone, fact }): HistoryItem[] => {
+    if (fact?.kind !== "answer") return [];
+    const account = accounts.find(({ seq }) => seq === fact.seq);
+    const isShown = account !== undefined && showsAnswer(account) && account.batches.every(({ count }) => count < 2);
+    return isShown ? [] : [{ atMs, sentences: [[span(text, tone)]], weight: "routine" }];
+  });
+}
+
+function byImportance(items: readonly HistoryItem[], rows: number, shownSeq: number | undefined): readonly HistoryItem[] {
+  const latest = items.toReversed();
+  const having = (...weights: HistoryItem["weight"][]) => latest.filter(({ weight }) => weights.includes(weight));
+  const changes = having("latest-view");
+  const began = items.findIndex(({ weight }) => weight === "latest-view");
+  const cause = items.slice(0, Math.max(0, began)).findLast(({ weight }) => weight !== "routine" && weight !== "minor");
+  const routine = having("routine").slice(0, Math.ceil(rows / 3));
+  return distinct(
+    truthy([
+      latest.find(({ weight }) => weight !== "minor"),
+      ...changes,
+      cause?.weight === "cause" && cause,
+      latest.find(({ seq }) => seq !== undefined && seq === shownSeq),
+      ...latest.filter((item) => item.weight === "event" || item.weight === "cause" || routine.includes(item)),
+      ...having("routine"),
+      ...having("minor"),
+    ]),
+  );
+}
+
+export function historyPanel(state: DashboardState, columns: number, rows: number): Panel {
+  const title = [span("history", "strong")];
+  const indent = columns >= TIMES_FROM ? TIME_WIDTH : 0;
+  const items = historyItems(state, rows, columns - indent);
+  if (items.length === 0) return { title, lines: firstSteps(state) };
+  const linesOf = layoutOf(items, columns - indent, indent);
+  const chosen = new Set<HistoryItem>();
+  // Two short items can share a row, so no more than this can fit.
+  for (const item of byImportance(items, rows, state.replay.account?.seq).slice(0, 2 * rows)) {
+    chosen.add(item);
+    if (chosen.size > 1 && linesOf(chosen, true).length > rows) chosen.delete(item);
+  }
+  const whole = linesOf(chosen, false);
+  const isCut = items.some((item) => !chosen.has(item) && item.weight !== "minor");
+  return {
+    title,
+    remarks: isCut ? [[span("shortened; key ", "dim"), span("e", "strong"), span(" shows all events", "dim")]] : [],
+    lines: whole.length <= rows ? whole : linesOf(chosen, true),
+  };
+}
+
+/**
+ * Returns the function that turns a choice of `items` into rows. If `isTight`, older items are brief, and short events
+ * share a row.
+ */
+function layoutOf(items: readonly HistoryItem[], columns: number, indent: number) {
+  const newest = items.findLast(({ weight }) => weight !== "minor");
+  const known = new Map<string, readonly Line[]>();
+  const rowsOf = (place: number, isBrief: boolean, hasEnding: boolean) =>
+    getOrCreate(known, `${place} ${isBrief} ${hasEnding}`, () => {
+      const { sentences, brief, ending } = items[place] as HistoryItem;
+      const told = isBrief && brief !== undefined ? [brief] : sentences;
+      const whole = hasEnding && ending !== undefined ? [[...told.flat(), span(` ${ending}`, "dim")]] : told;
+      return sentenceLines(whole, columns, 1, HANGING);
+    });
+
+  return (chosen: ReadonlySet<HistoryItem>, isTight: boolean): readonly Line[] => {
+    const lastGap = items.findLastIndex((item) => item.weight === "event" && item.seq === undefined && !chosen.has(item));
+    const lines: Line[] = [];
+    let canShare = false;
+    for (const [place, item] of items.entries()) {
+      if (!chosen.has(item)) continue;
+      const own = rowsOf(place, isTight && item !== newest, place < lastGap);
+      const [first = []] = own;
+      const isShort = isTight && indent === 0 && item.seq === undefined && own.length === 1 && lineText(first).endsWith(".");
+      const shared = canShare && isShort ? [...(lines.at(-1) ?? []), span(" "), ...first] : null;
+      const time = indent > 0 && item.atMs !== null ? clockTime(item.atMs) : "";
+      if (shared !== null && lineWidth(shared) <= columns) lines[lines.length - 1] = shared;
+      else lines.push(...own.map((line, row) => [span((row === 0 ? time : "").padEnd(indent), "dim"), ...line]));
+      canShare = isShort;
+    }
+    return lines;
+  };
+}
+
+function firstSteps({ cluster, selected }: DashboardState): readonly Line[] {
+  const steps = {
+    s: `submit ${promptFor(cluster)}`,
+    T: "keep submitting",
+    K: `kill replica ${selected}, and see how the others manage`,
+    L: `make replica ${selected} lie, and see what the others do about it`,
+    X: "cut it off from the others; X reconnects it",
+  };
+  return [
+    [span("Nothing has happened yet. Type commands in a second terminal, or press:", "dim")],
+    ...Object.entries(steps).map(([key, does]): Line => [span(`  ${key}`, "strong"), span(`  ${does}`)]),
+  ];
+}

@@ -1,0 +1,16 @@
+import type { Line } from "../../terminal/line.js";
+
+/** One thing that has happened. */
+export interface HistoryItem {
+  /** Null if no record tells when it happened. */
+  readonly atMs: number | null;
+  readonly sentences: readonly Line[];
+  /** Replaces them if rows are scarce. */
+  readonly brief?: Line;
+  /** For a fault that is over: says so, in case there is no room for the item that does. */
+  readonly ending?: string;
+  /** How well the item keeps its place against newer ones. `cause` is the fault before the latest view change. */
+  readonly weight: "latest-view" | "cause" | "event" | "routine" | "minor";
+  /** Set for a request. */
+  readonly seq?: number;
+}

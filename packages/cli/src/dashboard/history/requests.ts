@@ -1,0 +1,118 @@
+import { counted, plural, printable, replicasNamed, shorten, timeSpan, widthOf, withoutFiller } from "@bft/cluster/base/text";
+import { isDag } from "@bft/cluster/model/dag";
+import type { ExecutedRange, FeedEntry } from "@bft/cluster/model/model";
+import { distinct, getOrCreate, truthy } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { type Account, answerOf, correctExecutions, liesIn, outcomeOf, resultsText, stepsOf, tookMs } from "@bft/observe/account";
+import { lineWidth, type Span, span } from "../../terminal/line.js";
+import { subjectOf } from "../figure/figure.js";
+import { hasChange, isAftermath, playable } from "../figure/replay.js";
+import type { DashboardState } from "../state.js";
+import type { HistoryItem } from "./item.js";
+import { timeoutText } from "./views.js";
+
+const SUBJECT_WIDTH = 32;
+const RESULT_WIDTH = 16;
+/** The time of day has whole milliseconds. A request must not come before the view change that it has waited for. */
+const CLOCK_ERROR_MS = 2;
+
+/** What a row says after the request's name. The later clauses are left out if the row is full. */
+type Clauses = Readonly<{ result: readonly Span[]; more: readonly Span[]; isRoutine: boolean }>;
+
+/** Accounts never change, and each frame asks about the same ones. */
+const known = new WeakMap<Account, Clauses>();
+
+/** The latest `count` requests, the one that is replayed, and the latest that timed out. */
+export function requestItems(state: DashboardState, count: number, columns: number): readonly HistoryItem[] {
+  const { cluster, replay } = state;
+  const all = playable(state.accounts).filter(
+    (account, index, sorted) => outcomeOf(account).kind !== "open" || !isAftermath(account, sorted[index - 1] ?? account),
+  );
+  const timedOut = all.findLast((account) => hasChange(account) && timeoutText(account) !== null);
+  const accounts = all.filter(
+    (each, index) => index >= all.length - count || each === timedOut || each.seq === replay.account?.seq,
+  );
+  const ranges = cluster.feed.entries.flatMap(({ executed, ...entry }) => (executed === null ? [] : { ...entry, ...executed }));
+  const timeOf = (account: Account) => {
+    const times = correctExecutions(account).map(({ at }) => state.clockBeganMs + at + CLOCK_ERROR_MS);
+    return times.length > 0 ? Math.min(...times) : state.clockBeganMs + (account.request?.askedAt ?? account.acts[0]?.at ?? 0);
+  };
+  const isTold = ({ from, to }: ExecutedRange) => all.some(({ seq }) => seq >= from && seq <= to);
+  const untold = ranges.slice(-count).filter((range) => !isTold(range));
+  const items = accounts.flatMap((account): HistoryItem[] => {
+    const { seq } = account;
+    const timeout = timeoutText(account);
+    const weight = account === timedOut ? "latest-view" : "minor";
+    const before =
+      timeout === null ? [] : [{ atMs: timeOf(account), sentences: [[span(timeout, "warn")]], weight, seq } as const];
+    return [...before, accountItem(account, timeOf(account), columns)];
+  });
+  return [...untold.map((range) => rangeItem(state, range)), ...items].sort((a, b) => (a.seq ?? 0) - (b.seq ?? 0));
+}
+
+/** Numbers without an account, such as those from before the dashboard was opened. */
+function rangeItem({ cluster }: DashboardState, range: ExecutedRange & Pick<FeedEntry, "atMs" | "text">): HistoryItem {
+  const { from, to, operations, atMs, text } = range;
+  const { seq } = wordsOf(cluster.facts.protocol);
+  const label =
+    from === to
+      ? [span(`${seq} `, "dim"), span(`${from}`, "strong")]
+      : [span(`${plural(seq)} `, "dim"), span(`${from} to ${to}`, "strong")];
+  const what = from === to ? withoutFiller(text.slice(text.indexOf(": ") + 2)) : counted(operations, "operation");
+  return {
+    atMs,
+    sentences: [[...label, span(`  ${shorten(printable(what), SUBJECT_WIDTH)}, `), span("executed", "good")]],
+    weight: "routine",
+    seq: to,
+  };
+}
+
+function accountItem(account: Account, atMs: number | null, columns: number): HistoryItem {
+  const { seq, rules } = account;
+  const { result, more, isRoutine } = getOrCreate(known, account, () => clausesOf(account));
+  const words = [span(`${rules.words.seq} `, "dim"), span(`${seq}`, "strong"), ...result];
+  for (const clause of more) {
+    const added = [span(clause.text.startsWith(" ") ? "" : ", "), clause];
+    if (lineWidth([...words, ...added]) <= columns) words.push(...added);
+  }
+  return { atMs, sentences: [words], weight: isRoutine ? "routine" : "event", seq };
+}
+
+/** Whether a request's row shows its whole answer. */
+export function showsAnswer(account: Account): boolean {
+  const answer = answerOf(account);
+  return answer !== null && outcomeOf(account).kind !== "diverged" && widthOf(resultsText(answer.results)) <= RESULT_WIDTH;
+}
+
+function clausesOf(account: Account): Clauses {
+  const { rules, executions, down } = account;
+  const { kind } = outcomeOf(account);
+  const subject = span(`  ${shorten(subjectOf(account), SUBJECT_WIDTH)}`);
+  const notable = (result: readonly Span[]) => ({ result: [subject, ...result], more: [], isRoutine: false });
+  if (kind === "diverged")
+    return {
+      result: [span("  a fork: ", "bad"), span(shorten(subjectOf(account), 2 * SUBJECT_WIDTH))],
+      more: [],
+      isRoutine: false,
+    };
+  if (kind === "open")
+    return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
+  const answer = answerOf(account);
+  const value = answer === null ? null : shorten(printable(resultsText(answer.results)), RESULT_WIDTH);
+  if (kind === "misled") return notable([span(` → ${value}: the client accepted a wrong answer`, "bad")]);
+  const isRefused = answer?.results.some(({ ok }) => !ok) === true;
+  const result = value === null ? [span(", "), span("executed", "good")] : [span(" → "), span(value, isRefused ? "bad" : "good")];
+  const took = tookMs(account);
+  const liars = distinct(liesIn(account).map(({ replica }) => replica));
+  const executors = distinct(executions.map(({ replica }) => replica)).length;
+  const by = executors === rules.replicas ? `all ${executors} replicas` : counted(executors, "replica");
+  const isRoutine = liars.length === 0 && !hasChange(account);
+  const more = truthy([
+    took !== null && span(` in ${timeSpan(took)}`),
+    liars.length > 0 && span(`although ${replicasNamed(liars)} lied`, "lying"),
+    hasChange(account) && span("after a timeout", "warn"),
+    down.length > 0 && span(`without ${replicasNamed(down)}`),
+    isRoutine && down.length === 0 && span(`${value === null ? "" : "executed"} by ${by}`),
+  ]);
+  return { result: [subject, ...result], more, isRoutine };
+}

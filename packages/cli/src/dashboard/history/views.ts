@@ -1,0 +1,113 @@
+import { replicasNamed, timeSpan } from "@bft/cluster/base/text";
+import { isDag } from "@bft/cluster/model/dag";
+import { currentPrimary, currentView, isLying } from "@bft/cluster/model/model";
+import { ascending, capital, distinct, truthy, viewInEpoch, viewName, withoutIds, withViewNames } from "@bft/core";
+import { leaderOf, trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
+import { type Account, sendersIn, shownRound } from "@bft/observe/account";
+import { span } from "../../terminal/line.js";
+import type { DashboardState } from "../state.js";
+import type { HistoryItem } from "./item.js";
+
+/** What the records say about one view. */
+interface ViewRecord {
+  readonly view: number;
+  readonly atMs: number | null;
+  /** Null unless a replica has entered the view. */
+  readonly primary: number | null;
+  readonly askers: readonly number[];
+  readonly because: string | null;
+}
+
+/** A replica that joins the others in a view change gives this reason. Theirs says more. */
+const JOINS = /^\d+ replicas ask for view/;
+
+/** The view changes that the replicas report, each with its reason and with why its primary is the one. */
+export function viewItems(state: DashboardState): readonly HistoryItem[] {
+  const { protocol } = state.cluster.facts;
+  if (state.cluster.facts.hasNodes || isDag(protocol) || usesRuntime(protocol)) return [];
+  const records = recordsOf(state);
+  const latest = records.findLast(({ primary }) => primary !== null);
+  const before = records.findLast(({ view, primary }) => primary !== null && view < (latest?.view ?? 0));
+  // If the next primary was down as well, the first attempt has the reason why it all began.
+  const first = records.find(({ view }) => view > (before?.view ?? -1));
+  return records.map((record): HistoryItem => {
+    const isLatest = latest !== undefined && (record === latest || record === first);
+    const weight = record.primary === null ? "minor" : "event";
+    return {
+      atMs: record.atMs,
+      sentences: viewTexts(state, record).map((text) => [span(text, "warn")]),
+      weight: isLatest ? "latest-view" : weight,
+    };
+  });
+}
+
+function recordsOf({ cluster: { feed, replicas }, reasons, clockBeganMs }: DashboardState): readonly ViewRecord[] {
+  const liars = replicas.filter(isLying).map(({ id }) => id);
+  const isHonest = (id: number) => !liars.includes(id);
+  const told = feed.entries.flatMap(({ fact, ...entry }) => (fact !== undefined && "view" in fact ? { ...entry, fact } : []));
+  const present = currentView(replicas);
+  const views = distinct([...told.flatMap((each) => (each.replicas.some(isHonest) ? each.fact.view : [])), present ?? 0]);
+  return ascending(views.filter((view) => viewInEpoch(view) > 0)).flatMap((view) => {
+    const own = told.filter(({ fact }) => fact.view === view);
+    const asked = own.flatMap(({ fact, replicas }) =>
+      fact.kind === "asks-for-view" ? replicas.map((replica) => ({ replica, because: fact.because })) : [],
+    );
+    const traced = reasons.filter((each) => each.view === view);
+    const given = [...asked, ...traced];
+    const credible = [...given.filter(({ replica }) => isHonest(replica)), ...given];
+    const because = (credible.find((each) => !JOINS.test(each.because)) ?? credible[0])?.because ?? null;
+    const entered = own.find(({ fact, replicas }) => fact.kind === "enters-view" && replicas.some(isHonest));
+    const leading = view === present ? (currentPrimary(replicas)?.id ?? null) : null;
+    const primary = entered?.fact.kind === "enters-view" ? entered.fact.primary : leading;
+    const askers = ascending(distinct(given.map(({ replica }) => replica)));
+    // A replica that returns enters the view long after it began, so only a request for the view tells its time.
+    const times = [...(asked.length > 0 ? own : []).map(({ atMs }) => atMs), ...traced.map(({ at }) => clockBeganMs + at)];
+    const atMs = times.length > 0 ? Math.min(...times) : null;
+    return primary === null && because === null ? [] : { view, atMs, primary, askers, because };
+  });
+}
+
+/** The reasons of replicas name requests by id, and don't call a timeout one. */
+function reasonText(because: string): string {
+  const inTime = (ms: string) => timeSpan(Number(ms));
+  const reworded = because
+    .replace(/^request \S+ was not executed within (\d+) ms$/, (_, ms) => `a request timed out after ${inTime(ms)}`)
+    .replace(/^no new-view from (replica \d+) within (\d+) ms$/, (_, who, ms) => `${who} sent no new-view within ${inTime(ms)}`)
+    .replace(/^(this replica is about to stop|replica \d+ hands over)$/, HANDED_OVER)
+    .replace(/^no message from (.*?)(?: arrived in time)?$/, "$1 was silent until the timeout");
+  return withViewNames(withoutIds(reworded));
+}
+
+const HANDED_OVER = "the primary handed over before it stopped";
+
+function viewTexts(
+  { cluster: { facts, replicas } }: DashboardState,
+  { view, primary, askers, because }: ViewRecord,
+): readonly string[] {
+  const words = wordsOf(facts.protocol);
+  const name = `${words.view} ${viewName(view)}`;
+  const reason = because === null ? null : reasonText(because);
+  if (primary === null) return [`${capital(replicasNamed(askers))} asked for ${name}: ${reason}.`];
+  const title = capital(words.viewChange);
+  const why = reason ?? "the records no longer tell why";
+  if (trustsLeader(facts.protocol))
+    return [`${title}: ${why}.`, `Replica ${primary} got a quorum of votes, and became the ${words.primary} of ${name}.`];
+  const former = leaderOf(facts.protocol, view - 1, replicas.length);
+  const gaveUp = reason === null || reason === HANDED_OVER ? "" : `, so ${words.primary} ${former} was replaced`;
+  return [`${title}: ${why}${gaveUp}.`, `The replicas take turns, so replica ${primary} became the ${words.primary} of ${name}.`];
+}
+
+/** The replicas of a one-file protocol report no view changes, so the account of a number must tell its timeout. */
+export function timeoutText(account: Account): string | null {
+  const { acts, rules, seq } = account;
+  const change = acts.findLast(({ kind }) => kind === "change");
+  if (change?.phases[0] === undefined || !usesRuntime(rules.protocol) || isDag(rules.protocol)) return null;
+  const { primary } = rules.words;
+  const round = shownRound(account);
+  const isLater = round !== undefined && acts.indexOf(round) > acts.indexOf(change) && round.leader !== null;
+  const gaveUp = replicasNamed(sendersIn(change.phases[0]));
+  return truthy([
+    `Timeout: ${rules.words.seq} ${seq} was not decided in time, so ${gaveUp} sent "${change.phases[0].name}".`,
+    isLater && `Replica ${round.leader} was the ${primary} of ${rules.words.view} ${viewName(round.view ?? 0)}.`,
+  ]).join(" ");
+}

@@ -1,0 +1,46 @@
+import { currentPrimary, isLying, type Observation } from "@bft/cluster/model/model";
+import { amountText } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { span } from "../../terminal/line.js";
+import { obstacleText } from "../figure/figure.js";
+import type { DashboardState } from "../state.js";
+import { flowed, type Panel } from "./panel.js";
+import { cell, NO_CELL, phaseTableLines, type Role, type Station, votesCell } from "./phase-table.js";
+import type { PanelRoom } from "./request-panel.js";
+
+/** The upper panel while there is nothing to replay: the empty table, and what will fill it. */
+export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
+  const { facts, replicas, executedTo } = state.cluster;
+  const words = wordsOf(facts.protocol);
+  const obstacle = obstacleText(state);
+  if (obstacle !== null) return { title: [span("no replay", "strong")], lines: flowed([span(obstacle, "dim")], room.columns) };
+  const primary = currentPrimary(replicas);
+  const roleOf = (replica: Observation): Role => {
+    if (replica.process === "down") return { name: "", remark: ["is down", "are down"], tone: "bad" };
+    const role = replica === primary ? words.primary : words.backup;
+    const name = primary === null ? "" : role;
+    return isLying(replica) ? { name, remark: ["liar", "liars"], tone: "lying" } : { name, tone: "plain" };
+  };
+  const empty = votesCell(facts, 0);
+  const slots = { ...empty, ...cell("dim", empty.early ?? "") };
+  const names = ["request", ...words.phases.map(({ name }) => name), "reply"];
+  const stations = names.map((name): Station => ({ name, state: "future" }));
+  const rows = replicas.map((replica) => {
+    // Without lies, only the leader counts votes.
+    const counts = replica.process !== "down" && (words.phases.length > 2 || replica === primary);
+    return {
+      id: replica.id,
+      role: roleOf(replica),
+      cells: words.phases.map((_, index) => (index > 0 && counts ? slots : NO_CELL)),
+    };
+  });
+  const quorum = amountText(facts, facts.quorum, "matching votes");
+  const rule = `The ${words.primary} gives each request its ${words.seq}, and proposes it. It then needs ${quorum} (a quorum).`;
+  const legend = empty.early ? `Each circle fills with one vote.` : "";
+  const text = flowed(
+    [span(`${rule} ${legend}`.trimEnd()), span(" The next request is replayed here in slow motion.", "dim")],
+    room.columns,
+  );
+  const table = phaseTableLines({ stations, rows }, { ...room, rows: room.rowsMax - text.length - 1 });
+  return { title: [span(executedTo > 0 ? "the next request" : "no request yet", "strong")], lines: [...table, [], ...text] };
+}

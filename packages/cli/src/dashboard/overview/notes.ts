@@ -1,0 +1,56 @@
+import { counted, replicasNamed, replicasThat } from "@bft/cluster/base/text";
+import { type ClusterModel, convictionsOf, currentPrimary } from "@bft/cluster/model/model";
+import { liarsTurns } from "@bft/cluster/model/turns";
+import { viewChangeOf } from "@bft/cluster/model/view-change";
+import { capital, truthy, viewName } from "@bft/core";
+import { trustsLeader, wordsOf } from "@bft/core/protocols";
+import { type Span, span } from "../../terminal/line.js";
+import { pendingChangeText } from "../sections/progress.js";
+import type { DashboardState } from "../state.js";
+
+/** What else is going on now, below the verdict. The most urgent note comes first. */
+export function notesOf({ cluster, busy }: DashboardState): readonly Span[] {
+  const doing = Object.entries(busy).map(([id, what]) => span(`${capital(what)} replica ${id} ...`, "warn"));
+  const change = changeText(cluster);
+  const transfers = cluster.replicas.flatMap(({ id, status, answers }) => {
+    const transfer = answers ? status?.machine.transfer : null;
+    if (!transfer) return [];
+    const parts =
+      transfer.missing === null
+        ? counted(transfer.fetched, "part")
+        : `${transfer.fetched} of ${transfer.fetched + transfer.missing} parts`;
+    return span(`Replica ${id} is behind, and fetches the state from the others: ${parts} so far.`, "warn");
+  });
+  const turns = liarsTurns(cluster).map((text) => span(`The liar's turn: ${text}.`, "lying"));
+  return truthy([...doing, change !== null && span(change, "warn"), ...transfers, ...turns.slice(0, 1), ...proofNotes(cluster)]);
+}
+
+function changeText(cluster: ClusterModel): string | null {
+  const change = viewChangeOf(cluster);
+  if (change === null) {
+    const pending = pendingChangeText(cluster);
+    return pending && `${capital(pending)}.`;
+  }
+  const { view, wanting, primary, entered } = change;
+  const { protocol } = cluster.facts;
+  const words = wordsOf(protocol);
+  const name = `${words.view} ${viewName(view)}`;
+  if (entered.length > 0 && !trustsLeader(protocol))
+    return `${capital(replicasThat(wanting, "still waits", "still wait"))} to enter ${name}.`;
+  const asks = `${capital(replicasThat(wanting, "asks", "ask"))} for ${name}`;
+  return primary === null ? `${asks}.` : `${asks}, whose ${words.primary} would be replica ${primary}.`;
+}
+
+function proofNotes({ replicas, facts }: ClusterModel): readonly Span[] {
+  const accused = [...convictionsOf(replicas).keys()];
+  if (accused.length === 0) return [];
+  const signed = `${accused.length === 1 ? "it" : "each"} signed two conflicting messages`;
+  const primary = currentPrimary(replicas);
+  // Only this protocol is known to keep its primary.
+  const stays = facts.protocol === "pbft" && primary?.answers === true && accused.includes(primary.id);
+  const who = accused.length === 1 ? "It" : `Replica ${primary?.id}`;
+  return truthy([
+    span(`It is proven that ${replicasNamed(accused)} lied: ${signed}.`, "lying"),
+    stays && span(`${who} stays primary while requests finish in time; a proof removes no replica.`),
+  ]);
+}

@@ -1,0 +1,148 @@
+/**
+ * The first page. Below the verdict, it says what happens to one request, and then what has happened so far, and why.
+ *
+ * A small terminal has these two panels. A high one adds the replicas, and a wide one the events beside the history.
+ */
+
+import { isDag } from "@bft/cluster/model/dag";
+import { clamp } from "@bft/core";
+import { blockLines } from "../../status/nodes.js";
+import { type Line, span } from "../../terminal/line.js";
+import { dagLines } from "../figure/dag.js";
+import { historyPanel } from "../history/history.js";
+import { eventLines } from "../sections/events-page.js";
+import { classicOf, type DashboardState } from "../state.js";
+import { idlePanel } from "./idle-panel.js";
+import { nodesPanel } from "./nodes-panel.js";
+import { notesOf } from "./notes.js";
+import { EDGE_COLUMNS, EDGE_ROWS, flowed, type Panel, type Sized, sideBySide, stacked } from "./panel.js";
+import { replicaStrip, replicasPanel } from "./replicas-panel.js";
+import { type PanelRoom, requestPanel } from "./request-panel.js";
+import { roundsPanel } from "./rounds-panel.js";
+
+/** From this many rows on, a terminal has room for the tabs and for a panel with the replicas. */
+const HIGH_FROM = 32;
+const WIDE_FROM = 130;
+const TWO_HALVES_FROM = 190;
+/** The history takes up to `usual` rows before the upper panel gets more than it needs, and never has fewer than `least`. */
+const HISTORY_ROWS = { usual: 8, least: 4 };
+/** In a small terminal, the verdict and the notes share this many rows. */
+const HEAD_ROWS = { small: 3, high: 5 };
+
+/** The rows between the verdict and the panels. */
+export function noteLines(state: DashboardState, verdictRows: number): readonly Line[] {
+  const { columns, rows } = state.size;
+  const isHigh = isHighEnough(rows);
+  const room = rows < 20 ? 0 : (isHigh ? HEAD_ROWS.high : HEAD_ROWS.small) - verdictRows;
+  const lines: Line[] = [];
+  for (const note of notesOf(state)) {
+    const own = flowed([note], columns - 2).map((line) => [span(" "), ...line]);
+    if (lines.length + own.length > room) break;
+    lines.push(...own);
+  }
+  const hasStrip = !isHigh && lines.length < room && !state.cluster.facts.hasNodes;
+  return hasStrip ? [...lines, replicaStrip(state, columns)] : lines;
+}
+
+export function isHighEnough(terminalRows: number): boolean {
+  return terminalRows >= HIGH_FROM;
+}
+
+export function overviewLines(state: DashboardState, rows: number): readonly Line[] {
+  const { columns } = state.size;
+  if (columns <= EDGE_COLUMNS + 8 || rows < 3) return [];
+  if (!isHighEnough(state.size.rows)) return smallLines(state, rows);
+  if (columns >= TWO_HALVES_FROM) return halvesLines(state, rows);
+  const lower = Math.ceil(rows * 0.4);
+  const upper = upperPanel(state, columns, rows - lower - EDGE_ROWS, rows - lower - EDGE_ROWS + (columns < WIDE_FROM ? 0 : 2));
+  const left = rows - upper.lines.length - EDGE_ROWS;
+  const top = stacked([[upper, upper.lines.length]], columns);
+  if (columns < WIDE_FROM) {
+    const replicas = presentPanel(state, columns, left - HISTORY_ROWS.usual - 2 * EDGE_ROWS);
+    return [...top, ...stacked(withHistory(state, replicas, columns, left), columns)];
+  }
+  const sideWidth = Math.floor(columns * 0.4);
+  const replicas = presentPanel(state, sideWidth, Math.floor(left / 2) - 1);
+  const side = withEvents(state, replicas, sideWidth, left);
+  return [
+    ...top,
+    ...sideBySide(stacked(withHistory(state, null, columns - sideWidth, left), columns - sideWidth), stacked(side, sideWidth)),
+  ];
+}
+
+function smallLines(state: DashboardState, rows: number): readonly Line[] {
+  const { columns } = state.size;
+  const inner = rows - 3;
+  const history = (height: number): Sized => [historyPanel(state, columns - EDGE_COLUMNS, height), height];
+  // The newest event answers the user's keys, so the history keeps its rows longest.
+  if (inner < 4) return stacked([history(rows - EDGE_ROWS)], columns);
+  const least = clamp(Math.floor(inner / 3), 1, HISTORY_ROWS.least);
+  const wanted = Math.max(least, history(HISTORY_ROWS.usual)[0].lines.length);
+  const upper = upperPanel(state, columns, inner - wanted, inner - least);
+  return stacked([[upper, upper.lines.length], history(inner - upper.lines.length)], columns, true);
+}
+
+function halvesLines(state: DashboardState, rows: number): readonly Line[] {
+  const width = Math.floor(state.size.columns * 0.55);
+  const sideWidth = state.size.columns - width;
+  const upperRows = Math.floor(rows * 0.6);
+  const upper = upperPanel(state, width, upperRows, upperRows);
+  const left = rows - upper.lines.length - EDGE_ROWS;
+  const replicas = presentPanel(state, width, Math.floor(left / 2) - 1);
+  const main = stacked([[upper, upper.lines.length], ...withEvents(state, replicas, width, left)], width);
+  return sideBySide(main, stacked(withHistory(state, null, sideWidth, rows), sideWidth));
+}
+
+/** `first` gets the rows that it needs, and `fill` makes a panel for the others. */
+function shared(first: Panel | null, rows: number, fill: (rows: number) => Panel): readonly Sized[] {
+  const taken = first === null ? 0 : first.lines.length + EDGE_ROWS;
+  const left = rows - taken - EDGE_ROWS;
+  return [...(first === null ? [] : [[first, first.lines.length] as const]), [fill(left), left]];
+}
+
+function withHistory(state: DashboardState, first: Panel | null, columns: number, rows: number): readonly Sized[] {
+  return shared(first, rows, (left) => historyPanel(state, columns - EDGE_COLUMNS, left));
+}
+
+function withEvents(state: DashboardState, first: Panel | null, columns: number, rows: number): readonly Sized[] {
+  const title = [span("all events", "strong")];
+  return shared(first, rows, (left) => ({ title, lines: eventLines(state, columns - EDGE_COLUMNS, left) }));
+}
+
+/** The state of the replicas, or the latest blocks of nodes. Null if there is no room. */
+function presentPanel(state: DashboardState, columns: number, rowsMax: number): Panel | null {
+  const { nodes, facts } = state.cluster;
+  if (rowsMax < 2) return null;
+  if (!facts.hasNodes) return replicasPanel(state, rowsMax);
+  const lines = nodes === undefined || nodes.blocks.length === 0 ? [] : blockLines(nodes, columns - EDGE_COLUMNS);
+  return lines.length === 0 || lines.length > rowsMax
+    ? null
+    : { title: [span("the hashes of the latest blocks", "strong")], lines };
+}
+
+function upperPanel(state: DashboardState, columns: number, rows: number, rowsMax: number): Panel {
+  const selected = state.hasChosen ? state.selected : null;
+  const room = { columns: columns - EDGE_COLUMNS, rows, rowsMax, selected, listsSteps: isHighEnough(state.size.rows) };
+  const panel = contentFor(state, room);
+  return { ...panel, lines: panel.lines.slice(0, rowsMax) };
+}
+
+function contentFor(state: DashboardState, room: PanelRoom): Panel {
+  const { facts } = state.cluster;
+  const classic = classicOf(facts);
+  if (facts.hasNodes) return nodesPanel(state, room);
+  if (classic !== null) return roundsPanel(state, classic, room);
+  if (isDag(facts.protocol)) return dagPanel(state, room);
+  const { account } = state.replay;
+  return account === null ? idlePanel(state, room) : requestPanel(state, account, room);
+}
+
+function dagPanel(state: DashboardState, { columns, rowsMax }: PanelRoom): Panel {
+  const lines = dagLines(state, rowsMax, columns);
+  const empty = flowed([span("No honest replica reports a block. Rounds run only while requests wait.", "dim")], columns);
+  return {
+    title: [span("the DAG", "strong"), span(" of the honest replicas", "dim")],
+    remarks: state.stillDag === null ? [] : [[span("held; space goes on", "warn")]],
+    lines: lines.length > 0 ? lines : empty,
+  };
+}

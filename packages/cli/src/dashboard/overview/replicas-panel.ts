@@ -1,0 +1,74 @@
+import { glyphs, plural, printable, replicasNamed, shorten } from "@bft/cluster/base/text";
+import { lastExecutedBy, type Observation } from "@bft/cluster/model/model";
+import { groupBy, idRanges, truthy, viewName } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
+import { stateSpan } from "../../status/replica-cells.js";
+import { fitLine, type Line, lineText, lineWidth, type Span, span } from "../../terminal/line.js";
+import { dataOf } from "../figure/figure.js";
+import { classicOf, type DashboardState } from "../state.js";
+import type { Panel } from "./panel.js";
+
+// What the replicas are now. The request above them can be long past.
+
+/** The state of `bft status`, without its symbol. Only what needs attention has a colour. */
+function stateWords({ busy }: DashboardState, replica: Observation): Span {
+  if (replica.id in busy) return span(busy[replica.id] ?? "", "warn");
+  const { text, tone } = stateSpan(replica);
+  return span(text.slice(2), tone === "good" || tone === "primary" ? "plain" : tone);
+}
+
+function nameSpan({ selected, hasChosen }: DashboardState, ids: readonly number[], name: string): Span {
+  return span(name, hasChosen && ids.includes(selected) ? "chosen" : "strong");
+}
+
+/** Such as `primary: replica 0 · backups: replicas 1, 2 and 3`. The rarest state comes first, because it says most. */
+export function replicaStrip(state: DashboardState, columns: number): Line {
+  const { replicas, facts } = state.cluster;
+  const { backup } = wordsOf(facts.protocol);
+  const groups = [...groupBy(replicas, (replica) => stateWords(state, replica).text).values()].sort(
+    (a, b) => a.length - b.length,
+  );
+  const parts = groups.flatMap((group, index) => {
+    const { text, tone } = stateWords(state, group[0]);
+    const name = group.length > 1 && text.endsWith(backup) ? plural(text) : text;
+    return [
+      span(index > 0 ? ` ${glyphs.separator} ` : " ", "dim"),
+      span(`${name}: `, tone === "plain" ? "dim" : tone),
+      span(replicasNamed(group), tone),
+    ];
+  });
+  return fitLine(parts, columns);
+}
+
+const UNGROUPED_MAX = 10;
+const NAME_WIDTH = 24;
+
+export function replicasPanel(state: DashboardState, rowsMax: number): Panel {
+  const { replicas, facts } = state.cluster;
+  const data = state.replay.account && dataOf(state, state.replay.account);
+  const hasLog = classicOf(facts) === null;
+  const rows = replicas.map((replica) => {
+    const view = replica.status?.machine.view;
+    const isKnown = hasLog && replica.answers && view !== undefined;
+    const cells = truthy([
+      [stateWords(state, replica)],
+      isKnown && [span(`${wordsOf(facts.protocol).view} ${viewName(view)}`)],
+      isKnown && [span(`executed ${lastExecutedBy(replica)}`)],
+      data?.[replica.id],
+    ]);
+    return { id: replica.id, cells };
+  });
+  const isGrouped = rows.length > Math.min(rowsMax, UNGROUPED_MAX);
+  const groups = [...groupBy(rows, ({ id, cells }) => (isGrouped ? cells.map(lineText).join() : id)).values()];
+  const table = groups.map((group): readonly Line[] => {
+    const ids = group.map(({ id }) => id);
+    const name = ids.length === 1 ? `replica ${ids[0]}` : `replicas ${idRanges(ids)}`;
+    const shown = name.length > NAME_WIDTH ? `${ids.length} replicas` : shorten(printable(name), NAME_WIDTH);
+    return [[nameSpan(state, ids, shown)], ...group[0].cells];
+  });
+  const widthAt = (column: number) => Math.max(...table.map((cells) => lineWidth(cells[column] ?? [])));
+  const lines = table.map((cells) =>
+    cells.flatMap((each, column) => [...each, span(" ".repeat(widthAt(column) - lineWidth(each) + 2))]).slice(0, -1),
+  );
+  return { title: [span("replicas now", "strong")], lines: lines.slice(0, rowsMax) };
+}

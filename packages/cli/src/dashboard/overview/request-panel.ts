@@ -1,0 +1,155 @@
+import { fit, glyphs, shorten, timeSpan } from "@bft/cluster/base/text";
+import { range, truthy, viewName } from "@bft/core";
+import {
+  type Account,
+  type AccountStep,
+  chainOf,
+  kindOfFinding,
+  outcomeOf,
+  type SummarySentence,
+  stepsOf,
+  summaryOf,
+  tookMs,
+} from "@bft/observe/account";
+import { type Line, span } from "../../terminal/line.js";
+import { FINDING_TONES } from "../../terminal/votes.js";
+import { chainLines } from "../figure/chain.js";
+import { subjectOf } from "../figure/figure.js";
+import { newestIn, STEP_MS } from "../figure/replay.js";
+import type { DashboardState } from "../state.js";
+import { flowed, type Panel, sentenceLines } from "./panel.js";
+import { phaseTableLines, type TableRoom } from "./phase-table.js";
+import { requestTable } from "./request-table.js";
+
+/** The room for the upper panel. It takes more than `rows` only up to `rowsMax`, for what would otherwise be cut. */
+export interface PanelRoom extends TableRoom {
+  readonly rowsMax: number;
+  /** Whether all steps stay in sight, if they fit. */
+  readonly listsSteps: boolean;
+}
+
+type Playing = Pick<DashboardState, "replay" | "accounts">;
+
+/** The table makes way for this many rows of sentences. */
+const SENTENCE_ROWS = 4;
+/** A trail, a leader, two groups of other replicas, and the client. */
+const TABLE_ROWS_MIN = 5;
+const SUBJECT_WIDTH = 48;
+
+/** The replay of one request. The panel has the same height at each step. */
+export function requestPanel(state: Playing, account: Account, room: PanelRoom, steps = stepsOf(account)): Panel {
+  const index = Math.min(state.replay.step, steps.length - 1);
+  const step = steps[index] as AccountStep;
+  const isOver = index === steps.length - 1;
+  const tableRoom = { ...room, rows: Math.max(Math.min(TABLE_ROWS_MIN, room.rowsMax), room.rowsMax - SENTENCE_ROWS) };
+  const tableAt = (at: AccountStep) => phaseTableLines(requestTable(account, at, isOver), tableRoom);
+  const table = tableAt(step);
+  const lastOfActs = steps.filter((each, at) => each.act !== steps[at + 1]?.act && each.act !== step.act);
+  const height = Math.max(table.length, ...lastOfActs.map((each) => tableAt(each).length));
+  const text = textLines(account, steps, index, { ...room, rows: room.rows - height, rowsMax: room.rowsMax - height });
+  const subject = shorten(subjectOf(account), SUBJECT_WIDTH);
+  return {
+    title: [span(`${account.rules.words.seq} ${account.seq}${subject === "" ? "" : ": "}${subject}`, "strong")],
+    remarks: remarksOf(state, account, step, isOver),
+    lines: [...filled(table, height), ...text],
+  };
+}
+
+function filled(lines: readonly Line[], rows: number): readonly Line[] {
+  return range(Math.max(0, rows)).map((row) => lines[row] ?? []);
+}
+
+/** A large panel lists all steps so far. A small one has the sentences of one step, and at the end a summary. */
+function textLines(account: Account, steps: readonly AccountStep[], index: number, room: PanelRoom): readonly Line[] {
+  const { columns } = room;
+  const chain = chainOf(account);
+  const drawing = chain === null ? [] : [...chainLines(account, chain, false, columns).slice(0, 2), []];
+  const isDrawn = steps.slice(0, index + 1).some(({ name }) => name === "chain");
+  const list = stepList(steps, index, columns);
+  const listRows = 1 + drawing.length + list.flat().length;
+  if (room.listsSteps && listRows <= room.rows)
+    return filled([[], ...(isDrawn ? drawing : []), ...list.slice(0, index + 1).flat()], listRows);
+  const texts = steps.map((step) => flowed(stepText(step), columns));
+  const hasSummary = outcomeOf(account).kind !== "open" && steps.at(-1)?.text !== "";
+  const summaryRows = Math.min(room.rowsMax, Math.max(room.rows - 1, SENTENCE_ROWS));
+  const all = hasSummary ? texts.with(-1, summaryLines(account, columns, summaryRows)) : texts;
+  const rows = Math.min(room.rowsMax, Math.max(...all.map(({ length }) => length)));
+  return [...(rows < room.rows ? [[]] : []), ...filled(all[index] ?? [], rows)];
+}
+
+function stepList(steps: readonly AccountStep[], index: number, columns: number): readonly (readonly Line[])[] {
+  const width = Math.max(...steps.map(({ name }) => name.length)) + 2;
+  const isOver = index === steps.length - 1;
+  return steps.map((step, at) => {
+    const { name, text } = step;
+    const rows = text === "" ? [] : flowed(at < index && !isOver ? [span(text, "dim")] : stepText(step), columns - width);
+    return rows.map((row, place) => [
+      span(fit(place === 0 ? name : "", width), at === index && !isOver ? "strong" : "dim"),
+      ...row,
+    ]);
+  });
+}
+
+/** Only the first clause has a colour, because a whole paragraph in colours is hard to read. */
+function tinted({ text, kind }: Pick<SummarySentence, "text" | "kind">): Line {
+  if (kind === "plain" || kind === "hint") return [span(text, kind === "hint" ? "dim" : "plain")];
+  const [lead = text] = /^[^"]*?(?=: |, (?:but|and) )/.exec(text) ?? [];
+  return [span(lead, FINDING_TONES[kind]), span(text.slice(lead.length))];
+}
+
+function stepText({ text, mood }: AccountStep): Line {
+  if (mood === "plain" || mood === "waits") return [span(text, mood === "waits" ? "warn" : "plain")];
+  return text.split(/(?<=\. )(?=[A-Z])/).flatMap((sentence) => {
+    const kind = kindOfFinding(sentence.trimEnd());
+    const isPlain = kind === "lied" && !/^[^"]* (lies?|votes twice|refuses?)\b/.test(sentence);
+    return tinted({ text: sentence, kind: isPlain ? "plain" : kind });
+  });
+}
+
+function summaryLines(account: Account, columns: number, rows: number): readonly Line[] {
+  let sentences = summaryOf(account);
+  for (;;) {
+    const lines = sentenceLines(sentences.map(tinted), columns, rows);
+    const spare = Math.max(...sentences.map((each) => each.spare));
+    if (lines.length <= rows || sentences.length <= 1) return lines;
+    // Of the essential sentences, the last one says how it ended.
+    const dropped = spare === 0 ? 0 : sentences.findLastIndex((each) => each.spare === spare);
+    sentences = sentences.toSpliced(dropped, 1);
+  }
+}
+
+/** Says whether the panel shows the present or the past, at length and ever more briefly. */
+function remarksOf({ replay, accounts }: Playing, account: Account, step: AccountStep, isOver: boolean): readonly Line[] {
+  const isNewest = (newestIn(accounts)?.seq ?? 0) <= account.seq;
+  const { words } = account.rules;
+  const { view = null, kind } = account.acts[step.act] ?? {};
+  const where = view !== null && kind === "round" && `in ${words.view} ${viewName(view)}`;
+  const joined = (...parts: readonly (string | false)[]) => truthy(parts).join(` ${glyphs.separator} `);
+  const held = replay.isPaused && (isNewest ? "paused" : "paused; End: newest");
+  if (step.mood === "waits")
+    return [joined(`still waits in ${step.name}`, held), `waits in ${step.name}`].map((text) => [span(text, "warn")]);
+  const isOpen = outcomeOf(account).kind === "open";
+  if (isOver && !isOpen) {
+    const took = tookMs(account);
+    const finished = took === null ? "finished" : `finished in ${timeSpan(took)}`;
+    const which = isNewest ? "the last request" : "an earlier request";
+    const texts = [
+      joined(truthy([which, where]).join(", "), finished, held),
+      joined(which, finished, held),
+      joined(finished, held),
+    ];
+    return [...texts, finished].map((text) => [span(text, "dim")]);
+  }
+  const standing = isOpen ? "not finished yet" : "already finished";
+  const playing = held ? `replay ${held}` : "slow-motion replay";
+  const pace = !held && `${timeSpan(STEP_MS[replay.speed] ?? 0)} a step`;
+  const sample = replay.isSample && "a sample";
+  const texts = [
+    joined(sample, standing, playing, pace),
+    joined(sample, standing, playing),
+    joined(sample, standing, held || "replay"),
+    joined(standing, held || "replay"),
+    held || "replay",
+  ];
+  return texts.map((text) => [span(text, held ? "warn" : "strong")]);
+}

@@ -1,0 +1,204 @@
+import { counted, glyphs, printable, shorten, withoutFiller } from "@bft/cluster/base/text";
+import { distinct, range, replicaList, stakeOf, viewName } from "@bft/core";
+import {
+  type Account,
+  type AccountStep,
+  type Act,
+  answerOf,
+  answerText,
+  batchName,
+  countsProposal,
+  deceivedIn,
+  EMPTY_NAME,
+  hasFetched,
+  isNeedless,
+  isSkipped,
+  type Lie,
+  liesIn,
+  outcomeOf,
+  type Phase,
+  resultsText,
+  tallyOf,
+  toldIn,
+  versionsOf,
+} from "@bft/observe/account";
+import { slotsText } from "../../terminal/votes.js";
+import { quorumTone } from "../figure/cells.js";
+import { type Cell, cell, NO_CELL, type PhaseTable, type Role, type Station, votesCell } from "./phase-table.js";
+
+/** What the cells of one table have in common. */
+interface RequestScene {
+  readonly account: Account;
+  readonly lies: readonly Lie[];
+  readonly outcome: ReturnType<typeof outcomeOf>["kind"];
+}
+
+const NAME_WIDTHS = { long: 28, short: 14 };
+
+/** The table of a request at one step of its replay. `isOver` if the replay has come to rest there. */
+export function requestTable(account: Account, step: AccountStep, isOver: boolean): PhaseTable {
+  const scene = { account, lies: liesIn(account), outcome: outcomeOf(account).kind };
+  const act = account.acts[step.act] ?? null;
+  const hasReply = act?.kind !== "change";
+  const phaseCells = (id: number) =>
+    act === null ? account.rules.words.phases.map(() => NO_CELL) : act.phases.map((phase) => phaseCell(scene, act, phase, id));
+  const waiting = account.request === null ? NO_CELL : { ...cell("dim", "waits"), early: "waits" };
+  const rows = range(account.rules.replicas).map((id) => ({
+    id,
+    role: roleOf(scene, act, id),
+    cells: [...phaseCells(id), ...(hasReply ? [replyCell(scene, id)] : [])],
+  }));
+  return { stations: stationsOf(scene, act, step, isOver), rows, client: hasReply ? clientCell(scene) : waiting };
+}
+
+function stationsOf({ account, outcome }: RequestScene, act: Act | null, step: AccountStep, isOver: boolean): readonly Station[] {
+  const { rules, request } = account;
+  const hasWorked = (phase: Phase) =>
+    act !== null && phase.isVote
+      ? range(rules.replicas).some((id) => tallyOf(rules, act, phase, id).hasQuorum)
+      : phase.messages.length > 0;
+  const phases =
+    act?.phases.map((phase) => ({ name: phase.name, isVote: phase.isVote, isDone: hasWorked(phase) })) ??
+    rules.words.phases.map(({ name }, index) => ({ name, isVote: index > 0, isDone: false }));
+  const reply = { name: "reply", isDone: answerOf(account) !== null };
+  const all = [{ name: "request", isDone: request !== null }, ...phases, ...(act?.kind === "change" ? [] : [reply])];
+  return all.map(({ isDone, ...station }, index): Station => {
+    if (index > step.reached) return { ...station, state: "future" };
+    if (index === step.reached && step.mood === "waits") return { ...station, state: "waits" };
+    if (index === step.reached && !isOver) return { ...station, state: "now" };
+    if (index > 0 && (outcome === "diverged" || outcome === "misled")) return { ...station, state: "broken" };
+    return { ...station, state: isDone ? "done" : "passed" };
+  });
+}
+
+function roleOf({ account, lies, outcome }: RequestScene, act: Act | null, id: number): Role {
+  const { liars, rules } = account;
+  const { primary, backup } = rules.words;
+  const hasLied = lies.some(({ replica }) => replica === id);
+  if ((act?.down ?? account.down).includes(id) && !hasLied)
+    return { name: "", remark: outcome === "open" ? ["is down", "are down"] : ["was down", "were down"], tone: "bad" };
+  const inChange = (act?.collector ?? act?.leader) === id ? `next ${primary}` : "";
+  const inRound = act?.leader === id ? primary : backup;
+  const hasLeader = act?.kind === "round" && act.leader !== null;
+  const name = hasLeader ? inRound : inChange;
+  if (liars.has(id)) return { name, remark: hasLied ? ["lies", "lie"] : ["liar", "liars"], tone: "lying" };
+  const isDeceived = act !== null && deceivedIn(account, act).includes(id);
+  return isDeceived ? { name: "", remark: ["is deceived", "are deceived"], tone: "warn" } : { name, tone: "plain" };
+}
+
+/** A proposal's name for a cell, at length and briefly. */
+function namesOf(account: Account, digest: string | null): readonly [long: string, short: string] {
+  const name = withoutFiller(printable(batchName(account, digest)));
+  return [shorten(name, NAME_WIDTHS.long), shorten(name.replace(/^an? /, ""), NAME_WIDTHS.short)];
+}
+
+function phaseCell(scene: RequestScene, act: Act, phase: Phase, id: number): Cell {
+  const lied = lieCell(scene, act, phase, id);
+  if (lied !== null) return lied;
+  const received = phase.messages.filter(({ to }) => to === id);
+  const hasSent = phase.messages.some(({ from }) => from === id);
+  const hasArrived = received.some(({ fate }) => fate !== "sent" && fate !== "lost");
+  if (act.down.includes(id) && !hasArrived && !hasSent) return NO_CELL;
+  // In a view change, only the next leader's count decides.
+  const isCounting = phase.isVote && received.length > 0 && (act.collector ?? id) === id;
+  if (isCounting) return tallyCell(scene, act, phase, id);
+  if (act.kind === "change") return changeCell(scene, act, phase, id);
+  if (!phase.isVote) return proposalCell(scene, act, phase, id);
+  const [vote] = versionsOf(phase, id);
+  if (vote === undefined) return cell("dim", "no vote");
+  const [long, short] =
+    vote.to.length === 1 ? [`sends its vote to ${replicaList(vote.to)}`, `vote to ${replicaList(vote.to)}`] : [];
+  return cell("plain", long ?? "votes", short ?? "votes", "votes");
+}
+
+function lieCell({ account, lies }: RequestScene, act: Act, phase: Phase, id: number): Cell | null {
+  const lieIn = (of?: Phase) => lies.find((each) => each.kind !== "false-reply" && each.phase === of && each.replica === id);
+  const proposalLie = countsProposal(account, act, phase) ? lieIn(act.phases[0]) : undefined;
+  const lie = lieIn(phase) ?? (proposalLie?.kind === "two-faced" ? proposalLie : undefined);
+  if (lie === undefined || lie.kind === "false-reply") return null;
+  if (lie.kind === "refused") return cell("lying", `sends an invalid ${phase.name}`, "is refused");
+  if (lie.kind === "unfounded") return cell("lying", `votes for ${namesOf(account, lie.says)[0]}`, "false vote");
+  const { length } = lie.versions;
+  if (!phase.isVote)
+    return cell("lying", `sends ${length} different proposals`, length > 2 ? `${length} proposals` : "two proposals");
+  return length > 2 ? cell("lying", `votes ${length} times`) : cell("lying", "votes for both", "votes for both", "votes twice");
+}
+
+function proposalCell({ account, lies }: RequestScene, act: Act, phase: Phase, id: number): Cell {
+  const told = toldIn(act, id);
+  if (told === null) {
+    const fate = phase.messages.find(({ to }) => to === id)?.fate;
+    if (fate === "refused") return cell("warn", "refuses it");
+    if (fate === "late") return cell("dim", "gets it too late", "too late");
+    return phase.messages.length === 0 ? NO_CELL : cell("warn", "gets nothing");
+  }
+  const [long, short] = namesOf(account, told);
+  if (versionsOf(phase, id).length > 0 || act.leader === id) return cell("plain", `proposes ${long}`, "proposes it");
+  const isSplit = lies.some((lie) => lie.kind === "two-faced" && lie.phase === phase);
+  return cell(isSplit && told !== account.batches[0]?.digest ? "lying" : "plain", `gets ${long}`, short);
+}
+
+function tallyCell({ account }: RequestScene, act: Act, phase: Phase, id: number): Cell {
+  const { rules, executions } = account;
+  const { voters, hasQuorum } = tallyOf(rules, act, phase, id);
+  const have = stakeOf(rules, voters);
+  if (!hasQuorum && isNeedless(account, act, phase, id)) return cell("dim", "not needed");
+  const votes = votesCell(rules, have, quorumTone(account));
+  // A replica can learn the decision from the others. It then lacks votes, but doesn't wait for them.
+  const isLastRound = act === account.acts.at(-1) && !deceivedIn(account, act).includes(id);
+  const hasLearned = !hasQuorum && isLastRound && executions.some(({ replica }) => replica === id);
+  return hasLearned ? { ...votes, ...cell("dim", rules.stakes ? `stake ${have}` : counted(have, "vote")) } : votes;
+}
+
+function changeCell({ account }: RequestScene, act: Act, phase: Phase, id: number): Cell {
+  const view = act.view === null ? null : `${account.rules.words.view} ${viewName(act.view)}`;
+  const hasSent = phase.messages.some(({ from }) => from === id);
+  const isElection = act.phases[1]?.isVote === true;
+  if (phase === act.phases[0]) {
+    if (!hasSent) return NO_CELL;
+    if (view === null) return cell("warn", "times out");
+    return isElection ? cell("warn", "asks for votes") : cell("warn", `asks for ${view}`);
+  }
+  if (isElection) return hasSent ? cell("plain", "votes") : cell("dim", "no vote");
+  if (hasSent) return cell("plain", `begins ${view}`);
+  return act.entered.includes(id) ? cell("plain", `enters ${view}`) : NO_CELL;
+}
+
+function replyCell({ account, lies, outcome }: RequestScene, id: number): Cell {
+  const { executions, replies, down, liars } = account;
+  const falseReply = lies.find((lie) => lie.kind === "false-reply" && lie.replica === id);
+  if (falseReply?.kind === "false-reply")
+    return cell("lying", `falsely replies ${printable(answerText(falseReply.results))}`, "false reply");
+  if (outcome === "diverged" && liars.has(id)) {
+    const reply = replies.find(({ replica }) => replica === id);
+    return reply === undefined ? NO_CELL : cell("lying", `replies ${printable(answerText(reply.results))}`);
+  }
+  const execution = executions.find(({ replica }) => replica === id);
+  if (execution === undefined) return down.includes(id) ? NO_CELL : cell("dim", "has not executed it", "not yet");
+  if (down.includes(id)) return cell("dim", "executes it after its restart", "catches up");
+  const [long, short] = namesOf(account, execution.digest);
+  if (isSkipped(account, execution)) return cell(outcome === "diverged" ? "bad" : "plain", "skips it as a repeat", "skips it");
+  if (outcome === "diverged")
+    return cell("bad", `executes ${long}`, long === EMPTY_NAME ? "executes nothing" : `executes ${short}`);
+  if (hasFetched(account, execution)) return cell("good", `fetches and executes ${long}`, "fetches it");
+  return cell("good", `executes ${long}`, "executes it");
+}
+
+function clientCell({ account, outcome }: RequestScene): Cell {
+  const { rules, request, replies } = account;
+  if (request === null) return NO_CELL;
+  const slots = (have: number) => (rules.stakes ? "" : slotsText(have, rules.answers));
+  const early = slots(0).trimEnd();
+  const answer = answerOf(account);
+  if (answer !== null) {
+    const accepts = `accepts ${printable(answerText(answer.results))}`;
+    const enough = rules.stakes ? `replies with stake ${rules.answers}` : counted(rules.answers, "reply", "matching replies");
+    const tone = outcome === "diverged" || outcome === "misled" ? "bad" : "good";
+    return { ...cell(tone, `${slots(rules.answers)}${enough}: ${accepts}`, `${accepts} ${glyphs.enough}`), early };
+  }
+  const sendersOf = (text: string) => replies.flatMap(({ replica, results }) => (resultsText(results) === text ? replica : []));
+  const texts = distinct(replies.map(({ results }) => resultsText(results)));
+  const most = Math.max(0, ...texts.map((text) => stakeOf(rules, sendersOf(text))));
+  if (most < rules.answers) return { ...cell("warn", `${slots(most)}${most} of ${rules.answers} needed replies`), early };
+  return cell("warn", request.answer === null ? "has no answer" : "has its answer from elsewhere");
+}

@@ -1,0 +1,31 @@
+import { Box } from "ink";
+import { span } from "../../terminal/line.js";
+import { Figure, figureRows } from "../figure/figure.js";
+import { Numbers } from "./numbers.js";
+import { Heading, type Height, section } from "./parts.js";
+
+/** From this width on, the list of numbers stands beside the figure. */
+const SIDE_BY_SIDE_FROM = 180;
+const LIST_WIDTH_MIN = 76;
+
+/** The matrix of who voted for what gets its rows first, and the list of the latest numbers the others. */
+export const VotesPage = section<Height>(({ cluster, size, accounts }, { rows }) => {
+  if (size.columns >= SIDE_BY_SIDE_FROM) {
+    const listWidth = Math.max(LIST_WIDTH_MIN, Math.floor(size.columns * 0.42));
+    return (
+      <Box flexShrink={0} columnGap={2}>
+        <Figure rows={rows} columns={size.columns - listWidth - 2} />
+        <Numbers rows={rows} columns={listWidth} />
+      </Box>
+    );
+  }
+  const figure = Math.min(rows, figureRows(cluster.replicas.length, size.columns, accounts));
+  const list = accounts.length === 0 ? 0 : rows - figure;
+  return (
+    <>
+      <Figure rows={figure} columns={size.columns} />
+      {list > 4 && <Heading left={[span("── latest requests ", "dim")]} />}
+      <Numbers rows={list > 4 ? list - 1 : list} columns={size.columns} />
+    </>
+  );
+});

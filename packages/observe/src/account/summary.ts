@@ -1,0 +1,113 @@
+import { amountText, ascending, capital, listed, moreThanFaulty, replicaList, replicasDo, truthy, without } from "@bft/core";
+import { type Account, type Act, answerOf, correctExecutions, isSkipped, toldIn } from "./account.js";
+import { chainOf, chainText } from "./chain.js";
+import { type Lie, liesIn, outcomeOf } from "./lies.js";
+import { decidedByText, shownRound } from "./proof.js";
+import { answerText, batchText, type Finding, findingsOf, lieText, winnersIn } from "./words.js";
+
+/** One sentence of a summary. */
+export interface SummarySentence {
+  readonly text: string;
+  readonly kind: Finding["kind"] | "plain";
+  /** If there is no room for all sentences, those with the highest number go first. */
+  readonly spare: 0 | 1 | 2 | 3;
+}
+
+const plain = (text: string | false | null, spare: SummarySentence["spare"]): SummarySentence | false =>
+  !!text && { text, kind: "plain", spare };
+
+/** The whole story of a decided number, for a reader who hasn't watched its replay. */
+export function summaryOf(account: Account): readonly SummarySentence[] {
+  const lies = liesIn(account);
+  const findings = findingsOf(account);
+  if (lies.length > 0 || findings.some(({ kind }) => kind === "broken")) return lieSummary(account, lies, findings);
+  const round = shownRound(account);
+  return truthy([
+    plain(round !== undefined && proposalText(account, round), 1),
+    plain(round !== undefined && decisionText(account, round), 1),
+    plain(executedText(account), 0),
+    plain(caughtUpText(account), 2),
+    plain(acceptedText(account), 1),
+    ...findings.map(({ text, kind }) => ({ text, kind, spare: 3 }) as const),
+  ]);
+}
+
+function proposalText(account: Account, round: Act): string | false {
+  const { acts, rules } = account;
+  const { leader } = round;
+  if (leader === null) return false;
+  const change = acts.slice(0, acts.indexOf(round)).findLast(({ kind }) => kind === "change");
+  const cause = change?.view === null ? "timeout" : rules.words.viewChange;
+  const after = change === undefined ? "" : `after ${/^[aeiou]/.test(cause) ? "an" : "a"} ${cause}, `;
+  return capital(`${after}replica ${leader}, the ${rules.words.primary}, proposed ${batchText(account, toldIn(round, leader))}.`);
+}
+
+function decisionText(account: Account, round: Act): string | false {
+  const { rules } = account;
+  const chain = chainOf(account);
+  if (chain !== null) return chainText(account, chain);
+  const votes = round.phases.filter(({ isVote }) => isVote);
+  const proposed = round.leader === null ? null : toldIn(round, round.leader);
+  const hasQuorums = votes.every((phase) => winnersIn(account, round, phase).has(proposed));
+  const decidedBy = decidedByText(account);
+  if (decidedBy !== null && (!hasQuorums || rules.fastPath !== undefined)) return `It was ${decidedBy}.`;
+  const where = votes.length > 1 ? ` ${listed(votes.map(({ name }) => `in ${name}`))}` : "";
+  return hasQuorums && `It got the ${amountText(rules, rules.quorum, "matching votes")} (a quorum) that it needs${where}.`;
+}
+
+function executedText(account: Account): string | false {
+  const executions = correctExecutions(account).filter(({ replica }) => !account.down.includes(replica));
+  const who = capital(replicaList(ascending(executions.map(({ replica }) => replica))));
+  const name = batchText(account, executions[0]?.digest ?? null);
+  const isRepeat = executions.every((execution) => isSkipped(account, execution));
+  return executions.length > 0 && (isRepeat ? `${who} skipped ${name} as a repeat.` : `${who} executed ${name}.`);
+}
+
+function caughtUpText(account: Account): string | false {
+  const ids = account.down.filter((id) => account.executions.some(({ replica }) => replica === id));
+  return ids.length > 0 && `${capital(replicaList(ids))} caught up after a restart.`;
+}
+
+function acceptedText(account: Account): string | false {
+  const { rules } = account;
+  const answer = answerOf(account);
+  if (answer === null) return false;
+  const accepted = `The client accepted ${answerText(answer.results)}`;
+  if (rules.answers <= 1) return `${accepted} from the first reply.`;
+  const isAboveLiars = rules.toleratesLies && rules.stakes === undefined && rules.answers === moreThanFaulty(rules);
+  const why = isAboveLiars ? `, as ${rules.faults} ${rules.faults === 1 ? "replica" : "replicas"} might lie` : "";
+  return `${accepted} after ${amountText(rules, rules.answers, "matching replies")}${why}.`;
+}
+
+/** Tells one lie in full, because the other liars mostly back it. */
+function lieSummary(account: Account, lies: readonly Lie[], findings: readonly Finding[]): readonly SummarySentence[] {
+  const [first] = lies;
+  const isBroken = findings.some(({ kind }) => kind === "broken");
+  const endings = findings.flatMap(({ kind, text, why }): SummarySentence[] => {
+    if (kind === "lied") return [];
+    if (kind === "deceived") return [{ kind, text, spare: isBroken ? 3 : 1 }];
+    if (why === undefined) return [{ kind, text, spare: kind === "hint" ? 1 : 0 }];
+    return [
+      { kind, text: text.slice(0, -why.length).trimEnd(), spare: 0 },
+      { kind, text: why, spare: 2 },
+    ];
+  });
+  const helpers = first === undefined ? false : helpersText(account, first, lies);
+  return truthy<SummarySentence>([
+    first !== undefined && { kind: "lied", text: lieText(account, first), spare: 0 },
+    helpers !== false && { kind: "lied", text: helpers, spare: 1 },
+    ...endings,
+  ]);
+}
+
+function helpersText(account: Account, first: Lie, lies: readonly Lie[]): string | false {
+  const ids = without(ascending(new Set(lies.map(({ replica }) => replica))), first.replica);
+  if (ids.length === 0) return false;
+  const too = `${capital(replicasDo(ids, "lie"))} too`;
+  if (first.kind !== "two-faced" || outcomeOf(account).kind !== "diverged") return `${too}.`;
+  const votes = first.act.phases[1];
+  const votesTwice = (id: number) => lies.some((lie) => lie.kind === "two-faced" && lie.replica === id && lie.phase === votes);
+  if (votes === undefined || !ids.every(votesTwice) || winnersIn(account, first.act, votes).size !== 2) return `${too}.`;
+  const quorum = amountText(account.rules, account.rules.quorum, "votes");
+  return `${too}, and ${ids.length === 1 ? "votes" : "vote"} for both, so both get a quorum of ${quorum}.`;
+}
