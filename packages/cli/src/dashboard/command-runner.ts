@@ -68,8 +68,10 @@ export function commandRunner(cluster: AnyCluster, onAction: (action: DashboardA
   async function submit(operation: string): Promise<void> {
     const late = setTimeout(() => note(`${operation} has no answer yet`, "warn"), LATE_MS);
     const outcome = await send(operation).finally(() => clearTimeout(late));
-    if ("verdict" in outcome)
-      return note(`instance ${outcome.instance}: ${verdictText(outcome)}`, INSTANCE_TONES[outcome.verdict.kind]);
+    if ("verdict" in outcome) {
+      const { instance, verdict } = outcome;
+      return note(`instance ${instance}: ${verdictText(outcome)}`, INSTANCE_TONES[verdict.kind], { kind: "instance", instance });
+    }
     const tone = outcome.results.every(({ ok }) => ok) ? "plain" : "warn";
     if (!("agreed" in outcome)) return note(receiptText(outcome), tone);
     const fact = outcome.ordered ? ({ kind: "answer", seq: outcome.seq } as const) : undefined;

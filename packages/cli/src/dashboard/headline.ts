@@ -88,7 +88,8 @@ function sentence(text: string): Span {
   return span(`${capital(typed)}${endsInCommand ? "" : "."}`);
 }
 
-function verdictWords(cluster: ClusterModel, { kind, headline, why }: Verdict): VerdictWords {
+function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
+  const { kind, headline, why } = verdict;
   const { facts, replicas } = cluster;
   const words = (bar: string, ...texts: readonly (string | null | false | undefined)[]) => ({
     bar,
@@ -100,7 +101,8 @@ function verdictWords(cluster: ClusterModel, { kind, headline, why }: Verdict): 
     const works = `the cluster works${facts.hasNodes ? "" : ", and no replica is faulty"}`;
     return words(headline, why === null ? works : why);
   }
-  if (kind === "serves" && !isClassic) return words("SERVES", `works, although ${faults ?? why}`, marginText(cluster));
+  if (kind === "serves" && isClassic) return words(headline, faults, marginText(cluster));
+  if (kind === "serves") return words("SERVES", `works, although ${faults ?? why}`, marginText(cluster));
   const fork = kind === "diverged" ? divergence(replicas) : null;
   if (fork !== null) {
     const forked = `a fork at ${wordsOf(facts.protocol).seq} ${fork.seq}: honest replicas ${listed(fork.replicas)} executed different things`;
@@ -109,14 +111,13 @@ function verdictWords(cluster: ClusterModel, { kind, headline, why }: Verdict): 
   if (kind === "beyond" && !isClassic && !facts.hasNodes)
     return words("BEYOND THE LIMIT", excessText(cluster), "honest replicas could execute different things (a fork)");
   const [bar = "", ...rest] = headline.split(": ");
-  const isTroubled = kind === "stalled" || kind === "waits" || kind === "unknown";
-  const isStarting = bar === "STARTING" || bar === "STOPPED";
-  const margin = isTroubled && !isStarting && faults !== null && marginText(cluster);
+  const what = rest.join(": ").replace(/^(\d+ of \d+) up, quorum (\d+)$/, "only $1 replicas are up, but a quorum is $2");
+  const isAboutFaults = kind !== "diverged" && bar !== "STARTING" && bar !== "STOPPED" && verdict.up > 0;
+  // The verdict of nodes, and one about the primary, already name the faults.
+  const namesFaults = facts.hasNodes === true || / is (down|paused|cut off|out of reach)$/.test(what) || isClassic;
+  const more = isAboutFaults ? [!namesFaults && faults, kind === "waits" && marginText(cluster)] : [];
   // A command comes last, so that people can copy it.
-  const hasCommand = why?.includes("bft ") === true;
-  const isNamed = `${headline} ${why}`.includes(" is ") || facts.hasNodes;
-  const named = isTroubled && !isStarting && !isNamed && faults;
-  return words(bar, rest.join(": "), !hasCommand && why, named, margin, hasCommand && why);
+  return why?.includes("bft ") ? words(bar, what, ...more, why) : words(bar, what, why, ...more);
 }
 
 /** Such as `replica 0 is down and replica 1 lies`. Null without faults. */

@@ -150,6 +150,8 @@ function factIn(event: ReplicaEvent["event"]): { readonly fact?: FeedFact } {
       return { fact: { kind: "link-fault", to: event.replicas, words: event.fault && faultWords(event.fault) } };
     case "behaviour":
       return { fact: { kind: "behaviour", behaviour: event.behaviour } };
+    case "output":
+      return { fact: { kind: "instance", instance: event.instance } };
     case "checkpoint-stable":
     case "refused":
       return { fact: { kind: "detail" } };
@@ -167,7 +169,9 @@ function append(feed: Feed, entry: FeedEntry): Feed {
 /** Drops the oldest entry that can be spared. The entries about the latest view stay, because they say why it began. */
 function trimmed(entries: readonly FeedEntry[]): readonly FeedEntry[] {
   if (entries.length <= ENTRIES_MAX) return entries;
-  const routine = entries.filter(({ executed, fact }) => executed !== null || fact?.kind === "detail");
+  const routine = entries.filter(
+    ({ executed, fact }) => executed !== null || fact?.kind === "detail" || fact?.kind === "instance",
+  );
   const latest = Math.max(...entries.map(({ fact }) => (fact?.kind === "enters-view" ? fact.view : 0)));
   const isOfLatest = ({ fact }: FeedEntry) => fact !== undefined && "view" in fact && fact.view === latest;
   const oldest = routine.length > ROUTINE_MAX ? routine[0] : (entries.find((entry) => !isOfLatest(entry)) ?? entries[0]);

@@ -95,6 +95,8 @@ export type FeedFact = Readonly<
   | { kind: "proof"; accused: number; message: string; seq: number | null }
   /** The answer to an operation that the user has typed. */
   | { kind: "answer"; seq: number }
+  /** An instance of a classic has had an output, or has ended. */
+  | { kind: "instance"; instance: number }
   /** Too minor for the history. */
   | { kind: "detail" }
 >;

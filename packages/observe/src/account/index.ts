@@ -10,7 +10,7 @@ export { decidedByText, isNeedless, proofName, proofSize, shownRound } from "./p
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { type Rules, rulesOf } from "./rules.js";
 export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";
-export { type SummarySentence, summaryOf } from "./summary.js";
+export { changeName, type SummarySentence, summaryOf } from "./summary.js";
 export {
   answerText,
   batchName,

@@ -32,13 +32,18 @@ export function summaryOf(account: Account): readonly SummarySentence[] {
   ]);
 }
 
+/** Such as `a view change` or `an election`. Of a one-file protocol, traces show only that replicas timed out. */
+export function changeName({ rules }: Account, { view }: Act): string {
+  const name = view === null ? "timeout" : rules.words.viewChange;
+  return `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`;
+}
+
 function proposalText(account: Account, round: Act): string | false {
   const { acts, rules } = account;
   const { leader } = round;
   if (leader === null) return false;
   const change = acts.slice(0, acts.indexOf(round)).findLast(({ kind }) => kind === "change");
-  const cause = change?.view === null ? "timeout" : rules.words.viewChange;
-  const after = change === undefined ? "" : `after ${/^[aeiou]/.test(cause) ? "an" : "a"} ${cause}, `;
+  const after = change === undefined ? "" : `after ${changeName(account, change)}, `;
   return capital(`${after}replica ${leader}, the ${rules.words.primary}, proposed ${batchText(account, toldIn(round, leader))}.`);
 }
 

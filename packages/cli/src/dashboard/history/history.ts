@@ -14,7 +14,7 @@ import type { DashboardState } from "../state.js";
 import { promptFor } from "../typing.js";
 import { eventItems, proofItems } from "./events.js";
 import type { HistoryItem } from "./item.js";
-import { requestItems, showsAnswer } from "./requests.js";
+import { instanceItems, requestItems, showsAnswer } from "./requests.js";
 import { viewItems } from "./views.js";
 
 /** From this width on, each item begins with its time. */
@@ -29,7 +29,14 @@ export function historyItems(state: DashboardState, count: number, columns: numb
     const request = requests.find((each) => each.seq === seq);
     return { ...proof, atMs: Math.max(proof.atMs ?? 0, request?.atMs ?? 0) };
   });
-  const all = [...viewItems(state), ...requests, ...proofs, ...eventItems(state), ...answerItems(state)];
+  const all = [
+    ...viewItems(state),
+    ...requests,
+    ...instanceItems(state, count),
+    ...proofs,
+    ...eventItems(state),
+    ...answerItems(state),
+  ];
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
 }
 

@@ -1,9 +1,22 @@
 import { counted, plural, printable, replicasNamed, shorten, timeSpan, widthOf, withoutFiller } from "@bft/cluster/base/text";
+import { verdictText } from "@bft/cluster/classic/words";
 import { isDag } from "@bft/cluster/model/dag";
 import type { ExecutedRange, FeedEntry } from "@bft/cluster/model/model";
 import { distinct, getOrCreate, truthy } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { type Account, answerOf, correctExecutions, liesIn, outcomeOf, resultsText, stepsOf, tookMs } from "@bft/observe/account";
+import {
+  type Account,
+  answerOf,
+  changeName,
+  correctExecutions,
+  isSkipped,
+  liesIn,
+  outcomeOf,
+  resultsText,
+  stepsOf,
+  tookMs,
+} from "@bft/observe/account";
+import { INSTANCE_TONES } from "../../terminal/instance.js";
 import { lineWidth, type Span, span } from "../../terminal/line.js";
 import { subjectOf } from "../figure/figure.js";
 import { hasChange, isAftermath, playable } from "../figure/replay.js";
@@ -48,6 +61,17 @@ export function requestItems(state: DashboardState, count: number, columns: numb
     return [...before, accountItem(account, timeOf(account), columns)];
   });
   return [...untold.map((range) => rangeItem(state, range)), ...items].sort((a, b) => (a.seq ?? 0) - (b.seq ?? 0));
+}
+
+/** With a classic: the latest `count` instances with their verdicts. */
+export function instanceItems({ cluster, instances }: DashboardState, count: number): readonly HistoryItem[] {
+  return instances.slice(-count).flatMap((run): HistoryItem[] => {
+    const entry = cluster.feed.entries.find(({ fact }) => fact?.kind === "instance" && fact.instance === run.instance);
+    if (entry === undefined) return [];
+    const { kind } = run.verdict;
+    const words = [span("instance ", "dim"), span(`${run.instance}  `, "strong"), span(verdictText(run), INSTANCE_TONES[kind])];
+    return [{ atMs: entry.atMs, sentences: [words], weight: kind === "holds" ? "routine" : "event" }];
+  });
 }
 
 /** Numbers without an account, such as those from before the dashboard was opened. */
@@ -97,6 +121,8 @@ function clausesOf(account: Account): Clauses {
     };
   if (kind === "open")
     return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
+  if (correctExecutions(account).every((execution) => isSkipped(account, execution)))
+    return { result: [subject, span(", skipped as a repeat", "dim")], more: [], isRoutine: true };
   const answer = answerOf(account);
   const value = answer === null ? null : shorten(printable(resultsText(answer.results)), RESULT_WIDTH);
   if (kind === "misled") return notable([span(` → ${value}: the client accepted a wrong answer`, "bad")]);
@@ -106,11 +132,12 @@ function clausesOf(account: Account): Clauses {
   const liars = distinct(liesIn(account).map(({ replica }) => replica));
   const executors = distinct(executions.map(({ replica }) => replica)).length;
   const by = executors === rules.replicas ? `all ${executors} replicas` : counted(executors, "replica");
-  const isRoutine = liars.length === 0 && !hasChange(account);
+  const change = account.acts.findLast((act) => act.kind === "change");
+  const isRoutine = liars.length === 0 && change === undefined;
   const more = truthy([
     took !== null && span(` in ${timeSpan(took)}`),
     liars.length > 0 && span(`although ${replicasNamed(liars)} lied`, "lying"),
-    hasChange(account) && span("after a timeout", "warn"),
+    change !== undefined && span(`after ${changeName(account, change)}`, "warn"),
     down.length > 0 && span(`without ${replicasNamed(down)}`),
     isRoutine && down.length === 0 && span(`${value === null ? "" : "executed"} by ${by}`),
   ]);

@@ -89,7 +89,8 @@ function viewTexts(
   const reason = because === null ? null : reasonText(because);
   if (primary === null) return [`${capital(replicasNamed(askers))} asked for ${name}: ${reason}.`];
   const title = capital(words.viewChange);
-  const why = reason ?? "the records no longer tell why";
+  const isFirst = view === 1 && /^no leader was elected/.test(because ?? "");
+  const why = isFirst ? "the new cluster had no leader" : (reason ?? "the records no longer tell why");
   if (trustsLeader(facts.protocol))
     return [`${title}: ${why}.`, `Replica ${primary} got a quorum of votes, and became the ${words.primary} of ${name}.`];
   const former = leaderOf(facts.protocol, view - 1, replicas.length);
@@ -100,14 +101,16 @@ function viewTexts(
 /** The replicas of a one-file protocol report no view changes, so the account of a number must tell its timeout. */
 export function timeoutText(account: Account): string | null {
   const { acts, rules, seq } = account;
-  const change = acts.findLast(({ kind }) => kind === "change");
-  if (change?.phases[0] === undefined || !usesRuntime(rules.protocol) || isDag(rules.protocol)) return null;
-  const { primary } = rules.words;
   const round = shownRound(account);
-  const isLater = round !== undefined && acts.indexOf(round) > acts.indexOf(change) && round.leader !== null;
-  const gaveUp = replicasNamed(sendersIn(change.phases[0]));
+  const changes = acts.filter(({ kind }) => kind === "change");
+  const before = changes.findLast((act) => round !== undefined && acts.indexOf(act) < acts.indexOf(round));
+  const asking = (before ?? changes.at(-1))?.phases[0];
+  if (asking === undefined || !usesRuntime(rules.protocol) || isDag(rules.protocol)) return null;
+  const { words } = rules;
+  const leader = before === undefined ? null : (round?.leader ?? null);
   return truthy([
-    `Timeout: ${rules.words.seq} ${seq} was not decided in time, so ${gaveUp} sent "${change.phases[0].name}".`,
-    isLater && `Replica ${round.leader} was the ${primary} of ${rules.words.view} ${viewName(round.view ?? 0)}.`,
+    `${capital(replicasNamed(sendersIn(asking)))} timed out, because ${words.seq} ${seq} was not decided in time.`,
+    leader !== null &&
+      `Then it was replica ${leader}'s turn, as the ${words.primary} of ${words.view} ${viewName(round?.view ?? 0)}.`,
   ]).join(" ");
 }

@@ -1,6 +1,6 @@
 import { currentPrimary, isLying, type Observation } from "@bft/cluster/model/model";
 import { amountText } from "@bft/core";
-import { wordsOf } from "@bft/core/protocols";
+import { trustsLeader, wordsOf } from "@bft/core/protocols";
 import { span } from "../../terminal/line.js";
 import { obstacleText } from "../figure/figure.js";
 import type { DashboardState } from "../state.js";
@@ -25,9 +25,10 @@ export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
   const slots = { ...empty, ...cell("dim", empty.early ?? "") };
   const names = ["request", ...words.phases.map(({ name }) => name), "reply"];
   const stations = names.map((name): Station => ({ name, state: "future" }));
+  // With one phase of votes, a single replica collects them. Only a protocol without lies is known to take the leader.
+  const isCounting = (replica: Observation) => words.phases.length > 2 || (trustsLeader(facts.protocol) && replica === primary);
   const rows = replicas.map((replica) => {
-    // Without lies, only the leader counts votes.
-    const counts = replica.process !== "down" && (words.phases.length > 2 || replica === primary);
+    const counts = replica.process !== "down" && isCounting(replica);
     return {
       id: replica.id,
       role: roleOf(replica),
@@ -36,7 +37,7 @@ export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
   });
   const quorum = amountText(facts, facts.quorum, "matching votes");
   const rule = `The ${words.primary} gives each request its ${words.seq}, and proposes it. It then needs ${quorum} (a quorum).`;
-  const legend = empty.early ? `Each circle fills with one vote.` : "";
+  const legend = empty.early && replicas.some(isCounting) ? "Each circle fills with one vote." : "";
   const text = flowed(
     [span(`${rule} ${legend}`.trimEnd()), span(" The next request is replayed here in slow motion.", "dim")],
     room.columns,

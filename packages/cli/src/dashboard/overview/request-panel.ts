@@ -132,7 +132,7 @@ function remarksOf({ replay, accounts }: Playing, account: Account, step: Accoun
   if (isOver && !isOpen) {
     const took = tookMs(account);
     const finished = took === null ? "finished" : `finished in ${timeSpan(took)}`;
-    const which = isNewest ? "the last request" : "an earlier request";
+    const which = `${isNewest ? "the last" : "an earlier"} ${account.request === null ? "proposal" : "request"}`;
     const texts = [
       joined(truthy([which, where]).join(", "), finished, held),
       joined(which, finished, held),
