@@ -32,7 +32,7 @@ describe("what the commands say about one request in a real cluster @long", () =
     await lab.ok("kill", "2");
     await lab.run("byzantine", "0");
     await lab.run("submit", "get x", "--timeout", "3s");
-    const lie = 'Replica 0 lies: it proposes "get x" to replica 1, but an empty batch to replica 3.';
+    const lie = 'Replica 0 lies: it proposes "get x" to replica 1, but an empty proposal to replica 3.';
     await untilSaid(lie, "explain", "2");
     await untilSaid(lie, "trace", "--seq", "2");
   });

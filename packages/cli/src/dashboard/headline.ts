@@ -33,6 +33,7 @@ export function titleLine(cluster: ClusterModel, columns: number): Line {
     [...name, ...size, ...extras, between, span(facts.dir, "dim")],
     [...name, ...size, ...extras],
     [...name, ...size],
+    [...name, between, span(`tolerates ${toleratedText(facts)}`)],
     name,
   ];
   // The folder matters only if it isn't the usual one.
@@ -40,15 +41,23 @@ export function titleLine(cluster: ClusterModel, columns: number): Line {
   return fitLine([...left, span(" ".repeat(Math.max(1, columns - lineWidth([...left, ...right])))), ...right], columns);
 }
 
-function amountOf({ stakes }: ClusterFacts, held: number, thing: string, things?: string): string {
-  if (stakes === undefined) return counted(held, thing, things);
-  return `${things ?? `${thing}s`} with ${Math.floor((1000 * held) / sum(stakes, Number)) / 10}% of the stake`;
+const KINDS = {
+  fault: ["faults", "faulty"],
+  liar: ["liars", "lying"],
+  crash: ["crashes", "crashed"],
+} as const;
+
+/** Such as `2 faults`, `1 more crash`, or `25% faulty stake`. */
+function amountOf({ stakes }: ClusterFacts, held: number, kind: keyof typeof KINDS, more = ""): string {
+  const [many, adjective] = KINDS[kind];
+  if (stakes === undefined) return counted(held, more + kind, more + many);
+  return `${Math.floor((1000 * held) / sum(stakes, Number)) / 10}% ${more}${adjective} stake`;
 }
 
 function toleratedText(facts: ClusterFacts): string {
   const { faults, crashes = 0 } = facts;
-  if (crashes > 0) return `${amountOf(facts, faults, "liar")} and ${amountOf(facts, crashes, "crash", "crashes")}`;
-  return believesLeader(facts) ? amountOf(facts, faults, "crash", "crashes") : amountOf(facts, faults, "fault");
+  if (crashes > 0) return `${amountOf(facts, faults, "liar")} and ${amountOf(facts, crashes, "crash")}`;
+  return amountOf(facts, faults, believesLeader(facts) ? "crash" : "fault");
 }
 
 function believesLeader({ hasNodes, protocol }: ClusterFacts): boolean {
@@ -140,16 +149,14 @@ export function faultyStakeIn(cluster: ClusterModel): number {
     : missingStake(facts, facts.addresses.length, nodeFaults(nodes, facts).keys());
 }
 
-/** How far the faults are from what the cluster tolerates. */
+/** How many more faults the cluster tolerates. Null without any, and with too many. */
 function marginText(cluster: ClusterModel): string | null {
   const { facts } = cluster;
   const faulty = faultyStakeIn(cluster);
   const left = mostMissing(facts) - faulty;
-  if (faulty === 0) return null;
-  if (left < 0) return `${amountOf(facts, faulty, "fault")} are too many`;
+  if (faulty === 0 || left < 0) return null;
   if (left === 0) return "one more fault would be too many";
-  const [thing, things] = facts.crashes ? ["more crash", "more crashes"] : ["more fault", "more faults"];
-  return `it tolerates ${amountOf(facts, left, thing, things)}`;
+  return `it tolerates ${amountOf(facts, left, facts.crashes || believesLeader(facts) ? "crash" : "fault", "more ")}`;
 }
 
 /** Null unless more replicas lie than the protocol tolerates. */

@@ -14,19 +14,19 @@ export interface Place {
 
 const IDS = "[Rr]eplicas? (\\d+(?:(?:, | and | to )\\d+)*)";
 const QUOTED = '(?:two copies of )?"[^"]*"(?: then "[^"]*"| and \\d+ more)?';
-const UNQUOTED = "(?:made-up batch|batch of unknown content|null request|no-op|empty batch)";
+const UNQUOTED = "(?:made-up proposal|proposal of unknown content|empty proposal)";
 const NAME = `((?:(?:another )?${QUOTED}|(?:an?|another) ${UNQUOTED})(?: \\(\\d+\\))?)`;
 const SEQ = "(?:[Ss]equence number|[Ii]ndex|[Ii]nstance|[Hh]eight)";
 const VALUE = '"?([^"]*)"?';
 
-function idsIn(text: string): number[] {
+export function idsIn(text: string): number[] {
   return text.split(/, | and /).flatMap((part) => {
     const [first = 0, last = first] = part.split(" to ").map(Number);
     return range(last - first + 1, first);
   });
 }
 
-const pattern = (text: string, flags = "") =>
+export const pattern = (text: string, flags = "") =>
   new RegExp(text.replaceAll("IDS", IDS).replaceAll("NAME", NAME).replaceAll("SEQ", SEQ).replaceAll("VALUE", VALUE), flags);
 const parts = (text: string, each: string) =>
   [...text.matchAll(pattern(each, "g"))].map((match) => match.slice(1) as [string, string, string]);
@@ -136,6 +136,8 @@ const CLAIMS: readonly Claim[] = [
   [
     "(.* gets? \\d+ \\w+ for .*): (?:a quorum|two quorums)",
     ({ truth, view, place, quorum }, text) =>
+      // A replica gets only two prepares, because the third vote is the pre-prepare.
+      !(truth.run.protocol === "pbft" && text.includes(" prepares ")) &&
       parts(text, "IDS gets? (\\d+) \\w+ for NAME").every(
         ([ids, count, name]) =>
           Number(count) === quorum && every(ids, (id) => truth.voters(id, place, view, name).length >= quorum),
@@ -197,8 +199,8 @@ const CLAIMS: readonly Claim[] = [
     (p) => range(p.truth.run.replicas).every((id) => !hasSaid(p, id, "new-view")),
   ],
   ['SEQ \\d+ is not decided in time, so IDS sends? "(\\S+)"', (p, ids, name) => every(ids, (id) => hasSaid(p, id, name))],
-  ["IDS executes? NAME", ({ truth }, ids, name) => every(ids, (id) => truth.hasExecuted(id, name))],
-  ["IDS skips? NAME as a repeat", ({ truth }, ids, name) => every(ids, (id) => truth.hasSkipped(id, name))],
+  ["IDS execute[sd]? NAME", ({ truth }, ids, name) => every(ids, (id) => truth.hasExecuted(id, name))],
+  ["IDS skip(?:s|ped)? NAME as a repeat", ({ truth }, ids, name) => every(ids, (id) => truth.hasSkipped(id, name))],
   [
     "IDS catch(?:es)? up after a restart",
     ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id) && truth.executed.some(({ replica }) => replica === id)),
@@ -228,7 +230,9 @@ const CLAIMS: readonly Claim[] = [
     ({ truth, quorum }, why) => {
       const [name] = parts(why, "only NAME got them")[0] ?? [];
       const hasQuorum = (id: number) => truth.voters(id, 1, null, name ?? null).length >= quorum;
-      return !truth.hasDiverged && (name === undefined || range(truth.run.replicas).some(hasQuorum));
+      return (
+        !truth.hasDiverged && !why.includes(" prepares") && (name === undefined || range(truth.run.replicas).some(hasQuorum))
+      );
     },
   ],
   [
@@ -253,6 +257,38 @@ const CLAIMS: readonly Claim[] = [
   [
     "No correct replica has executed this SEQ yet",
     ({ truth }) => truth.executed.every(({ replica }) => truth.wasSetToLie(replica)),
+  ],
+  [
+    "The (\\S+) counts as the \\w+'s vote",
+    ({ truth, view }) => truth.messages(0, view).every(({ id }) => truth.messages(1, view).some((vote) => vote.id === id)),
+  ],
+  [
+    "(?:After an? ([\\w ]+), r|R)eplica (\\d+), the \\w+, proposed NAME",
+    ({ truth, view }, change, id, name) =>
+      truth.messages(0, view, name).some(({ from }) => from === Number(id)) &&
+      (change === undefined || truth.all(change === "timeout" ? "timer-fired" : "view-change-started").length > 0),
+  ],
+  [
+    "It got the (\\d+) matching votes \\(a quorum\\) that it needs( in \\S+ and in \\S+)?",
+    ({ truth, view, quorum }, count, twice) =>
+      Number(count) === quorum &&
+      (twice ? [1, 2] : [1]).every((place) =>
+        range(truth.run.replicas).some((id) => truth.voters(id, place, view, null).length >= quorum),
+      ),
+  ],
+  ['It (?:is|was) decided by (".*)', ({ truth }) => truth.executed.some(({ proof }) => proof !== undefined)],
+  [
+    "IDS caught up after a restart",
+    ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id) && truth.executed.some(({ replica }) => replica === id)),
+  ],
+  [
+    "The client accepted VALUE (?:after (\\d+) matching replies, as 1 replica might lie|from the first reply)",
+    ({ truth, answers }, value, count = "1") =>
+      Number(count) === answers && truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value),
+  ],
+  [
+    "IDS lies? too, and votes? for both, so both get a quorum of (\\d+) votes",
+    ({ truth, quorum }, ids, count) => Number(count) === quorum && truth.hasDiverged && every(ids, (id) => truth.isTwoFaced(id)),
   ],
   ["These liars have no common plan; try: bft byzantine \\S+ collude", ({ truth }) => truth.run.protocol === "pbft"],
 ];

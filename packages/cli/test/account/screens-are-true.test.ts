@@ -1,5 +1,18 @@
 import { range, type TraceEvent } from "@bft/core";
-import { type Account, type AccountStep, batchName, Ledger, rulesOf, stepsOf, subjectName } from "@bft/observe/account";
+import {
+  type Account,
+  type AccountStep,
+  batchName,
+  findingsOf,
+  kindOfFinding,
+  Ledger,
+  outcomeOf,
+  rulesOf,
+  shownRound,
+  stepsOf,
+  subjectName,
+  summaryOf,
+} from "@bft/observe/account";
 import type { Chart, ChartMessage } from "@bft/observe/chart";
 import { expect } from "chai";
 import { drawChart } from "../../src/chart/draw.js";
@@ -7,7 +20,9 @@ import { gridLines } from "../../src/dashboard/figure/grid.js";
 import { numberLines } from "../../src/dashboard/sections/numbers.js";
 import { lineText } from "../../src/terminal/line.js";
 import { dashboard } from "../support/screens.js";
+import { falseCells } from "./cell-claims.js";
 import { falseSentences, used } from "./claims.js";
+import { falseHistory } from "./history-claims.js";
 import { type RandomRun, randomRun, SCRIPTS } from "./random-run.js";
 import { Truth } from "./truth.js";
 
@@ -200,6 +215,17 @@ function countedIn({ acts }: Account): readonly string[] {
   );
 }
 
+/** Also checks that a sentence about lies gets the colour of its kind, although charts keep only its text. */
+function falseSummary(account: Account, truth: Truth): readonly string[] {
+  const miscoloured = findingsOf(account).flatMap(({ kind, text }) => (kindOfFinding(text) === kind ? [] : `${kind}: ${text}`));
+  const sentences = outcomeOf(account).kind === "open" ? [] : summaryOf(account);
+  const viewOf = (kind: string) => (kind === "plain" ? (shownRound(account)?.view ?? null) : null);
+  return [
+    ...miscoloured,
+    ...sentences.flatMap(({ kind, text }) => falseSentences(text, { ...account.rules, truth, view: viewOf(kind), place: 1 })),
+  ];
+}
+
 function problemsIn(run: RandomRun): readonly string[] {
   const rules = rulesOf(run.protocol, run.replicas, 1);
   const ledger = new Ledger(rules);
@@ -214,8 +240,10 @@ function problemsIn(run: RandomRun): readonly string[] {
         const act = account.acts[step.act];
         const view = step.name === "outcome" ? null : (act?.view ?? null);
         found.push(...falseSentences(step.text, { ...rules, truth, view, place: act?.kind === "round" ? step.reached - 1 : -1 }));
-        if (step.act !== steps[index + 1]?.act) found.push(...falseLights(account, step, truth));
+        if (step.act !== steps[index + 1]?.act)
+          found.push(...falseLights(account, step, truth), ...falseCells(account, step, truth));
       }
+      found.push(...falseSummary(account, truth));
       const counted = countedIn(account);
       found.push(
         ...(shown.get(account.seq) ?? []).filter((vote) => !counted.includes(vote)).map((vote) => `${vote} has disappeared`),
@@ -233,7 +261,7 @@ function problemsIn(run: RandomRun): readonly string[] {
     ledger.observe(event);
   }
   look(run.events);
-  return problems;
+  return [...problems, ...falseHistory(run)];
 }
 
 describe("the dashboard and bft trace, in random runs with crashes, restarts, cuts and liars", () => {

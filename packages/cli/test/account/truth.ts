@@ -1,5 +1,4 @@
 import { EMPTY_DIGEST, getOrCreate, groupBy, type TraceEvent } from "@bft/core";
-import { wordsOf } from "@bft/core/protocols";
 import type { RandomRun } from "./random-run.js";
 
 type Of<Kind> = Extract<TraceEvent, { kind: Kind }>;
@@ -53,7 +52,7 @@ export class Truth {
   /** Batches with the same content are told apart by "another", which says nothing about the content. */
   isCalled(digest: string, name: string): boolean {
     const bare = (text: string) => text.replaceAll('"', "").replace(/^(another|an?) | \(\d+\)$/g, "");
-    if (digest === EMPTY_DIGEST) return ["empty batch", wordsOf(this.run.protocol).noOp].includes(bare(name));
+    if (digest === EMPTY_DIGEST) return bare(name) === "empty proposal";
     return bare(this.#contentOf(digest)) === bare(name);
   }
 
@@ -61,8 +60,8 @@ export class Truth {
     const operations = this.run.contents.get(digest);
     if (operations === undefined)
       return this.said.some((each) => each.place === 0 && each.digest === digest)
-        ? "a batch of unknown content"
-        : "a made-up batch";
+        ? "a proposal of unknown content"
+        : "a made-up proposal";
     const [first = "", second] = operations;
     if (operations.length > 2) return `${first} and ${operations.length - 1} more`;
     return second === undefined ? first : first === second ? `two copies of ${first}` : `${first} then ${second}`;
@@ -72,7 +71,7 @@ export class Truth {
   messages(place: number, view: number | null, name: string | null = null): readonly Said[] {
     const isMadeUp = (digest: string) => this.said.every((each) => each.place > 0 || each.digest !== digest);
     const isNamed = ({ digest }: Said) =>
-      name === null || this.isCalled(digest, name) || (name.includes("made-up batch") && isMadeUp(digest));
+      name === null || this.isCalled(digest, name) || (name.includes("made-up proposal") && isMadeUp(digest));
     return this.said.filter((each) => each.place === place && (view === null || each.view === view) && isNamed(each));
   }
 

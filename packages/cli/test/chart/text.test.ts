@@ -1,6 +1,7 @@
 import { asciiOf } from "@bft/cluster/base/text";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
+import { MARK_LOOKS } from "../../src/chart/drawing.js";
 import { chartLines } from "../../src/chart/text.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 import { drawnChart, HOSTILE, message } from "./drawn-chart.js";
@@ -18,6 +19,12 @@ function bodyOf(chart: Chart, columns = 100): readonly string[] {
 const normal = chartIn(simRun(), { kind: "seq", seq: 1 });
 
 describe("the text chart", () => {
+  it("keeps the sign and the colour of a lie for liars", () => {
+    const likeLies = Object.entries(MARK_LOOKS).filter(([, { sign, tone }]) => sign === "▲" || tone === "lying");
+    expect(likeLies.map(([kind]) => kind)).to.deep.equal(["lies"]);
+    expect(MARK_LOOKS.evidence.outlines).to.not.deep.equal(MARK_LOOKS.lies.outlines);
+  });
+
   it("draws a broadcast as one line with an arrowhead at each receiver", () => {
     const messages = [message({ to: 1 }), message({ to: 2 })];
     expect(bodyOf(drawnChart({ messages }))).to.deep.equal(["prepare             ●────────────▶┼────────────▶│"]);

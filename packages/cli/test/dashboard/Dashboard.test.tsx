@@ -70,7 +70,7 @@ describe("the running dashboard", () => {
     store.flush();
     await drawn();
     expect(frames).to.have.length(before + 1);
-    expect(screen()).to.contain("○ down");
+    expect(screen()).to.contain("down: replica 3");
     stdin.write("g");
     await drawn();
     expect(frames).to.have.length(before + 2);

@@ -3,7 +3,7 @@ import { expect } from "chai";
 import { allUp, isDown, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { DashboardState, Size } from "../../src/dashboard/state.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { dashboard, rowsOf } from "../support/screens.js";
 
 /** `name` is the round, the author, and any letter. */
 function block(name: string, links = "", requests = 0): DagBlock {
@@ -44,11 +44,9 @@ function showing(dagOf: (id: number) => DagStatus, size?: Size, faults = 1): Das
   return { ...state, cluster: { ...state.cluster, facts: { ...state.cluster.facts, protocol: "mysticeti" } } };
 }
 
-const textOf = (state: DashboardState) => screenOf(state).map((line) => line.trim().replace(/ +/g, " "));
-
 describe("the dashboard of a DAG", () => {
   it("shows rounds by replicas, the leaders' fates, and a liar's blocks side by side", () => {
-    expect(textOf(showing(() => DAG))).to.include.members([
+    expect(rowsOf(showing(() => DAG))).to.include.members([
       "round 1 2 3",
       "replica 0 ■ ┌─□",
       "liar 1 ×a, ◆b ←──┘",
@@ -63,8 +61,8 @@ describe("the dashboard of a DAG", () => {
     const grounds = { because: "one vote is enough", counted: [{ role: "vote", round: 2, authors: [0], blocks: ["20"] }] };
     const explained = { ...DAG, leaders: DAG.leaders.with(0, { ...COMMITTED, grounds }) };
     const state = showing((id) => (id === 2 ? explained : DAG));
-    expect(textOf(state).join(" ")).to.contain("skipped the leader of round 2 (replica 2), and has not reported by which rule.");
-    const earlier = textOf(reduce(state, { kind: "key", press: { input: "", leftArrow: true }, atMs: START_MS }).state);
+    expect(rowsOf(state).join(" ")).to.contain("skipped the leader of round 2 (replica 2), and has not reported by which rule.");
+    const earlier = rowsOf(reduce(state, { kind: "key", press: { input: "", leftArrow: true }, atMs: START_MS }).state);
     expect(earlier).to.include.members(["replica 0 ■ ┌─□ vote ✓", "replica 3 □ □ vote for a ◇"]);
     expect(earlier.join(" ")).to.contain(
       "Replica 2 committed block b of the leader of round 1 (replica 1). Its rule says: one vote is enough. It counted 1 vote in round 2 (replica 0).",
@@ -72,13 +70,13 @@ describe("the dashboard of a DAG", () => {
   });
 
   it("doesn't add up the votes for the rival blocks of a skipped leader", () => {
-    const text = textOf(showing(() => ({ ...DAG, leaders: [{ ...COMMITTED, state: "skipped", block: null }] }))).join(" ");
+    const text = rowsOf(showing(() => ({ ...DAG, leaders: [{ ...COMMITTED, state: "skipped", block: null }] }))).join(" ");
     expect(text).to.contain("(for a: replica 3; for b: replica 0)").and.not.contain("←─");
   });
 
   it("shows a dispute between honest replicas, but believes no liar", () => {
     const withDissent = (by: number) =>
-      textOf(showing((id) => (id === by ? { ...DAG, leaders: [{ ...COMMITTED, block: "11x" }] } : DAG)));
+      rowsOf(showing((id) => (id === by ? { ...DAG, leaders: [{ ...COMMITTED, block: "11x" }] } : DAG)));
     expect(withDissent(3)).to.include.members(["0 decides commit b skip undecided", "3 decides commit a"]);
     expect(withDissent(1).join()).not.to.contain("decides");
   });
@@ -88,7 +86,7 @@ describe("the dashboard of a DAG", () => {
       showing(() => DAG, { columns: 120, rows: 35 }, 2),
       isDown(0),
     );
-    expect(textOf(state).join("\n"))
+    expect(rowsOf(state).join("\n"))
       .to.contain("SERVES")
       .and.not.match(/\bview\b|follower|leader 0/);
   });
@@ -103,8 +101,8 @@ describe("the dashboard of a DAG", () => {
       ).state,
       later,
     ).state;
-    expect(textOf(held)).to.include("round 1 2 3");
-    expect(textOf(reduce(held, space).state)).to.include("round 1 2 3 4");
+    expect(rowsOf(held)).to.include("round 1 2 3");
+    expect(rowsOf(reduce(held, space).state)).to.include("round 1 2 3 4");
   });
 
   it("keeps the newest round and the decisions on a small screen with 31 replicas", () => {
@@ -112,6 +110,6 @@ describe("the dashboard of a DAG", () => {
       range(31).map((author) => ({ ...block("00"), round, author, block: `${round} ${author}` })),
     );
     const leaders = [{ ...COMMITTED, round: 90_015, block: "90015 1" }];
-    expect(textOf(showing(() => ({ blocks, leaders }), undefined, 10)).join("\n")).to.match(/ 90015\n[\s\S]*\nleader commit\n/);
+    expect(rowsOf(showing(() => ({ blocks, leaders }), undefined, 10)).join("\n")).to.match(/ 90015\n[\s\S]*\nleader commit\n/);
   });
 });

@@ -163,7 +163,11 @@ describe("the dashboard on a running cluster", () => {
 
   it("forgets a cluster that another one has replaced, and works with the new one", async () => {
     const screen = () => screenOf(store.state).join("\n");
-    await until("the earlier requests are listed", () => screen().includes("get x → 1"));
+    await until("the earlier requests are listed", () =>
+      screenOf({ ...store.state, page: "votes" })
+        .join()
+        .includes("get x → 1"),
+    );
     await stopAll(cluster);
     cluster = { dir, config: (await prepareCluster({ dir, fresh: true, protocol: "raft" })).config };
     await running(cluster).start();
@@ -171,7 +175,7 @@ describe("the dashboard on a running cluster", () => {
     type("sset new 9\r");
     // On a busy machine, drawing the screen after each event would keep the client from connecting in time.
     await until("its request is answered", () => isInFeed("set new 9 → ok"));
-    await until("its request is replayed", () => /── index \d+ · set new 9/.test(screen()));
-    expect(screen()).to.contain("n = 3").and.not.contain("set x 1").and.not.contain("get x");
+    await until("its request is replayed", () => /─ index \d+: set new 9/.test(screen()));
+    expect(screen()).to.contain("3 replicas tolerate 1 crash").and.not.contain("set x 1").and.not.contain("get x");
   });
 });

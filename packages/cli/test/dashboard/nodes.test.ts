@@ -6,7 +6,7 @@ import { expect } from "chai";
 import { DOWN, EVIDENCE, FORK, HALTED, viewOf } from "../../../cluster/test/support/node-views.js";
 import { frameOf } from "../../src/dashboard/picture.js";
 import { reduce } from "../../src/dashboard/reducer.js";
-import { initialState } from "../../src/dashboard/state.js";
+import { initialState, type Page } from "../../src/dashboard/state.js";
 import { lineText } from "../../src/terminal/line.js";
 
 const FACTS: ClusterFacts = {
@@ -19,7 +19,10 @@ function stateOf(view: NodesView) {
   return initialState({ cluster, size: { columns: 80, rows: 24 }, owned: false, behaviours: [], selected: 1 });
 }
 
-const screenOf = (view: NodesView) => frameOf(stateOf(view)).map(lineText).join("\n");
+const screenOf = (view: NodesView, page: Page = "overview") =>
+  frameOf({ ...stateOf(view), page })
+    .map(lineText)
+    .join("\n");
 const voting = (...prevotes: (string | null)[]) => ({
   position: { height: 13, round: 2, step: "prevote", leader: 0, votes: { prevotes } },
 });
@@ -29,16 +32,23 @@ describe("the dashboard of nodes", () => {
   const twinned = viewOf([{}, voting("aaaa", "aaaa", null, "bbbb"), {}, {}, twin], { evidence: [EVIDENCE] });
 
   it("shows the different votes of a replica and its twin, and the evidence", () => {
-    expect(screenOf(twinned))
+    expect(screenOf(twinned, "votes"))
       .to.match(/1✗ +▲ has twin +12 +2 +prevote +AA·B.*\n +1' +▲ twin +12 +2 +prevote +·-··/)
       .and.contain("replica 1 signed twice at height 7; the evidence is in block 9")
-      .and.contain("faults 1 of 1")
+      .and.contain("One more fault would be too many")
       .and.not.contain("msg/s");
+  });
+
+  it("fills a node's slots with its votes for one block, and tells the evidence on the first page", () => {
+    expect(screenOf(twinned))
+      .to.match(/replica 1 has twin +12 +2 prevote +●●○ 2 of 3 needed/)
+      .and.contain("replica 1 signed twice at height 7; the evidence is in block 9");
+    expect(screenOf(viewOf([voting("nil", "nil", "nil", "aaaa")]))).to.contain("●○○ 1 of 3 needed");
   });
 
   it("gives different blocks different letters, also across phases", () => {
     const position = { ...voting().position, votes: { prevotes: ["x", "y"], precommits: ["y", "y"] } };
-    expect(screenOf(viewOf([{ position }]))).to.match(/prevote +BA +AA/);
+    expect(screenOf(viewOf([{ position }]), "votes")).to.match(/prevote +BA +AA/);
   });
 
   it("claims nothing before it has read the nodes", () => {
@@ -49,9 +59,9 @@ describe("the dashboard of nodes", () => {
   });
 
   it("shows a fork", () => {
-    const screen = screenOf(viewOf([], { fork: FORK, blocks: [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }] }));
+    const screen = screenOf(viewOf([], { fork: FORK, blocks: [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }] }), "votes");
     expect(screen)
-      .to.contain("FORK  at height 9")
+      .to.contain("FORK  At height 9")
       .and.match(/replica 2 +aaaa\n +replica 3 +bbbb\n +≠/);
   });
 
@@ -59,12 +69,12 @@ describe("the dashboard of nodes", () => {
     const failed = { ...HALTED, failure: "a long panic ".repeat(20) };
     const blocks = [{ height: 9, hashes: [null, null, "aaaa", "bbbb"] }];
     const view = viewOf([failed, failed, failed, {}, { replica: 0 }, { replica: 1 }], { fork: FORK, blocks });
-    expect(screenOf(view)).to.match(/replica 3 +bbbb/);
+    expect(screenOf(view, "votes")).to.match(/replica 3 +bbbb/);
     expect(nodeWarnings(view, FACTS)[0]).to.equal("2 faults, but f = 1: replicas 0 and 1 have twins");
   });
 
   it("does not say that nodes agree just because they answer", () => {
-    expect(screenOf(viewOf([{ height: 2 }]))).to.contain("replica 0 is behind");
+    expect(screenOf(viewOf([{ height: 2 }]))).to.contain("Replica 0 is behind");
     expect(screenOf(viewOf())).to.contain("AGREES");
     expect(screenOf(viewOf([], { quietMs: 20_000 }))).to.contain("NO NEW BLOCK");
     expect(screenOf(viewOf([HALTED, DOWN])))
@@ -73,8 +83,10 @@ describe("the dashboard of nodes", () => {
   });
 
   it("counts only ready nodes as voters, also if they go on after a failure", () => {
-    expect(screenOf(viewOf([{ isReady: false }, { isReady: false }]))).to.contain("WAITS: 2 of 4 take part");
-    expect(screenOf(viewOf([{ failure: "panic" }, { failure: "panic" }]))).to.contain("SERVES with 4 of 4");
+    expect(screenOf(viewOf([{ isReady: false }, { isReady: false }]))).to.contain("WAITS  2 of 4 take part");
+    expect(screenOf(viewOf([{ failure: "panic" }, { failure: "panic" }]))).to.contain(
+      "SERVES  Works, although replicas 0 and 1 go on after a failure",
+    );
   });
 
   it("drops its verdict when the supervisor doesn't answer", () => {

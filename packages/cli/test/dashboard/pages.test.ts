@@ -19,7 +19,7 @@ import { topOf } from "../../src/dashboard/sections/pulse.js";
 import { type DashboardState, type Mode, pages } from "../../src/dashboard/state.js";
 import { span } from "../../src/terminal/line.js";
 import { showing } from "../account/examples.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { dashboard, screenOf, textOf } from "../support/screens.js";
 
 const HOSTILE = "\u001b[2J\u202e値\n<&\u0007";
 
@@ -112,7 +112,7 @@ describe("the dashboard", () => {
         (columns, rows, cluster, page, mode, selected, cursor) => {
           const base = dashboard([], { columns, rows });
           const screen = screenOf({ ...base, cluster, page, mode, selected, cursor, chart });
-          expect(screen).to.have.length(Math.max(1, rows - 1));
+          expect(screen).to.have.length(rows);
           for (const row of screen) expect(widthOf(row)).to.be.at.most(columns);
           // biome-ignore lint/suspicious/noControlCharactersInRegex: this must find control characters
           expect(screen.join("")).to.not.match(/[\u0000-\u001f\u202e]/);
@@ -266,17 +266,19 @@ describe("the dashboard", () => {
       { columns: 160, rows: 50 },
     );
     for (const page of pages)
-      for (const mode of modes) expect(asciiOf(screenOf({ ...state, page, mode }).join(" ")), page).to.match(/^[ -~§]*$/);
+      for (const mode of modes) expect(asciiOf(screenOf({ ...state, page, mode }).join(" ")), page).to.match(/^[ -~]*$/);
   });
 
   it("shows the page titles on a terminal with at least 17 rows", () => {
-    const tabs = (rows: number) => screenOf({ ...dashboard(allUp(), { columns: 80, rows }), selected: 2 });
-    expect(tabs(17).join("\n")).to.contain("── overview ─ grid ─ replica 2 ─ links ─ chart ─");
+    const tabs = (rows: number) => screenOf({ ...dashboard(allUp(), { columns: 80, rows }), page: "slots", selected: 2 });
+    expect(tabs(17).join("\n")).to.contain("─ overview ─ grid ─ replica 2 ─ links ─ chart ─ votes ─ metrics ─ events ─");
     expect(tabs(16).join("\n")).to.not.contain("─ grid ─");
   });
 });
 
-describe("the dashboard's overview page", () => {
+const metrics = (state: DashboardState) => screenOf({ ...state, page: "metrics" });
+
+describe("the dashboard's overview and its page of metrics", () => {
   it("cuts off neither operations nor events in 80 columns", () => {
     const text = "no answer within 10 s: replicas 0, 1, 2 and 3 are down; 0 of 4 replicas are up, and 3 must agree";
     const events = [{ kind: "executed", seq: 1, view: 0, operations: 3, first: "set x 1" }] as const;
@@ -285,8 +287,8 @@ describe("the dashboard's overview page", () => {
     const { state } = reduce(dashboard(actions), { kind: "note", atMs: START_MS, text, tone: "warn" });
     const screen = screenOf(state).join("\n");
     expect(screen).to.not.contain("…");
-    expect(screenOf(showing(state, ["set x 1"])).join("\n")).to.match(/ set x 1 → ok *\n/);
-    expect(screen.replaceAll(/\s+/g, " ")).to.contain(text);
+    expect(screenOf(showing(state, ["set x 1"])).join("\n")).to.contain(" set x 1 → ok in ");
+    expect(textOf(state)).to.contain(text);
   });
 
   it("shows the newest event at every size @long", () => {
@@ -299,7 +301,7 @@ describe("the dashboard's overview page", () => {
           { columns: 100, rows },
         );
         const screen = screenOf(Array.from({ length: 60 }, (_, at) => at).reduce(note, state));
-        expect(screen.at(-2), `${rows} rows`).to.contain("note 59");
+        expect(screen.at(-3), `${rows} rows`).to.contain("note 59");
       }
   });
 
@@ -312,33 +314,36 @@ describe("the dashboard's overview page", () => {
     const timers = [{ timer: "view-change", dueInMs: 4000 }];
     const actions = [...allUp(), isDown(0), ...[1, 2].map((id) => reported(status(id, 4, { machine, timers }), START_MS + 100))];
     const state = dashboard([...actions, { kind: "tick", atMs: START_MS + 600 }]);
-    const text = screenOf(state).join("\n");
+    expect(textOf(state)).to.contain("Replicas 1 and 2 ask for view 1, whose primary would be replica 1.");
+    const text = metrics(state).join("\n");
     expect(text).to.contain(" view change  to view 1, primary 1: ·◆●· 2 replicas ask for it, for 500 ms");
     expect(text).to.contain("1 more, then replica 1 sends the new-view; else view 2 in 3.5 s");
     const third = dashboard([...actions, reported(status(3, 4, { machine, timers }), START_MS + 100)]);
-    expect(screenOf(third).join("\n"), "replica 1 has heard of two").to.contain("3 replicas ask for it");
-    expect(screenOf(third).join("\n")).to.contain("replica 1 has only 2 of 3 view-changes for its new-view");
+    expect(metrics(third).join("\n"), "replica 1 has heard of two").to.contain("3 replicas ask for it");
+    expect(metrics(third).join("\n")).to.contain("replica 1 has only 2 of 3 view-changes for its new-view");
     const changing = { ...machine, viewChange: { view: 1, votes: [1, 2, 3] } };
     const heard = dashboard([
       ...actions,
       ...[1, 3].map((id) => reported(status(id, 4, { machine: changing, timers }), START_MS + 100)),
     ]);
-    expect(screenOf(heard).join("\n")).to.contain("3 replicas ask for it").and.contain("waiting for the new-view of replica 1");
+    expect(metrics(heard).join("\n")).to.contain("3 replicas ask for it").and.contain("waiting for the new-view of replica 1");
   });
 
   it("names a replica that is still changing its view after the others have finished", () => {
     const late = { view: 1, viewChange: { view: 1, votes: [1, 2, 3] } };
     const state = dashboard(allUp(1, (id, n) => status(id, n, { machine: id === 3 ? late : { view: 1, primary: 1 } })));
-    expect(screenOf(state).join("\n")).to.contain(" view change  to view 1: replicas 0, 1 and 2 are in it, replica 3 still asks");
+    expect(textOf(state)).to.contain("Replica 3 still waits to enter view 1.");
+    expect(metrics(state).join("\n")).to.contain(" view change  to view 1: replicas 0, 1 and 2 are in it, replica 3 still asks");
   });
 
   it("shows when a waiting request will trigger a view change", () => {
     const waits = allUp(1, (id, n) =>
       status(id, n, { machine: { queued: 1 }, timers: id === 2 ? [{ timer: "view-change", dueInMs: 2000 }] : [] }),
     );
-    const at = (ms: number) => screenOf(dashboard([...waits, { kind: "tick", atMs: START_MS + ms }])).join("\n");
-    expect(at(500)).to.not.contain("view change");
-    expect(at(900)).to.contain(" view change  replica 2 asks for view 1 in 1.1 s, unless its request is executed");
+    const at = (ms: number) => dashboard([...waits, { kind: "tick", atMs: START_MS + ms }]);
+    expect(textOf(at(500))).to.not.contain("asks for view");
+    expect(textOf(at(900))).to.contain("Replica 2 asks for view 1 in 1.1 s, unless its request is executed.");
+    expect(metrics(at(900)).join("\n")).to.contain(" view change  replica 2 asks for view 1 in 1.1 s, unless its request");
   });
 
   it("shows state transfers and convicted replicas", () => {
@@ -348,19 +353,22 @@ describe("the dashboard's overview page", () => {
         machine: { lastExecuted: 1, transfer: id === 3 ? { seq: 128, fetched: 30, missing: 10 } : null },
       }),
     );
-    const text = screenOf(dashboard(actions)).join("\n");
+    expect(textOf(dashboard(actions)))
+      .to.contain("Replica 3 is behind, and fetches the state from the others: 30 of 40 parts.")
+      .and.contain("It is proven that replica 0 lied");
+    const text = metrics(dashboard(actions)).join("\n");
     expect(text).to.contain(" transfer     replica 3 to 128: ━━━━━━━━━━━━──── 30 of 40 parts");
-    expect(text).to.contain(" convicted    ✗ replica 0, proven by replicas 1, 2 and 3; see: bft evidence");
+    expect(text).to.contain(" proven liar  ✗ replica 0, proven by replicas 1, 2 and 3; see: bft evidence");
     expect(text).to.match(/▸ {2}0✗ {2}◆ primary/);
     for (const page of ["slots", "links"] as const)
       expect(screenOf({ ...dashboard(actions), page }).join("\n"), page).to.match(/◆ {2}0✗ /);
     expect(screenOf({ ...dashboard(actions), page: "replica" }).join("\n"))
       .to.contain("replica 0✗")
-      .and.contain("convicted");
+      .and.contain("a proven liar");
   });
 
   it("shows the throughput and the round-trip times of the last two minutes", () => {
-    const tall = { columns: 80, rows: 36 };
+    const low = { columns: 80, rows: 13 };
     const seconds = Array.from({ length: 130 }, (_, at) => at);
     const actions = seconds.flatMap((at) => {
       const atMs = START_MS + at * 1000;
@@ -370,9 +378,9 @@ describe("the dashboard's overview page", () => {
       const trips = at < 100 ? [] : [{ kind: "round-trips", atMs, tookMs: [4, 8, 400] } as const];
       return [...statuses, ...trips, { kind: "tick", atMs } as const];
     });
-    const row = screenOf(dashboard(actions, tall)).find((line) => line.startsWith(" op/s")) ?? "";
+    const row = metrics(dashboard(actions, low)).find((line) => line.startsWith(" op/s")) ?? "";
     expect(row).to.match(/^ op\/s 100 +·{5,6}[▁▂▃▄▅▆▇]?▇{6,7}│ 100 +round trip 8 ms +·{9,10}▆{3,4}│ 10 ms *$/);
-    expect(screenOf(dashboard(allUp(), tall)).join("\n")).to.match(/op\/s – +·+│ 10 +round trip – +·+│ 10 ms/);
+    expect(metrics(dashboard(allUp(), low)).join("\n")).to.match(/op\/s – +·+│ 10 +round trip – +·+│ 10 ms/);
   });
 
   it("draws a single operation as a low bar, on a scale with round numbers", () => {
@@ -383,7 +391,7 @@ describe("the dashboard's overview page", () => {
         { kind: "tick", atMs } as const,
       ];
     });
-    const rows = screenOf(dashboard(actions, { columns: 160, rows: 50 })).slice(2, 5);
+    const rows = metrics(dashboard(actions, { columns: 160, rows: 15 })).slice(4, 7);
     expect(rows.join("\n")).to.match(/^ +│ 10 .*\n +│ .*\n op\/s 1 +·+▂│ 0 /);
     const tops = [0, 1, 10, 11, 20.1, 99, 1000, 1001].map(topOf);
     expect(tops).to.deep.equal([10, 10, 10, 20, 50, 100, 1000, 2000]);

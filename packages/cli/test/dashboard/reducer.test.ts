@@ -3,7 +3,7 @@ import { faulty } from "../../../cluster/test/explain/support.js";
 import { allUp, isPaused, reported, START_MS, status } from "../../../cluster/test/support/fixtures.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { Command, DashboardState, Press } from "../../src/dashboard/state.js";
-import { dashboard } from "../support/screens.js";
+import { dashboard, screenOf } from "../support/screens.js";
 
 const names: Readonly<Record<string, Press>> = {
   "<up>": { input: "", upArrow: true },
@@ -65,9 +65,13 @@ describe("the dashboard reducer", () => {
     ["<tab>", "slots"],
     ["<tab><tab>", "replica"],
     ["<tab><tab><tab>", "links"],
-    ["<backtab>", "chart"],
+    ["<backtab>", "events"],
     ["<tab><backtab>", "overview"],
-    ["<tab><tab><tab><tab><tab>", "overview"],
+    ["<tab><tab><tab><tab>", "chart"],
+    ["<tab>".repeat(8), "overview"],
+    ["v", "votes"],
+    ["m", "metrics"],
+    ["e", "events"],
     ["g", "slots"],
     ["n", "links"],
     ["c", "chart"],
@@ -89,7 +93,8 @@ describe("the dashboard reducer", () => {
   }
 
   it("lets the user select and kill a replica from every page", () => {
-    for (const page of ["", "g", "i", "n", "c"]) expect(press(up, `${page}2K`).commands, page).to.deep.equal([fault("kill", 2)]);
+    for (const page of ["", "g", "i", "n", "c", "v", "m", "e"])
+      expect(press(up, `${page}2K`).commands, page).to.deep.equal([fault("kill", 2)]);
     for (const page of ["", "g", "i", "n"]) expect(press(up, `${page}<down><down>`).state.selected, page).to.equal(2);
   });
 
@@ -161,11 +166,41 @@ describe("the dashboard reducer", () => {
     ["sK?q<esc>", []],
     ["2X", [cut(2)]],
     ["z", []],
+    ["7K", []],
+    ["7KK", []],
+    ["72K", [fault("kill", 2)]],
+    ["12K", [fault("kill", 2)]],
   ];
   for (const [keys, expected] of commands) {
     const kinds = expected.map((command) => (command.kind === "fault" ? command.fault.kind : command.kind));
     it(`requests ${kinds.join(", ") || "nothing"} after ${keys}`, () => expect(press(up, keys).commands).to.deep.equal(expected));
   }
+
+  describe("with 31 replicas", () => {
+    const many = dashboard(allUp(10), undefined, 10);
+
+    it("takes two digits for one number, on every page and for every fault", () => {
+      for (const page of ["", "g", "i", "n", "c", "v", "m", "e"])
+        expect(press(many, `${page}10K`).commands, page).to.deep.equal([fault("kill", 10)]);
+      expect(press(many, "30R12P4X").commands).to.deep.equal([fault("restart", 30), fault("pause", 12), cut(4)]);
+      expect(press(many, "21L").state.mode).to.include({ kind: "behaviours", replica: 21 });
+    });
+
+    it("hits no replica if the number is none", () => {
+      for (const keys of ["31K", "40K", "100K", "99L<enter>"]) expect(press(many, keys).commands, keys).to.deep.equal([]);
+      expect(screenOf(press(many, "31").state).at(-1)).to.contain("replica 31 does not exist");
+    });
+
+    it("begins a new number after a pause or another key", () => {
+      const later = { kind: "key", press: { input: "2" }, atMs: START_MS + 5000 } as const;
+      expect(reduce(press(many, "1").state, later).state.selected).to.equal(2);
+      expect(press(many, "1o2").state.selected).to.equal(2);
+    });
+
+    it("shows the row of the selected replica in the table", () => {
+      expect(screenOf(press(many, "m27").state).join("\n")).to.match(/▸ 27 +● backup/);
+    });
+  });
 
   it("resumes a paused replica when the user presses P", () => {
     expect(press(dashboard([...allUp(), isPaused(0)]), "P").commands).to.deep.equal([fault("resume", 0)]);

@@ -6,7 +6,9 @@ import { allUp } from "../../../cluster/test/support/fixtures.js";
 import { reduce } from "../../src/dashboard/reducer.js";
 import type { DashboardState, Press } from "../../src/dashboard/state.js";
 import { accountsAfter, killing, lying, showing } from "../account/examples.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { dashboard as overview, screenOf } from "../support/screens.js";
+
+const dashboard: typeof overview = (...given) => ({ ...overview(...given), page: "votes" });
 
 type Orders = Parameters<typeof accountsAfter>[0];
 
@@ -22,7 +24,7 @@ const press = (state: DashboardState, ...presses: (string | Partial<Press>)[]) =
 const after = (state: DashboardState, ms: number) =>
   range(ms / 500, 1).reduce((before, tick) => reduce(before, { kind: "tick", atMs: tick * 500 }).state, state);
 
-describe("the replay on the dashboard's first page", () => {
+describe("the replay, on the dashboard's page of votes", () => {
   it("plays each phase by itself, says that it is a replay, and stays at the end", () => {
     const state = watching("set x 1");
     const shown = [0, 1000, 3000, 5000, 7000, 60_000].map((ms) => /replay (.*?) ─/.exec(heading(after(state, ms)))?.[1]);
@@ -101,7 +103,7 @@ describe("the replay on the dashboard's first page", () => {
         .to.contain("1 ▲ lies A to 0 2, B to 3")
         .and.match(/3 △ deceived B A B A B 2\/3 (for )?B .* fetches A/)
         .and.contain("A = set x 3 B = two copies of set x 3")
-        .and.contain('The lie failed: a batch needs 3 matching prepares, and only "set x 3" got them.');
+        .and.contain("The lie failed: a proposal needs 3 matching votes (the pre-prepare counts as one)");
   });
 
   it("counts the requests for a view only at its primary", () => {
@@ -171,7 +173,7 @@ describe("the replay on the dashboard's first page", () => {
       ] as const) {
         const screen = screenOf({ ...end, size: { columns, rows } });
         const text = screen.join(" ").replace(/\s+/g, " ");
-        expect(screen).to.have.length(rows - 1);
+        expect(screen).to.have.length(rows);
         expect(Math.max(...screen.map(widthOf))).to.be.at.most(columns);
         expect(text, `f = ${faults} in ${columns} columns`)
           .to.contain("▲ lies")

@@ -4,7 +4,7 @@ import { expect } from "chai";
 import { allUp, status } from "../../../cluster/test/support/fixtures.js";
 import { noReplay } from "../../src/dashboard/figure/replay.js";
 import type { DashboardState } from "../../src/dashboard/state.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { dashboard, screenOf, textOf } from "../support/screens.js";
 
 /** Replica 1 lies, and replica 0 leads. */
 function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn, lie = "equivocate"): DashboardState {
@@ -13,15 +13,14 @@ function showing(facts: Partial<DashboardState["cluster"]["facts"]>, turn?: Turn
   return { ...state, cluster: { ...state.cluster, facts: { ...state.cluster.facts, ...facts } } };
 }
 
-const textOf = (state: DashboardState) => screenOf(state).join(" ").replace(/ +/g, " ");
-
 /** The end of the replay of height 1, whose proof has blocks from these views. */
 function replayOf(...views: number[]): string {
   const ledger = new Ledger(rulesOf("hotstuff", 4, 1));
   const chain = views.map((view, index) => ({ seq: index + 1, view, certificate: "qc", voters: [0, 2, 3] }));
   ledger.observe({ at: 1, kind: "executed", replica: 2, seq: 1, view: 1, digest: "a", requests: [], chain });
   const account = ledger.accountOf(1) ?? expect.fail("no account");
-  return textOf({ ...showing({ protocol: "hotstuff" }), accounts: [account], replay: { ...noReplay, account, step: 9 } });
+  const size = { columns: 80, rows: 40 };
+  return textOf({ ...showing({ protocol: "hotstuff" }), size, accounts: [account], replay: { ...noReplay, account, step: 9 } });
 }
 
 describe("the dashboard of a protocol whose leaders take turns", () => {
@@ -50,6 +49,10 @@ describe("the dashboard of a protocol whose leaders take turns", () => {
 
   it("shows the whole quorum in 80 columns, although stakes have ten digits", () => {
     const facts = { protocol: "tendermint", stakes: [1e9, 1e9, 1e9, 1e9], faults: 1_333_333_333, quorum: 2_666_666_667 };
-    expect(screenOf(showing(facts))[0]).to.match(/quorum 2666666667 · round 0, proposer 0 +faulty stake 25%/);
+    expect(screenOf(showing(facts))[0]).to.match(/tolerates? 33.3% faulty stake +round 0 · proposer 0/);
+    expect(textOf(showing(facts))).to.contain("It tolerates 8.3% more faulty stake.");
+    expect(textOf({ ...showing(facts), page: "metrics" }))
+      .to.contain("quorum 2666666667")
+      .and.contain("faulty stake 1000000000 of 1333333333");
   });
 });

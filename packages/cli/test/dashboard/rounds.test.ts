@@ -31,8 +31,8 @@ describe("the dashboard of a classic", () => {
 
   it("has no key that leads to a log", () => {
     const state = after(1);
-    for (const press of [{ tab: true }, { return: true }, ...[..."ginc?s"].map((input) => ({ input }))])
-      expect(textOf(pressed(state, press))).not.to.match(/view|sequence|executed|quorum|op\/s|set x/);
+    for (const press of [{ tab: true }, { return: true }, ...[..."gincvme?s"].map((input) => ({ input }))])
+      expect(textOf(pressed(state, press))).not.to.match(/\bview|sequence|executed|quorum|op\/s|set x/);
   });
 
   it("the arrows choose an instance, and the newest one follows again", () => {

@@ -14,7 +14,7 @@ import {
 import { frameOf } from "../../src/dashboard/picture.js";
 import { pages, type Size } from "../../src/dashboard/state.js";
 import { lying, showing } from "../account/examples.js";
-import { dashboard, screenOf } from "../support/screens.js";
+import { dashboard, screenOf, textOf } from "../support/screens.js";
 
 function busy(faults: number) {
   const n = 3 * faults + 1;
@@ -44,22 +44,25 @@ describe("a dashboard frame", () => {
   it("fits a small cluster into an 80x24 terminal", () => {
     const executed = { kind: "executed", seq: 1, view: 0, operations: 1, first: "set x 1" } as const;
     const actions = allUp(1, (id, n) => status(id, n, { machine: { lastExecuted: 1, slots: [slot(1, n)] } }));
-    const screen = screenOf(
-      dashboard([
-        ...actions,
-        reported(status(0, 4, { machine: { lastExecuted: 1, slots: [slot(1)] } }), START_MS, [executed]),
-        isDown(3),
-      ]),
-    );
-    expect(screen).to.have.length(23);
-    const text = screen.join("\n");
-    expect(text).to.contain("pbft kv · n = 4, f = 1, quorum 3 · view 0, primary 0");
-    expect(text).to.contain(" SERVES with 3 of 4  replica 3 down");
+    const state = dashboard([
+      ...actions,
+      reported(status(0, 4, { machine: { lastExecuted: 1, slots: [slot(1)] } }), START_MS, [executed]),
+      isDown(3),
+    ]);
+    const screen = screenOf(state);
+    expect(screen).to.have.length(24);
+    expect(screen[0]).to.match(/^ bft · PBFT · 4 replicas tolerate 1 fault +view 0 · primary 0 ?$/);
+    expect(textOf(state))
+      .to.contain("SERVES Works, although replica 3 is down. One more fault would be too many.")
+      .and.contain("primary: replica 0 · down: replica 3 · backups: replicas 1 and 2")
+      .and.contain("sequence number 1 set x 1, executed Replica 3 went down.");
+    expect(screen.at(-1)).to.match(/^ s submit {2}↑↓ replica 0: {2}K kill .*L lie .*Tab more +\? help {2}q stop all$/);
+    const text = screenOf({ ...state, page: "metrics" }).join("\n");
+    expect(text).to.contain("pbft kv · n = 4, f = 1, quorum 3").and.contain("faults 1 of 1");
     expect(text).to.match(/▸ +0 {2}◆ primary +0 +1 +0 +256 +0 +– +3\/3/);
     expect(text).to.match(/1 {2}● backup/);
     expect(text).to.match(/3 {2}○ down +– +–/);
-    expect(text).to.contain("replica 3 is down");
-    expect(screen.at(-1)).to.equal(" s submit  ↑↓ replica 0:  K kill  R restart  L lie  X cut     ? help  q stop all");
+    expect(textOf({ ...state, page: "events" })).to.contain("replica 3 is down");
   });
 
   it("keeps the keys for kill and lie in sight, also while it replays a request", () => {
@@ -75,15 +78,16 @@ describe("a dashboard frame", () => {
       [`set y ${"v".repeat(30)}`, /set y vvv…/],
       ["set y 10000000000", /set y 10000000000/],
     ] as const) {
-      const screen = screenOf(showing(dashboard(allUp(), { columns: 120, rows: 40 }), [first]));
-      const rows = screen.filter((row) => /^── sequence number |^▸ +1 /.test(row));
-      expect(rows).to.have.length(2);
+      const state = showing(dashboard(allUp(), { columns: 120, rows: 40 }), [first]);
+      const screens = [...screenOf(state), ...screenOf({ ...state, page: "votes" })];
+      const rows = screens.filter((row) => /─ sequence number |^▸ +1 |number 1 {2}set/.test(row));
+      expect(rows).to.have.length(4);
       for (const row of rows) expect(row).to.match(shown);
     }
   });
 
   it("fits ten replicas into an 80x24 terminal", () => {
-    const screen = screenOf(showing(dashboard(busy(3), { columns: 80, rows: 24 }, 3), ["set x 1"]));
+    const screen = screenOf({ ...showing(dashboard(busy(3), { columns: 80, rows: 24 }, 3), ["set x 1"]), page: "votes" });
     expect(screen.filter((row) => /^ +\d .* [Aa]{10} +7 ✓ .* → ok/.test(row))).to.have.length(10);
   });
 
@@ -111,7 +115,7 @@ describe("a dashboard frame", () => {
           const [cluster, mode] = [clusters[clusterAt], modes[modeAt]];
           if (!cluster || !mode) throw new Error("drawn from nowhere");
           const screen = screenOf({ ...dashboard(cluster.actions, { columns, rows }, cluster.faults), mode });
-          expect(screen).to.have.length(Math.max(1, rows - 1));
+          expect(screen).to.have.length(rows);
           for (const row of screen) expect(widthOf(row)).to.be.at.most(columns);
         },
       ),
@@ -133,12 +137,12 @@ describe("a dashboard frame", () => {
           expect(screen[0]?.startsWith(" NOT AUTHENTICATED"), `${page} ${size.columns}x${size.rows}`).to.equal(true);
           expect(frameOf(unsigned)[0]?.map(({ tone }) => tone)).to.deep.equal(["badBar"]);
           expect(widthOf(screen[0] ?? ""), "the whole row").to.equal(size.columns);
-          expect(screen).to.have.length(size.rows - 1);
+          expect(screen).to.have.length(size.rows);
           expect(screenOf(signed).join("\n")).to.not.contain("NOT AUTHENTICATED");
         }
     const wide = screenOf(withoutSignatures({ columns: 120, rows: 24 }));
     expect(wide[0]).to.contain("messages are not signed, so anyone can impersonate anyone; only for measurements");
-    expect(wide[1]).to.match(/^ bft pbft kv/);
+    expect(wide[1]).to.match(/^ bft · PBFT/);
     expect(screenOf(withoutSignatures({ columns: 80, rows: 24 }))[0]).to.match(
       /anyone can impersonate anyone; only for measurements *$/,
     );
@@ -148,7 +152,7 @@ describe("a dashboard frame", () => {
     const state = dashboard(allUp());
     const { cluster } = state;
     const slow = { ...state, cluster: { ...cluster, facts: { ...cluster.facts, crypto: "noble" as const } } };
-    expect(screenOf(slow)[0]).to.match(/primary 0 +crypto noble +\.bft/);
+    expect(screenOf(slow)[0]).to.match(/1 fault · crypto noble +view 0/);
     expect(screenOf(state).join("\n")).to.not.contain("noble");
   });
 
@@ -156,8 +160,8 @@ describe("a dashboard frame", () => {
     const state = dashboard(allUp());
     const { cluster } = state;
     const withMacs = { ...state, cluster: { ...cluster, facts: { ...cluster.facts, auth: "macs" as const } } };
-    expect(screenOf(withMacs)[0]).to.match(/primary 0 +with MACs +\.bft/);
-    expect(screenOf({ ...withMacs, size: { columns: 60, rows: 24 } })[0]).to.match(/primary 0 *$/);
+    expect(screenOf(withMacs)[0]).to.match(/1 fault · with MACs +view 0/);
+    expect(screenOf({ ...withMacs, size: { columns: 62, rows: 24 } })[0]).to.match(/1 fault +view 0 · primary 0 *$/);
   });
 
   it("escapes control characters in a client's operation", () => {
@@ -168,7 +172,10 @@ describe("a dashboard frame", () => {
   });
 
   it("shows which replicas hold different batches when the primary equivocates", () => {
-    const screen = screenOf(showing(dashboard(allUp()), [lying("equivocate", 0), "set x 1", "set x 2"])).join("\n");
+    const screen = screenOf({
+      ...showing(dashboard(allUp()), [lying("equivocate", 0), "set x 1", "set x 2"]),
+      page: "votes",
+    }).join("\n");
     expect(screen)
       .to.match(/0 ▲ lies +A to 1 2, B to 3/)
       .and.match(/3 △ deceived +B /);
@@ -176,8 +183,9 @@ describe("a dashboard frame", () => {
   });
 
   it("shows that a replica is restarting", () => {
-    const screen = screenOf({ ...dashboard(allUp()), busy: { 2: "restarting" } }).join("\n");
-    expect(screen).to.match(/2 {2}◌ restarting/);
+    const state = { ...dashboard(allUp()), busy: { 2: "restarting" } };
+    expect(textOf(state)).to.contain("restarting: replica 2");
+    expect(screenOf({ ...state, page: "metrics" }).join("\n")).to.match(/2 {2}◌ restarting/);
   });
 
   it("can show the help text, or a list of lies to choose from", () => {

@@ -13,6 +13,21 @@ export function dashboard(actions: readonly WatchAction[], size: Size = { column
   return initialState({ cluster: seen(actions, faults), size, owned: true, behaviours });
 }
 
+/** The rows of the screen without the edges of its panels, and with single spaces. */
+export function rowsOf(state: DashboardState): string[] {
+  return screenOf(state).map((row) =>
+    row
+      .replace(/^│ | │$/g, "")
+      .replace(/ +/g, " ")
+      .trim(),
+  );
+}
+
+/** The screen as one text, in which a sentence can be found however it is broken into rows. */
+export function textOf(state: DashboardState): string {
+  return rowsOf(state).join(" ").replace(/ +/g, " ");
+}
+
 /** The screen as plain text, one string per row. */
 export function screenOf(state: DashboardState): string[] {
   return frameOf(state).map(lineText);

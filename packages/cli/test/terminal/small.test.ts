@@ -116,6 +116,14 @@ describe("the text of a line", () => {
       false,
     ]);
   });
+
+  it("takes a locale for UTF-8 only if it says so", () => {
+    for (const LANG of ["de_DE.ISO-8859-1", "ru_RU.KOI8-R", "zh_CN.GBK", "de_DE@euro", "en_US"])
+      expect(wantsAscii({ LANG }), LANG).to.equal(true);
+    for (const LANG of ["en_US.utf8", "sr_RS.UTF-8@latin", "UTF-8"]) expect(wantsAscii({ LANG }), LANG).to.equal(false);
+    expect(wantsAscii({ LANG: "en_US.UTF-8", LC_CTYPE: "ja_JP.eucJP" })).to.equal(true);
+    expect(asciiOf("§4.2: 5 µs ± 1, ≥ 3")).to.equal("S4.2: 5 us +/- 1, >= 3");
+  });
 });
 
 describe("a table that is too wide", () => {

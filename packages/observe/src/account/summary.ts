@@ -91,7 +91,7 @@ function lieSummary(account: Account, lies: readonly Lie[], findings: readonly F
   const endings = findings.flatMap(({ kind, text, why }): SummarySentence[] => {
     if (kind === "lied") return [];
     if (kind === "deceived") return [{ kind, text, spare: isBroken ? 3 : 1 }];
-    if (why === undefined) return [{ kind, text, spare: kind === "hint" ? 1 : 0 }];
+    if (why === undefined) return [{ kind, text, spare: 0 }];
     return [
       { kind, text: text.slice(0, -why.length).trimEnd(), spare: 0 },
       { kind, text: why, spare: 2 },

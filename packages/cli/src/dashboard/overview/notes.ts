@@ -19,7 +19,7 @@ export function notesOf({ cluster, busy }: DashboardState): readonly Span[] {
       transfer.missing === null
         ? counted(transfer.fetched, "part")
         : `${transfer.fetched} of ${transfer.fetched + transfer.missing} parts`;
-    return span(`Replica ${id} is behind, and fetches the state from the others: ${parts} so far.`, "warn");
+    return span(`Replica ${id} is behind, and fetches the state from the others: ${parts}.`, "warn");
   });
   const turns = liarsTurns(cluster).map((text) => span(`The liar's turn: ${text}.`, "lying"));
   return truthy([...doing, change !== null && span(change, "warn"), ...transfers, ...turns.slice(0, 1), ...proofNotes(cluster)]);

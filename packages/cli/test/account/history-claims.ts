@@ -1,0 +1,117 @@
+import { historyItems } from "../../src/dashboard/history/history.js";
+import { lineText } from "../../src/terminal/line.js";
+import { idsIn, pattern } from "./claims.js";
+import type { RandomRun } from "./random-run.js";
+import { answerIn, Truth } from "./truth.js";
+import { watched } from "./watched.js";
+
+type HistoryClaim = readonly [pattern: string, holds: (truth: Truth, ...groups: string[]) => boolean];
+
+const every = (ids: string, holds: (id: number) => boolean) => idsIn(ids).every(holds);
+const hasAsked = (truth: Truth, words: RegExp) => truth.all("view-change-started").some(({ because }) => words.test(because));
+const hasEntered = (truth: Truth, id: string, view: string) =>
+  truth.all("view-entered").some((event) => event.view === Number(view) && event.primary === Number(id));
+
+function isReason(truth: Truth, reason: string): boolean {
+  if (reason.startsWith("a request timed out after ")) return hasAsked(truth, /^request \S+ was not executed within/);
+  if (reason === "the new cluster had no leader") return hasAsked(truth, /^no leader was elected/);
+  const [, slow] = /^(replica \d+) sent no new-view within /.exec(reason) ?? [];
+  const [, silent] = /^(.*) was silent until the timeout$/.exec(reason) ?? [];
+  if (slow !== undefined) return hasAsked(truth, new RegExp(`^no new-view from ${slow} `));
+  if (silent !== undefined) return hasAsked(truth, new RegExp(`^no message from ${silent}`));
+  return truth.all("view-change-started").some(({ because }) => because === reason);
+}
+
+/** The clauses after a request's name. `truth` is about its number. */
+const CLAUSES: readonly HistoryClaim[] = [
+  [
+    "(?:executed )?by (?:all )?(\\d+) replicas?",
+    (truth, count) => new Set(truth.executed.map(({ replica }) => replica)).size === +count,
+  ],
+  ["executed", (truth) => truth.executed.some(({ replica }) => replica >= 0)],
+  ["skipped as a repeat", (truth) => truth.executed.some(({ requests }) => requests.length === 0)],
+  ["although IDS lied", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
+  ["after (?:a timeout|an? [\\w ]+)", (truth) => truth.all("view-change-started").length + truth.all("timer-fired").length > 0],
+  ["without IDS", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
+];
+
+function isRequestTrue(truth: Truth, text: string): boolean {
+  if (text.startsWith("a fork: "))
+    return new Set(truth.executed.map(({ digest, requests }) => digest + JSON.stringify(requests))).size > 1;
+  if (text.includes(" waits in ")) return truth.executed.every(({ replica }) => truth.wasSetToLie(replica));
+  const [first = "", ...clauses] = text.replace(/ in [\d.]+ m?s/, "").split(/, (?=[a-z])/);
+  const [name = "", value] = first.replace(": the client accepted a wrong answer", "").split(" → ");
+  const isAnswered =
+    value === undefined || truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value);
+  const isExecuted = name.endsWith("…") || truth.executed.some(({ digest }) => truth.isCalled(digest, name));
+  return isAnswered && isExecuted && clauses.every((clause) => holds(CLAUSES, truth, clause));
+}
+
+const CLAIMS: readonly HistoryClaim[] = [
+  ["SEQ (\\d+)  (.*)", ({ run, events }, seq, text) => isRequestTrue(new Truth(run, Number(seq), events), text)],
+  ["IDS(?:, the \\w+,)? went down\\.", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
+  [
+    "IDS came back\\.",
+    (truth, ids) => every(ids, (id) => truth.all("started").filter(({ replica }) => replica === id).length > 1),
+  ],
+  ["IDS (?:was|were) set to lie.*\\.", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
+  [
+    "IDS became honest again\\.",
+    (truth, ids) => every(ids, (id) => truth.all("behaves").some((each) => each.replica === id && each.behaviour === null)),
+  ],
+  [
+    "The links from IDS to IDS were cut\\.",
+    (truth, from, to) =>
+      every(from, (id) =>
+        truth
+          .all("link-fault")
+          .some((each) => each.replica === id && each.fault === "cut" && every(to, (other) => each.towards.includes(other))),
+      ),
+  ],
+  ["Link faults were removed\\.", (truth) => truth.all("link-fault").some(({ fault }) => fault === null)],
+  [
+    "IDS got proof that replica (\\d+) lied: it signed two conflicting \\S+ messages\\.",
+    (truth, ids, liar) =>
+      every(ids, (id) => truth.all("evidence").some(({ replica, accused }) => replica === id && accused === +liar)),
+  ],
+  [
+    "IDS asked for \\w+ (\\d+): (.*)\\.",
+    (truth, ids, view, reason) =>
+      isReason(truth, reason) &&
+      every(ids, (id) => truth.all("view-change-started").some((each) => each.replica === id && each.view === +view)),
+  ],
+  [
+    "View change: (.*), so primary (\\d+) was replaced\\. The replicas take turns, so replica (\\d+) became the primary of view (\\d+)\\.",
+    (truth, reason, former, id, view) =>
+      isReason(truth, reason) &&
+      hasEntered(truth, id, view) &&
+      +former === (+view - 1) % truth.run.replicas &&
+      +id === +view % truth.run.replicas,
+  ],
+  [
+    "[\\w ]+: (.*)\\. Replica (\\d+) got a quorum of votes, and became the leader of \\w+ (\\d+)\\.",
+    (truth, reason, id, view) => isReason(truth, reason) && hasEntered(truth, id, view),
+  ],
+  [
+    "IDS timed out, because SEQ (\\d+) was not decided in time\\.(?: Then it was replica (\\d+)'s turn, as the \\w+ of \\w+ (\\d+)\\.)?",
+    ({ run, events }, ids, seq, id, view) => {
+      const truth = new Truth(run, Number(seq), events);
+      const hasProposed = id === undefined || truth.messages(0, Number(view)).some(({ from }) => from === Number(id));
+      return hasProposed && every(ids, (each) => truth.all("timer-fired").some(({ replica }) => replica === each));
+    },
+  ],
+];
+
+function holds(claims: readonly HistoryClaim[], truth: Truth, text: string): boolean {
+  return claims.some(([known, isTrue]) => {
+    const groups = pattern(`^${known}$`).exec(text)?.slice(1);
+    return groups !== undefined && isTrue(truth, ...groups);
+  });
+}
+
+/** Returns the items of the dashboard's history that are false, or that no claim knows. */
+export function falseHistory(run: RandomRun): readonly string[] {
+  const truth = new Truth(run, 0, run.events);
+  const items = historyItems(watched(run.events, run.protocol, 1, { columns: 80, rows: 24 }), 100, 200);
+  return items.map(({ sentences }) => sentences.map(lineText).join(" ")).filter((text) => !holds(CLAIMS, truth, text));
+}

@@ -1,0 +1,210 @@
+import { widthOf } from "@bft/cluster/base/text";
+import { range } from "@bft/core";
+import { expect } from "chai";
+import { allUp, isDown, reported, runs, START_MS, slot, status } from "../../../cluster/test/support/fixtures.js";
+import { frameOf } from "../../src/dashboard/picture.js";
+import { reduce } from "../../src/dashboard/reducer.js";
+import type { DashboardAction, DashboardState, Size } from "../../src/dashboard/state.js";
+import { dashboardStore } from "../../src/dashboard/store.js";
+import { eventsAfter, killing, lying } from "../account/examples.js";
+import { watched } from "../account/watched.js";
+import { dashboard, rowsOf, screenOf, textOf } from "../support/screens.js";
+
+type Orders = Parameters<typeof eventsAfter>[0];
+
+const SMALL = { columns: 80, rows: 24 };
+const README: Orders = ["set x 1", killing(0), "set x 2", { kind: "restart", replicas: [0] }, lying("equivocate", 1), "set x 3"];
+const REASON =
+  /View change: a request timed out after [\d.]+ m?s, so primary 0 was replaced\. The replicas take turns, so replica 1 became the primary of view 1\./;
+
+const after = (orders: Orders, protocol = "pbft", faults = 1, size: Size = SMALL) =>
+  watched(eventsAfter(orders, protocol, faults, 2500), protocol, faults, size);
+const given = (state: DashboardState, actions: readonly DashboardAction[]) =>
+  actions.reduce((before, action) => reduce(before, action).state, state);
+const atStep = (state: DashboardState, step: number) => ({ ...state, replay: { ...state.replay, step } });
+
+describe("the dashboard's first page", () => {
+  let lie: DashboardState;
+  before(() => {
+    lie = after(README);
+  });
+
+  it("explains the empty table before the first request", () => {
+    expect(textOf(dashboard(allUp())))
+      .to.contain("AGREES · 4/4 up The cluster works, and no replica is faulty.")
+      .and.match(/request ─*→ pre-prepare ─*→ prepare ─*→ commit ─*→ reply replica 0 primary ○○○ ○○○/)
+      .and.contain("It then needs 3 matching votes (a quorum). Each circle fills with one vote.");
+  });
+
+  it("tells the whole story of a request once its replay rests", () => {
+    expect(textOf(after(["set x 1"])))
+      .to.match(/sequence number 1: set x 1 ─+ the last request.* finished in /)
+      .and.match(/request ✓ ─*→ pre-prepare ✓ ─*→ prepare ✓ ─*→ commit ✓ ─*→ reply ✓/)
+      .and.contain("replica 1 backup set x 1 ●●● 3 votes ✓ ●●● 3 votes ✓ executes it")
+      .and.contain("It got the 3 matching votes (a quorum) that it needs in prepare and in commit.")
+      .and.contain('The client accepted "ok" after 2 matching replies, as 1 replica might lie.');
+  });
+
+  it("says during a replay that the request has already finished, and ticks only the phases behind it", () => {
+    expect(textOf(atStep(lie, 2)))
+      .to.contain("already finished · slow-motion replay")
+      .and.match(/request ✓ ─*→ pre-prepare ✓ ─*→ prepare ─*→ commit ─*→ reply /)
+      .and.contain("●●● 3 votes ✓ ○○○")
+      .and.contain("The pre-prepare counts as the primary's vote.");
+  });
+
+  it("keeps its panels in place during a replay", () => {
+    const changed = after(README.slice(0, 3));
+    const edges = range(7).map((step) => screenOf(atStep(changed, step)).findIndex((row) => row.includes("─ history ─")));
+    expect(new Set(edges).size).to.equal(1);
+    expect(textOf(atStep(changed, 2))).to.match(/view-change ✓ ─*→ new-view .* replica 1 next primary ●●● 3 votes/);
+  });
+
+  it("tells in 80x24 who lied, who was deceived, why the lie failed, and why the liar is still the primary", () => {
+    expect(textOf(lie))
+      .to.contain("SERVES Works, although replica 1 lies. One more fault would be too many.")
+      .and.contain("It is proven that replica 1 lied: it signed two conflicting messages.")
+      .and.contain("It stays primary while requests finish in time")
+      .and.match(/3 is deceived .* ●●○ (2, needs 3|only 2) .* fetches it/)
+      .and.contain("The lie failed: a proposal needs 3 matching votes (the pre-prepare counts as one)")
+      .and.match(REASON)
+      .and.contain("Replica 0, the primary, went down.")
+      .and.match(/sequence number 3 set x 3 → ok in .*, although replica 1 lied/);
+  });
+
+  it("has no symbol but slots, ticks, arrows, edges and punctuation", () => {
+    expect(screenOf(lie).join("")).to.match(/^[ -~●○✓→←↑↓·…─│╭╮╰╯├┤]*$/);
+  });
+
+  it("uses magenta only if a replica lies", () => {
+    const hasMagenta = (state: DashboardState) => frameOf(state).some((line) => line.some(({ tone }) => tone === "lying"));
+    expect([after(README.slice(0, 4)), lie].map(hasMagenta)).to.deep.equal([false, true]);
+  });
+
+  it("tells a fork, and that the first primary has come back", () => {
+    const fork = after([...README, lying("collude", 0, 1), "set x 4"]);
+    const reports = [2, 3].map((id) =>
+      reported(status(id, 4, { machine: { view: 1, primary: 1, lastExecuted: 4, slots: [slot(4, 4, { digest: `${id}` })] } })),
+    );
+    expect(textOf(given(fork, reports)))
+      .to.contain("DIVERGED A fork at sequence number 4: honest replicas 2 and 3 executed different things.")
+      .and.contain("Replicas 0 and 1 lie, but the cluster tolerates only 1 liar. Answers cannot be trusted")
+      .and.contain("Replica 0 lies too, and votes for both, so both get a quorum of 3 votes. The lie worked: ")
+      .and.match(REASON)
+      .and.match(/went down\. (It came back later|.* Replica 0 came back)\./)
+      .and.contain("sequence number 4 a fork: ");
+  });
+
+  it("says where a request is stuck, and what helps", () => {
+    expect(textOf(after([killing(2, 3), "set x 1"])))
+      .to.contain("STALLED Only 2 of 4 replicas are up, but a quorum is 3. Replicas 2 and 3 are down.")
+      .and.contain("still waits in prepare")
+      .and.contain("Missing: replicas 2 and 3 (down).");
+  });
+
+  it("says that Raft tolerates no liar", () => {
+    expect(textOf(after([lying("silent", 1)], "raft"))).to.contain("Replica 1 lies, but Raft tolerates only crashes.");
+  });
+
+  it("groups equal rows, and counts votes, with 31 replicas @long", () => {
+    const rows = rowsOf(after([killing(30), "set x 1"], "pbft", 10));
+    expect(rows.filter((row) => /^(replica \d+|\d+ backups) /.test(row))).to.deep.equal([
+      "replica 0 primary proposes it 21 votes ✓ 21 votes ✓ executes it",
+      "29 backups set x 1 21 votes ✓ 21 votes ✓ executes it",
+      "replica 30 was down",
+    ]);
+  });
+
+  it("fills each terminal with whole panels, in each protocol @long", () => {
+    for (const protocol of ["pbft", "hotstuff", "tendermint", "raft", "multipaxos"]) {
+      const state = after(["set x 1", killing(1), "set x 2"], protocol);
+      for (const [columns, rows] of [
+        [60, 20],
+        [80, 24],
+        [100, 36],
+        [140, 45],
+        [220, 60],
+      ] as const) {
+        const screen = screenOf({ ...state, size: { columns, rows } });
+        const panels = screen.slice(
+          screen.findIndex((row) => row.startsWith("╭")),
+          -1,
+        );
+        const where = `${protocol} in ${columns}x${rows}`;
+        expect(screen, where).to.have.length(rows);
+        expect(panels.at(-1), where).to.match(/^╰.*╯$/);
+        expect(
+          panels.filter((row) => widthOf(row) !== columns || !/[│╮╯┤]$/.test(row)),
+          where,
+        ).to.deep.equal([]);
+        expect(panels.join(), where).to.contain("request ✓").and.contain("─ history ─").and.contain("set x 2 → ok");
+      }
+    }
+  });
+});
+
+describe("the dashboard's history", () => {
+  const inView1 = (id: number, other = {}) => status(id, 4, { machine: { view: 1, primary: 1, isPrimary: id === 1 }, ...other });
+  const BECAUSE = "request 0:7 was not executed within 1500 ms";
+
+  it("keeps the reason for the latest view change in 80x24, after many later requests and events @long", () => {
+    const later = range(400, 10).flatMap((count): DashboardAction[] => {
+      const atMs = START_MS + 60_000 + 1000 * count;
+      const executed = { kind: "executed", seq: count, view: 1, operations: 1, first: `set y ${count}` } as const;
+      return [reported(inView1(2), atMs, [executed]), { kind: "note", atMs, text: `note ${count}`, tone: "plain" }];
+    });
+    expect(textOf(given(after(README.slice(0, 3)), later)))
+      .to.match(REASON)
+      .and.contain("note 409");
+  });
+
+  it("tells a crash and a view change from before the dashboard was opened, in their order", () => {
+    const past = (id: number) => [
+      reported(inView1(id), START_MS - 9000, [{ kind: "link", replica: 0, up: false }]),
+      reported(inView1(id), START_MS - 5000, [
+        { kind: "view-change-started", view: 1, because: id === 1 ? "2 replicas ask for view 1 or later" : BECAUSE },
+        { kind: "view-entered", view: 1, primary: 1 },
+      ]),
+    ];
+    const state = dashboard([isDown(0), ...[1, 2, 3].flatMap((id) => [runs(id), ...past(id)])]);
+    expect(textOf(state)).to.match(new RegExp(`Replica 0 went down\\. ${REASON.source}`));
+  });
+
+  it("takes the reason from the traces if the replicas have forgotten it, and invents none", () => {
+    const state = dashboard(allUp(1, (id) => inView1(id)));
+    expect(textOf(state)).to.contain("View change: the records no longer tell why. The replicas take turns");
+    const news = { accounts: [], gone: [], reasons: [{ at: 1, replica: 2, view: 1, because: BECAUSE }] };
+    expect(textOf(given(state, [{ kind: "accounts", news, atMs: START_MS }]))).to.match(REASON);
+  });
+
+  it("believes no view that only a liar reports", () => {
+    const claim = reported(status(3, 4, { behaviour: "silent" }), START_MS, [{ kind: "view-entered", view: 7, primary: 3 }]);
+    expect(textOf(dashboard([...allUp(), claim]))).to.not.contain("view 7");
+  });
+
+  it("tells an election in Raft, and a timeout in HotStuff", () => {
+    const leader = after([], "raft").cluster.replicas.findIndex((replica) => replica.status?.machine.isPrimary);
+    expect(textOf(after([killing(leader), "set x 1", "set x 2"], "raft"))).to.contain(
+      `Election: leader ${leader} was silent until the timeout.`,
+    );
+    expect(textOf(after([killing(1), "set x 1"], "hotstuff"))).to.match(/timed out, because height \d+ was not decided in time/);
+  });
+
+  it("is drawn once a second while only requests come, but at once after a crash", () => {
+    const store = dashboardStore(dashboard(allUp()), () => {});
+    let frames = 0;
+    store.subscribe(() => frames++);
+    const tick = (count: number, action: DashboardAction) => {
+      store.dispatch(action);
+      store.dispatch({ kind: "tick", atMs: START_MS + 250 * count });
+      store.flushNews();
+    };
+    for (const seq of range(8, 1)) {
+      const executed = { kind: "executed", seq, view: 0, operations: 1, first: "set x 1" } as const;
+      tick(seq, reported(status(0, 4, { machine: { lastExecuted: seq } }), START_MS + 250 * seq, [executed]));
+    }
+    expect(frames).to.equal(2);
+    tick(9, isDown(3, START_MS + 2250));
+    expect(frames).to.equal(3);
+  });
+});
