@@ -1,7 +1,7 @@
 import { glyphs, printable } from "@bft/cluster/base/text";
 import { TICK_MS } from "@bft/cluster/look/watcher";
 import { viewName } from "@bft/core";
-import { type Account, stepsOf } from "@bft/observe/account";
+import { type Account, type AccountStep, stepsOf } from "@bft/observe/account";
 import { accountFor, type Plan, type Story } from "@bft/sim";
 import { Box, useApp, useInput, useWindowSize } from "ink";
 import { useEffect, useState } from "react";
@@ -9,8 +9,10 @@ import { svgScreen } from "../picture/svg-screen.js";
 import { gridLines, legendLines } from "../sim/grid.js";
 import { bodyLines, causeLines, headlineLines } from "../sim/story.js";
 import { type Line, lineText, span } from "../terminal/line.js";
-import { figureRows, replayLines } from "./figure/figure.js";
+import { figureRows, type Playing, replayLines } from "./figure/figure.js";
 import { afterKey, noReplay, played, type Replay, stepped } from "./figure/replay.js";
+import { EDGE_COLUMNS, EDGE_ROWS, stacked } from "./overview/panel.js";
+import { requestPanel } from "./overview/request-panel.js";
 import { linesOf } from "./picture.js";
 import { pressesOf, renderScreen, useJobControl } from "./run-dashboard.js";
 import { Keys } from "./screen.js";
@@ -20,7 +22,7 @@ import { whileTerminalLasts } from "./terminal-end.js";
 
 // The dashboard for a simulated run that has gone wrong. Its first page is the replay that a live request gets.
 
-const PAGES = ["replay", "story"] as const;
+const PAGES = ["replay", "story", "votes"] as const;
 
 /** A finding on the screen. Without an account, there is only the page of the story. */
 export interface FindingState {
@@ -37,15 +39,16 @@ export function findingState(plan: Plan, story: Story, atMs: number): FindingSta
 export function afterPress(state: FindingState, press: Press, atMs: number): FindingState {
   const { replay, page } = state;
   if (replay.account === null) return state;
-  if (press.tab) return { ...state, page: page === "replay" ? "story" : "replay", replay: { ...replay, sinceMs: atMs } };
-  if (page !== "replay") return state;
+  const turned = PAGES.at((PAGES.indexOf(page) + (press.shift ? -1 : 1)) % PAGES.length) ?? page;
+  if (press.tab) return { ...state, page: turned, replay: { ...replay, sinceMs: atMs } };
+  if (page === "story") return state;
   if (press.home || press.end) return { ...state, replay: stepped(replay, (press.home ? -1 : 1) * Number.POSITIVE_INFINITY) };
   return { ...state, replay: afterKey(replay, press, atMs) ?? replay };
 }
 
 export function afterTick(state: FindingState, atMs: number): FindingState {
   const { account } = state.replay;
-  if (account === null || state.page !== "replay") return state;
+  if (account === null || state.page === "story") return state;
   const replay = played(state.replay, [account], account.seq, atMs);
   return replay.step === state.replay.step ? state : { ...state, replay };
 }
@@ -53,8 +56,7 @@ export function afterTick(state: FindingState, atMs: number): FindingState {
 export function FindingScreen({ state, size }: { readonly state: FindingState; readonly size: Size }) {
   const { story, replay, page } = state;
   const { columns } = size;
-  // Writing to the terminal's last row could scroll the screen.
-  const height = Math.max(1, size.rows - 1);
+  const height = size.rows;
   const headline = indented(headlineLines(story, columns - 2));
   const pages = replay.account === null ? ["story"] : PAGES;
   const tabs = pages.flatMap((each) => [span(glyphs.rule, "dim"), span(` ${each} `, each === page ? "chosen" : "dim")]);
@@ -65,7 +67,7 @@ export function FindingScreen({ state, size }: { readonly state: FindingState; r
       <Rows of={headline} />
       <Heading left={[span(glyphs.rule, "dim"), ...tabs]} right={pages.length > 1 ? " Tab: next page ──" : ""} />
       <Box flexDirection="column" flexGrow={1} flexBasis={0} overflowY="hidden">
-        {page === "replay" && replay.account !== null ? (
+        {page !== "story" && replay.account !== null ? (
           <Rows of={replayPage(state, replay.account, height - headline.length - 3, columns)} />
         ) : (
           <Scrolled arrows>
@@ -73,7 +75,7 @@ export function FindingScreen({ state, size }: { readonly state: FindingState; r
           </Scrolled>
         )}
       </Box>
-      <Keys hints={{ ...(page === "replay" ? playing : { "↑↓": "scroll" }), q: "quit" }} />
+      <Keys hints={{ ...(page === "story" ? { "↑↓": "scroll" } : playing), q: "quit" }} />
     </Box>
   );
 }
@@ -83,13 +85,21 @@ function indented(lines: readonly Line[]): readonly Line[] {
 }
 
 /** The figure, and below it what the figure doesn't show: the locks and reports up to its view, and last the cause. */
-function replayPage({ story, replay }: FindingState, account: Account, rows: number, columns: number): readonly Line[] {
+function replayPage({ story, replay, page }: FindingState, account: Account, rows: number, columns: number): readonly Line[] {
   const all = stepsOf(account);
   // The last sentence of a live request says what to do with the cluster. Here, the cause takes its place.
   const steps = all.map((step, index) => (index === all.length - 1 ? { ...step, text: "" } : step));
   const isLast = replay.step >= steps.length - 1;
-  const wanted = figureRows(account.rules.replicas, columns, [account]);
-  const figure = replayLines({ replay, accounts: [account] }, account, steps, { rows: wanted, columns, data: null });
+  const playing = { replay, accounts: [account] };
+  const figure =
+    page === "votes"
+      ? replayLines(playing, account, steps, {
+          rows: figureRows(account.rules.replicas, columns, [account]),
+          columns,
+          data: null,
+        })
+      : panelLines(playing, account, steps, { rows, columns });
+  const wanted = page === "votes" ? figureRows(account.rules.replicas, columns, [account]) : figure.length;
   const height = Math.min(rows, isLast ? figure.findLastIndex((line) => lineText(line).trim() !== "") + 1 : wanted);
   const shown = Array.from({ length: height }, (_, row) => figure[row] ?? []);
   const room = rows - height - 1;
@@ -102,6 +112,17 @@ function replayPage({ story, replay }: FindingState, account: Account, rows: num
   const cause = indented(causeLines(story, columns - 2));
   const more = [span(" Tab shows the rest, and the lines of code", "dim")];
   return [...shown, rule, ...(cause.length > room ? [...cause.slice(0, room - 1), more] : cause)];
+}
+
+/** The panel of a live request. At the last step, which has no sentence, it leaves its empty rows to the cause. */
+function panelLines(playing: Playing, account: Account, steps: readonly AccountStep[], { rows, columns }: Size): readonly Line[] {
+  const room = { columns: columns - EDGE_COLUMNS, rows: 0, rowsMax: rows - EDGE_ROWS, selected: null, listsSteps: false };
+  const { title, lines } = requestPanel(playing, account, room, steps);
+  const index = Math.min(playing.replay.step, steps.length - 1);
+  const paused = playing.replay.isPaused && index < steps.length - 1 ? " (paused)" : "";
+  const remarks = [[span(`replay ${index + 1}/${steps.length}: ${steps[index]?.name}${paused}`)]];
+  const used = index < steps.length - 1 ? lines.length : lines.findLastIndex((line) => lineText(line).trim() !== "") + 1;
+  return stacked([[{ title, remarks, lines }, used]], columns);
 }
 
 /** The heading of the story's grid, and as much as fits of the rows up to the end of this view. */

@@ -45,6 +45,7 @@ const VOTES: readonly CellClaim[] = [
   [/^(●+ |)(\d+) votes?$/, (p, slots, have) => +have <= mostVotes(p) && areSlots(slots, have, p.quorum)],
   [/^([●○]+ |)(\d+)(?: of (\d+) needed)$/, isShortOf],
   [/^([●○]+ |)(\d+), needs (\d+)$/, isShortOf],
+  [/^○+$/, (p) => mostVotes(p) < p.quorum || p.truth.wasFaulty(p.id)],
   [/^([●○]+ )only (\d+)$/, isShortOf],
   [/^votes (?:for both|twice|\d times)$/, (p) => new Set(sentBy(p).map(({ digest }) => digest)).size > 1],
   [/^(?:sends its )?vote to replica (\d+)$/, (p, to) => sentBy(p).some((each) => each.to.includes(Number(to)))],
@@ -83,6 +84,7 @@ const hasEntered = ({ truth, id, view }: CellPlace) =>
 
 const CHANGES: readonly CellClaim[] = [
   [/^asks for view (\d+)$/, (p, view) => Number(view) === p.view && hasSent(p, "view-change")],
+  [/^(○+)$/, (p, slots) => slots.length === p.quorum],
   [/^asks for votes$/, (p) => hasSent(p, "candidate")],
   [/^times out$/, (p) => hasSent(p, "other")],
   [/^votes$/, (p) => hasSent(p, "promise")],

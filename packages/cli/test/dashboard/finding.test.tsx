@@ -12,7 +12,7 @@ const opened = (plan: Plan) => findingState(plan, storyOf(plan) as Story, 0);
 
 function textOf(state: FindingState): string {
   const lines = linesOf(<FindingScreen state={state} size={SIZE} />, SIZE.columns);
-  expect(lines).to.have.length.below(SIZE.rows);
+  expect(lines).to.have.length(SIZE.rows);
   expect(Math.max(...lines.map(lineWidth))).to.be.at.most(SIZE.columns);
   return lines.map(lineText).join("\n");
 }
@@ -36,6 +36,11 @@ describe("the dashboard for a finding", () => {
     expect(textOf(end)).to.match(/── the cause ─+\n[\s\S]*In view 2, primary 3 sends order-request for "set x a"/);
     expect(textOf(end)).to.not.include("bft check");
     expect(textOf(afterPress(end, { input: "", tab: true }, 0))).to.include("a quorum is 3");
+  });
+
+  it("shows who voted for what on its third page", () => {
+    expect(textOf(fork)).to.not.include("votes from:");
+    expect(textOf(afterPress(fork, { input: "", tab: true, shift: true }, 0))).to.include("votes from:");
   });
 
   it("plays a stall only up to the end of one turn of its loop", () => {

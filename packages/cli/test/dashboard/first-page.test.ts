@@ -106,12 +106,12 @@ describe("the dashboard's first page", () => {
     expect(textOf(after([lying("silent", 1)], "raft"))).to.contain("Replica 1 lies, but Raft tolerates only crashes.");
   });
 
-  it("groups equal rows, and counts votes, with 31 replicas @long", () => {
-    const rows = rowsOf(after([killing(30), "set x 1"], "pbft", 10));
+  it("groups equal rows, and counts votes, with 16 replicas @long", () => {
+    const rows = rowsOf(after([killing(15), "set x 1"], "pbft", 5));
     expect(rows.filter((row) => /^(replica \d+|\d+ backups) /.test(row))).to.deep.equal([
-      "replica 0 primary proposes it 21 votes ✓ 21 votes ✓ executes it",
-      "29 backups set x 1 21 votes ✓ 21 votes ✓ executes it",
-      "replica 30 was down",
+      "replica 0 primary proposes it 11 votes ✓ 11 votes ✓ executes it",
+      "14 backups set x 1 11 votes ✓ 11 votes ✓ executes it",
+      "replica 15 was down",
     ]);
   });
 

@@ -41,7 +41,7 @@ describe("the dashboard of nodes", () => {
 
   it("fills a node's slots with its votes for one block, and tells the evidence on the first page", () => {
     expect(screenOf(twinned))
-      .to.match(/replica 1 has twin +12 +2 prevote +●●○ 2 of 3 needed/)
+      .to.match(/replica 1 +has twin +12 +2, prevote +●●○ 2 of 3 needed/)
       .and.contain("replica 1 signed twice at height 7; the evidence is in block 9");
     expect(screenOf(viewOf([voting("nil", "nil", "nil", "aaaa")]))).to.contain("●○○ 1 of 3 needed");
   });

@@ -258,6 +258,6 @@ export class Supervisor implements Owner {
     this.relays.disconnect(node);
     if (this.system.votesInMemory && this.#phase !== "starting")
       this.record(this.history.wipes.amnesiaOf(node.node.replica, this.moment));
-    if (this.#phase === "running") this.tell(`${node.name} is down`, "warn");
+    if (this.#phase === "running") this.tell(`${node.name} is down`, "bad");
   }
 }

@@ -45,7 +45,8 @@ function figureLines(state: DashboardState, rows: number, columns: number): read
   return replayLines(state, account, stepsOf(account), { rows, columns, data: dataOf(state, account) });
 }
 
-type Playing = Pick<DashboardState, "replay" | "accounts">;
+/** What a replay needs of the dashboard's state. */
+export type Playing = Pick<DashboardState, "replay" | "accounts">;
 
 /** The figure of an account, at the replay's step. */
 export function replayLines(

@@ -40,8 +40,16 @@ export function eventItems(state: DashboardState): readonly HistoryItem[] {
     ...outageItems(state),
     ...lieItems(state),
     ...linkItems(state),
-    ...others.map((entry) => item(entry.atMs, entryText(entry).replace(/^replica/, "Replica"), entry.tone)),
+    ...others.map((entry) => item(entry.atMs, pastText(entry), entry.tone)),
   ];
+}
+
+/** The answers to the user's keys stay as they are, because they can begin with an operation. */
+function pastText(entry: FeedEntry): string {
+  const text = entryText(entry);
+  return /^replicas? \d/.test(text)
+    ? capital(text.replace(/^(replica \d+) is down$/, "$1 went down").replace(/^(replica \d+) is paused$/, "$1 was paused"))
+    : text;
 }
 
 /** A replica that went down or came back. */

@@ -77,7 +77,8 @@ export function votesCell(rules: Staked & { readonly quorum: number }, have: num
     return { ...cell(enoughTone, `${slots}${amount}: a quorum`, slots + ticked, slots + amount, ticked), early };
   const needs = `${have}, needs ${quorum}`;
   const long = `${slots}${stakes ? amount : have} of ${quorum} needed`;
-  return { ...cell(have > 0 ? "warn" : "dim", long, slots + needs, slots ? `${slots}only ${have}` : needs, needs), early };
+  if (have === 0) return { ...cell("dim", long, slots + needs, early || needs), early };
+  return { ...cell("warn", long, slots + needs, slots ? `${slots}only ${have}` : needs, needs), early };
 }
 
 interface Group {
@@ -96,7 +97,10 @@ function nameCell(ids: readonly number[], { name, remark, tone }: Role, isAmongG
   const short = `${ids[0]} ${said(name, remark?.[0])}`.trimEnd();
   const shortest = `${ids[0]} ${remark?.[0] ?? name}`.trimEnd();
   // Beside "20 backups", "3 backup" would read as a count.
-  return isAmongGroups ? cell(tone, `replica ${short}`, `replica ${shortest}`) : cell(tone, `replica ${short}`, short, shortest);
+  const isBare = name === "" && remark === undefined;
+  return isAmongGroups || isBare
+    ? cell(tone, `replica ${short}`, `replica ${shortest}`)
+    : cell(tone, `replica ${short}`, short, shortest);
 }
 
 function groupsOf(rows: readonly ReplicaRow[], room: number): readonly Group[] {

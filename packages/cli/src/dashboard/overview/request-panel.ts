@@ -14,9 +14,8 @@ import {
 import { type Line, span } from "../../terminal/line.js";
 import { FINDING_TONES } from "../../terminal/votes.js";
 import { chainLines } from "../figure/chain.js";
-import { subjectOf } from "../figure/figure.js";
+import { type Playing, subjectOf } from "../figure/figure.js";
 import { newestIn, STEP_MS } from "../figure/replay.js";
-import type { DashboardState } from "../state.js";
 import { flowed, type Panel, sentenceLines } from "./panel.js";
 import { phaseTableLines, type TableRoom } from "./phase-table.js";
 import { requestTable } from "./request-table.js";
@@ -27,8 +26,6 @@ export interface PanelRoom extends TableRoom {
   /** Whether all steps stay in sight, if they fit. */
   readonly listsSteps: boolean;
 }
-
-type Playing = Pick<DashboardState, "replay" | "accounts">;
 
 /** The table makes way for this many rows of sentences. */
 const SENTENCE_ROWS = 4;
