@@ -118,7 +118,19 @@ await runMain(async () => {
     await bft("submit", "set x 4");
     await bft("restart", "0");
     const busy = bft("bench", "--clients", "4", "--duration", "20s");
-    await written("dashboard.svg", "dashboard", "--columns", "110", "--rows", "34", "--watch", "8s", "--svg");
+    await written(
+      "dashboard.svg",
+      "dashboard",
+      "--page",
+      "metrics",
+      "--columns",
+      "130",
+      "--rows",
+      "20",
+      "--watch",
+      "8s",
+      "--svg",
+    );
     await busy;
     await recorded("replay.txt", "replay", "1");
 

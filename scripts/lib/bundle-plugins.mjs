@@ -1,6 +1,7 @@
 // @ts-check
 // What the bundler changes in our dependencies, and what it leaves out.
 import { readFileSync } from "node:fs";
+import { inRoot } from "./paths.mjs";
 
 /** Most replicas never need these modules. The keys are the names of their files in the bundle. */
 export const rarelyNeeded = {
@@ -33,6 +34,20 @@ export const withoutDebugSwitches = {
     const filter = /node_modules.(debug.src.node|ink.build.(ink|reconciler)|yaml.dist.(parse.parser|compose.composer))\.js$/;
     const variables = /\w+\.env(\['DEV'\]|\.LOG_TOKENS|\.LOG_STREAM|\.DEBUG\b)/g;
     build.onLoad({ filter }, ({ path }) => ({ contents: readFileSync(path, "utf8").replace(variables, "({}).unset") }));
+  },
+};
+
+/**
+ * Ink measures each row of each frame several times. `string-width` segments a row into graphemes as soon as it has one
+ * edge of a panel, which takes a quarter of the dashboard's CPU time. bft's own measure knows these symbols.
+ * @type {import("esbuild").Plugin}
+ */
+export const quickWidths = {
+  name: "quick-widths",
+  setup(build) {
+    const path = inRoot("packages", "cli", "src", "dashboard", "ink-width.ts");
+    const isForInk = /node_modules.(ink|widest-line)[\\/]/;
+    build.onResolve({ filter: /^string-width$/ }, ({ importer }) => (isForInk.test(importer) ? { path } : undefined));
   },
 };
 

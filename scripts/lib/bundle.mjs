@@ -4,7 +4,14 @@ import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { createRequire } from "node:module";
 import path from "node:path";
 import { bundledAdapters } from "./adapters.mjs";
-import { leanOclif, rarelyNeeded, rarelyNeededApart, withoutCheckers, withoutDebugSwitches } from "./bundle-plugins.mjs";
+import {
+  leanOclif,
+  quickWidths,
+  rarelyNeeded,
+  rarelyNeededApart,
+  withoutCheckers,
+  withoutDebugSwitches,
+} from "./bundle-plugins.mjs";
 import { licensesOf } from "./licenses.mjs";
 import { bundlePage } from "./page.mjs";
 import { filesIn, inRoot } from "./paths.mjs";
@@ -155,7 +162,7 @@ export async function bundleCli(outdir = path.join(cli, "bundle"), plugins = [])
   const made = await Promise.all([
     bundleOnce({
       outdir,
-      plugins: [...plugins, withoutDebugSwitches, leanOclif],
+      plugins: [...plugins, withoutDebugSwitches, leanOclif, quickWidths],
       entryPoints: [...[...programs, ...commandFiles()].map(asEntry), watchdog],
       chunkNames: "chunks/[name]-[hash]",
       splitting: true,

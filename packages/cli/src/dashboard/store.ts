@@ -8,7 +8,7 @@ import type { Command, DashboardAction, DashboardState } from "./state.js";
 
 /** If only counters such as messages per second have changed, the screen is redrawn only this often. */
 const COUNTERS_MS = 20_000;
-/** If only more requests were executed, it is redrawn once a second. Ticks are never exact, so this is a little less. */
+/** If only more requests were executed, it is redrawn once a second, or less if frames are slow. Ticks are never exact. */
 const TRAFFIC_MS = 900;
 
 /** Holds the dashboard's latest state, and the possibly older one that is on the screen. */
@@ -70,7 +70,7 @@ export function dashboardStore(initial: DashboardState, run: (command: Command) 
       const ageMs = store.state.cluster.nowMs - shown.cluster.nowMs;
       const differs = (partsOf: (state: DashboardState) => unknown) => !isEqual(partsOf(store.state), partsOf(shown));
       if (ageMs < pauseMs) return;
-      if (ageMs >= COUNTERS_MS || differs(newsIn) || (ageMs >= TRAFFIC_MS && differs(progressIn))) store.flush();
+      if (ageMs >= COUNTERS_MS || differs(newsIn) || (ageMs >= TRAFFIC_MS + pauseMs && differs(progressIn))) store.flush();
     },
     shown: () => shown,
     subscribe(onFlush: () => void) {

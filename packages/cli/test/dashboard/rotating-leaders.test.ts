@@ -27,7 +27,7 @@ describe("the dashboard of a protocol whose leaders take turns", () => {
   it("says when a liar leads", () => {
     expect(textOf(showing({ protocol: "tendermint" }, { unit: "seq", at: 5 }))).to.contain("at height 5; height 4 is next");
     expect(textOf(showing({ protocol: "hotstuff" }, { unit: "view", at: 1 }))).to.contain("replica 1 proposes in view 1");
-    expect(textOf(showing({ protocol: "hotstuff" }))).to.contain("not yet: the leader is replica 0, not replica 1");
+    expect(textOf(showing({ protocol: "hotstuff" }))).to.contain("turn comes later: the leader is replica 0, not replica 1");
   });
 
   it("names no turn for a liar that need not lead", () => {

@@ -30,7 +30,7 @@ describe("the film in README.md", () => {
   it("shows a new primary, reaches the lie within 15 s, and shows why it failed", () => {
     const textOf = ({ lines }: Frame) => lines.map(lineText).join(" ").replace(/ +/g, " ");
     const firstWith = (words: string) => frames.find((frame) => textOf(frame).includes(words))?.atMs;
-    expect(firstWith("view 1, primary 1")).to.be.a("number");
+    expect(firstWith("replica 1 became the primary of view 1")).to.be.a("number");
     expect(firstWith("Replica 1 lies")).to.be.at.most(15_000);
     expect(firstWith("The lie failed")).to.be.a("number");
   });

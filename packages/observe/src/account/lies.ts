@@ -27,6 +27,7 @@ export type Lie = { readonly replica: number } & (
 );
 
 export function liesIn(account: Account): readonly Lie[] {
+  if (account.liars.size === 0) return [];
   const liars = ascending(account.liars.keys());
   const told = account.acts.flatMap((act) =>
     act.phases.flatMap((phase) => liars.flatMap((replica) => lieIn(account, act, phase, replica) ?? [])),

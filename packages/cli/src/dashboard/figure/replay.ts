@@ -1,5 +1,5 @@
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
-import { clamp } from "@bft/core";
+import { clamp, getOrCreate } from "@bft/core";
 import { type Account, type AccountStep, correctExecutions, isEmpty, liesIn, sendersIn, stepsOf } from "@bft/observe/account";
 
 /** The slow-motion replay of one number. */
@@ -37,6 +37,13 @@ export const noReplay: Replay = {
   isSample: false,
   newest: { seq: 0, sinceMs: 0 },
 };
+
+const stepsByAccount = new WeakMap<Account, readonly AccountStep[]>();
+
+/** An account never changes, and each tick and each frame asks for its steps. */
+export function knownSteps(account: Account): readonly AccountStep[] {
+  return getOrCreate(stepsByAccount, account, () => stepsOf(account));
+}
 
 /** The result is sorted by number. It omits numbers for which nobody waits. */
 export function withNews(accounts: readonly Account[], news: AccountNews): readonly Account[] {
@@ -95,7 +102,7 @@ export function played(earlier: Replay, accounts: readonly Account[], cursor: nu
   if (newer.length > 0 && !isTraffic(all, account, atMs - replay.newest.sinceMs)) return begin(newer.at(-1) ?? null);
   const sample = newer.findLast(isNotable) ?? newer.findLast(isDecided);
   if (sample !== undefined && isNotable(sample) && !isNotable(account)) return begin(sample, newer.length > 1);
-  const steps = stepsOf(account);
+  const steps = knownSteps(account);
   if (atMs - replay.sinceMs < (STEP_MS[replay.speed] ?? 0) * weightOf(steps[replay.step]) - SLACK_MS) return replay;
   if (replay.step >= steps.length - 1) return sample === undefined ? replay : begin(sample, newer.length > 1);
   return { ...replay, step: cursor === null ? nextStep(account, steps, replay.step) : replay.step + 1, sinceMs: atMs };
@@ -144,12 +151,12 @@ export function afterKey(replay: Replay, { input, leftArrow, rightArrow }: Key, 
 
 /** A step by hand pauses the replay. */
 export function stepped(replay: Replay, by: number): Replay {
-  const last = replay.account === null ? 0 : stepsOf(replay.account).length - 1;
+  const last = replay.account === null ? 0 : knownSteps(replay.account).length - 1;
   return { ...replay, step: clamp(Math.min(replay.step, last) + by, 0, last), isPaused: true };
 }
 
 export function isAtEnd({ account, step }: Replay): boolean {
-  return account !== null && step >= stepsOf(account).length - 1;
+  return account !== null && step >= knownSteps(account).length - 1;
 }
 
 /** Pauses the replay or lets it continue. At its end, it begins again. */

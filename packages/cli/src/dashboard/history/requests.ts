@@ -39,7 +39,7 @@ const known = new WeakMap<Account, Clauses>();
 export function requestItems(state: DashboardState, count: number, columns: number): readonly HistoryItem[] {
   const { cluster, replay } = state;
   const all = playable(state.accounts).filter(
-    (account, index, sorted) => outcomeOf(account).kind !== "open" || !isAftermath(account, sorted[index - 1] ?? account),
+    (account, index, sorted) => correctExecutions(account).length > 0 || !isAftermath(account, sorted[index - 1] ?? account),
   );
   const timedOut = all.findLast((account) => hasChange(account) && timeoutText(account) !== null);
   const accounts = all.filter(

@@ -21,8 +21,13 @@ export function notesOf({ cluster, busy }: DashboardState): readonly Span[] {
         : `${transfer.fetched} of ${transfer.fetched + transfer.missing} parts`;
     return span(`Replica ${id} is behind, and fetches the state from the others: ${parts}.`, "warn");
   });
-  const turns = liarsTurns(cluster).map((text) => span(`The liar's turn: ${text}.`, "lying"));
+  const turns = liarsTurns(cluster).map((text) => span(turnText(text), "lying"));
   return truthy([...doing, change !== null && span(change, "warn"), ...transfers, ...turns.slice(0, 1), ...proofNotes(cluster)]);
+}
+
+function turnText(turn: string): string {
+  const detail = turn.replace(/^(now|not yet): /, "");
+  return turn.startsWith("now: ") ? `It is the liar's turn: ${detail}.` : `The liar's turn comes later: ${detail}.`;
 }
 
 function changeText(cluster: ClusterModel): string | null {

@@ -113,7 +113,7 @@ function withEvents(state: DashboardState, first: Panel | null, columns: number,
 function presentPanel(state: DashboardState, columns: number, rowsMax: number): Panel | null {
   const { nodes, facts } = state.cluster;
   if (rowsMax < 2) return null;
-  if (!facts.hasNodes) return replicasPanel(state, rowsMax);
+  if (!facts.hasNodes) return replicasPanel(state, columns - EDGE_COLUMNS, rowsMax);
   const lines = nodes === undefined || nodes.blocks.length === 0 ? [] : blockLines(nodes, columns - EDGE_COLUMNS);
   return lines.length === 0 || lines.length > rowsMax
     ? null

@@ -7,7 +7,7 @@
 
 import { counted, glyphs, plural } from "@bft/cluster/base/text";
 import { groupBy, type Staked, sum } from "@bft/core";
-import { type Line, lineText, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
+import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
 import { slotsText } from "../../terminal/votes.js";
 
 /** The same content in ever shorter words. `early` is shown while the replay hasn't reached the column. */
@@ -177,7 +177,8 @@ export function phaseTableLines({ stations, rows, client }: PhaseTable, room: Ta
   const groups = groupsOf(rows, Math.max(1, room.rows - (client === undefined ? 1 : 2)));
   const brevities = fittingBrevities(stations, groups, room.columns);
   const tight = widthsOf(stations, groups, brevities);
-  const spread = Math.floor(Math.max(0, room.columns - sum(tight, Number)) / stations.length);
+  const overhang = Math.max(0, (client?.wordings[0]?.length ?? 0) - (tight.at(-1) ?? 0));
+  const spread = Math.floor(Math.max(0, room.columns - sum(tight, Number) - overhang) / stations.length);
   const widths = tight.map((width, column) => width + (column < stations.length - 1 ? Math.min(spread, SPREAD_MAX) : 0));
   const spanOf = (each: Cell, column: number, brevity = brevities[column] ?? 0) =>
     column > 0 && stations[column]?.state === "future"
@@ -201,7 +202,7 @@ export function phaseTableLines({ stations, rows, client }: PhaseTable, room: Ta
     const wordings = answer.wordings.map((_, brevity) => spanOf(answer, stations.length - 1, brevity));
     const shown = wordings.find((each) => lineWidth([name, each]) + GAP <= room.columns) ?? wordings.at(-1) ?? span("");
     const start = Math.min(sum(widths.slice(0, -1), Number), room.columns - lineWidth([shown]));
-    return [...padded(name, Math.max(start, lineText([name]).length + GAP)), shown];
+    return [...padded(name, Math.max(start, name.text.length + GAP)), shown];
   }
 
   const trail = stations.flatMap((station, column) => stationSpans(station, widths[column] ?? 0, column === stations.length - 1));

@@ -1,6 +1,6 @@
-import { glyphs, plural, printable, replicasNamed, shorten } from "@bft/cluster/base/text";
+import { glyphs, plural, replicasNamed } from "@bft/cluster/base/text";
 import { lastExecutedBy, type Observation } from "@bft/cluster/model/model";
-import { groupBy, idRanges, truthy, viewName } from "@bft/core";
+import { groupBy, idRanges, range, sum, truthy, viewName, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { stateSpan } from "../../status/replica-cells.js";
 import { fitLine, type Line, lineText, lineWidth, type Span, span } from "../../terminal/line.js";
@@ -42,8 +42,10 @@ export function replicaStrip(state: DashboardState, columns: number): Line {
 
 const UNGROUPED_MAX = 10;
 const NAME_WIDTH = 24;
+const GAP = 2;
+const VIEW_COLUMN = 2;
 
-export function replicasPanel(state: DashboardState, rowsMax: number): Panel {
+export function replicasPanel(state: DashboardState, columns: number, rowsMax: number): Panel {
   const { replicas, facts } = state.cluster;
   const data = state.replay.account && dataOf(state, state.replay.account);
   const hasLog = classicOf(facts) === null;
@@ -63,12 +65,14 @@ export function replicasPanel(state: DashboardState, rowsMax: number): Panel {
   const table = groups.map((group): readonly Line[] => {
     const ids = group.map(({ id }) => id);
     const name = ids.length === 1 ? `replica ${ids[0]}` : `replicas ${idRanges(ids)}`;
-    const shown = name.length > NAME_WIDTH ? `${ids.length} replicas` : shorten(printable(name), NAME_WIDTH);
+    const shown = name.length > NAME_WIDTH ? `${ids.length} replicas` : name;
     return [[nameSpan(state, ids, shown)], ...group[0].cells];
   });
-  const widthAt = (column: number) => Math.max(...table.map((cells) => lineWidth(cells[column] ?? [])));
-  const lines = table.map((cells) =>
-    cells.flatMap((each, column) => [...each, span(" ".repeat(widthAt(column) - lineWidth(each) + 2))]).slice(0, -1),
-  );
+  const widthAt = (column: number) => Math.max(...table.map((cells) => lineWidth(cells[column] ?? []))) + GAP;
+  const all = range(Math.max(...table.map(({ length }) => length)));
+  // The title of the screen has the view, too.
+  const kept = sum(all, widthAt) - GAP > columns ? without(all, VIEW_COLUMN) : all;
+  const padded = (each: Line, column: number) => [...each, span(" ".repeat(widthAt(column) - lineWidth(each)))];
+  const lines = table.map((cells) => kept.flatMap((column) => padded(cells[column] ?? [], column)).slice(0, -1));
   return { title: [span("replicas now", "strong")], lines: lines.slice(0, rowsMax) };
 }

@@ -7,7 +7,6 @@ import {
   kindOfFinding,
   outcomeOf,
   type SummarySentence,
-  stepsOf,
   summaryOf,
   tookMs,
 } from "@bft/observe/account";
@@ -15,7 +14,7 @@ import { type Line, span } from "../../terminal/line.js";
 import { FINDING_TONES } from "../../terminal/votes.js";
 import { chainLines } from "../figure/chain.js";
 import { type Playing, subjectOf } from "../figure/figure.js";
-import { newestIn, STEP_MS } from "../figure/replay.js";
+import { knownSteps, newestIn, STEP_MS } from "../figure/replay.js";
 import { flowed, type Panel, sentenceLines } from "./panel.js";
 import { phaseTableLines, type TableRoom } from "./phase-table.js";
 import { requestTable } from "./request-table.js";
@@ -34,7 +33,7 @@ const TABLE_ROWS_MIN = 5;
 const SUBJECT_WIDTH = 48;
 
 /** The replay of one request. The panel has the same height at each step. */
-export function requestPanel(state: Playing, account: Account, room: PanelRoom, steps = stepsOf(account)): Panel {
+export function requestPanel(state: Playing, account: Account, room: PanelRoom, steps = knownSteps(account)): Panel {
   const index = Math.min(state.replay.step, steps.length - 1);
   const step = steps[index] as AccountStep;
   const isOver = index === steps.length - 1;
