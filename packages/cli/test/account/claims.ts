@@ -236,7 +236,7 @@ const CLAIMS: readonly Claim[] = [
     },
   ],
   [
-    "The lie worked: the client accepted VALUE, but the correct replicas got VALUE",
+    "The lie worked: the client accepted VALUE, but the honest replicas got VALUE",
     ({ truth }, accepted, real) =>
       accepted !== real &&
       [...truth.all("answered"), ...truth.all("replied")].some((event) => answerIn(event) === accepted) &&
@@ -255,7 +255,7 @@ const CLAIMS: readonly Claim[] = [
     ({ truth }, ids) => every(ids, (id) => truth.wasSetToLie(id) && (truth.hasCrashed(id) || !truth.isTwoFaced(id))),
   ],
   [
-    "No correct replica has executed this SEQ yet",
+    "No honest replica has executed this SEQ yet",
     ({ truth }) => truth.executed.every(({ replica }) => truth.wasSetToLie(replica)),
   ],
   [
@@ -269,7 +269,7 @@ const CLAIMS: readonly Claim[] = [
       (change === undefined || truth.all(change === "timeout" ? "timer-fired" : "view-change-started").length > 0),
   ],
   [
-    "It got the (\\d+) matching votes \\(a quorum\\) that it needs( in \\S+ and in \\S+)?",
+    "It needed (\\d+) matching votes \\(a quorum\\)( in \\S+ and \\S+)?, and got them",
     ({ truth, view, quorum }, count, twice) =>
       Number(count) === quorum &&
       (twice ? [1, 2] : [1]).every((place) =>

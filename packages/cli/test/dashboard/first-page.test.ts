@@ -41,7 +41,7 @@ describe("the dashboard's first page", () => {
       .to.match(/sequence number 1: set x 1 ─+ the last request.* finished in /)
       .and.match(/request ✓ ─*→ pre-prepare ✓ ─*→ prepare ✓ ─*→ commit ✓ ─*→ reply ✓/)
       .and.contain("replica 1 backup set x 1 ●●● 3 votes ✓ ●●● 3 votes ✓ executes it")
-      .and.contain("It got the 3 matching votes (a quorum) that it needs in prepare and in commit.")
+      .and.contain("It needed 3 matching votes (a quorum) in prepare and commit, and got them.")
       .and.contain('The client accepted "ok" after 2 matching replies, as 1 replica might lie.');
   });
 

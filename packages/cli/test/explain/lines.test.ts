@@ -32,8 +32,8 @@ describe("the output of bft explain", () => {
       "it contains 1 request: 3:17",
       "",
       "replicas",
-      "   0  primary  pre-prepared  2 of 3 prepares (0 1), missing 2 3",
-      "   1  backup   pre-prepared  2 of 3 prepares (0 1), missing 2 3",
+      "   0  primary  pre-prepared  ●●○ 2 of 3 needed votes (0 1), missing 2 3",
+      "   1  backup   pre-prepared  ●●○ 2 of 3 needed votes (0 1), missing 2 3",
       "   2  down     no answer",
       "   3  down     no answer",
       "",
@@ -81,7 +81,7 @@ describe("the output of bft explain", () => {
     ];
     const rows = text(explained(SEQ, { replicas }), 200);
     expect(rows.find((row) => row.startsWith("   1")))
-      .to.contain("batch B")
+      .to.contain("proposal B")
       .and.contain("view 0");
     expect(rows.find((row) => row.startsWith("   2"))).to.contain("view 1");
   });

@@ -82,7 +82,7 @@ describe("the output of bft submit", () => {
 
   it("has a short form for the event feed", () => {
     expect(outcomeSentence(outcomeWith({ disagreed: [{ replica: 2, results: [] }] }), "pbft")).to.equal(
-      "get x → 1  (sequence number 12, 3 matching answers, 1 replica answered differently, 4.2 ms)",
+      "get x → 1  (sequence number 12, 3 matching replies, 1 replica answered differently, 4.2 ms)",
     );
     expect(outcomeSentence(outcomeWith({ agreed: [2] }), "raft")).to.equal("get x → 1  (index 12, from replica 2, 4.2 ms)");
   });

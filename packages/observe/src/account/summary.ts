@@ -56,8 +56,8 @@ function decisionText(account: Account, round: Act): string | false {
   const hasQuorums = votes.every((phase) => winnersIn(account, round, phase).has(proposed));
   const decidedBy = decidedByText(account);
   if (decidedBy !== null && (!hasQuorums || rules.fastPath !== undefined)) return `It was ${decidedBy}.`;
-  const where = votes.length > 1 ? ` ${listed(votes.map(({ name }) => `in ${name}`))}` : "";
-  return hasQuorums && `It got the ${amountText(rules, rules.quorum, "matching votes")} (a quorum) that it needs${where}.`;
+  const where = votes.length > 1 ? ` in ${listed(votes.map(({ name }) => name))}` : "";
+  return hasQuorums && `It needed ${amountText(rules, rules.quorum, "matching votes")} (a quorum)${where}, and got them.`;
 }
 
 function executedText(account: Account): string | false {

@@ -3,6 +3,7 @@ import {
   ascending,
   capital,
   distinct,
+  EMPTY_DIGEST,
   groupBy,
   listed,
   type OperationResult,
@@ -25,6 +26,7 @@ import {
   type Phase,
   resultsAt,
   tallyOf,
+  type Version,
 } from "./account.js";
 import { deceivedIn, hasFetched, type Lie, liesIn, outcomeOf } from "./lies.js";
 
@@ -110,7 +112,10 @@ export function lieText(account: Account, lie: Lie): string {
   if (lie.kind === "refused")
     return `${capital(replicasDo(lie.by, "refuse"))} the ${name} of replica ${lie.replica}: ${lie.because}.`;
   if (lie.kind === "unfounded") return `${liar} lies: its ${name} is for ${batchText(account, lie.says)}.`;
-  const versions = versionsText(lie.versions.map((each) => ({ ...each, name: batchText(account, each.says) })));
+  // A reader expects the request first, and then the empty proposal.
+  const placeOf = ({ says, isSecond }: Version) => (isSecond ? 2 : Number(says === EMPTY_DIGEST));
+  const sorted = lie.versions.toSorted((a, b) => placeOf(a) - placeOf(b));
+  const versions = versionsText(sorted.map((each) => ({ ...each, name: batchText(account, each.says) })));
   return isVote ? `${liar} votes twice: it sends a ${name} for ${versions}.` : `${liar} lies: it proposes ${versions}.`;
 }
 
@@ -223,7 +228,7 @@ function endingOf(account: Account, lies: readonly Lie[]): Finding | null {
     return { kind: "open", text: `${who}, but the messages about this ${account.rules.words.seq} show no contradiction.` };
   }
   if (outcome.kind === "open")
-    return { kind: "open", text: `No correct replica has executed this ${account.rules.words.seq} yet.` };
+    return { kind: "open", text: `No honest replica has executed this ${account.rules.words.seq} yet.` };
   const why = whyItFailed(account, lies);
   if (outcome.kind === "decided") return { kind: "open", text: `So far, the lie has failed: ${why}.` };
   return { kind: "held", text: `The lie failed: ${why}.` };
@@ -231,7 +236,7 @@ function endingOf(account: Account, lies: readonly Lie[]): Finding | null {
 
 function misledText(account: Account): string {
   const [truth] = correctExecutions(account).flatMap((execution) => [resultsAt(account, execution) ?? []]);
-  return `the client accepted ${answerText(answerOf(account)?.results ?? [])}, but the correct replicas got ${answerText(truth ?? [])}`;
+  return `the client accepted ${answerText(answerOf(account)?.results ?? [])}, but the honest replicas got ${answerText(truth ?? [])}`;
 }
 
 function whyItWorked({ rules: { toleratesLies, faults, words, stakes }, liars }: Account): string {
@@ -263,6 +268,6 @@ function whyItFailed(account: Account, lies: readonly Lie[]): string {
   }
   const isReplaced = account.acts.some((later) => later.kind === "round" && (later.view ?? 0) > (act.view ?? 0));
   if (winners?.length === 0 && isReplaced)
-    return `no correct replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;
-  return `the correct replicas executed only ${executed}`;
+    return `no honest replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;
+  return `the honest replicas executed only ${executed}`;
 }

@@ -18,7 +18,7 @@ export const EXECUTED: readonly Case[] = [
     replicas: [at(12, [slot(12, 4, { contains: [{ client: 3, timestamp: 17 }] })]), executed, executed, { behaviour: "silent" }],
     kind: "executed",
     verdict:
-      "request 3:17 is in sequence number 12, which was executed by all correct replicas (0, 1 and 2) in view 0; replica 3 lies (silent)",
+      "request 3:17 is in sequence number 12, which was executed by all honest replicas (0, 1 and 2) in view 0; replica 3 lies (silent)",
     section: "§4.2",
   },
   {
@@ -84,7 +84,7 @@ export const EXECUTED: readonly Case[] = [
     subject: SEQ,
     replicas: [executed, executed, at(12, [slot(12, 4, { digest: other })]), executed],
     kind: "diverged",
-    verdict: "sequence number 12 was executed differently: replica 0 executed batch A, but replica 2 executed batch B",
+    verdict: "sequence number 12 was executed differently: replica 0 executed proposal A, but replica 2 executed proposal B",
     section: "§3",
     cause: "this can happen only with more than f = 1 liars",
     advice: "bft backup rescued --from 0, which saves the version of replica 0 for a new cluster",

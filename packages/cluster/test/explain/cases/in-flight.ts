@@ -9,7 +9,8 @@ export const IN_FLIGHT: readonly Case[] = [
     subject: SEQ,
     replicas: [prepared([0, 2]), at(11, [open({ digest: other })]), prepared([0, 2]), "down"],
     kind: "waits-for-commits",
-    verdict: "sequence number 12 waits for one more commit: replicas 0 and 2 have voted, 1 received batch B instead, 3 is down",
+    verdict:
+      "sequence number 12 waits for one more commit: replicas 0 and 2 have voted, 1 received proposal B instead, 3 is down",
     section: "§4.2",
   },
   {
@@ -22,7 +23,7 @@ export const IN_FLIGHT: readonly Case[] = [
       "down",
     ],
     kind: "waits-for-commits",
-    verdict: "sequence number 12 waits for one more commit: replicas 0 and 2 have voted, 1 voted against batch A, 3 is down",
+    verdict: "sequence number 12 waits for one more commit: replicas 0 and 2 have voted, 1 voted against proposal A, 3 is down",
     section: "§4.2",
   },
   {
@@ -145,7 +146,8 @@ export const IN_FLIGHT: readonly Case[] = [
       at(11, [open({ prepares: [0, 3], digest: "ef".repeat(32) })]),
     ],
     kind: "conflict",
-    verdict: "sequence number 12 has conflicting proposals: batch A at replica 1, batch B at replica 2, batch C at replica 3",
+    verdict:
+      "sequence number 12 has conflicting proposals: proposal A at replica 1, proposal B at replica 2, proposal C at replica 3",
     section: "§4.2",
     cause: "a correct primary sends only one pre-prepare for each sequence number, so primary 0 lies",
   },
@@ -156,7 +158,7 @@ export const IN_FLIGHT: readonly Case[] = [
     kind: "waits-for-proposal",
     verdict: "sequence number 12 is missing: sequence number 13 is in use, but no replica has a pre-prepare for 12",
     section: "§4.2",
-    cause: "the primary skipped it, or its pre-prepare was lost; the next primary fills the gap with a null request",
+    cause: "the primary skipped it, or its pre-prepare was lost; the next primary fills the gap with an empty proposal",
   },
   {
     title: "a proposal that the backups refused",
