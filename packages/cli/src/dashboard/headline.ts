@@ -2,7 +2,14 @@ import { counted, glyphs, replicasThat } from "@bft/cluster/base/text";
 import { heldBy } from "@bft/cluster/folder/stakes";
 import { isDag } from "@bft/cluster/model/dag";
 import { FAULT_WORDS, faultsOf } from "@bft/cluster/model/fault-count";
-import { type ClusterFacts, type ClusterModel, currentPrimary, currentView, isLying } from "@bft/cluster/model/model";
+import {
+  type ClusterFacts,
+  type ClusterModel,
+  convictionsOf,
+  currentPrimary,
+  currentView,
+  isLying,
+} from "@bft/cluster/model/model";
 import { missingText, nodeFaults } from "@bft/cluster/model/nodes";
 import { divergence } from "@bft/cluster/model/slots";
 import { type Verdict, verdictOf } from "@bft/cluster/model/verdict";
@@ -106,10 +113,7 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   });
   const isClassic = classicOf(facts) !== null;
   const faults = faultsText(cluster);
-  if (kind === "agrees") {
-    const works = `the cluster works${facts.hasNodes ? "" : ", and no replica is faulty"}`;
-    return words(headline, why === null ? works : why);
-  }
+  if (kind === "agrees") return words(headline, why ?? worksText(cluster));
   if (kind === "serves" && isClassic) return words(headline, faults, marginText(cluster));
   if (kind === "serves") return words("SERVES", `works, although ${faults ?? why}`, marginText(cluster));
   const fork = kind === "diverged" ? divergence(replicas) : null;
@@ -127,6 +131,11 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   const more = isAboutFaults ? [!namesFaults && faults, kind === "waits" && marginText(cluster)] : [];
   // A command comes last, so that people can copy it.
   return why?.includes("bft ") ? words(bar, what, ...more, why) : words(bar, what, why, ...more);
+}
+
+function worksText({ facts, replicas }: ClusterModel): string {
+  if (facts.hasNodes) return "the cluster works";
+  return `the cluster works, and no replica is faulty${convictionsOf(replicas).size > 0 ? " any more" : ""}`;
 }
 
 /** Such as `replica 0 is down and replica 1 lies`. Null without faults. */
@@ -156,7 +165,7 @@ function marginText(cluster: ClusterModel): string | null {
   const left = mostMissing(facts) - faulty;
   if (faulty === 0 || left < 0) return null;
   if (left === 0) return "one more fault would be too many";
-  return `it tolerates ${amountOf(facts, left, facts.crashes || believesLeader(facts) ? "crash" : "fault", "more ")}`;
+  return `the cluster tolerates ${amountOf(facts, left, facts.crashes || believesLeader(facts) ? "crash" : "fault", "more ")}`;
 }
 
 /** Null unless more replicas lie than the protocol tolerates. */

@@ -263,7 +263,7 @@ const CLAIMS: readonly Claim[] = [
     ({ truth, view }) => truth.messages(0, view).every(({ id }) => truth.messages(1, view).some((vote) => vote.id === id)),
   ],
   [
-    "(?:After an? ([\\w ]+), r|R)eplica (\\d+), the \\w+, proposed NAME",
+    "(?:After (?:an? )?([\\w ]+), r|R)eplica (\\d+), the \\w+, proposed NAME",
     ({ truth, view }, change, id, name) =>
       truth.messages(0, view, name).some(({ from }) => from === Number(id)) &&
       (change === undefined || truth.all(change === "timeout" ? "timer-fired" : "view-change-started").length > 0),

@@ -31,7 +31,7 @@ const CLAUSES: readonly HistoryClaim[] = [
   ["executed", (truth) => truth.executed.some(({ replica }) => replica >= 0)],
   ["skipped as a repeat", (truth) => truth.executed.some(({ requests }) => requests.length === 0)],
   ["although IDS lied", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
-  ["after (?:a timeout|an? [\\w ]+)", (truth) => truth.all("view-change-started").length + truth.all("timer-fired").length > 0],
+  ["after [\\w ]+", (truth) => truth.all("view-change-started").length + truth.all("timer-fired").length > 0],
   ["without IDS", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
 ];
 
@@ -81,11 +81,11 @@ const CLAIMS: readonly HistoryClaim[] = [
       every(ids, (id) => truth.all("view-change-started").some((each) => each.replica === id && each.view === +view)),
   ],
   [
-    "View change: (.*), so primary (\\d+) was replaced\\. The replicas take turns, so replica (\\d+) became the primary of view (\\d+)\\.",
+    "View change: (.*?)(?:, so primary (\\d+) was replaced)?\\. The replicas take turns, so replica (\\d+) became the primary of view (\\d+)\\.",
     (truth, reason, former, id, view) =>
       isReason(truth, reason) &&
       hasEntered(truth, id, view) &&
-      +former === (+view - 1) % truth.run.replicas &&
+      (former === undefined || +former === (+view - 1) % truth.run.replicas) &&
       +id === +view % truth.run.replicas,
   ],
   [

@@ -10,7 +10,9 @@ function screenWith(page: Page, ...liars: readonly number[]): string {
 
 describe("the dashboard of a protocol with a budget for crashes", () => {
   it("says in words what it tolerates, and how much of that is left", () => {
-    expect(screenWith("overview", 1)).to.contain("tolerate 1 liar and 1 crash").and.contain("It tolerates 1 more crash.");
+    expect(screenWith("overview", 1))
+      .to.contain("tolerate 1 liar and 1 crash")
+      .and.contain("The cluster tolerates 1 more crash.");
     expect(screenWith("overview", 1, 2)).to.contain("Replicas 1 and 2 lie, but the cluster tolerates only 1 liar.");
   });
 

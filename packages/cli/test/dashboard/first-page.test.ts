@@ -72,6 +72,12 @@ describe("the dashboard's first page", () => {
       .and.match(/sequence number 3 set x 3 → ok in .*, although replica 1 lied/);
   });
 
+  it("keeps all five columns in a terminal of 60", () => {
+    expect(textOf({ ...lie, size: { columns: 60, rows: 24 } }))
+      .to.contain("commit ✓ reply ✓")
+      .and.match(/3 deceived .* ●●○ ●○○ fetches/);
+  });
+
   it("has no symbol but slots, ticks, arrows, edges and punctuation", () => {
     expect(screenOf(lie).join("")).to.match(/^[ -~●○✓→←↑↓·…─│╭╮╰╯├┤]*$/);
   });

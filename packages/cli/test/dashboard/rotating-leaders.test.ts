@@ -50,7 +50,7 @@ describe("the dashboard of a protocol whose leaders take turns", () => {
   it("shows the whole quorum in 80 columns, although stakes have ten digits", () => {
     const facts = { protocol: "tendermint", stakes: [1e9, 1e9, 1e9, 1e9], faults: 1_333_333_333, quorum: 2_666_666_667 };
     expect(screenOf(showing(facts))[0]).to.match(/tolerates? 33.3% faulty stake +round 0 · proposer 0/);
-    expect(textOf(showing(facts))).to.contain("It tolerates 8.3% more faulty stake.");
+    expect(textOf(showing(facts))).to.contain("The cluster tolerates 8.3% more faulty stake.");
     expect(textOf({ ...showing(facts), page: "metrics" }))
       .to.contain("quorum 2666666667")
       .and.contain("faulty stake 1000000000 of 1333333333");

@@ -35,6 +35,7 @@ export function summaryOf(account: Account): readonly SummarySentence[] {
 /** Such as `a view change` or `an election`. Of a one-file protocol, traces show only that replicas timed out. */
 export function changeName({ rules }: Account, { view }: Act): string {
   const name = view === null ? "timeout" : rules.words.viewChange;
+  if (/\d$/.test(name)) return name;
   return `${/^[aeiou]/.test(name) ? "an" : "a"} ${name}`;
 }
 

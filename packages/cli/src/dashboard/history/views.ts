@@ -94,7 +94,8 @@ function viewTexts(
   if (trustsLeader(facts.protocol))
     return [`${title}: ${why}.`, `Replica ${primary} got a quorum of votes, and became the ${words.primary} of ${name}.`];
   const former = leaderOf(facts.protocol, view - 1, replicas.length);
-  const gaveUp = reason === null || reason === HANDED_OVER ? "" : `, so ${words.primary} ${former} was replaced`;
+  const namesFormer = reason === null || reason === HANDED_OVER || reason.startsWith(`replica ${former} `);
+  const gaveUp = namesFormer ? "" : `, so ${words.primary} ${former} was replaced`;
   return [`${title}: ${why}${gaveUp}.`, `The replicas take turns, so replica ${primary} became the ${words.primary} of ${name}.`];
 }
 

@@ -6,7 +6,7 @@
  */
 
 import { counted, glyphs, plural } from "@bft/cluster/base/text";
-import { groupBy, type Staked, sum } from "@bft/core";
+import { groupBy, range, type Staked, sum } from "@bft/core";
 import { type Line, lineWidth, type Span, span, type Tone } from "../../terminal/line.js";
 import { slotsText } from "../../terminal/votes.js";
 
@@ -15,6 +15,8 @@ export interface Cell {
   readonly wordings: readonly string[];
   readonly tone: Tone;
   readonly early?: string;
+  /** The last resort in a narrow terminal. */
+  readonly tiny?: string;
 }
 
 export const NO_CELL: Cell = { wordings: [], tone: "plain" };
@@ -65,20 +67,23 @@ const UNGROUPED_MAX = 13;
 const GAP = 2;
 const ARROW = " → ";
 const SPREAD_MAX = 6;
+/** At this brevity, cells are `tiny`, and the trail has no arrows. */
+const TINY = 4;
 
 /** A replica's votes as slots that fill. */
 export function votesCell(rules: Staked & { readonly quorum: number }, have: number, enoughTone: Tone = "good"): Cell {
   const { quorum, stakes } = rules;
   const slots = stakes ? "" : slotsText(have, quorum);
   const early = stakes ? "" : slotsText(0, quorum).trimEnd();
+  const extras = { early, tiny: slots.trimEnd() || `${have}` };
   const amount = stakes ? `stake ${have}` : counted(have, "vote");
   const ticked = `${amount} ${glyphs.enough}`;
   if (have >= quorum)
-    return { ...cell(enoughTone, `${slots}${amount}: a quorum`, slots + ticked, slots + amount, ticked), early };
+    return { ...cell(enoughTone, `${slots}${amount}: a quorum`, slots + ticked, slots + amount, ticked), ...extras };
   const needs = `${have}, needs ${quorum}`;
   const long = `${slots}${stakes ? amount : have} of ${quorum} needed`;
-  if (have === 0) return { ...cell("dim", long, slots + needs, early || needs), early };
-  return { ...cell("warn", long, slots + needs, slots ? `${slots}only ${have}` : needs, needs), early };
+  if (have === 0) return { ...cell("dim", long, slots + needs, early || needs), ...extras };
+  return { ...cell("warn", long, slots + needs, slots ? `${slots}only ${have}` : needs, needs), ...extras };
 }
 
 interface Group {
@@ -98,9 +103,8 @@ function nameCell(ids: readonly number[], { name, remark, tone }: Role, isAmongG
   const shortest = `${ids[0]} ${remark?.[0] ?? name}`.trimEnd();
   // Beside "20 backups", "3 backup" would read as a count.
   const isBare = name === "" && remark === undefined;
-  return isAmongGroups || isBare
-    ? cell(tone, `replica ${short}`, `replica ${shortest}`)
-    : cell(tone, `replica ${short}`, short, shortest);
+  const wordings = isAmongGroups || isBare ? [`replica ${short}`, `replica ${shortest}`] : [`replica ${short}`, short, shortest];
+  return { wordings, tone, tiny: `${ids[0]} ${remark?.[0].replace(/^(is|was) /, "") ?? name}` };
 }
 
 function groupsOf(rows: readonly ReplicaRow[], room: number): readonly Group[] {
@@ -120,7 +124,8 @@ function groupsOf(rows: readonly ReplicaRow[], room: number): readonly Group[] {
   return hidden === 0 || room < 2 ? named : [...named, { ids: [], cells: [cell("dim", `and ${hidden} more`)] }];
 }
 
-function wordingOf({ wordings }: Cell, brevity: number): string {
+function wordingOf({ wordings, tiny }: Cell, brevity: number): string {
+  if (brevity >= TINY && tiny !== undefined) return tiny;
   return wordings[Math.min(brevity, wordings.length - 1)] ?? "";
 }
 
@@ -134,7 +139,8 @@ function widthsOf(stations: readonly Station[], groups: readonly Group[], brevit
     const texts = limited.map(({ cells }) => wordingOf(cells[column] ?? NO_CELL, brevities[column] ?? 0));
     const widest = Math.max(0, ...texts.map((text) => lineWidth([span(text)])));
     const heading = state === "plain" ? name.length : `${name} ${glyphs.enough}`.length;
-    return isLast ? Math.max(widest, heading) : Math.max(widest + GAP, heading + (state === "plain" ? GAP : ARROW.length));
+    const arrow = state === "plain" ? GAP : ARROW.length;
+    return isLast ? Math.max(widest, heading) : Math.max(widest + GAP, heading + (brevities[column] === TINY ? 1 : arrow));
   });
 }
 
@@ -145,7 +151,7 @@ function fittingBrevities(stations: readonly Station[], groups: readonly Group[]
   const others = all.filter((column) => !votes.includes(column)).reverse();
   const turn = [votes, ...others.map((column) => [column])];
   const brevities = stations.map(() => 0);
-  for (const shortened of [...turn, ...turn, ...turn]) {
+  for (const shortened of range(TINY).flatMap(() => turn)) {
     if (sum(widthsOf(stations, groups, brevities), Number) <= columns) break;
     for (const column of shortened) brevities[column] = (brevities[column] ?? 0) + 1;
   }
@@ -165,7 +171,7 @@ const STATION_TONES = {
 function stationSpans({ name, state }: Station, width: number, isLast: boolean): Line {
   const title = span(state === "done" ? `${name} ${glyphs.enough}` : name, STATION_TONES[state]);
   const room = Math.max(0, width - title.text.length);
-  if (isLast || state === "plain") return [title, span(" ".repeat(room))];
+  if (isLast || state === "plain" || room < ARROW.length) return [title, span(" ".repeat(room))];
   return [title, span(` ${glyphs.rule.repeat(Math.max(0, room - ARROW.length))}→ `, "dim")];
 }
 

@@ -121,7 +121,9 @@ function lieCell({ account, lies }: RequestScene, act: Act, phase: Phase, id: nu
   const { length } = lie.versions;
   if (!phase.isVote)
     return cell("lying", `sends ${length} different proposals`, length > 2 ? `${length} proposals` : "two proposals");
-  return length > 2 ? cell("lying", `votes ${length} times`) : cell("lying", "votes for both", "votes for both", "votes twice");
+  return length > 2
+    ? cell("lying", `votes ${length} times`)
+    : { ...cell("lying", "votes for both", "votes for both", "votes twice"), tiny: "twice" };
 }
 
 function proposalCell({ account, lies }: RequestScene, act: Act, phase: Phase, id: number): Cell {
@@ -180,8 +182,8 @@ function replyCell({ account, lies, outcome }: RequestScene, id: number): Cell {
   if (isSkipped(account, execution)) return cell(outcome === "diverged" ? "bad" : "plain", "skips it as a repeat", "skips it");
   if (outcome === "diverged")
     return cell("bad", `executes ${long}`, long === EMPTY_NAME ? "executes nothing" : `executes ${short}`);
-  if (hasFetched(account, execution)) return cell("good", `fetches and executes ${long}`, "fetches it");
-  return cell("good", `executes ${long}`, "executes it");
+  if (hasFetched(account, execution)) return { ...cell("good", `fetches and executes ${long}`, "fetches it"), tiny: "fetches" };
+  return { ...cell("good", `executes ${long}`, "executes it"), tiny: "executes" };
 }
 
 function clientCell({ account, outcome }: RequestScene): Cell {
