@@ -8,7 +8,7 @@ import type { Command, DashboardAction, DashboardState } from "./state.js";
 
 /** If only counters such as messages per second have changed, the screen is redrawn only this often. */
 const COUNTERS_MS = 20_000;
-/** If only more requests were executed, it is redrawn once a second, or less if frames are slow. Ticks are never exact. */
+/** If only more requests were executed, it is redrawn about once a second, or less often if frames are slow. */
 const TRAFFIC_MS = 900;
 
 /** Holds the dashboard's latest state, and the possibly older one that is on the screen. */

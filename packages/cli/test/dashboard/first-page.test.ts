@@ -183,6 +183,13 @@ describe("the dashboard's history", () => {
     expect(textOf(given(state, [{ kind: "accounts", news, atMs: START_MS }]))).to.match(REASON);
   });
 
+  it("does not make one outage of replicas that restart one after the other", () => {
+    const restarts = [2, 3].flatMap((id) => [isDown(id, START_MS + 200 * id), runs(id, START_MS + 200 * id + 100)]);
+    expect(textOf(dashboard([...allUp(), ...restarts]))).to.contain(
+      "Replica 2 went down. Replica 2 came back. Replica 3 went down. Replica 3 came back.",
+    );
+  });
+
   it("believes no view that only a liar reports", () => {
     const claim = reported(status(3, 4, { behaviour: "silent" }), START_MS, [{ kind: "view-entered", view: 7, primary: 3 }]);
     expect(textOf(dashboard([...allUp(), claim]))).to.not.contain("view 7");

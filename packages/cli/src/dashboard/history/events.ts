@@ -47,10 +47,12 @@ export function eventItems(state: DashboardState): readonly HistoryItem[] {
 /** The answers to the user's keys stay as they are, because they can begin with an operation. */
 function pastText(entry: FeedEntry): string {
   const text = entryText(entry);
-  return /^replicas? \d/.test(text)
-    ? capital(text.replace(/^(replica \d+) is down$/, "$1 went down").replace(/^(replica \d+) is paused$/, "$1 was paused"))
-    : text;
+  const [, who, what = ""] = /^(replica \d+) (is down|is paused|continues)$/.exec(text) ?? [];
+  if (who !== undefined) return `${capital(who)} ${PAST[what]}.`;
+  return /^replicas? \d/.test(text) ? capital(text) : text;
 }
+
+const PAST: Readonly<Record<string, string>> = { "is down": "went down", "is paused": "was paused", continues: "continued" };
 
 /** A replica that went down or came back. */
 type Outage = Readonly<{ atMs: number; replica: number; isUp: boolean; wasPrimary?: boolean; why?: string | null }>;
@@ -90,7 +92,10 @@ function outageItems(state: DashboardState): readonly HistoryItem[] {
   const ups = toldOf(state, "up").flatMap((each) => (isReturn(each) ? dated({ ...each, isUp: true }) : []));
   const all: readonly Outage[] = [...downs, ...ups].sort((a, b) => a.atMs - b.atMs);
   const hasRoles = !isDag(facts.protocol) && classicOf(facts) === null;
-  return together(all, ({ isUp, why }) => `${isUp} ${why ?? ""}`).map((group) => {
+  // Replicas that restart one after the other were never down together.
+  const runs = runsOf(all, ([first], { isUp }) => first?.isUp === isUp);
+  const groups = runs.flatMap((run) => together(run, ({ why }) => why ?? ""));
+  return groups.map((group) => {
     const [{ atMs, isUp, wasPrimary, why = null }] = group;
     const who = capital(replicasNamed(ascending(distinct(group.map(({ replica }) => replica)))));
     if (isUp) return item(atMs, `${who} came back.`, "plain");

@@ -24,7 +24,7 @@ import { roundsPanel } from "./rounds-panel.js";
 const HIGH_FROM = 32;
 const WIDE_FROM = 130;
 const TWO_HALVES_FROM = 190;
-/** The history takes up to `usual` rows before the upper panel gets more than it needs, and never has fewer than `least`. */
+/** The history gets up to `usual` rows before the upper panel gets more than it needs, and always `least`. */
 const HISTORY_ROWS = { usual: 8, least: 4 };
 /** In a small terminal, the verdict and the notes share this many rows. */
 const HEAD_ROWS = { small: 3, high: 5 };
