@@ -86,6 +86,13 @@ describe("the output of bft explain", () => {
     expect(rows.find((row) => row.startsWith("   2"))).to.contain("view 1");
   });
 
+  it("says in words what a liar does, if the traces show none of its lies", () => {
+    const replicas = [at(11, [open({ prepares: [0] })]), at(11, [], { behaviour: "silent" }), at(11), at(11)];
+    expect(text(explained(SEQ, { replicas }), 200)).to.include(
+      "  Replica 1 is set to lie: it receives everything and sends nothing.",
+    );
+  });
+
   it("escapes control characters from a trace", () => {
     const explanation = explained(REQUEST, {
       replicas: [at(12), at(12), at(12), at(12)],

@@ -137,10 +137,11 @@ describe("the display of faulty links", () => {
 
   it("fits on the dashboard in an 80x24 terminal", () => {
     for (const faults of [1, 3]) {
-      const screen = screenOf(dashboard(cutWhere(isolated(0), faults), { columns: 80, rows: 24 }, faults));
-      expect(screen).to.have.length(23);
+      const state = dashboard(cutWhere(isolated(0), faults), { columns: 80, rows: 24 }, faults);
+      const screen = screenOf({ ...state, page: faults === 1 ? "metrics" : "overview" });
+      expect(screen).to.have.length(24);
       for (const row of screen) expect(row.length, row).to.be.at.most(80);
-      expect(screen.join("\n")).to.match(faults === 1 ? / 0\/3, 3 cut/ : /replica 0 cut off|primary 0 is cut off/);
+      expect(screen.join("\n")).to.match(faults === 1 ? / 0\/3, 3 cut/ : /Primary 0 is cut off/);
     }
   });
 });

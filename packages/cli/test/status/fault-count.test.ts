@@ -84,10 +84,11 @@ describe("counting faults against f", () => {
     expect(faultsOf(after(isBusy(1), starts(2, null))).size).to.equal(0);
   });
 
-  it("is in the dashboard's title, in a terminal of 80 columns", () => {
-    const title = (...actions: readonly WatchAction[]) => screenOf(dashboard([...allUp(), ...actions]))[0];
-    expect(title()).to.match(/view 0, primary 0 .* faults 0 of 1/);
-    expect(title(isDown(3))).to.contain("faults 1 of 1");
-    expect(title(isDown(3), lies(1))).to.contain("faults 2 > f");
+  it("is on the dashboard's page of metrics, in a terminal of 80 columns", () => {
+    const metrics = (...actions: readonly WatchAction[]) =>
+      screenOf({ ...dashboard([...allUp(), ...actions]), page: "metrics" }).join("\n");
+    expect(metrics()).to.contain("view 0 · primary 0").and.contain("faults 0 of 1");
+    expect(metrics(isDown(3))).to.contain("faults 1 of 1");
+    expect(metrics(isDown(3), lies(1))).to.contain("faults 2 > f");
   });
 });

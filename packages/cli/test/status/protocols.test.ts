@@ -21,8 +21,8 @@ describe("the description of a cluster", () => {
 
   it("uses the protocol's own terms", () => {
     expect(titleRow(crashTolerantCluster("raft", { view: 4 })))
-      .to.contain("n = 3, f = 1, quorum 2")
-      .and.contain("term 4, leader 0");
+      .to.contain("3 replicas tolerate 1 crash")
+      .and.contain("term 4 · leader 0");
     const [title, head, first, second] = statusLines(crashTolerantCluster("multipaxos"), 120).map(lineText);
     expect(title).to.contain("ballot 0, leader 0");
     expect(head).to.contain("ballot").and.contain("snapshot");
@@ -33,7 +33,7 @@ describe("the description of a cluster", () => {
   it("shows no prepare phase for Raft", () => {
     const machine = { slots: [slot(1, 3, { prepares: [], prepared: false })] };
     const headOf = (protocol: "raft" | "multipaxos") => {
-      const state = dashboard([], { columns: 120, rows: 24 });
+      const state = { ...dashboard([], { columns: 120, rows: 24 }), page: "votes" } as const;
       return screenOf(showing({ ...state, cluster: crashTolerantCluster(protocol, machine) }, ["set x 1"])).find((row) =>
         row.includes(" operation"),
       );
@@ -78,7 +78,7 @@ describe("the description of a cluster", () => {
       reported({ ...status(2, 3, { machine: { view: 4, primary: 2, quorum: 2 } }), protocol: "raft" }),
     );
     expect(verdictOf(elected).kind).to.equal("agrees");
-    expect(titleRow(elected)).to.contain("term 4, leader 2");
+    expect(titleRow(elected)).to.contain("term 4 · leader 2");
   });
 
   it('shows a lying replica\'s full role, such as "lying follower"', () => {

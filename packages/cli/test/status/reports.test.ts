@@ -164,6 +164,14 @@ describe("the output of bft status", () => {
     expect(statusLines(quiet, 160).map(lineText).join("\n")).to.contain("silent-primary (0 lies)");
   });
 
+  it("says in words what a liar does", () => {
+    const lines = statusLines(seen([...allUp(), reported(status(1, 4, { behaviour: "invent-operation" }))]), 160);
+    const note = lines.find((line) => lineText(line).startsWith("replica 1 ")) ?? [];
+    expect(note).to.deep.equal([
+      { text: "replica 1 is set to lie: it proposes operations that no client signed, as primary", tone: "lying" },
+    ]);
+  });
+
   it("does not count the lies of an earlier behaviour", () => {
     const changed = seen([...allUp(), reported(status(1, 4, { behaviour: "collude", liesTold: 4, earlierLies: 3 }))]);
     expect(statusLines(changed, 160).map(lineText).join("\n")).to.contain("collude (1 lie)");

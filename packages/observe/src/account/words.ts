@@ -187,7 +187,7 @@ export function kindOfFinding(text: string): Finding["kind"] {
   if (text.includes("The lie failed: ")) return "held";
   if (/The lie worked: |, but replicas? [^"]* (executed|skipped) /.test(text)) return "broken";
   if (/ (was|were) deceived[.,]/.test(text)) return "deceived";
-  if (/So far, the lie has failed: |No correct replica has executed | show no contradiction\.$/.test(text)) return "open";
+  if (/So far, the lie has failed: |No honest replica has executed | show no contradiction\.$/.test(text)) return "open";
   return text.includes("have no common plan; ") ? "hint" : "lied";
 }
 
