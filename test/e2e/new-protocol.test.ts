@@ -57,7 +57,7 @@ describe("a toy protocol added to the registry @long", () => {
     expect(JSON.parse(await lab.ok("check", "--json"))).to.include({ verdict: "holds" });
     const picture = join(lab.dir, "dashboard.svg");
     await lab.ok("dashboard", "--svg", picture);
-    expect(readFileSync(picture, "utf8")).to.include("sequencer").and.include("acknowledge");
+    expect(readFileSync(picture, "utf8")).to.include("Sequencer").and.include("acknowledge");
   });
 
   it("the simulator detects that the protocol cannot replace its leader", async () => {

@@ -161,7 +161,7 @@ describe("bft trace @long", () => {
       expect(await textOf(".card")).to.contain("3 z=3");
       expect(await textOf(".log"))
         .to.contain(HOSTILE)
-        .and.contain("evidence against replica 0");
+        .and.contain("has proof that replica 0 lied");
       expect(await page.$$("img")).to.have.length(0);
       expect(await page.title()).to.not.equal("taken");
       expect(complaints).to.deep.equal([]);

@@ -115,8 +115,8 @@ describe("the dashboard's first page", () => {
   it("groups equal rows, and counts votes, with 16 replicas @long", () => {
     const rows = rowsOf(after([killing(15), "set x 1"], "pbft", 5));
     expect(rows.filter((row) => /^(replica \d+|\d+ backups) /.test(row))).to.deep.equal([
-      "replica 0 primary proposes it 11 votes ✓ 11 votes ✓ executes it",
-      "14 backups set x 1 11 votes ✓ 11 votes ✓ executes it",
+      "replica 0 primary proposes set x 1 11 votes ✓ 11 votes ✓ executes it",
+      "14 backups gets set x 1 11 votes ✓ 11 votes ✓ executes it",
       "replica 15 was down",
     ]);
   });
