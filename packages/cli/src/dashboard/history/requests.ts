@@ -30,7 +30,7 @@ const RESULT_WIDTH = 16;
 const CLOCK_ERROR_MS = 2;
 
 /** What a row says after the request's name. The later clauses are left out if the row is full. */
-type Clauses = Readonly<{ result: readonly Span[]; more: readonly Span[]; isRoutine: boolean }>;
+type Clauses = Readonly<{ result: readonly Span[]; more: readonly Span[]; weight: HistoryItem["weight"] }>;
 
 /** Accounts never change, and each frame asks about the same ones. */
 const known = new WeakMap<Account, Clauses>();
@@ -93,13 +93,13 @@ function rangeItem({ cluster }: DashboardState, range: ExecutedRange & Pick<Feed
 
 function accountItem(account: Account, atMs: number | null, columns: number): HistoryItem {
   const { seq, rules } = account;
-  const { result, more, isRoutine } = getOrCreate(known, account, () => clausesOf(account));
+  const { result, more, weight } = getOrCreate(known, account, () => clausesOf(account));
   const words = [span(`${rules.words.seq} `, "dim"), span(`${seq}`, "strong"), ...result];
   for (const clause of more) {
     const added = [span(clause.text.startsWith(" ") ? "" : ", "), clause];
     if (lineWidth([...words, ...added]) <= columns) words.push(...added);
   }
-  return { atMs, sentences: [words], weight: isRoutine ? "routine" : "event", seq };
+  return { atMs, sentences: [words], weight, seq };
 }
 
 /** Whether a request's row shows its whole answer. */
@@ -112,17 +112,17 @@ function clausesOf(account: Account): Clauses {
   const { rules, executions, down } = account;
   const { kind } = outcomeOf(account);
   const subject = span(`  ${shorten(subjectOf(account), SUBJECT_WIDTH)}`);
-  const notable = (result: readonly Span[]) => ({ result: [subject, ...result], more: [], isRoutine: false });
+  const notable = (result: readonly Span[]) => ({ result: [subject, ...result], more: [], weight: "event" }) as const;
   if (kind === "diverged")
     return {
       result: [span("  a fork: ", "bad"), span(shorten(subjectOf(account), 2 * SUBJECT_WIDTH))],
       more: [],
-      isRoutine: false,
+      weight: "event",
     };
   if (kind === "open")
     return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
   if (correctExecutions(account).every((execution) => isSkipped(account, execution)))
-    return { result: [subject, span(", skipped as a repeat", "dim")], more: [], isRoutine: true };
+    return { result: [subject, span(", skipped as a repeat", "dim")], more: [], weight: "minor" };
   const answer = answerOf(account);
   const value = answer === null ? null : shorten(printable(resultsText(answer.results)), RESULT_WIDTH);
   if (kind === "misled") return notable([span(` → ${value}: the client accepted a wrong answer`, "bad")]);
@@ -141,5 +141,5 @@ function clausesOf(account: Account): Clauses {
     down.length > 0 && span(`without ${replicasNamed(down)}`),
     isRoutine && down.length === 0 && span(`${value === null ? "" : "executed"} by ${by}`),
   ]);
-  return { result: [subject, ...result], more, isRoutine };
+  return { result: [subject, ...result], more, weight: isRoutine ? "routine" : "event" };
 }

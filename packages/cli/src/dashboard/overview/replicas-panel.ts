@@ -28,16 +28,15 @@ export function replicaStrip(state: DashboardState, columns: number): Line {
   const groups = [...groupBy(replicas, (replica) => stateWords(state, replica).text).values()].sort(
     (a, b) => a.length - b.length,
   );
-  const parts = groups.flatMap((group, index) => {
+  const parts = groups.map((group, index): Line => {
     const { text, tone } = stateWords(state, group[0]);
     const name = group.length > 1 && text.endsWith(backup) ? plural(text) : text;
-    return [
-      span(index > 0 ? ` ${glyphs.separator} ` : " ", "dim"),
-      span(`${name}: `, tone === "plain" ? "dim" : tone),
-      span(replicasNamed(group), tone),
-    ];
+    const between = span(index > 0 ? ` ${glyphs.separator} ` : " ", "dim");
+    return [between, span(`${name}: `, tone === "plain" ? "dim" : tone), span(replicasNamed(group), tone)];
   });
-  return fitLine(parts, columns);
+  // The largest group is simply all the others.
+  const shown = lineWidth(parts.flat()) > columns && parts.length > 1 ? parts.slice(0, -1) : parts;
+  return fitLine(shown.flat(), columns);
 }
 
 const UNGROUPED_MAX = 10;
