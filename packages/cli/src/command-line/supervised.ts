@@ -15,14 +15,15 @@ export const SUPERVISED = "BFT_SUPERVISED";
 /** The supervisor's own standard error. Descriptor 2 gets only what Node.js prints when it crashes. */
 const STDERR_FD = 3;
 
-let isSupervised = false;
+/** start.ts and the commands are bundled apart, so each has its own copy of this module's variables. */
+const IS_SUPERVISED = Symbol.for("bft.isSupervised");
 
 export function hasSupervisor(): boolean {
-  return isSupervised;
+  return IS_SUPERVISED in process;
 }
 
 export function acceptSupervisor(): void {
-  isSupervised = true;
+  Reflect.set(process, IS_SUPERVISED, true);
   delete process.env[SUPERVISED];
   const stderr = isatty(STDERR_FD) ? new WriteStream(STDERR_FD) : new Writable({ write });
   Object.defineProperty(process, "stderr", { value: stderr, configurable: true });
@@ -44,7 +45,7 @@ function write(chunk: Buffer, _: unknown, done: (error?: Error) => void): void {
 
 /** Only the main thread reaches the supervisor. */
 export function tellSupervisor(news: News): void {
-  if (isSupervised) process.send?.(news, () => undefined);
+  if (hasSupervisor()) process.send?.(news, () => undefined);
 }
 
 /** Lets the supervisor end the command if a user's code keeps `search` from ending at its budget. */
