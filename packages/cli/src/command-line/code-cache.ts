@@ -55,7 +55,7 @@ function writeCache(path: string, key: string, code: Buffer): void {
 }
 
 /** Most runs use none of these, and loading them would take milliseconds. */
-const RARELY_USED = /^node:(?:assert|child_process|http|readline|stream\/promises|worker_threads)$/;
+const RARELY_USED = /^node:(?:assert|child_process|http2?|perf_hooks|readline|stream\/promises|v8|worker_threads)$/;
 
 /** The bundler reads an imported name from the module at each use, so the module can be loaded that late. */
 function lazyRequire(file: string): (id: string) => unknown {

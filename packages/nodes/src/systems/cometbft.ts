@@ -1,6 +1,6 @@
 // Runs unchanged CometBFT validators. docs/node-files.md explains each field.
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import * as http2 from "node:http2";
+import { connect as connectHttp2 } from "node:http2";
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import { setTimeout } from "node:timers/promises";
@@ -151,7 +151,7 @@ async function answersOverSocket(port: number): Promise<boolean> {
 
 async function speaksGrpc(port: number): Promise<boolean> {
   if (await answersOverSocket(port)) return false;
-  const session = http2.connect(`http://127.0.0.1:${port}`);
+  const session = connectHttp2(`http://127.0.0.1:${port}`);
   session.setTimeout(GREETING_MS);
   return new Promise<boolean>((resolve) => {
     session.on("remoteSettings", () => resolve(true));
@@ -178,7 +178,7 @@ function fieldsOf(message: Buffer): Map<number, number | Buffer> {
 }
 
 async function askOverGrpc(port: number, method: string): Promise<Buffer | undefined> {
-  const session = http2.connect(`http://127.0.0.1:${port}`).on("error", () => undefined);
+  const session = connectHttp2(`http://127.0.0.1:${port}`).on("error", () => undefined);
   const path = `/tendermint.abci.ABCI/${method}`;
   const request = session.request({ ":method": "POST", ":path": path, "content-type": "application/grpc", te: "trailers" });
   request.end(Buffer.alloc(GRPC_HEADER_BYTES)).setTimeout(GREETING_MS);
