@@ -82,7 +82,9 @@ const UNFINISHED = /\.new-[0-9a-f]{16}$/;
 function recognise(path: string, { names, cluster }: Scope): OwnName | "taken" | "unknown" | null {
   const name = basename(path);
   const final = name.replace(UNFINISHED, "");
-  const rows = names.filter((row) => patternOf(row).test(final));
+  // Compiling all patterns would slow each `bft submit` down, and most rows differ in their first letter.
+  const mayMatch = (row: OwnName) => row.name[0] === final[0] || (row.name[0] ?? "") in WILDCARDS;
+  const rows = names.filter((row) => mayMatch(row) && patternOf(row).test(final));
   if (rows.length === 0) return "unknown";
   if (final !== name) return { kind: "data", name };
   // An earlier cluster has links to the records of its successor (earlier-clusters.ts).
