@@ -104,5 +104,9 @@ describe("bft in a git repository @long", () => {
     removeGitIgnores();
     await lab.ok("allow", "--dir", "deploy/a/operator");
     expect(staged().filter(hasSecret)).to.deep.equal([]);
+    lab.env["BFT_DIR"] = "deploy/a";
+    expect((await lab.run("status")).stderr).to.contain("use the operator's: --dir deploy/a/operator");
+    await use();
+    expect(staged().filter(hasSecret), "after a cluster was started there all the same").to.deep.equal([]);
   });
 });

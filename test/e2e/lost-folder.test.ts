@@ -3,6 +3,7 @@ import { chownSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { orNull } from "@bft/modules";
+import { createNodes, nodesIn } from "@bft/nodes";
 import { ClusterPaths, loadCluster, processesOf } from "@bft/replica";
 import { expect } from "chai";
 import { plainEnvironment } from "../support/environment.js";
@@ -70,6 +71,25 @@ describe("a cluster's processes and its folder", () => {
       await lab.ok("up", "--detach", "--dir", moved);
       expect(await lab.ok("down", "--dir", moved)).to.match(/^stopped replicas 0/);
     });
+
+  it("after a project is renamed, its nodes run its application in the new place @long", async () => {
+    const [before, after] = [join(lab.dir, "before"), join(lab.dir, "after")];
+    mkdirSync(before);
+    const home = process.cwd();
+    process.chdir(before);
+    await createNodes(".bft", { node: NODES[1] ?? "" }).finally(() => process.chdir(home));
+    renameSync(before, after);
+    mkdirSync(before);
+    expect(nodesIn(join(after, ".bft"))?.config.cwd).to.equal(after);
+  });
+
+  it("bft down ends a paused supervisor whose files are gone, and says so @long", async () => {
+    await up(...NODES);
+    for (const pid of pids) process.kill(pid, "SIGSTOP");
+    rmSync(lab.cluster, { recursive: true, maxRetries: 5 });
+    expect(await lab.ok("down")).to.match(/^stopped the nodes; /);
+    expect(pids.filter(isAlive)).to.deep.equal([]);
+  });
 
   it("if the folder is emptied, the replicas end, and bft down ends a paused one @long", async () => {
     await up();

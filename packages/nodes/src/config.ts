@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { byzantineQuorums, isCustomModule, jsonIn, majorityQuorums, type QuorumSystem } from "@bft/core";
-import { ClusterError, natural, orNull, shellWord } from "@bft/modules";
+import { ClusterError, entryAt, natural, orNull, shellWord } from "@bft/modules";
 import { ClusterPaths, isOfNodes, VERSION_WITH_NODES } from "@bft/replica";
 import * as v from "valibot";
 import { problemOf } from "./answers.js";
@@ -15,6 +15,8 @@ const configSchema = v.strictObject({
   /** A built-in name, or the path of the user's file, relative to `cwd`. */
   node: v.string(),
   cwd: v.string(),
+  /** Finds that folder again after a rename. Missing in earlier releases. */
+  cwdInode: v.optional(v.string()),
   app: v.string(),
   title: v.string(),
   tolerates: v.picklist(["lies", "crashes"]),
@@ -46,10 +48,23 @@ export function nodesIn(dir: string): NodeCluster | null {
   const json = read(file);
   if (!isOfNodes(json ?? read(copyOf(file)))) return null;
   const parsed = v.safeParse(configSchema, json);
-  if (parsed.success && orNull(() => quorumsOfNodes(parsed.output)) !== null) return { dir, config: parsed.output };
+  if (parsed.success && orNull(() => quorumsOfNodes(parsed.output)) !== null)
+    return { dir, config: { ...parsed.output, cwd: cwdNow(dir, parsed.output) } };
   const problem = parsed.success ? "f does not fit the replicas" : problemOf(parsed.issues);
   const next = `restore its copy with: cp ${shellWord(copyOf(file))} ${shellWord(file)}`;
   throw new ClusterError("cluster-damaged", `${file} is not valid (${json ? problem : "it has no JSON"}); ${next}`);
+}
+
+export function inodeOf(folder: string): string | undefined {
+  return entryAt(`${folder}/`)?.ino.toString();
+}
+
+/** If a project is renamed, its cluster moves with it. The application and the node's file are then in the new place. */
+function cwdNow(dir: string, { cwd, cwdInode }: NodesConfig): string {
+  if (cwdInode === undefined || inodeOf(cwd) === cwdInode) return cwd;
+  for (let folder = resolve(dir); folder !== dirname(folder); folder = dirname(folder))
+    if (inodeOf(folder) === cwdInode) return folder;
+  return cwd;
 }
 
 export function quorumsOfNodes({ tolerates, replicas, faults, stakes }: NodesConfig): QuorumSystem {

@@ -11,7 +11,7 @@ import {
   VERSION_WITH_NODES,
   writeWithCopy,
 } from "@bft/replica";
-import { NODES_MAX, type NodeCluster, type NodesConfig } from "./config.js";
+import { inodeOf, NODES_MAX, type NodeCluster, type NodesConfig } from "./config.js";
 import { layoutOf, portCount } from "./layout.js";
 import { loadSystem, requireProgram, runUnlessAborted } from "./system.js";
 
@@ -45,6 +45,7 @@ export async function createNodes(
     clusterId: randomBytes(16).toString("hex"),
     node,
     cwd: process.cwd(),
+    cwdInode: inodeOf(process.cwd()),
     app: app ?? defaultApp ?? "",
     title,
     tolerates,

@@ -4,7 +4,7 @@ import { CliError } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { beginsLike, dirFlag, orNull, shellWord } from "@bft/modules";
 import { areNodesRunning } from "@bft/nodes";
-import { ClusterPaths, hasEnded, processesOf, replicaProcess, replicasIn } from "@bft/replica";
+import { ClusterPaths, clusterExists, hasEnded, OPERATOR_FOLDER, processesOf, replicaProcess, replicasIn } from "@bft/replica";
 
 export const USUAL_FOLDER = ".bft";
 
@@ -32,6 +32,12 @@ export function whyNoCluster(dir: string): CliError | null {
     const what = `the files of the cluster in ${dir} are gone, but it still has ${counted(strays.length, "process", "processes")}`;
     return new CliError("no-cluster", `${what}; stop everything with: bft down${dirFlag(dir)}`);
   }
+  const operator = path.join(dir, OPERATOR_FOLDER);
+  if (clusterExists(operator))
+    return new CliError(
+      "no-cluster",
+      `${dir} has the folders of several hosts; use the operator's: --dir ${shellWord(operator)}`,
+    );
   const other = clusterNearby(dir);
   if (other === null) return null;
   const what = `there is no cluster in ${dir}, but ${other.isRunning ? "one is running" : "there is a stopped one"} in ${other.dir}`;

@@ -27,9 +27,10 @@ export default folderCommand({
     // Refuse before anything changes: `replicaHere` throws if a replica runs in another container.
     for (const id of ids) if (replicaProcess(dir, id)?.elsewhere) replicaHere(dir, id);
     await requestDown(dir);
-    const { stopped, left } = await stopEverything({ dir });
+    const { stopped, hadSupervisor, left } = await stopEverything({ dir });
     const survivor = await waitUntilUpEnds(dir);
-    const did = stopped.length > 0 && `stopped ${replicasNamed(stopped)}`;
+    const hasEndedNodes = hadSupervisor && left.length === 0;
+    const did = stopped.length > 0 ? `stopped ${replicasNamed(stopped)}` : hasEndedNodes && "stopped the nodes";
     const problems = truthy([...left, survivor?.isHarmful === true && survivor.text]);
     if (problems.length > 0) throw new CliError("still-running", truthy([did, problems.join("; ")]).join(", but "));
     output.warn(survivor?.text ?? null);

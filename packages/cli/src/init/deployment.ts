@@ -78,6 +78,7 @@ PrivateTmp=yes
 WantedBy=multi-user.target
 `;
   const file = path.join(own.folder, `${name}.service`);
-  write(file, text);
+  // After an interrupted change of the members, the user may have edited the unit.
+  if (!existsSync(file)) write(file, text);
   return file;
 }

@@ -56,6 +56,7 @@ export async function readyHosts(
     const flag = change.kind === "replace" ? "--host" : "--hosts";
     throw misuse(`name ${needed} with ${flag}${named.length > 0 ? `, not ${named.length}` : ""}`);
   }
+  for (const host of hosts) refuseForeign(folderFor(cluster, change, host));
   const ready: NewHost[] = [];
   for (const [i, host] of hosts.entries()) {
     const id = ids[i] ?? 0;

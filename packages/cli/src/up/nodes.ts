@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { CliError, misuse } from "@bft/cluster/base/errors";
+import { isCustomModule } from "@bft/core";
 import { dirFlag, shellWord } from "@bft/modules";
 import {
   areNodesRunning,
@@ -77,6 +78,12 @@ const REPLACE = "to replace it and delete its data, add --fresh";
 async function refuseIfOther({ node, app, faults, stakes }: NodesRequest, { dir, config }: NodeCluster): Promise<void> {
   const next = node === undefined ? `${REPLACE} --node ${shellWord(config.node)}` : REPLACE;
   const refuse = (flag: string, is: string) => new CliError(`other-${flag}`, `the cluster in ${dir} ${is}; ${next}`);
+  // An application with a space or a slash is a command, and runs in that folder. Others are built into the node.
+  const needsFolder = isCustomModule(config.node) || /[ /]/.test(config.app);
+  if (needsFolder && !existsSync(config.cwd)) {
+    const why = `the cluster in ${dir} runs its programs in ${config.cwd}, which is gone`;
+    throw new CliError("no-folder", `${why}; write the new place into "cwd" in ${new ClusterPaths(dir).config}`);
+  }
   if (node !== undefined && sourceOf({ node, cwd: process.cwd() }) !== sourceOf(config))
     throw refuse("node", `runs ${sourceOf(config)}, not ${node}`);
   if (app !== undefined && app !== config.app) throw refuse("app", `does not run the application ${shellWord(app)}`);

@@ -74,6 +74,12 @@ describe("the folder for the host of a new replica", () => {
     expect(readdirSync(join(home, "b.old", "keys"))).to.deep.equal([".gitignore", "replica-1.json"]);
   });
 
+  it("refuses a folder of the user that has the host's name", () => {
+    mkdirSync(join(home, "e", "keys"), { recursive: true });
+    writeFileSync(join(home, "e", "keys", "notes.txt"), "mine");
+    expect(() => at("e")).to.throw(`${join(home, "e")} is in the way`);
+  });
+
   it("leaves the folder of a replica that stays alone", () => {
     expect(() => at("a")).to.throw("replica 0 already runs on a:7000; name another host or port");
     expect(at("a:7001")).to.deep.equal({ folder: join(home, "a-7001"), key: null, renamed: null });

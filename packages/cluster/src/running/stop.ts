@@ -53,8 +53,11 @@ export async function stopOwn({ dir }: InFolder, lifeline: Lifeline, impatience:
   return [...replicas.flat(), ...nodes];
 }
 
-/** What `stopEverything` has achieved. `left` has a clause for each process that is still there. */
-export type StopOutcome = Readonly<{ stopped: readonly number[]; left: readonly string[] }>;
+/**
+ * What `stopEverything` has achieved. `left` has a clause for each process that is still there.
+ * `hadSupervisor` is true if a supervisor of nodes was found that could not be asked which of them were running.
+ */
+export type StopOutcome = Readonly<{ stopped: readonly number[]; hadSupervisor: boolean; left: readonly string[] }>;
 
 /** Goes on after a failure, and also ends the processes that the cluster's files no longer name. */
 export async function stopEverything({ dir }: InFolder): Promise<StopOutcome> {
@@ -76,8 +79,12 @@ export async function stopEverything({ dir }: InFolder): Promise<StopOutcome> {
     else if (stray.replica !== null) stopped.push(stray.replica);
   }
   left.push(...truthy([whyOutOfReach(dir, strays)]));
-  const isExplained = strays.some(({ replica }) => replica === null);
-  return { stopped: ascending(distinct(stopped)), left: distinct(truthy([...left, !isExplained && whyNodesStay])) };
+  const hadSupervisor = strays.some(({ replica }) => replica === null);
+  return {
+    stopped: ascending(distinct(stopped)),
+    hadSupervisor,
+    left: distinct(truthy([...left, !hadSupervisor && whyNodesStay])),
+  };
 }
 
 function canSignal({ uid }: ClusterProcess): boolean {

@@ -54,8 +54,12 @@ export function keepOperatorOutOfGit(dir: string): void {
   keepManifestOutOfGit(home);
 }
 
+function manifestIn(home: string): readonly string[] {
+  return beginsLike(join(home, "kubernetes.yaml"), /contains all keys/) ? ["/kubernetes.yaml"] : [];
+}
+
 export function keepManifestOutOfGit(home: string): void {
-  if (beginsLike(join(home, "kubernetes.yaml"), /contains all keys/)) ignoreInGit(home, ["/kubernetes.yaml"]);
+  if (manifestIn(home).length > 0) ignoreInGit(home, manifestIn(home));
 }
 
 /** Lies have the names that their authors chose, so each is listed. */
@@ -81,7 +85,9 @@ export function keepOutOfGit(dir: string): void {
   const isOwn = (name: string) => own.some(({ path }) => path === join(paths.dir, name));
   const taken = foreign.filter(({ isTaken }) => isTaken).map(({ path }) => path.slice(paths.dir.length));
   const rows = CLUSTER.filter(({ name }) => !COMMON.includes(name) || isOwn(name));
-  const patterns = distinct(rows.flatMap((row) => patternsOf(row))).filter((pattern) => !taken.includes(pattern));
+  const patterns = distinct([...rows.flatMap((row) => patternsOf(row)), ...manifestIn(dir)]).filter(
+    (pattern) => !taken.includes(pattern),
+  );
   // In a project's folder, people add their own lines to this file, and then want to commit it.
   const isProject = paths.dir === process.cwd() || (foreign.length > 0 && !basename(paths.dir).startsWith("."));
   ignoreInGit(dir, isProject ? patterns : [...patterns, `/${GIT_IGNORE}`]);

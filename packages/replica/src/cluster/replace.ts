@@ -17,7 +17,8 @@ export function removeCluster(dir: string): void {
   const { start } = new ClusterPaths(dir);
   const stageOf = ({ path, kind }: FolderContent["own"][number]) => {
     const [top = ""] = relative(dir, path).split(sep);
-    const isLate = kind === "folder" || kind === "cluster" || MARKS.includes(basename(path));
+    const isMark = MARKS.includes(basename(path)) || (top === "earlier" && basename(path) === "cluster.json");
+    const isLate = kind === "folder" || kind === "cluster" || isMark;
     return 2 * ORDER.indexOf(ORDER.includes(top) ? top : "others") + Number(isLate);
   };
   // The caller holds the lock `start`.
@@ -35,7 +36,7 @@ export function makeRoomForCluster(dir: string, replicas: number, needed: readon
   const { own, foreign } = contentOf(dir);
   const isReplacing = own.some(({ path }) => [paths.config, paths.copyOf(paths.config), paths.operatorKey].includes(path));
   const folders = [paths.keys, paths.copies, paths.clients, paths.history, paths.evidence, paths.instances, paths.allEarlier];
-  const files = [paths.config, paths.copyOf(paths.config), paths.verdicts, paths.proofOfEnd, ...needed];
+  const files = [paths.config, paths.copyOf(paths.config), paths.verdicts, paths.serviceInUse, paths.proofOfEnd, ...needed];
   const ofReplicas = range(replicas).map(paths.replica);
   for (const { path, isTaken } of foreign) {
     const holdsIt = (folder: string) => path.startsWith(folder + sep);

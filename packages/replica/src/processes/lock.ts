@@ -125,7 +125,7 @@ export function takeLock(path: string, more: object = {}): Lock | null {
   return null;
 }
 
-export function lockHolder(path: string, text = textIfThere(path) ?? ""): ProcessIdentity | null {
+export function lockHolder(path: string, text = ignoring(["ENOTDIR"], () => textIfThere(path)) ?? ""): ProcessIdentity | null {
   const holder = readJson(identitySchema, text);
   return holder !== null && lookUpWriter(path, holder) !== null ? holder : null;
 }

@@ -1,7 +1,9 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import fs, { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
+import { orNull } from "@bft/modules";
 import { expect } from "chai";
 import { createCluster } from "../../src/cluster/new-cluster.js";
 import { contentOf } from "../../src/cluster/own-files.js";
@@ -32,6 +34,23 @@ describe("the files of a cluster", () => {
       expect(contentOf(dir).foreign, archive).to.deep.equal([]);
       removeCluster(dir);
       expect(readdirSync(dir), archive).to.deep.equal([]);
+    }
+  });
+
+  it("are still recognised after a crash at any point of their deletion @long", () => {
+    const { unlinkSync } = fs;
+    for (let crashAt = 0, isDone = false; !isDone; crashAt++) {
+      const home = folders.make();
+      execFileSync("tar", ["xzf", join(RELEASES, "3", "clusters", "f8cd-pbft-members.tgz"), "-C", home]);
+      let count = 0;
+      fs.unlinkSync = (path) => (count++ === crashAt ? expect.fail("a crash") : unlinkSync(path));
+      syncBuiltinESMExports();
+      isDone = orNull(() => removeCluster(join(home, ".bft"))) !== null;
+      fs.unlinkSync = unlinkSync;
+      syncBuiltinESMExports();
+      expect(contentOf(join(home, ".bft")).foreign, `after ${crashAt} files`).to.deep.equal([]);
+      expect(isDone && crashAt < 100, "the crashes happen").to.equal(false);
+      folders.remove();
     }
   });
 
