@@ -59,7 +59,7 @@ export function inodeOf(folder: string): string | undefined {
   return entryAt(`${folder}/`)?.ino.toString();
 }
 
-/** If a project is renamed, its cluster moves with it. The application and the node's file are then in the new place. */
+/** If a project is renamed, its cluster, its application and the node's file all move with it. */
 function cwdNow(dir: string, { cwd, cwdInode }: NodesConfig): string {
   if (cwdInode === undefined || inodeOf(cwd) === cwdInode) return cwd;
   for (let folder = resolve(dir); folder !== dirname(folder); folder = dirname(folder))
