@@ -118,11 +118,11 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   if (kind === "serves") return words("SERVES", `works, although ${faults ?? why}`, marginText(cluster));
   const fork = kind === "diverged" ? divergence(replicas) : null;
   if (fork !== null) {
-    const forked = `a fork at ${wordsOf(facts.protocol).seq} ${fork.seq}: honest replicas ${listed(fork.replicas)} executed different things`;
+    const forked = `a fork at ${wordsOf(facts.protocol).seq} ${fork.seq}: correct replicas ${listed(fork.replicas)} executed different things`;
     return words("DIVERGED", forked, excessText(cluster), `answers cannot be trusted; see: bft check${dirFlag(facts.dir)}`);
   }
   if (kind === "beyond" && !isClassic && !facts.hasNodes)
-    return words("BEYOND THE LIMIT", excessText(cluster), "honest replicas could execute different things (a fork)");
+    return words("BEYOND THE LIMIT", excessText(cluster), "correct replicas could execute different things (a fork)");
   const [bar = "", ...rest] = headline.split(": ");
   const what = rest.join(": ").replace(/^(\d+ of \d+) up, quorum (\d+)$/, "only $1 replicas are up, but a quorum is $2");
   const isAboutFaults = kind !== "diverged" && bar !== "STARTING" && bar !== "STOPPED" && verdict.up > 0;

@@ -172,7 +172,7 @@ export function outcomeLines(outcome: SubmitOutcome, protocol: string, standing 
 }
 
 function agreedText(honest: readonly number[], liars: readonly number[]): string {
-  if (honest.length === 0) return "no honest replica";
+  if (honest.length === 0) return "no correct replica";
   return honest.length === 1 && liars.length > 0 ? `${replicasNamed(honest)}, and only liars with it` : replicasNamed(honest);
 }
 

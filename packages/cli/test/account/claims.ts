@@ -236,7 +236,7 @@ const CLAIMS: readonly Claim[] = [
     },
   ],
   [
-    "The lie worked: the client accepted VALUE, but the honest replicas got VALUE",
+    "The lie worked: the client accepted VALUE, but the correct replicas got VALUE",
     ({ truth }, accepted, real) =>
       accepted !== real &&
       [...truth.all("answered"), ...truth.all("replied")].some((event) => answerIn(event) === accepted) &&
@@ -255,7 +255,7 @@ const CLAIMS: readonly Claim[] = [
     ({ truth }, ids) => every(ids, (id) => truth.wasSetToLie(id) && (truth.hasCrashed(id) || !truth.isTwoFaced(id))),
   ],
   [
-    "No honest replica has executed this SEQ yet",
+    "No correct replica has executed this SEQ yet",
     ({ truth }) => truth.executed.every(({ replica }) => truth.wasSetToLie(replica)),
   ],
   [

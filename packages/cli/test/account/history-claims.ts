@@ -56,7 +56,7 @@ const CLAIMS: readonly HistoryClaim[] = [
   ],
   ["IDS (?:was|were) set to lie.*\\.", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
   [
-    "IDS became honest again\\.",
+    "IDS stopped lying\\.",
     (truth, ids) => every(ids, (id) => truth.all("behaves").some((each) => each.replica === id && each.behaviour === null)),
   ],
   [

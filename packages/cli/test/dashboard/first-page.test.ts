@@ -93,7 +93,7 @@ describe("the dashboard's first page", () => {
       reported(status(id, 4, { machine: { view: 1, primary: 1, lastExecuted: 4, slots: [slot(4, 4, { digest: `${id}` })] } })),
     );
     expect(textOf(given(fork, reports)))
-      .to.contain("DIVERGED A fork at sequence number 4: honest replicas 2 and 3 executed different things.")
+      .to.contain("DIVERGED A fork at sequence number 4: correct replicas 2 and 3 executed different things.")
       .and.contain("Replicas 0 and 1 lie, but the cluster tolerates only 1 liar. Answers cannot be trusted")
       .and.contain("Replica 0 lies too, and votes for both, so both get a quorum of 3 votes. The lie worked: ")
       .and.match(REASON)

@@ -17,7 +17,7 @@ export function judgeExecuted(s: Situation, seq: number): Judgement | null {
   const others = without(replicas, ...has);
   const hasNot = others.filter((replica) => !isLying(replica));
   if (hasNot.length > 0) return judgeBehind(s, seq, has, hasNot);
-  const by = others.length === 0 ? `all ${replicas.length} replicas` : `all honest replicas (${listed(idsOf(has))})`;
+  const by = others.length === 0 ? `all ${replicas.length} replicas` : `all correct replicas (${listed(idsOf(has))})`;
   const slots = has.flatMap((replica) => slotOf(replica, seq) ?? []);
   const lies = absences(others, whyAbsent).join(", ") || null;
   const text = `was executed by ${by}${inView(s, trace.executed[0]?.view ?? slots[0]?.view)}${decidedBy(s, seq)}${prefixed("; ", lies)}`;

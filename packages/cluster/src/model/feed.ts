@@ -110,7 +110,7 @@ function describeEvent(replica: number, event: Exclude<ReplicaEvent["event"], Ex
       };
     }
     case "behaviour":
-      return event.behaviour === null ? own("plain", "is honest again") : own("lying", `starts to lie: ${event.behaviour}`);
+      return event.behaviour === null ? own("plain", "stops lying") : own("lying", `starts to lie: ${event.behaviour}`);
     case "link-fault": {
       const what = event.fault === null ? "no faults" : faultWords(event.fault);
       const text = `${event.replicas.length === 1 ? "link" : "links"} to ${replicasNamed(event.replicas)}: ${what}`;

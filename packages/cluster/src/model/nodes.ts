@@ -179,7 +179,7 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   const size = missingStake(facts, facts.addresses.length, faults.keys());
   const count = facts.stakes ? `faulty stake ${size}` : counted(size, "fault");
   const excess = size > facts.faults && `${count}, but f = ${facts.faults}: ${missingText(view, facts, faults)}`;
-  if (view.fork !== null) return truthy([excess, `honest replicas disagree for good; see: bft check${at}`]);
+  if (view.fork !== null) return truthy([excess, `correct replicas disagree for good; see: bft check${at}`]);
   const failed = replicasOf(view).find(({ failure }) => failure !== null);
   if (failed !== undefined) {
     // The check ignores liars.
@@ -189,6 +189,6 @@ export function nodeWarnings(view: NodesView, facts: ClusterFacts): readonly str
   if (!excess) return [];
   const canFork = stakeOf(facts, twinnedIn(view)) > facts.faults;
   const remedies = byKind(faults).flatMap(({ remedy }) => (remedy === null ? [] : `bft ${remedy}${at}`));
-  const lost = canFork ? "safety can break: honest replicas might disagree" : "requests might get no answer";
+  const lost = canFork ? "safety can break: correct replicas might disagree" : "requests might get no answer";
   return truthy([excess, lost, remedies.length > 0 && `to get back: ${remedies.join(", then ")}`]);
 }

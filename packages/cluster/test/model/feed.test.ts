@@ -111,7 +111,7 @@ describe("the event feed", () => {
       "replica 2: refused replica 1: signature-invalid (3 times)",
       "replica 2: client 4 has connected again",
       "replica 3: proof that replica 1 lied: two conflicting pre-prepare messages for sequence number 9",
-      "replica 1: is honest again",
+      "replica 1: stops lying",
       "replica 0: links to replicas 1 and 2: 50 ms late, 10% dropped",
       "replica 0: links to replicas 1 and 2: no faults",
     ]);

@@ -128,7 +128,7 @@ export class DagPicture {
       return voters.length === 0 ? [] : `${targets.length > 1 ? `for ${this.letterOf(id)}: ` : ""}${named(voters)}`;
     });
     const votes = groups.length > 0 ? ` It has votes in round ${viewName(round + 1)} (${groups.join("; ")}).` : "";
-    if (state === "undecided") return `No honest replica has committed ${subject} or a later one yet.${votes}`;
+    if (state === "undecided") return `No correct replica has committed ${subject} or a later one yet.${votes}`;
     return `Replica ${replica} ${state} ${subject}, and has not reported by which rule.${votes}`;
   }
 

@@ -187,7 +187,7 @@ export function kindOfFinding(text: string): Finding["kind"] {
   if (text.includes("The lie failed: ")) return "held";
   if (/The lie worked: |, but replicas? [^"]* (executed|skipped) /.test(text)) return "broken";
   if (/ (was|were) deceived[.,]/.test(text)) return "deceived";
-  if (/So far, the lie has failed: |No honest replica has executed | show no contradiction\.$/.test(text)) return "open";
+  if (/So far, the lie has failed: |No correct replica has executed | show no contradiction\.$/.test(text)) return "open";
   return text.includes("have no common plan; ") ? "hint" : "lied";
 }
 
@@ -228,7 +228,7 @@ function endingOf(account: Account, lies: readonly Lie[]): Finding | null {
     return { kind: "open", text: `${who}, but the messages about this ${account.rules.words.seq} show no contradiction.` };
   }
   if (outcome.kind === "open")
-    return { kind: "open", text: `No honest replica has executed this ${account.rules.words.seq} yet.` };
+    return { kind: "open", text: `No correct replica has executed this ${account.rules.words.seq} yet.` };
   const why = whyItFailed(account, lies);
   if (outcome.kind === "decided") return { kind: "open", text: `So far, the lie has failed: ${why}.` };
   return { kind: "held", text: `The lie failed: ${why}.` };
@@ -236,7 +236,7 @@ function endingOf(account: Account, lies: readonly Lie[]): Finding | null {
 
 function misledText(account: Account): string {
   const [truth] = correctExecutions(account).flatMap((execution) => [resultsAt(account, execution) ?? []]);
-  return `the client accepted ${answerText(answerOf(account)?.results ?? [])}, but the honest replicas got ${answerText(truth ?? [])}`;
+  return `the client accepted ${answerText(answerOf(account)?.results ?? [])}, but the correct replicas got ${answerText(truth ?? [])}`;
 }
 
 function whyItWorked({ rules: { toleratesLies, faults, words, stakes }, liars }: Account): string {
@@ -268,6 +268,6 @@ function whyItFailed(account: Account, lies: readonly Lie[]): string {
   }
   const isReplaced = account.acts.some((later) => later.kind === "round" && (later.view ?? 0) > (act.view ?? 0));
   if (winners?.length === 0 && isReplaced)
-    return `no honest replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;
-  return `the honest replicas executed only ${executed}`;
+    return `no correct replica got ${amountText(account.rules, quorum, "matching votes")} in ${words.view} ${viewName(act.view ?? 0)}, and they executed ${executed} later`;
+  return `the correct replicas executed only ${executed}`;
 }

@@ -112,7 +112,7 @@ function lieItems(state: DashboardState): readonly HistoryItem[] {
   return together(toldOf(state, "behaviour"), ({ behaviour }) => behaviour).map((group) => {
     const [{ atMs, behaviour }] = group;
     const ids = ascending(distinct(group.flatMap(({ replicas }) => replicas)));
-    if (behaviour === null) return item(atMs, `${capital(replicasNamed(ids))} became honest again.`, "plain");
+    if (behaviour === null) return item(atMs, `${capital(replicasNamed(ids))} stopped lying.`, "plain");
     const began = `${capital(replicasThat(ids, "was", "were"))} set to lie${behaviour === "collude" && ids.length > 1 ? " together" : ""}`;
     const isOver = !state.cluster.replicas.some((replica) => ids.includes(replica.id) && replica.status?.behaviour === behaviour);
     const words = lieInWords(state.cluster.facts.protocol, behaviour);

@@ -139,9 +139,9 @@ function contentFor(state: DashboardState, room: PanelRoom): Panel {
 
 function dagPanel(state: DashboardState, { columns, rowsMax }: PanelRoom): Panel {
   const lines = dagLines(state, rowsMax, columns);
-  const empty = flowed([span("No honest replica reports a block. Rounds run only while requests wait.", "dim")], columns);
+  const empty = flowed([span("No correct replica reports a block. Rounds run only while requests wait.", "dim")], columns);
   return {
-    title: [span("the DAG", "strong"), span(" of the honest replicas", "dim")],
+    title: [span("the DAG", "strong"), span(" of the correct replicas", "dim")],
     remarks: state.stillDag === null ? [] : [[span("held; space goes on", "warn")]],
     lines: lines.length > 0 ? lines : empty,
   };

@@ -14,7 +14,7 @@ export const Help = section<Height>(({ page, owned, cluster, size }, { rows }) =
   const keys = {
     ...(own?.keys ?? pageKeys[page]),
     ...(facts.isSpread ? { K: "kill the replica" } : { "K  R  P": "kill the replica, restart it, or pause and resume it" }),
-    L: "make the replica lie, or make it honest again",
+    L: "make the replica lie, or stop lying",
     X: "cut the replica off from the others, or reconnect it",
     "s or /": `type ${classicOf(facts) === null ? "an operation" : "the input of an instance"}; Enter sends it, Esc cancels`,
     "Tab, or a letter": `change the page: ${pageList(pages.slice(0, 3))}${pages.length > 3 ? "," : ""}`,
@@ -119,7 +119,7 @@ const meanings: Readonly<Record<Page, (protocol: string) => readonly string[]>> 
     return [
       `Each column is one ${seq}, and each row is one replica. A fuller symbol means more progress.`,
       `${legend(protocol).map(lineText).join(", ")}.`,
-      "deceived: honest, but got another proposal from a liar. If a replica lies, a column that was not in the sample is dim.",
+      "deceived: correct, but got another proposal from a liar. If a replica lies, a column that was not in the sample is dim.",
       `Below the grid, h and H mark the window (h is the last ${checkpoint})${trustsLeader(protocol) ? "" : ", and c marks the next checkpoint"}. A replica that does not answer is dim.`,
     ];
   },

@@ -6,7 +6,7 @@ import type { Fault } from "@bft/sim/faults";
 /** An unchanged node lies only through a twin. */
 export const NODE_LIES = [
   { name: "equivocate", summary: "a twin with the same key votes differently, until a block has the evidence" },
-  { name: "collude", summary: "more than f replicas and their twins form two quorums, until honest replicas fork" },
+  { name: "collude", summary: "more than f replicas and their twins form two quorums, until correct replicas fork" },
 ];
 
 /** Why nodes can never have this fault, or null. A scenario asks before it starts any node. */

@@ -18,7 +18,7 @@ export const EXECUTED: readonly Case[] = [
     replicas: [at(12, [slot(12, 4, { contains: [{ client: 3, timestamp: 17 }] })]), executed, executed, { behaviour: "silent" }],
     kind: "executed",
     verdict:
-      "request 3:17 is in sequence number 12, which was executed by all honest replicas (0, 1 and 2) in view 0; replica 3 lies (silent)",
+      "request 3:17 is in sequence number 12, which was executed by all correct replicas (0, 1 and 2) in view 0; replica 3 lies (silent)",
     section: "§4.2",
   },
   {
