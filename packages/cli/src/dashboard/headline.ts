@@ -1,19 +1,23 @@
 import { counted, glyphs, replicasThat } from "@bft/cluster/base/text";
 import { heldBy } from "@bft/cluster/folder/stakes";
+import { absences, being } from "@bft/cluster/model/absence";
+import { tooFewText } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
 import { FAULT_WORDS, faultsOf } from "@bft/cluster/model/fault-count";
 import {
+  absenceOf,
   type ClusterFacts,
   type ClusterModel,
   convictionsOf,
   currentPrimary,
   currentView,
   isLying,
+  type Observation,
 } from "@bft/cluster/model/model";
 import { missingText, nodeFaults } from "@bft/cluster/model/nodes";
 import { divergence } from "@bft/cluster/model/slots";
 import { type Verdict, verdictOf } from "@bft/cluster/model/verdict";
-import { capital, groupBy, listed, mostMissing, sum, truthy, viewName } from "@bft/core";
+import { capital, listed, mostMissing, sum, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { dirFlag } from "@bft/modules";
 import { missingStake } from "@bft/nodes";
@@ -29,10 +33,9 @@ export function titleLine(cluster: ClusterModel, columns: number): Line {
   const { facts, replicas } = cluster;
   const between = span(` ${glyphs.separator} `, "dim");
   const name = [span(" bft", "strong"), between, span(facts.hasNodes ? facts.protocol : titleOf(facts.protocol))];
-  const size = [
-    between,
-    span(`${counted(replicas.length, "replica")} tolerate${replicas.length === 1 ? "s" : ""} ${toleratedText(facts)}`),
-  ];
+  const isTooFew = classicOf(facts) !== null && tooFewText(facts.protocol, replicas.length, facts.faults) !== null;
+  const tolerate = isTooFew ? ", too few for" : ` tolerate${replicas.length === 1 ? "s" : ""}`;
+  const size = [between, span(`${counted(replicas.length, "replica")}${tolerate} ${toleratedText(facts)}`)];
   const settings = truthy([facts.auth === "macs" && "with MACs", facts.crypto === "noble" && "crypto noble"]);
   const extras = settings.flatMap((text) => [between, span(text, "dim")]);
   const right = [span(`${positionText(cluster)} `, "strong")];
@@ -40,7 +43,7 @@ export function titleLine(cluster: ClusterModel, columns: number): Line {
     [...name, ...size, ...extras, between, span(facts.dir, "dim")],
     [...name, ...size, ...extras],
     [...name, ...size],
-    [...name, between, span(`tolerates ${toleratedText(facts)}`)],
+    [...name, between, span(`${isTooFew ? "too few for" : "tolerates"} ${toleratedText(facts)}`)],
     name,
   ];
   // The folder matters only if it isn't the usual one.
@@ -106,7 +109,7 @@ function sentence(text: string): Span {
 
 function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   const { kind, headline, why } = verdict;
-  const { facts, replicas } = cluster;
+  const { facts } = cluster;
   const words = (bar: string, ...texts: readonly (string | null | false | undefined)[]) => ({
     bar,
     sentences: truthy(texts).map(sentence),
@@ -115,16 +118,19 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   const faults = faultsText(cluster);
   if (kind === "agrees") return words(headline, why ?? worksText(cluster));
   if (kind === "serves" && isClassic) return words(headline, faults, marginText(cluster));
-  if (kind === "serves") return words("SERVES", `works, although ${faults ?? why}`, marginText(cluster));
-  const fork = kind === "diverged" ? divergence(replicas) : null;
-  if (fork !== null) {
-    const forked = `a fork at ${wordsOf(facts.protocol).seq} ${fork.seq}: correct replicas ${listed(fork.replicas)} executed different things`;
-    return words("DIVERGED", forked, excessText(cluster), `answers cannot be trusted; see: bft check${dirFlag(facts.dir)}`);
+  if (kind === "serves") {
+    const although = facts.hasNodes ? why : (faults ?? "some links are unreliable");
+    return words("SERVES", `works, although ${although}`, marginText(cluster));
   }
+  const diverged = kind === "diverged" ? divergenceText(cluster) : null;
+  if (diverged !== null)
+    return words("DIVERGED", diverged, excessText(cluster), `answers cannot be trusted; see: bft check${dirFlag(facts.dir)}`);
   if (kind === "beyond" && !isClassic && !facts.hasNodes)
     return words("BEYOND THE LIMIT", excessText(cluster), "correct replicas could execute different things (a fork)");
   const [bar = "", ...rest] = headline.split(": ");
-  const what = rest.join(": ").replace(/^(\d+ of \d+) up, quorum (\d+)$/, "only $1 replicas are up, but a quorum is $2");
+  const what = rest
+    .join(": ")
+    .replace(/^(\d+ of \d+) (?:up|vote), quorum (\d+)$/, "only $1 replicas can vote, but a quorum is $2");
   const isAboutFaults = kind !== "diverged" && bar !== "STARTING" && bar !== "STOPPED" && verdict.up > 0;
   // The verdict of nodes, and one about the primary, already name the faults.
   const namesFaults = facts.hasNodes === true || / is (down|paused|cut off|out of reach)$/.test(what) || isClassic;
@@ -133,20 +139,30 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   return why?.includes("bft ") ? words(bar, what, ...more, why) : words(bar, what, why, ...more);
 }
 
+function divergenceText({ facts, replicas }: ClusterModel): string | null {
+  const conflict = divergence(replicas);
+  if (conflict === null) return null;
+  const where = `at ${wordsOf(facts.protocol).seq} ${conflict.seq}`;
+  const who = `replicas ${listed(conflict.replicas)}`;
+  if (!conflict.isFork) return `${who} have different states ${where}`;
+  const hasFormerLiar = conflict.replicas.some((id) => replicas[id]?.hasLied);
+  return `a fork ${where}: ${hasFormerLiar ? "" : "correct "}${who} executed different things`;
+}
+
 function worksText({ facts, replicas }: ClusterModel): string {
   if (facts.hasNodes) return "the cluster works";
   return `the cluster works, and no replica is faulty${convictionsOf(replicas).size > 0 ? " any more" : ""}`;
 }
 
-/** Such as `replica 0 is down and replica 1 lies`. Null without faults. */
+/** Such as `replica 0 is down and replica 1 lies`. Null if all replicas can vote. */
 function faultsText(cluster: ClusterModel): string | null {
   const { nodes, facts } = cluster;
   if (nodes !== undefined) return missingText(nodes, facts, nodeFaults(nodes, facts)) || null;
-  const groups = [...groupBy([...faultsOf(cluster)], ([, fault]) => fault)];
-  const texts = groups.map(([fault, some]) => {
-    const { one, many } = FAULT_WORDS[fault];
-    const faulty = some.map(([replica]) => replica);
-    return replicasThat(faulty, one, many);
+  const faults = faultsOf(cluster);
+  const texts = absences(cluster.replicas, (replica) => {
+    const fault = faults.get(replica);
+    const absence = absenceOf(replica);
+    return fault === undefined ? absence && being(absence) : FAULT_WORDS[fault];
   });
   return texts.length === 0 ? null : listed(texts);
 }
@@ -165,7 +181,14 @@ function marginText(cluster: ClusterModel): string | null {
   const left = mostMissing(facts) - faulty;
   if (faulty === 0 || left < 0) return null;
   if (left === 0) return "one more fault would be too many";
+  // Such a replica is no fault, but a quorum cannot count on it yet.
+  if (!facts.hasNodes && cluster.replicas.some(isLate)) return null;
   return `the cluster tolerates ${amountOf(facts, left, facts.crashes || believesLeader(facts) ? "crash" : "fault", "more ")}`;
+}
+
+function isLate(replica: Observation): boolean {
+  const absence = absenceOf(replica);
+  return absence === "starting" || absence === "busy";
 }
 
 /** Null unless more replicas lie than the protocol tolerates. */

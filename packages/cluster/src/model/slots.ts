@@ -16,7 +16,10 @@ export function divergence(replicas: readonly Observation[]) {
 
 function divergenceOf(replicas: readonly Reporter[]) {
   const machines = machinesOf(replicas);
-  return conflictIn(executedBatches(machines)) ?? stateConflict(machines);
+  const fork = conflictIn(executedBatches(machines));
+  const conflict = fork ?? stateConflict(machines);
+  // States can also differ without a fork, if the service is not deterministic.
+  return conflict && { ...conflict, isFork: fork !== null };
 }
 
 export function executedBatches(machines: readonly Machine[]) {

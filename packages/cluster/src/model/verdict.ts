@@ -127,7 +127,8 @@ function aheadText({ replicas, facts }: ClusterModel): string | null {
 function distrust({ replicas, facts: { protocol, faults, stakes, dir } }: ClusterModel): Judgement | null {
   const conflict = divergence(replicas);
   if (conflict !== null) {
-    const why = `replicas ${listed(conflict.replicas)} executed different requests; see: bft check${dirFlag(dir)}`;
+    const differ = conflict.isFork ? "executed different things" : "have different states";
+    const why = `replicas ${listed(conflict.replicas)} ${differ}; see: bft check${dirFlag(dir)}`;
     return diverged(`DIVERGED at ${conflict.seq}`, why);
   }
   const liars = replicas.filter(isLying);

@@ -186,7 +186,7 @@ describe("the verdict on a cluster", () => {
     expect(verdictOf(seen(diverged))).to.include({
       kind: "diverged",
       headline: "DIVERGED at 5",
-      why: "replicas 0 and 2 executed different requests; see: bft check",
+      why: "replicas 0 and 2 executed different things; see: bft check",
     });
   });
 

@@ -56,6 +56,6 @@ function proofNotes({ replicas, facts }: ClusterModel): readonly Span[] {
   const who = accused.length === 1 ? "It" : `Replica ${primary?.id}`;
   return truthy([
     span(`It is proven that ${replicasNamed(accused)} lied: ${signed}.`, "lying"),
-    stays && span(`${who} stays primary while requests finish in time; a proof removes no replica.`),
+    stays && span(`${who} still stays the primary, as long as requests finish in time.`),
   ]);
 }
