@@ -266,7 +266,7 @@ const CLAIMS: readonly Claim[] = [
     "(?:After (?:an? )?([\\w ]+), r|R)eplica (\\d+), the \\w+, proposed NAME",
     ({ truth, view }, change, id, name) =>
       truth.messages(0, view, name).some(({ from }) => from === Number(id)) &&
-      (change === undefined || truth.all(change === "timeout" ? "timer-fired" : "view-change-started").length > 0),
+      (change === undefined || (change === "timeout" ? truth.all("timer-fired").length > 0 : (view ?? 0) > 0)),
   ],
   [
     "It needed (\\d+) matching votes \\(a quorum\\)( in \\S+ and \\S+)?, and got them",

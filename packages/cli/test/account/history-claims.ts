@@ -1,3 +1,4 @@
+import { EMPTY_DIGEST } from "@bft/core";
 import { historyItems } from "../../src/dashboard/history/history.js";
 import { lineText } from "../../src/terminal/line.js";
 import { idsIn, pattern } from "./claims.js";
@@ -22,6 +23,17 @@ function isReason(truth: Truth, reason: string): boolean {
   return truth.all("view-change-started").some(({ because }) => because === reason);
 }
 
+function hasCorrectTimeout(truth: Truth): boolean {
+  const lied = ({ replica, at }: { replica: number; at: number }) =>
+    truth.all("behaves").findLast((each) => each.replica === replica && each.at <= at)?.behaviour;
+  return truth.all("sent").some((event) => event.statement.kind === "other" && !lied(event));
+}
+
+/** Whether a replica has proved the number before `truth`'s with a chain that ends at this one. */
+function hasCommitted({ run, events, seq }: Truth, before: string): boolean {
+  return +before === seq - 1 && new Truth(run, +before, events).executed.some(({ chain }) => chain?.at(-1)?.seq === seq);
+}
+
 /** The clauses after a request's name. `truth` is about its number. */
 const CLAUSES: readonly HistoryClaim[] = [
   [
@@ -31,7 +43,8 @@ const CLAUSES: readonly HistoryClaim[] = [
   ["executed", (truth) => truth.executed.some(({ replica }) => replica >= 0)],
   ["skipped as a repeat", (truth) => truth.executed.some(({ requests }) => requests.length === 0)],
   ["although IDS lied", (truth, ids) => every(ids, (id) => truth.wasSetToLie(id))],
-  ["after [\\w ]+", (truth) => truth.all("view-change-started").length + truth.all("timer-fired").length > 0],
+  ["after a timeout", hasCorrectTimeout],
+  ["after [\\w ]+", (truth) => truth.executed.some(({ view }) => view > 0)],
   ["without IDS", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
 ];
 
@@ -47,7 +60,16 @@ function isRequestTrue(truth: Truth, text: string): boolean {
   return isAnswered && isExecuted && clauses.every((clause) => holds(CLAUSES, truth, clause));
 }
 
+const isEmptyAt = ({ run, events }: Truth, seq: number) =>
+  new Truth(run, seq, events).said.every(({ place, digest }) => place > 0 || digest === EMPTY_DIGEST);
+
 const CLAIMS: readonly HistoryClaim[] = [
+  [
+    "SEQ (\\d+)  an empty proposal(?:, whose votes committed SEQ (\\d+))?",
+    (truth, seq, before) =>
+      isEmptyAt(truth, +seq) && (before === undefined || hasCommitted(new Truth(truth.run, +seq, truth.events), before)),
+  ],
+  ["\\w[\\w ]*s (\\d+ to \\d+)  empty proposals", (truth, numbers) => every(numbers, (seq) => isEmptyAt(truth, seq))],
   ["SEQ (\\d+)  (.*)", ({ run, events }, seq, text) => isRequestTrue(new Truth(run, Number(seq), events), text)],
   ["IDS(?:, the \\w+,)? went down\\.", (truth, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [

@@ -44,6 +44,7 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly Order[])[]>> = 
   "two liars without a plan": [[lying("equivocate", 0, 1)]],
   "a liar that repeats requests": [[], [lying("repeat-request", 0)]],
   "a dead replica beside a liar": [[killing(0), lying("equivocate", 1)]],
+  "a liar that keeps asking for views": [[lying("endless-view-changes", 3)]],
   "a dead victim": [[killing(3), lying("equivocate", 0)]],
   "a lie after a restart": [[killing(0)], [{ kind: "restart", replicas: [0] }, lying("equivocate", 1)]],
 };

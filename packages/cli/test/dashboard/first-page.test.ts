@@ -1,5 +1,5 @@
 import { widthOf } from "@bft/cluster/base/text";
-import { range } from "@bft/core";
+import { range, VIEWS_PER_EPOCH } from "@bft/core";
 import { expect } from "chai";
 import { allUp, isDown, reported, runs, START_MS, slot, status } from "../../../cluster/test/support/fixtures.js";
 import { frameOf } from "../../src/dashboard/picture.js";
@@ -64,7 +64,7 @@ describe("the dashboard's first page", () => {
     expect(textOf(lie))
       .to.contain("SERVES Works, although replica 1 lies. One more fault would be too many.")
       .and.contain("It is proven that replica 1 lied: it signed two conflicting messages.")
-      .and.contain("It stays primary while requests finish in time")
+      .and.contain("It still stays the primary, as long as requests finish in time.")
       .and.match(/3 is deceived .* ●●○ (2, needs 3|only 2) .* fetches it/)
       .and.contain("The lie failed: a proposal needs 3 matching votes (the pre-prepare counts as one)")
       .and.match(REASON)
@@ -103,7 +103,7 @@ describe("the dashboard's first page", () => {
 
   it("says where a request is stuck, and what helps", () => {
     expect(textOf(after([killing(2, 3), "set x 1"])))
-      .to.contain("STALLED Only 2 of 4 replicas are up, but a quorum is 3. Replicas 2 and 3 are down.")
+      .to.contain("STALLED Only 2 of 4 replicas can vote, but a quorum is 3. Replicas 2 and 3 are down.")
       .and.contain("still waits in prepare")
       .and.contain("Missing: replicas 2 and 3 (down).");
   });
@@ -193,6 +193,52 @@ describe("the dashboard's history", () => {
   it("believes no view that only a liar reports", () => {
     const claim = reported(status(3, 4, { behaviour: "silent" }), START_MS, [{ kind: "view-entered", view: 7, primary: 3 }]);
     expect(textOf(dashboard([...allUp(), claim]))).to.not.contain("view 7");
+  });
+
+  it("believes nothing that a replica has reported while it lied, even after it has stopped", () => {
+    const lied = reported(status(3, 4, { behaviour: "silent" }), START_MS, [
+      { kind: "behaviour", behaviour: "silent" },
+      { kind: "view-change-started", view: 1, because: "of a made-up reason" },
+      { kind: "view-entered", view: 7, primary: 3 },
+      { kind: "evidence", accused: 2, message: "prepare", seq: 1 },
+    ]);
+    const stopped = reported(inView1(3), START_MS + 5000, [{ kind: "behaviour", behaviour: null }]);
+    expect(textOf(dashboard([...allUp(1, (id) => inView1(id)), lied, stopped])))
+      .to.contain("Replica 3 stopped lying.")
+      .and.not.match(/view 7|made-up|got proof/);
+  });
+
+  it("names no former primary of a view from before a reconfiguration", () => {
+    const events = [
+      { kind: "view-change-started", view: 5, because: BECAUSE },
+      { kind: "view-entered", view: 5, primary: 5 },
+    ] as const;
+    const now = (id: number) => status(id, 4, { machine: { view: VIEWS_PER_EPOCH } });
+    expect(textOf(dashboard([...allUp(1, now), reported(now(2), START_MS, events)])))
+      .to.contain("replica 5 became the primary of view 5")
+      .and.not.contain("was replaced");
+  });
+
+  it("tells no view change or timeout that only a liar has asked for", () => {
+    const demanded = after([lying("endless-view-changes", 3), "set x 1", "set x 2"]);
+    expect(textOf(demanded))
+      .to.contain("set x 2 → ok")
+      .and.not.match(/[Aa]fter a view change/);
+    const hasty = after([lying("run-ahead", 0), "set x 1"], "hotstuff", 1, { columns: 80, rows: 60 });
+    expect(textOf(hasty))
+      .to.contain("set x 1 → ok")
+      .and.not.match(/Replicas? 0[^.]* timed out/);
+  });
+
+  it("leaves no gap where the numbers between two requests were empty", () => {
+    expect(textOf(after(["set x 1", "set x 2"], "hotstuff"))).to.match(
+      /height 1 set x 1 → ok .* height 2 an empty proposal, whose votes committed height 1 height 3 set x 2/,
+    );
+  });
+
+  it("calls an empty proposal by that name, also without traces", () => {
+    const empty = { kind: "executed", seq: 1, view: 0, operations: 0, first: "" } as const;
+    expect(textOf(dashboard([...allUp(), reported(status(0), START_MS, [empty])]))).to.contain("1 an empty proposal, executed");
   });
 
   it("tells an election in Raft, and a timeout in HotStuff", () => {

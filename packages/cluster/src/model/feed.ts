@@ -1,5 +1,6 @@
 import { ascending, operationText, untimedEventText, viewName, withoutIds, withViewNames } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
+import { EMPTY_NAME } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
 import { plural, prefixed, printable, replicasNamed } from "../base/text.js";
 import { isDag } from "./dag.js";
@@ -70,13 +71,13 @@ function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }
     ? { ...range, to: seq, operations: range.operations + operations }
     : { from: seq, to: seq, view, operations };
   const word = wordsOf(protocol).seq;
-  const text = `${executed.from === executed.to ? word : plural(word)} ${executedText(executed, operation, protocol)}`;
+  const text = `${executed.from === executed.to ? word : plural(word)} ${executedText(executed, operation)}`;
   const entry: FeedEntry = { atMs, tone: "plain", key: `executed ${executed.from}`, replicas: [], text, executed };
   return continues ? replace(next, last, { ...entry, atMs: last.atMs }) : append(next, entry);
 }
 
-function executedText({ from, to, operations }: ExecutedRange, first: string, protocol: string): string {
-  if (operations === 0) return from === to ? `${from} executed: ${wordsOf(protocol).noOp}` : `${from} to ${to} executed`;
+function executedText({ from, to, operations }: ExecutedRange, first: string): string {
+  if (operations === 0) return from === to ? `${from} executed: ${EMPTY_NAME}` : `${from} to ${to} executed`;
   if (from < to) return `${from} to ${to} executed, ${operations} operations, last: ${first}`;
   return `${from} executed: ${first}${operations > 1 ? ` and ${operations - 1} more` : ""}`;
 }

@@ -43,9 +43,9 @@ describe("the event feed", () => {
     ).to.deep.equal([0, 5000]);
   });
 
-  it("describes a batch without operations as a null request", () => {
+  it("describes a batch without operations as an empty proposal", () => {
     expect(texts(feedOf([0, 0, { kind: "executed", seq: 7, view: 2, operations: 0, first: "" }]))).to.deep.equal([
-      "sequence number 7 executed: null request",
+      "sequence number 7 executed: an empty proposal",
     ]);
   });
 

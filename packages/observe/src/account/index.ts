@@ -6,7 +6,7 @@ export { type Falsehood, falsehoodOf, seenTruths } from "./falsehood.js";
 export type * from "./grid.js";
 export { Ledger } from "./ledger.js";
 export { deceivedIn, hasFetched, type Lie, liesIn, type Outcome, outcomeOf } from "./lies.js";
-export { decidedByText, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
+export { changeBefore, decidedByText, isNeedless, proofName, proofSize, shownRound } from "./proof.js";
 export { gistOf, hasGist, isTooLate, placeInRound } from "./reading.js";
 export { type Rules, rulesOf } from "./rules.js";
 export { type AccountStep, awaitedChange, stepsOf } from "./steps.js";

@@ -1,5 +1,5 @@
 import { ascending, distinct, groupBy, listed, type ProofPart, replicaList, stakeOf } from "@bft/core";
-import { type Account, type Act, correctExecutions, type Phase } from "./account.js";
+import { type Account, type Act, correctExecutions, type Phase, sendersIn } from "./account.js";
 import { votesName } from "./words.js";
 
 // If a protocol has several ways to decide, a quorum in each phase says little. The executions name their certificates.
@@ -8,6 +8,15 @@ import { votesName } from "./words.js";
 export function shownRound(account: Account): Act | undefined {
   const rounds = account.acts.filter(({ kind }) => kind === "round");
   return decidingRound(account) ?? rounds.at(-1);
+}
+
+/** The latest change that has led to this round. One that only liars wanted, or whose view came later, has not. */
+export function changeBefore({ acts, liars }: Account, round: Act): Act | undefined {
+  return acts.slice(0, acts.indexOf(round)).findLast(({ kind, view, phases: [asking] }) => {
+    if (kind !== "change") return false;
+    if (view !== null) return view <= (round.view ?? 0);
+    return asking !== undefined && sendersIn(asking).some((id) => !liars.has(id));
+  });
 }
 
 /** The next leader can begin a further round before it executes. Undefined unless all proofs are of one view. */

@@ -2,7 +2,7 @@ import { amountText, ascending, capital, listed, moreThanFaulty, replicaList, re
 import { type Account, type Act, answerOf, correctExecutions, isSkipped, toldIn } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
-import { decidedByText, shownRound } from "./proof.js";
+import { changeBefore, decidedByText, shownRound } from "./proof.js";
 import { answerText, batchText, type Finding, findingsOf, lieText, winnersIn } from "./words.js";
 
 /** One sentence of a summary. */
@@ -40,10 +40,10 @@ export function changeName({ rules }: Account, { view }: Act): string {
 }
 
 function proposalText(account: Account, round: Act): string | false {
-  const { acts, rules } = account;
+  const { rules } = account;
   const { leader } = round;
   if (leader === null) return false;
-  const change = acts.slice(0, acts.indexOf(round)).findLast(({ kind }) => kind === "change");
+  const change = changeBefore(account, round);
   const after = change === undefined ? "" : `after ${changeName(account, change)}, `;
   return capital(`${after}replica ${leader}, the ${rules.words.primary}, proposed ${batchText(account, toldIn(round, leader))}.`);
 }

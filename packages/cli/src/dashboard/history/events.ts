@@ -1,27 +1,19 @@
 import { prefixed, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { isDag } from "@bft/cluster/model/dag";
 import { entryText } from "@bft/cluster/model/feed";
-import type { FeedEntry, FeedFact } from "@bft/cluster/model/model";
-import { ascending, capital, distinct, groupBy, runsOf, truthy } from "@bft/core";
+import type { FeedEntry } from "@bft/cluster/model/model";
+import { ascending, capital, distinct, groupBy, runsOf } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { lieInWords } from "../../status/lie-words.js";
 import { span, type Tone } from "../../terminal/line.js";
 import { classicOf, type DashboardState } from "../state.js";
 import type { HistoryItem } from "./item.js";
-
-type FactOf<Kind> = Extract<FeedFact, { kind: Kind }>;
-type Told<Kind> = Pick<FeedEntry, "atMs" | "replicas"> & FactOf<Kind>;
+import { credibleReports, type Reported, reportsOf } from "./reports.js";
 
 /** One command that hits several replicas causes events within this time. */
 const TOGETHER_MS = 1500;
 
 const ENDED = "That ended later.";
-
-function toldOf<Kind extends FeedFact["kind"]>({ cluster }: DashboardState, kind: Kind): readonly Told<Kind>[] {
-  return cluster.feed.entries.flatMap(({ atMs, replicas, fact }) =>
-    fact?.kind === kind ? { atMs, replicas, ...(fact as FactOf<Kind>) } : [],
-  );
-}
 
 /** Groups the events that follow each other closely, and that `alike` cannot tell apart. */
 function together<Event extends { readonly atMs: number }>(events: readonly Event[], alike: (event: Event) => unknown) {
@@ -63,8 +55,8 @@ type Outage = Readonly<{ atMs: number; replica: number; isUp: boolean; wasPrimar
  */
 function earlierOutages(state: DashboardState): readonly Outage[] {
   const { cluster, openedMs } = state;
-  const links = toldOf(state, "link").filter(({ atMs }) => atMs < openedMs);
-  const downs = toldOf(state, "down");
+  const links = credibleReports(state.cluster, "link").filter(({ atMs }) => atMs < openedMs);
+  const downs = reportsOf(state.cluster, "down");
   return cluster.replicas.flatMap(({ id: replica, status, heardAtMs }): Outage[] => {
     const lost = links.findLast((each) => each.replica === replica && !each.isUp);
     if (lost === undefined) return [];
@@ -78,18 +70,18 @@ function earlierOutages(state: DashboardState): readonly Outage[] {
 
 function outageItems(state: DashboardState): readonly HistoryItem[] {
   const { facts } = state.cluster;
-  const links = toldOf(state, "link");
+  const links = credibleReports(state.cluster, "link");
   // The other replicas notice an outage sooner than the dashboard, which must tell it before its effects.
   const dated = (outage: Outage): Outage => {
     const { replica, isUp, atMs } = outage;
     const link = links.findLast((each) => each.replica === replica && each.isUp === isUp && each.atMs <= atMs);
     return link !== undefined && atMs - link.atMs <= TOGETHER_MS ? { ...outage, atMs: link.atMs } : outage;
   };
-  const seen = toldOf(state, "down").flatMap((each) => (each.isFirstSight ? [] : dated({ ...each, isUp: false })));
+  const seen = reportsOf(state.cluster, "down").flatMap((each) => (each.isFirstSight ? [] : dated({ ...each, isUp: false })));
   const downs = [...earlierOutages(state), ...seen];
   // A cluster that starts has no outage to end.
-  const isReturn = ({ replica, atMs }: Told<"up">) => downs.some((down) => down.replica === replica && down.atMs <= atMs);
-  const ups = toldOf(state, "up").flatMap((each) => (isReturn(each) ? dated({ ...each, isUp: true }) : []));
+  const isReturn = ({ replica, atMs }: Reported<"up">) => downs.some((down) => down.replica === replica && down.atMs <= atMs);
+  const ups = reportsOf(state.cluster, "up").flatMap((each) => (isReturn(each) ? dated({ ...each, isUp: true }) : []));
   const all: readonly Outage[] = [...downs, ...ups].sort((a, b) => a.atMs - b.atMs);
   const hasRoles = !isDag(facts.protocol) && classicOf(facts) === null;
   // Replicas that restart one after the other were never down together.
@@ -109,7 +101,7 @@ function outageItems(state: DashboardState): readonly HistoryItem[] {
 }
 
 function lieItems(state: DashboardState): readonly HistoryItem[] {
-  return together(toldOf(state, "behaviour"), ({ behaviour }) => behaviour).map((group) => {
+  return together(reportsOf(state.cluster, "behaviour"), ({ behaviour }) => behaviour).map((group) => {
     const [{ atMs, behaviour }] = group;
     const ids = ascending(distinct(group.flatMap(({ replicas }) => replicas)));
     if (behaviour === null) return item(atMs, `${capital(replicasNamed(ids))} stopped lying.`, "plain");
@@ -126,7 +118,7 @@ function lieItems(state: DashboardState): readonly HistoryItem[] {
 }
 
 function linkItems(state: DashboardState): readonly HistoryItem[] {
-  return together(toldOf(state, "link-fault"), ({ words, to }) => words && `${words} ${to}`).map((group) => {
+  return together(reportsOf(state.cluster, "link-fault"), ({ words, to }) => words && `${words} ${to}`).map((group) => {
     const [{ atMs, words, to }] = group;
     if (words === null) return item(atMs, "Link faults were removed.", "plain");
     const from = replicasNamed(ascending(distinct(group.flatMap(({ replicas }) => replicas))));
@@ -139,11 +131,11 @@ function linkItems(state: DashboardState): readonly HistoryItem[] {
 
 /** The first proof against each liar, by the number that it is about. */
 export function proofItems(state: DashboardState): readonly HistoryItem[] {
-  return [...groupBy(toldOf(state, "proof"), ({ accused }) => accused).values()].map((all) => {
+  return [...groupBy(credibleReports(state.cluster, "proof"), ({ accused }) => accused).values()].map((all) => {
     const [{ atMs, accused, message, seq }] = all;
     const holders = ascending(distinct(all.flatMap((each) => (each.seq === seq ? each.replicas : []))));
     const found = `${capital(replicasNamed(holders))} got proof that replica ${accused} lied`;
-    const text = truthy([found, `it signed two conflicting ${message} messages.`]).join(": ");
+    const text = `${found}: it signed two conflicting ${message} messages.`;
     return { ...item(atMs, text, "lying", "minor"), ...(seq !== null && { seq }) };
   });
 }

@@ -7,17 +7,22 @@ import { wordsOf } from "@bft/core/protocols";
 import {
   type Account,
   answerOf,
+  chainOf,
+  changeBefore,
   changeName,
   correctExecutions,
+  EMPTY_NAME,
+  isEmpty,
   isSkipped,
   liesIn,
   outcomeOf,
   resultsText,
+  shownRound,
   stepsOf,
   tookMs,
 } from "@bft/observe/account";
 import { INSTANCE_TONES } from "../../terminal/instance.js";
-import { lineWidth, type Span, span } from "../../terminal/line.js";
+import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { subjectOf } from "../figure/figure.js";
 import { hasChange, isAftermath, playable } from "../figure/replay.js";
 import type { DashboardState } from "../state.js";
@@ -50,7 +55,8 @@ export function requestItems(state: DashboardState, count: number, columns: numb
     const times = correctExecutions(account).map(({ at }) => state.clockBeganMs + at + CLOCK_ERROR_MS);
     return times.length > 0 ? Math.min(...times) : state.clockBeganMs + (account.request?.askedAt ?? account.acts[0]?.at ?? 0);
   };
-  const isTold = ({ from, to }: ExecutedRange) => all.some(({ seq }) => seq >= from && seq <= to);
+  const told = [...all, ...state.accounts.filter(isEmpty)];
+  const isTold = ({ from, to }: ExecutedRange) => told.some(({ seq }) => seq >= from && seq <= to);
   const untold = ranges.slice(-count).filter((range) => !isTold(range));
   const items = accounts.flatMap((account): HistoryItem[] => {
     const { seq } = account;
@@ -60,7 +66,29 @@ export function requestItems(state: DashboardState, count: number, columns: numb
       timeout === null ? [] : [{ atMs: timeOf(account), sentences: [[span(timeout, "warn")]], weight, seq } as const];
     return [...before, accountItem(account, timeOf(account), columns)];
   });
-  return [...untold.map((range) => rangeItem(state, range)), ...items].sort((a, b) => (a.seq ?? 0) - (b.seq ?? 0));
+  // An empty proposal is often executed only with the next request, but it was made for the one before.
+  const gaps = accounts
+    .slice(0, -1)
+    .flatMap((each, index) => gapItem(state, each, accounts[index + 1] as Account, timeOf(each)) ?? []);
+  return [...untold.map((range) => rangeItem(state, range)), ...items, ...gaps].sort((a, b) => (a.seq ?? 0) - (b.seq ?? 0));
+}
+
+/** The numbers between two requests, if all of them were empty proposals. Without this row, they would seem lost. */
+function gapItem(state: DashboardState, before: Account, next: Account, atMs: number): HistoryItem | null {
+  const [from, to] = [before.seq + 1, next.seq - 1];
+  if (from > to) return null;
+  const empty = state.accounts.filter((each) => each.seq >= from && each.seq <= to && isEmpty(each));
+  if (empty.length <= to - from) return null;
+  const { seq } = before.rules.words;
+  const hasCommitted = from === to && chainOf(before)?.blocks.at(-1)?.seq === to;
+  const purpose = hasCommitted ? `, whose votes committed ${seq} ${before.seq}` : "";
+  const words = [...numbersLabel(seq, from, to), span(`  ${from === to ? EMPTY_NAME : "empty proposals"}${purpose}`, "dim")];
+  return { atMs, sentences: [words], weight: "minor", seq: to };
+}
+
+function numbersLabel(word: string, from: number, to: number): Line {
+  if (from === to) return [span(`${word} `, "dim"), span(`${from}`, "strong")];
+  return [span(`${plural(word)} `, "dim"), span(`${from} to ${to}`, "strong")];
 }
 
 /** With a classic: the latest `count` instances with their verdicts. */
@@ -77,11 +105,7 @@ export function instanceItems({ cluster, instances }: DashboardState, count: num
 /** Numbers without an account, such as those from before the dashboard was opened. */
 function rangeItem({ cluster }: DashboardState, range: ExecutedRange & Pick<FeedEntry, "atMs" | "text">): HistoryItem {
   const { from, to, operations, atMs, text } = range;
-  const { seq } = wordsOf(cluster.facts.protocol);
-  const label =
-    from === to
-      ? [span(`${seq} `, "dim"), span(`${from}`, "strong")]
-      : [span(`${plural(seq)} `, "dim"), span(`${from} to ${to}`, "strong")];
+  const label = numbersLabel(wordsOf(cluster.facts.protocol).seq, from, to);
   const what = from === to ? withoutFiller(text.slice(text.indexOf(": ") + 2)) : counted(operations, "operation");
   return {
     atMs,
@@ -94,7 +118,7 @@ function rangeItem({ cluster }: DashboardState, range: ExecutedRange & Pick<Feed
 function accountItem(account: Account, atMs: number | null, columns: number): HistoryItem {
   const { seq, rules } = account;
   const { result, more, weight } = getOrCreate(known, account, () => clausesOf(account));
-  const words = [span(`${rules.words.seq} `, "dim"), span(`${seq}`, "strong"), ...result];
+  const words = [...numbersLabel(rules.words.seq, seq, seq), ...result];
   for (const clause of more) {
     const added = [span(clause.text.startsWith(" ") ? "" : ", "), clause];
     if (lineWidth([...words, ...added]) <= columns) words.push(...added);
@@ -132,7 +156,8 @@ function clausesOf(account: Account): Clauses {
   const liars = distinct(liesIn(account).map(({ replica }) => replica));
   const executors = distinct(executions.map(({ replica }) => replica)).length;
   const by = executors === rules.replicas ? `all ${executors} replicas` : counted(executors, "replica");
-  const change = account.acts.findLast((act) => act.kind === "change");
+  const round = shownRound(account);
+  const change = round && changeBefore(account, round);
   const isRoutine = liars.length === 0 && change === undefined;
   const more = truthy([
     took !== null && span(` in ${timeSpan(took)}`),

@@ -1,12 +1,13 @@
 import { replicasNamed, timeSpan } from "@bft/cluster/base/text";
 import { isDag } from "@bft/cluster/model/dag";
-import { currentPrimary, currentView, isLying } from "@bft/cluster/model/model";
-import { ascending, capital, distinct, truthy, viewInEpoch, viewName, withoutIds, withViewNames } from "@bft/core";
+import { currentPrimary, currentView } from "@bft/cluster/model/model";
+import { ascending, capital, distinct, epochOf, truthy, viewInEpoch, viewName, withoutIds, withViewNames } from "@bft/core";
 import { leaderOf, trustsLeader, usesRuntime, wordsOf } from "@bft/core/protocols";
-import { type Account, sendersIn, shownRound } from "@bft/observe/account";
+import { type Account, changeBefore, sendersIn, shownRound } from "@bft/observe/account";
 import { span } from "../../terminal/line.js";
 import type { DashboardState } from "../state.js";
 import type { HistoryItem } from "./item.js";
+import { credibleReports, liarsOverTime } from "./reports.js";
 
 /** What the records say about one view. */
 interface ViewRecord {
@@ -41,28 +42,24 @@ export function viewItems(state: DashboardState): readonly HistoryItem[] {
   });
 }
 
-function recordsOf({ cluster: { feed, replicas }, reasons, clockBeganMs }: DashboardState): readonly ViewRecord[] {
-  const liars = replicas.filter(isLying).map(({ id }) => id);
-  const isHonest = (id: number) => !liars.includes(id);
-  const told = feed.entries.flatMap(({ fact, ...entry }) => (fact !== undefined && "view" in fact ? { ...entry, fact } : []));
-  const present = currentView(replicas);
-  const views = distinct([...told.flatMap((each) => (each.replicas.some(isHonest) ? each.fact.view : [])), present ?? 0]);
+function recordsOf({ cluster, reasons, clockBeganMs }: DashboardState): readonly ViewRecord[] {
+  const wasLying = liarsOverTime(cluster);
+  const entries = credibleReports(cluster, "enters-view");
+  const reported = credibleReports(cluster, "asks-for-view").flatMap((each) =>
+    each.replicas.map((replica) => ({ ...each, replica })),
+  );
+  const traced = reasons.map((each) => ({ ...each, atMs: clockBeganMs + each.at }));
+  const requests = [...reported, ...traced.filter(({ replica, atMs }) => !wasLying(replica, atMs))];
+  const present = currentView(cluster.replicas);
+  const views = distinct([...[...entries, ...reported].map(({ view }) => view), present ?? 0]);
   return ascending(views.filter((view) => viewInEpoch(view) > 0)).flatMap((view) => {
-    const own = told.filter(({ fact }) => fact.view === view);
-    const asked = own.flatMap(({ fact, replicas }) =>
-      fact.kind === "asks-for-view" ? replicas.map((replica) => ({ replica, because: fact.because })) : [],
-    );
-    const traced = reasons.filter((each) => each.view === view);
-    const given = [...asked, ...traced];
-    const credible = [...given.filter(({ replica }) => isHonest(replica)), ...given];
-    const because = (credible.find((each) => !JOINS.test(each.because)) ?? credible[0])?.because ?? null;
-    const entered = own.find(({ fact, replicas }) => fact.kind === "enters-view" && replicas.some(isHonest));
-    const leading = view === present ? (currentPrimary(replicas)?.id ?? null) : null;
-    const primary = entered?.fact.kind === "enters-view" ? entered.fact.primary : leading;
-    const askers = ascending(distinct(given.map(({ replica }) => replica)));
+    const asked = requests.filter((each) => each.view === view);
+    const because = (asked.find((each) => !JOINS.test(each.because)) ?? asked[0])?.because ?? null;
+    const leading = view === present ? currentPrimary(cluster.replicas)?.id : undefined;
+    const primary = entries.find((each) => each.view === view)?.primary ?? leading ?? null;
+    const askers = ascending(distinct(asked.map(({ replica }) => replica)));
     // A replica that returns enters the view long after it began, so only a request for the view tells its time.
-    const times = [...(asked.length > 0 ? own : []).map(({ atMs }) => atMs), ...traced.map(({ at }) => clockBeganMs + at)];
-    const atMs = times.length > 0 ? Math.min(...times) : null;
+    const atMs = asked.length > 0 ? Math.min(...asked.map((each) => each.atMs)) : null;
     return primary === null && because === null ? [] : { view, atMs, primary, askers, because };
   });
 }
@@ -95,22 +92,25 @@ function viewTexts(
     return [`${title}: ${why}.`, `Replica ${primary} got a quorum of votes, and became the ${words.primary} of ${name}.`];
   const former = leaderOf(facts.protocol, view - 1, replicas.length);
   const namesFormer = reason === null || reason === HANDED_OVER || reason.startsWith(`replica ${former} `);
-  const gaveUp = namesFormer ? "" : `, so ${words.primary} ${former} was replaced`;
+  // An earlier epoch can have had another number of replicas.
+  const knowsFormer = epochOf(view) === epochOf(currentView(replicas) ?? view);
+  const gaveUp = namesFormer || !knowsFormer ? "" : `, so ${words.primary} ${former} was replaced`;
   return [`${title}: ${why}${gaveUp}.`, `The replicas take turns, so replica ${primary} became the ${words.primary} of ${name}.`];
 }
 
 /** The replicas of a one-file protocol report no view changes, so the account of a number must tell its timeout. */
 export function timeoutText(account: Account): string | null {
-  const { acts, rules, seq } = account;
+  const { acts, rules, seq, liars } = account;
   const round = shownRound(account);
-  const changes = acts.filter(({ kind }) => kind === "change");
-  const before = changes.findLast((act) => round !== undefined && acts.indexOf(act) < acts.indexOf(round));
-  const asking = (before ?? changes.at(-1))?.phases[0];
-  if (asking === undefined || !usesRuntime(rules.protocol) || isDag(rules.protocol)) return null;
+  const before = round && changeBefore(account, round);
+  const asking = (before ?? acts.findLast(({ kind }) => kind === "change"))?.phases[0];
+  // A liar needs no timeout to give up.
+  const late = asking === undefined ? [] : sendersIn(asking).filter((id) => !liars.has(id));
+  if (late.length === 0 || !usesRuntime(rules.protocol) || isDag(rules.protocol)) return null;
   const { words } = rules;
   const leader = before === undefined ? null : (round?.leader ?? null);
   return truthy([
-    `${capital(replicasNamed(sendersIn(asking)))} timed out, because ${words.seq} ${seq} was not decided in time.`,
+    `${capital(replicasNamed(late))} timed out, because ${words.seq} ${seq} was not decided in time.`,
     leader !== null &&
       `Then it was replica ${leader}'s turn, as the ${words.primary} of ${words.view} ${viewName(round?.view ?? 0)}.`,
   ]).join(" ");
