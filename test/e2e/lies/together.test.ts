@@ -31,6 +31,7 @@ describe("colluding replicas", () => {
     expect(stderr).to.equal("");
     expect(stdout).to.match(/replicas 0 and 2 now lie by a shared plan: collude/);
     expect(stdout).to.match(/undo +bft byzantine 0,2 --off/);
+    expect((await liars.lab.run("status")).stdout).to.contain("replica 2 is set to lie: it tries to make correct replicas");
     await liars.work();
     await liars.behave(ACCOMPLICES, null);
   });

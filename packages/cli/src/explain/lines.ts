@@ -7,7 +7,7 @@ import { faultsText } from "@bft/cluster/model/fault-list";
 import { capital, groupBy, idRanges, listed, requestText, sum, truthy, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
 import { kindOfFinding } from "@bft/observe/account";
-import { lieInWords } from "../status/lie-words.js";
+import { lieInWords } from "../status/known-lies.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { FINDING_TONES, slotsText } from "../terminal/votes.js";
 

@@ -15,18 +15,20 @@ export function liesIn(dir: string): ReplicaProcessOptions["behaviour"] {
   return (name, { protocol, ...context }) => {
     const after = context.config.start?.seq ?? 0;
     const earlier = heard.filter((each) => each.after < after).map(({ signed }) => signed);
-    const lie = behaviourOf(protocol, name).create({
+    const { create, summary } = behaviourOf(protocol, name);
+    const lie = create({
       ...context,
       earlier,
       isWatched: true,
       random: new Random(randomInt(2 ** 32)),
     });
-    return (input, honest) => {
+    const listening: typeof lie = (input, honest) => {
       if (input.kind === "message" && input.signed.payload.length <= HEARD_BYTES_MAX) {
         heard.push({ after, signed: input.signed });
         if (heard.length > 2 * HEARD_MAX) heard.splice(0, HEARD_MAX);
       }
       return lie(input, honest);
     };
+    return Object.assign(listening, { summary });
   };
 }

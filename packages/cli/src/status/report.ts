@@ -13,7 +13,7 @@ import { wordsOf } from "@bft/core/protocols";
 import type { ReplicaLink } from "@bft/replica";
 import { type Line, span, type Tone } from "../terminal/line.js";
 import { tableLines } from "../terminal/table.js";
-import { lieInWords } from "./lie-words.js";
+import { lieClause } from "./lie-words.js";
 import { replicaColumns } from "./replica-cells.js";
 import { authWarning } from "./unauthenticated.js";
 import { strandedLines, upgradeLines } from "./upgrade.js";
@@ -95,8 +95,9 @@ function notesAbout(replica: Observation, { replicas, facts }: ClusterModel): re
   const megabytes = Math.round((status?.memory.heapLimitBytes ?? 0) / 2 ** 20);
   const more = `NODE_OPTIONS=--max-old-space-size=${2 * megabytes} bft ${facts.isSpread ? "run" : `restart ${id}`}`;
   const isFull = `has almost filled its ${megabytes} MB for objects, and crashes if it needs more`;
+  const lie = status?.lieSummary === undefined ? null : lieClause(status.lieSummary);
   return truthy([
-    status?.behaviour && note(`is set to lie${prefixed(": it ", lieInWords(facts.protocol, status.behaviour))}`, "lying"),
+    status?.behaviour && note(`is set to lie${prefixed(": it ", lie)}`, "lying"),
     refused !== "" && note(`refused: ${refused}`),
     status?.metrics && note(`serves metrics at ${status.metrics}`, "dim"),
     status?.machine.abstaining && note(LOST_DISK),

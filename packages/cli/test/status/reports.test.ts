@@ -1,6 +1,9 @@
+import { BUILT_IN_NAMES } from "@bft/core/protocols";
+import { behavioursOf } from "@bft/lies";
 import type { SubmitOutcome } from "@bft/replica";
 import { expect } from "chai";
 import { allUp, isDown, reported, seen, status, unauthenticated } from "../../../cluster/test/support/fixtures.js";
+import { lieClause } from "../../src/status/lie-words.js";
 import { statusJson, statusLines } from "../../src/status/report.js";
 import { outcomeLines, outcomeSentence } from "../../src/submit/submit.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
@@ -164,8 +167,16 @@ describe("the output of bft status", () => {
     expect(statusLines(quiet, 160).map(lineText).join("\n")).to.contain("silent-primary (0 lies)");
   });
 
+  it("has words for each lie that can follow the word it", () => {
+    const clauses = BUILT_IN_NAMES.flatMap(behavioursOf).map(({ summary }) => lieClause(summary));
+    expect(
+      clauses.filter((clause) => !/^(\w+ly |also |always |never |in some rounds )?\w+s\b/.test(clause) || /^as /.test(clause)),
+    ).to.deep.equal([]);
+  });
+
   it("says in words what a liar does", () => {
-    const lines = statusLines(seen([...allUp(), reported(status(1, 4, { behaviour: "invent-operation" }))]), 160);
+    const lie = { behaviour: "invent-operation", lieSummary: "as primary proposes operations that no client signed" };
+    const lines = statusLines(seen([...allUp(), reported(status(1, 4, lie))]), 160);
     const note = lines.find((line) => lineText(line).startsWith("replica 1 ")) ?? [];
     expect(note).to.deep.equal([
       { text: "replica 1 is set to lie: it proposes operations that no client signed, as primary", tone: "lying" },

@@ -32,7 +32,7 @@ export const equivocate: PbftLie = {
 /** With f+1 liars and n = 3f+1, both halves can get a quorum, because only liars are in both quorums (§3, §4.2). */
 export const collude: PbftLie = {
   summary:
-    "sends one proposal to half of the honest replicas and another to the rest; its accomplices vote for both, and confirm both to clients",
+    "tries to make correct replicas execute different things: as primary, it sends each half of them another proposal; its accomplices vote for both, and confirm both to clients",
   holds: "up to f accomplices cannot make two correct replicas execute different batches; f+1 can",
   create(liar) {
     const accomplices = liar.others.filter((id) => liar.context.accomplices.includes(id));

@@ -98,6 +98,8 @@ const status = v.object({
   protocol: word,
   service: word,
   behaviour: v.nullable(word),
+  /** What the behaviour does, in words. */
+  lieSummary: v.exactOptional(word),
   /** How many of `liesTold` came before the present behaviour. */
   earlierLies: v.exactOptional(number),
   /** True while the replica asks the others whether it has voted before (core/src/runtime/start-up/first-start.ts). */

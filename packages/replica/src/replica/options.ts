@@ -23,7 +23,7 @@ export interface ReplicaProcessOptions {
   readonly dir: string;
   readonly id: number;
   /** The caller supplies the lies, because this package has none. */
-  readonly behaviour: (name: string, context: BehaviourContext) => Behaviour<MessageBase>;
+  readonly behaviour: (name: string, context: BehaviourContext) => Behaviour<MessageBase> & { readonly summary?: string };
   readonly local?: LocalSettings | undefined;
   readonly onEvent?: ((event: ReplicaEvent["event"]) => void) | undefined;
 }

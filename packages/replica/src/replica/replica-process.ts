@@ -83,6 +83,7 @@ export class ReplicaProcess {
   readonly #held: HeldState;
   #executed = new ExecutedFeed();
   #lie: Asked<"behave"> | null = null;
+  #lieSummary: string | undefined;
   readonly #behave: (lie: Asked<"behave">) => void;
   #operationsExecuted = 0;
   #executedMs = 0;
@@ -168,6 +169,7 @@ export class ReplicaProcess {
       this.#auditTrail.trace.behaviourChanged(name);
       this.#driver.setBehaviour(lie);
       this.#lie = name === null ? null : { behaviour: name, accomplices: others, code: null };
+      this.#lieSummary = lie?.summary;
       this.#report({ kind: "behaviour", behaviour: name });
     };
     this.#handlers = {
@@ -401,6 +403,7 @@ export class ReplicaProcess {
       protocol: cluster.protocol,
       service: cluster.service,
       behaviour: this.#lie?.behaviour ?? null,
+      ...(this.#lieSummary !== undefined && { lieSummary: this.#lieSummary }),
       asks: log === null,
       canChangeMembers: true,
       refusesForGood: true,

@@ -4,7 +4,7 @@ import { entryText } from "@bft/cluster/model/feed";
 import type { FeedEntry } from "@bft/cluster/model/model";
 import { ascending, capital, distinct, groupBy, runsOf } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { lieInWords } from "../../status/lie-words.js";
+import { lieInWords } from "../../status/known-lies.js";
 import { span, type Tone } from "../../terminal/line.js";
 import { classicOf, type DashboardState } from "../state.js";
 import type { HistoryItem } from "./item.js";
