@@ -39,9 +39,17 @@ describe("the dashboard of nodes", () => {
       .and.not.contain("msg/s");
   });
 
+  it("puts the votes for a node's latest block beside that block, in 80 columns", () => {
+    const votes = { prevotes: ["bbbb", null, null, null], precommits: [null, null, null, null], previous: ["a", "a", "a", null] };
+    expect(screenOf(viewOf([{ position: { ...voting().position, votes } }])))
+      .to.match(/block +votes for it +next block +prevotes +precommits/)
+      .and.match(/12 +●●● 3 ✓ +round 2 +●○○ only 1 +○○○/)
+      .and.not.contain("previous");
+  });
+
   it("fills a node's slots with its votes for one block, and tells the evidence on the first page", () => {
     expect(screenOf(twinned))
-      .to.match(/replica 1 +has twin +12 +2, prevote +●●○ 2 of 3 needed/)
+      .to.match(/replica 1 +has twin +12 +round 2, prevote +●●○ 2 of 3 needed/)
       .and.contain("replica 1 signed twice at height 7; the evidence is in block 9");
     expect(screenOf(viewOf([voting("nil", "nil", "nil", "aaaa")]))).to.contain("●○○ 1 of 3 needed");
   });
