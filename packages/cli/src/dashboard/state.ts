@@ -1,5 +1,4 @@
 import type { AccountNews, ViewReason } from "@bft/cluster/account/live-accounts";
-import { isDag } from "@bft/cluster/model/dag";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import type { WatchAction } from "@bft/cluster/model/observe";
 import type { Classic } from "@bft/core/classics";
@@ -16,11 +15,10 @@ export const pages = ["overview", "slots", "replica", "links", "chart", "votes",
 
 export type Page = (typeof pages)[number];
 
-/** Most pages show a log. A classic has none, and bft cannot read that of nodes. A DAG has blocks instead of votes. */
+/** Most pages show a log. A classic has none, and bft cannot read that of nodes. */
 export function pagesOf(facts: ClusterFacts): readonly Page[] {
   if (facts.hasNodes) return ["overview", "votes", "events"];
-  if (classicOf(facts) !== null) return ["overview", "events"];
-  return isDag(facts.protocol) ? pages.filter((page) => page !== "votes") : pages;
+  return classicOf(facts) === null ? pages : ["overview", "events"];
 }
 
 /** The keys that open the pages. */

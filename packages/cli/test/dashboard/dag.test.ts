@@ -41,10 +41,28 @@ function showing(dagOf: (id: number) => DagStatus, size?: Size, faults = 1): Das
     size,
     faults,
   );
-  return { ...state, cluster: { ...state.cluster, facts: { ...state.cluster.facts, protocol: "mysticeti" } } };
+  return { ...state, page: "votes", cluster: { ...state.cluster, facts: { ...state.cluster.facts, protocol: "mysticeti" } } };
 }
 
+const firstPage = (state: DashboardState) => rowsOf({ ...state, page: "overview" });
+
 describe("the dashboard of a DAG", () => {
+  it("has words instead of signs and a legend on its first page", () => {
+    const grounds = { because: "one vote is enough", counted: [{ role: "vote", round: 2, authors: [0], blocks: ["20"] }] };
+    const rows = firstPage(showing(() => ({ ...DAG, leaders: [{ ...COMMITTED, grounds }, ...DAG.leaders.slice(2)] })));
+    expect(rows).to.include.members([
+      "round 1 round 2 round 3",
+      "replica 0 1 request ┌─vote ✓ no block",
+      "liar 1 blocks a and b ←┘ no block no block",
+      "replica 3 empty block vote for a empty block",
+      "leader replica 1 replica 3",
+      "its block committed b undecided",
+    ]);
+    expect(rows.join(" "))
+      .to.contain("Its reason: one vote is enough.")
+      .and.not.match(/[◆◇×■□]/);
+  });
+
   it("shows rounds by replicas, the leaders' fates, and a liar's blocks side by side", () => {
     expect(rowsOf(showing(() => DAG))).to.include.members([
       "round 1 2 3",
@@ -65,7 +83,7 @@ describe("the dashboard of a DAG", () => {
     const earlier = rowsOf(reduce(state, { kind: "key", press: { input: "", leftArrow: true }, atMs: START_MS }).state);
     expect(earlier).to.include.members(["replica 0 ■ ┌─□ vote ✓", "replica 3 □ □ vote for a ◇"]);
     expect(earlier.join(" ")).to.contain(
-      "Replica 2 committed block b of the leader of round 1 (replica 1). Its rule says: one vote is enough. It counted 1 vote in round 2 (replica 0).",
+      "Replica 2 committed block b of the leader of round 1 (replica 1). Its reason: one vote is enough. It counted 1 vote in round 2 (replica 0).",
     );
   });
 
@@ -86,7 +104,7 @@ describe("the dashboard of a DAG", () => {
       showing(() => DAG, { columns: 120, rows: 35 }, 2),
       isDown(0),
     );
-    expect(rowsOf(state).join("\n"))
+    expect(firstPage(state).join("\n"))
       .to.contain("SERVES")
       .and.not.match(/\bview\b|follower|leader 0/);
   });
@@ -110,6 +128,8 @@ describe("the dashboard of a DAG", () => {
       range(31).map((author) => ({ ...block("00"), round, author, block: `${round} ${author}` })),
     );
     const leaders = [{ ...COMMITTED, round: 90_015, block: "90015 1" }];
-    expect(rowsOf(showing(() => ({ blocks, leaders }), undefined, 10)).join("\n")).to.match(/ 90015\n[\s\S]*\nleader commit\n/);
+    const state = showing(() => ({ blocks, leaders }), undefined, 10);
+    expect(rowsOf(state).join("\n")).to.match(/ 90015\n[\s\S]*\nleader commit\n/);
+    expect(firstPage(state).join("\n")).to.match(/ 90015\n[\s\S]*\nits block committed\n/);
   });
 });

@@ -39,6 +39,8 @@ export interface DagLayout {
   readonly gap: number;
   /** The decision whose blocks get labels. Without it, each block says whether it votes. */
   readonly focus?: LeaderVerdict | undefined;
+  /** Words need no legend, but signs say more about each block, and leave room for more rounds. */
+  readonly inWords?: boolean;
 }
 
 /** The DAGs of the correct replicas, laid over each other. The dashboard and the stories of findings draw it. */
@@ -110,17 +112,19 @@ export class DagPicture {
   }
 
   /** Says why, if the replica has reported that. Otherwise, it only states the links. */
-  verdictText(verdict: LeaderVerdict, cluster: Staked): string {
+  verdictText(verdict: LeaderVerdict, cluster: Staked, hasCounts = true): string {
     const { replica, round, leader, state, block, grounds } = verdict;
     const named = (ids: readonly number[]) => replicaList(ids) + (cluster.stakes ? `, stake ${stakeOf(cluster, ids)}` : "");
     const letter = this.letterOf(block);
-    const subject = `${letter && `block ${letter} of `}the leader of round ${viewName(round)} (replica ${leader})`;
+    const whose = state === "skipped" ? "" : `${letter ? `block ${letter}` : "the block"} of `;
+    const subject = `${whose}the leader of round ${viewName(round)} (replica ${leader})`;
     if (grounds !== undefined) {
       const counts = grounds.counted.map(
         ({ role, round, authors }) =>
           `${authors.length} ${role}${authors.length > 1 ? "s" : ""} in round ${viewName(round)} (${named(authors)})`,
       );
-      return `Replica ${replica} ${state} ${subject}. Its rule says: ${grounds.because}.${counts.length > 0 ? ` It counted ${listed(counts)}.` : ""}`;
+      const counted = hasCounts && counts.length > 0 ? ` It counted ${listed(counts)}.` : "";
+      return `Replica ${replica} ${state} ${subject}. Its reason: ${grounds.because}.${counted}`;
     }
     const targets = block === null ? this.blocksAt(round, leader).map((each) => each.block) : [block];
     const groups = targets.slice(0, RIVALS_SHOWN).flatMap((id) => {
@@ -143,19 +147,26 @@ export class DagPicture {
     return gridOf(count);
   }
 
-  #gridOf(rounds: readonly number[], { liars, focus }: DagLayout) {
+  #gridOf(rounds: readonly number[], { liars, focus, inWords = false }: DagLayout) {
     const row = (label: string, cellAt: (round: number) => Words): Row => {
       return { label, view: null, text: "", tone: "plain", cells: rounds.map((round) => [cellAt(round)]) };
     };
     const authors = range(this.#replicas).map((id) =>
-      row(`${liars.includes(id) ? "liar" : "replica"} ${id}`, (round) => this.#cell(round, id, focus)),
+      row(`${liars.includes(id) ? "liar" : "replica"} ${id}`, (round) =>
+        inWords ? this.#wordsCell(round, id, focus) : this.#cell(round, id, focus),
+      ),
     );
     const sides = rounds.map((round) => this.sidesAt(round)).find(({ length }) => length > 1);
-    const decisions = sides?.map(([{ replica }]) => row(`${replica} decides`, (round) => this.#decision(round, replica)));
+    const decisionRow = (label: string, replica?: number) => row(label, (round) => this.#decision(round, replica, inWords));
+    const decisions = sides?.map(([{ replica }]) => decisionRow(`${replica} decides`, replica));
+    const leaders = inWords ? [row("leader", (round) => this.#leaderCell(round))] : [];
     return {
       rounds,
-      columns: rounds.map((round, index) => ({ replicas: [], title: `${index === 0 ? "round " : ""}${viewName(round)}` })),
-      rows: [...authors, ...(decisions ?? [row("leader", (round) => this.#decision(round))])],
+      columns: rounds.map((round, index) => ({
+        replicas: [],
+        title: `${index === 0 || inWords ? "round " : ""}${viewName(round)}`,
+      })),
+      rows: [...authors, ...leaders, ...(decisions ?? [decisionRow(inWords ? "its block" : "leader")])],
       legend: truthy([
         "leader: ◆ committed, × skipped, ◇ undecided",
         "■ has requests, □ is empty",
@@ -172,11 +183,28 @@ export class DagPicture {
     return all.find(({ state }) => state === "committed") ?? all.find(({ state }) => state === "skipped") ?? all[0];
   }
 
-  #decision(round: number, replica?: number): Words {
+  #decision(round: number, replica: number | undefined, inWords: boolean): Words {
     const verdict = this.#verdictAt(round, replica);
     if (verdict === undefined) return { text: "", tone: "plain" };
     const { word, tone } = LOOKS[verdict.state];
-    return { text: `${word} ${this.letterOf(verdict.block)}`.trim(), tone: this.sidesAt(round).length > 1 ? "fatal" : tone };
+    const text = `${inWords ? verdict.state : word} ${this.letterOf(verdict.block)}`.trim();
+    return { text, tone: this.sidesAt(round).length > 1 ? "fatal" : tone };
+  }
+
+  #leaderCell(round: number): Words {
+    const verdict = this.#verdictAt(round);
+    return { text: verdict === undefined ? "" : `replica ${verdict.leader}`, tone: "plain" };
+  }
+
+  #wordsCell(round: number, author: number, focus: LeaderVerdict | undefined): Words {
+    const blocks = this.blocksAt(round, author);
+    const [block] = blocks;
+    if (block === undefined) return { text: "no block", tone: "aside" };
+    if (blocks.length > 1) return { text: blocks.length > 2 ? `${blocks.length} blocks` : "blocks a and b", tone: "lie" };
+    const label = this.#labelOf(block, focus);
+    const content = block.requests === 0 ? "empty block" : `${block.requests} request${block.requests > 1 ? "s" : ""}`;
+    if (label === "leader") return { text: content, tone: LOOKS[focus?.state ?? "undecided"].tone };
+    return label === "" ? { text: content, tone: block.requests > 0 ? "plain" : "aside" } : { text: label, tone: "decision" };
   }
 
   #cell(round: number, author: number, focus: LeaderVerdict | undefined): Words {

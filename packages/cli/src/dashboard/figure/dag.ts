@@ -14,6 +14,7 @@ const ROUNDS_MAX = 14;
 const ROUNDS_AFTER = 3;
 /** Between two rounds, there is room for the lines from a leader to its votes. */
 const GAP = 4;
+const NO_BLOCK = "No correct replica reports a block. Rounds run only while requests wait.";
 
 /** Space holds the picture, and the arrows choose the leader that it explains. Null for all other keys. */
 export function dagKey(state: DashboardState, { input, leftArrow, rightArrow }: Press): DashboardState | null {
@@ -42,18 +43,19 @@ function focusOf({ stillDag, selected }: DashboardState, picture: DagPicture): L
   return disputed.find(({ replica }) => replica === selected) ?? picture.explainedAt(round, selected);
 }
 
-/** The rounds around one leader. Empty if there is no block. If rows are scarce, the legend goes, and then replicas. */
+/** The rounds around one leader. If rows are scarce, the legend goes, and then replicas. */
 export function dagLines(state: DashboardState, rows: number, columns: number): readonly Line[] {
+  const inWords = state.page === "overview";
   const { cluster } = state.stillDag ?? state;
   const picture = dagOf(cluster);
-  if (picture.rounds.length === 0) return [];
+  if (picture.rounds.length === 0) return paragraph(NO_BLOCK, columns, "dim");
   const focus = focusOf(state, picture);
   const liars = idsOf(cluster.replicas.filter(isLying));
-  const grid = picture.grid(roundsAround(picture, focus), { liars, width: columns, gap: GAP, focus });
-  const [heading = [], ...body] = wiredLines(picture, grid, focus);
+  const grid = picture.grid(roundsAround(picture, focus), { liars, width: columns, gap: GAP, focus, inWords });
+  const [heading = [], ...body] = wiredLines(picture, grid, focus, inWords);
   const { length } = cluster.replicas;
   const decisions = body.slice(length);
-  const why = focus === undefined ? [] : paragraph(picture.verdictText(focus, cluster.facts), columns);
+  const why = focus === undefined ? [] : paragraph(picture.verdictText(focus, cluster.facts, !inWords), columns);
   const isDisputed = focus !== undefined && picture.sidesAt(focus.round).length > 1;
   const dispute = isDisputed ? paragraph(picture.disputeText(focus.round), columns, "bad") : [];
   const rivals = isDisputed ? null : picture.rivalsText(grid.rounds);
@@ -65,8 +67,8 @@ export function dagLines(state: DashboardState, rows: number, columns: number): 
     ...decisions,
     ...dispute,
     ...why,
-    ...(rivals === null ? [[]] : paragraph(rivals, columns, "lying")),
-    ...legendLines(grid, columns),
+    ...(rivals === null ? [] : paragraph(rivals, columns, "lying")),
+    ...(inWords ? [] : legendLines(grid, columns)),
   ];
   return lines.slice(0, Math.max(1, rows)).map((line) => fitLine(line, columns));
 }
@@ -79,15 +81,21 @@ function roundsAround({ rounds }: DagPicture, focus: LeaderVerdict | undefined):
   return rounds.toSorted((a, b) => distance(a) - distance(b)).slice(0, ROUNDS_MAX);
 }
 
-/** The grid, with lines from each leader to the blocks that vote for it. */
-function wiredLines(picture: DagPicture, grid: Grid & { rounds: readonly number[] }, focus?: LeaderVerdict): readonly Line[] {
+/** The grid, with lines from each leader, or only from that in `focus`, to the blocks that vote for it. */
+function wiredLines(
+  picture: DagPicture,
+  grid: Grid & { rounds: readonly number[] },
+  focus: LeaderVerdict | undefined,
+  isOnlyFocus: boolean,
+): readonly Line[] {
   const indent = Math.max(...grid.rows.map(({ label }) => label.length)) + 2;
   const columns = grid.rounds.map((round, index): readonly Line[] => {
     const title = grid.columns[index]?.title ?? "";
     const cells = grid.rows.map(({ cells }) => cells?.[index]?.[0] ?? ({ text: "", tone: "plain" } as const));
     const width = Math.max(title.length, ...cells.map(({ text }) => widthOf(text)));
     const isFocus = round === focus?.round;
-    const verdict = isFocus ? focus : wiredBeside(picture, round, focus);
+    const beside = isOnlyFocus ? undefined : wiredBeside(picture, round, focus);
+    const verdict = isFocus ? focus : beside;
     // One line would add up the votes for rival blocks.
     const hasRivals = verdict?.block === null && picture.blocksAt(round, verdict.leader).length > 1;
     const voters = verdict !== undefined && !hasRivals && grid.rounds.includes(round + 1) ? picture.votersFor(verdict) : [];

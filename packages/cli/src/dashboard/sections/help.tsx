@@ -36,7 +36,7 @@ function pageList(pages: readonly Page[]): string {
 /** Null if the page is the same for this cluster as for PBFT. */
 function ownHelp(facts: ClusterFacts, page: Page) {
   if (facts.hasNodes && page !== "events") return { keys: NODE_KEYS, meanings: page === "votes" ? NODE_MEANINGS : NODE_OVERVIEW };
-  if (page !== "overview") return null;
+  if (page !== "overview" && page !== "votes") return null;
   if (classicOf(facts) !== null) return { keys: CLASSIC_KEYS, meanings: CLASSIC_MEANINGS };
   return isDag(facts.protocol) ? { keys: DAG_KEYS, meanings: DAG_MEANINGS } : null;
 }
@@ -66,7 +66,7 @@ const DAG_KEYS = { "← →": "explain an earlier or a later leader", space: "ho
 const DAG_MEANINGS = [
   "Each column is a round, and each row has the blocks of one replica. A line leads from each vote to its leader; other links are not drawn. ✓ marks the blocks that a replica counted when it decided.",
   "A committed leader orders all blocks that it has a path to. A skipped leader's block can still be ordered by a later one. The last leaders stay undecided until more requests come.",
-  "A liar's blocks for one round stand side by side, as a and b.",
+  "A liar's blocks for one round are called a and b. The page votes shows more rounds, and each of these blocks.",
 ];
 
 const REPLAY_KEYS = {

@@ -1,15 +1,19 @@
+import { isDag } from "@bft/cluster/model/dag";
 import { Box } from "ink";
 import { span } from "../../terminal/line.js";
+import { dagLines } from "../figure/dag.js";
 import { Figure, figureRows } from "../figure/figure.js";
 import { Numbers } from "./numbers.js";
-import { Heading, type Height, section } from "./parts.js";
+import { Heading, type Height, Rows, section } from "./parts.js";
 
 /** From this width on, the list of numbers stands beside the figure. */
 const SIDE_BY_SIDE_FROM = 180;
 const LIST_WIDTH_MIN = 76;
 
 /** The matrix of who voted for what gets its rows first, and the list of the latest numbers the others. */
-export const VotesPage = section<Height>(({ cluster, size, accounts }, { rows }) => {
+export const VotesPage = section<Height>((state, { rows }) => {
+  const { cluster, size, accounts } = state;
+  if (isDag(cluster.facts.protocol)) return <Rows of={dagLines(state, rows, size.columns - 2)} paddingLeft={1} />;
   if (size.columns >= SIDE_BY_SIDE_FROM) {
     const listWidth = Math.max(LIST_WIDTH_MIN, Math.floor(size.columns * 0.42));
     return (

@@ -72,7 +72,8 @@ export default {
       const leader = proposalsAt(round).find((block) => isQuorum(certificatesOf(block)));
       if (leader === undefined) return "undecided";
       const counted = { vote: votesFor(round, leader.id), certificate: certificatesOf(leader) };
-      dag.explain(round, "it has a quorum of certificates: blocks that each link to a quorum of votes", counted);
+      const because = "a quorum of blocks links to it (votes), and a quorum of later blocks links to those votes (certificates)";
+      dag.explain(round, because, counted);
       return leader;
     }
 
