@@ -108,7 +108,7 @@ const Footer = section((state) => {
   }
   const complaint = unknownReplica(state);
   if (complaint !== null) return <Texts of={[span(` ${complaint}`, "warn")]} />;
-  const always = { "?": "help", q: owned ? "stop all" : "quit" };
+  const always = { "?": "help", q: owned ? "stop cluster" : "quit" };
   return (
     <Box justifyContent="space-between" columnGap={1}>
       <Keys hints={fittingHints(watchHints(state), size.columns - widthOfHints(always) - FOOTER_GAPS)} />
@@ -136,23 +136,28 @@ const SPARE_KEYS = ["Enter", "[]", "+-", "End", "P", "T", "X", "R", "c", "Esc", 
 
 function fittingHints(hints: Hints, columns: number): Hints {
   const shown = { ...hints };
-  const endsFault = (key: string) => ["resume", "heal"].includes(hints[key] ?? "") || (key === "R" && !("K" in hints));
+  const endsFault = (key: string) => /^(resume|heal)/.test(hints[key] ?? "") || (key === "R" && !("K" in hints));
   for (const key of SPARE_KEYS) if (widthOfHints(shown) > columns && !endsFault(key)) delete shown[key];
   return shown;
 }
 
 function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTraffic }: DashboardState): Hints {
-  const faults = faultHints(cluster, selected);
-  const actOnSelected = { "↑↓": `replica ${selected}:`, ...faults };
+  // The first of these keys names the replica that all of them hit.
+  const named = Object.entries(faultHints(cluster, selected)).map(([key, does], index) => [
+    key,
+    index === 0 ? `${does} replica ${selected}` : does,
+  ]);
+  const faults: Hints = Object.fromEntries(named);
+  const actOnSelected = { "↑↓": "select", ...faults };
   const back = { Esc: pageTitle(cameFrom) };
   if (page === "overview" || page === "votes") {
     const traffic = { T: hasTraffic ? "stop traffic" : "traffic" };
-    const usual = { s: "submit", ...actOnSelected, ...traffic, ...(page === "overview" ? { Tab: "more" } : back) };
+    const usual = { s: "submit", ...actOnSelected, ...traffic, ...(page === "overview" ? { Tab: "pages" } : back) };
     if (cluster.facts.hasNodes || classicOf(cluster.facts) !== null) return usual;
     if (isDag(cluster.facts.protocol)) return { "←→": "leader", space: stillDag ? "go on" : "hold", ...usual };
     if (replay.account === null) return usual;
     const playing = replay.isPaused ? "play" : "pause";
-    return { space: isAtEnd(replay) ? "replay" : playing, "←→": "step", "+-": "speed", "[]": "request", ...usual };
+    return { space: isAtEnd(replay) ? "replay" : playing, "←→": "phase", "+-": "speed", "[]": "request", ...usual };
   }
   if (page === "slots") return { "←→": "sequence number", End: "newest", c: "chart", ...back, s: "submit", ...actOnSelected };
   if (page === "chart")
@@ -162,7 +167,7 @@ function watchHints({ cluster, selected, cameFrom, page, replay, stillDag, hasTr
       Enter: "redraw",
       ...back,
       s: "submit",
-      "0-9": `replica ${selected}:`,
+      "0-9": "select",
       ...faults,
     };
   return { ...back, ...actOnSelected };

@@ -136,7 +136,7 @@ describe("the dashboard in a shell", () => {
       await shell.type("\u001a", "Stopped");
       // The dashboard would kill replica 2 after 2K.
       const [, pid] = /pid (\d+) 2K42/.exec(await shell.type("echo pid $(jobs -p) 2K$((40 + 2))\r", "2K42")) ?? [];
-      const whole = /STALLED.*down: replicas 0 to 3.*─ history ─.*replica 0: {2}R restart.*help/s;
+      const whole = /STALLED.*down: replicas 0 to 3.*─ history ─.*R restart replica 0.*help/s;
       expect(await shell.type("fg\r", ALTERNATE, "help")).to.match(whole);
       await shell.after(() => process.kill(Number(pid), "SIGSTOP"), "Stopped");
       // The second signal arrives while the dashboard is still drawing.

@@ -306,7 +306,7 @@ describe("the dashboard's overview and its page of metrics", () => {
   });
 
   it("first offers to resume a replica that is paused", () => {
-    expect(screenOf(dashboard([...allUp(), isPaused(0)])).join("\n")).to.contain("replica 0:  P resume  K kill");
+    expect(screenOf(dashboard([...allUp(), isPaused(0)])).join("\n")).to.contain("P resume replica 0  K kill");
   });
 
   it("shows which replicas want a new view", () => {

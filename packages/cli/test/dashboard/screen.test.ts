@@ -56,7 +56,9 @@ describe("a dashboard frame", () => {
       .to.contain("SERVES Works, although replica 3 is down. One more fault would be too many.")
       .and.contain("primary: replica 0 · down: replica 3 · backups: replicas 1 and 2")
       .and.contain("sequence number 1 set x 1, executed Replica 3 went down.");
-    expect(screen.at(-1)).to.match(/^ s submit {2}↑↓ replica 0: {2}K kill .*L lie .*Tab more +\? help {2}q stop all$/);
+    expect(screen.at(-1)).to.match(
+      /^ s submit {2}↑↓ select {2}K kill replica 0 {2}L lie {2}Tab pages +\? help {2}q stop cluster$/,
+    );
     const text = screenOf({ ...state, page: "metrics" }).join("\n");
     expect(text).to.contain("pbft kv · n = 4, f = 1, quorum 3").and.contain("faults 1 of 1");
     expect(text).to.match(/▸ +0 {2}◆ primary +0 +1 +0 +256 +0 +– +3\/3/);
@@ -69,7 +71,7 @@ describe("a dashboard frame", () => {
     for (const columns of [80, 100, 120])
       for (const page of pages) {
         const state = showing(dashboard(allUp(), { columns, rows: 24 }), ["set x 1"]);
-        expect(screenOf({ ...state, page }).at(-1)).to.match(/ replica.* K kill .*L lie .*\? help/);
+        expect(screenOf({ ...state, page }).at(-1)).to.match(/ K kill replica 0 .*L lie .*\? help/);
       }
   });
 
