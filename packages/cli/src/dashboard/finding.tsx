@@ -117,7 +117,7 @@ function replayPage({ story, replay, page }: FindingState, account: Account, row
 /** The panel of a live request. At the last step, which has no sentence, it leaves its empty rows to the cause. */
 function panelLines(playing: Playing, account: Account, steps: readonly AccountStep[], { rows, columns }: Size): readonly Line[] {
   const room = { columns: columns - EDGE_COLUMNS, rows: 0, rowsMax: rows - EDGE_ROWS, selected: null, listsSteps: false };
-  const { title, lines } = requestPanel(playing, account, room, steps);
+  const { title, lines } = requestPanel(account, playing.replay.step, room, steps);
   const index = Math.min(playing.replay.step, steps.length - 1);
   const paused = playing.replay.isPaused && index < steps.length - 1 ? " (paused)" : "";
   const remarks = [[span(`replay ${index + 1}/${steps.length}: ${steps[index]?.name}${paused}`)]];

@@ -39,15 +39,15 @@ const isShortOf = (p: CellPlace, slots: string, have: string, needed = `${p.quor
 
 const VOTES: readonly CellClaim[] = [
   [
-    /^(●+ |)(\d+) votes(?:: a quorum| ✓)$/,
+    /^(●+ |)(\d+)(?: votes: a quorum| votes ✓| ✓)$/,
     (p, slots, have) => +have >= p.quorum && +have <= mostVotes(p) && areSlots(slots, have, p.quorum),
   ],
-  [/^(●+ |)(\d+) votes?$/, (p, slots, have) => +have <= mostVotes(p) && areSlots(slots, have, p.quorum)],
+  [/^(\d+) votes?$/, (p, have) => +have <= mostVotes(p) && +have < p.quorum],
   [/^([●○]+ |)(\d+)(?: of (\d+) needed)$/, isShortOf],
   [/^([●○]+ |)(\d+), needs (\d+)$/, isShortOf],
   [/^○+$/, (p) => mostVotes(p) < p.quorum || p.truth.wasFaulty(p.id)],
   [/^([●○]+ )only (\d+)$/, isShortOf],
-  [/^votes (?:for both|twice|\d times)$/, (p) => new Set(sentBy(p).map(({ digest }) => digest)).size > 1],
+  [/^votes (?:twice|\d times)$/, (p) => new Set(sentBy(p).map(({ digest }) => digest)).size > 1],
   [/^(?:sends its )?vote to replica (\d+)$/, (p, to) => sentBy(p).some((each) => each.to.includes(Number(to)))],
   [/^votes$/, (p) => sentBy(p).length > 0],
   [/^no vote$/, (p) => sentBy(p).every(({ to }) => to.length === 0) || p.truth.wasFaulty(p.id)],
@@ -64,16 +64,27 @@ const PROPOSALS: readonly CellClaim[] = [
   [/^(?:gets )?(.*)$/, ({ truth, id, view }, name) => truth.voters(id, 0, view, named(name)).length > 0],
 ];
 
+const proposalsAt = ({ truth, id, view }: CellPlace) =>
+  truth.messages(0, view).flatMap((each) => (truth.hasTaken(id, each) ? each.digest : []));
+const executedBy = ({ truth, id }: CellPlace) => truth.executed.flatMap(({ replica, digest }) => (replica === id ? digest : []));
+
+/** "it" is the proposal that the replica got in this view. If it got none, "it" is the request in the title. */
+function hasExecutedItsProposal(place: CellPlace): boolean {
+  const got = proposalsAt(place);
+  return executedBy(place).some((digest) => (got.length === 0 ? !place.truth.hasDiverged : got.includes(digest)));
+}
+
 const REPLIES: readonly CellClaim[] = [
   [/^(?:falsely )?replies "?(.*?)"?$/, ({ truth, id }, value) => truth.wasSetToLie(id) && truth.hasReplied(id, value)],
   [/^false reply$/, ({ truth, id }) => truth.wasSetToLie(id)],
   [/^(?:has not executed it|not yet)$/, (p) => !hasExecuted(p, null)],
-  [/^(?:executes it after its restart|catches up)$/, (p) => p.truth.hasCrashed(p.id) && hasExecuted(p, null)],
+  [/^caught up(?: after its restart)?$/, (p) => p.truth.hasCrashed(p.id) && hasExecuted(p, null)],
   [
     /^skips it(?: as a repeat)?$/,
     ({ truth, id }) => truth.executed.some((each) => each.replica === id && each.requests.length === 0),
   ],
-  [/^executes nothing$/, (p) => hasExecuted(p, "an empty proposal")],
+  [/^fetches another$/, (p) => hasExecuted(p, null) && proposalsAt(p).some((digest) => !executedBy(p).includes(digest))],
+  [/^executes it$/, hasExecutedItsProposal],
   [/^(?:fetches and executes|fetches|executes) (.*)$/, (p, name) => hasExecuted(p, named(name))],
 ];
 

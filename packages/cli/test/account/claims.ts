@@ -1,6 +1,6 @@
 import { range } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { answerIn, Truth } from "./truth.js";
+import { answerIn, type Said, Truth } from "./truth.js";
 
 /** Where a sentence stands. Outside the figure, it can be about any view. */
 export interface Place {
@@ -79,12 +79,14 @@ type Claim = readonly [pattern: string, holds: (place: Place, ...groups: string[
 const CLAIMS: readonly Claim[] = [
   ["The client asks for NAME", ({ truth }, name) => truth.all("invoked").some(({ operations }) => `"${operations[0]}"` === name)],
   [
-    "Replica (\\d+) commits SEQ \\d+ with a proof in which (?:this block|its descendant at SEQ (\\d+)) and its child each have a certificate of votes, from views in a row: (\\d+) and (\\d+)",
-    ({ truth, quorum }, id, descendant, ...views) =>
-      truth.executed.some(({ replica }) => replica === Number(id)) &&
+    "The votes for a later block committed this one: heights (\\d+) and (\\d+) each got a quorum, in the consecutive views (\\d+) and (\\d+)",
+    ({ truth, quorum }, first, second, ...views) =>
+      truth.executed.length > 0 &&
+      Number(first) >= truth.seq &&
+      Number(second) === Number(first) + 1 &&
       Number(views[1]) === Number(views[0]) + 1 &&
       views.every((view, index) => {
-        const votes = new Truth(truth.run, Number(descendant ?? truth.seq) + index, truth.events).messages(1, Number(view));
+        const votes = new Truth(truth.run, Number(first) + index, truth.events).messages(1, Number(view));
         // A liar can put a vote into a certificate without sending it.
         const hasVoted = (voter: number) => truth.wasSetToLie(voter) || votes.some(({ from }) => from === voter);
         return range(truth.run.replicas).filter(hasVoted).length >= quorum;
@@ -202,10 +204,6 @@ const CLAIMS: readonly Claim[] = [
   ["IDS execute[sd]? NAME", ({ truth }, ids, name) => every(ids, (id) => truth.hasExecuted(id, name))],
   ["IDS skip(?:s|ped)? NAME as a repeat", ({ truth }, ids, name) => every(ids, (id) => truth.hasSkipped(id, name))],
   [
-    "IDS catch(?:es)? up after a restart",
-    ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id) && truth.executed.some(({ replica }) => replica === id)),
-  ],
-  [
     "The client accepts VALUE (?:once it has (\\d+) matching replies \\(f\\+1\\)|from the first reply)",
     ({ truth, answers }, value, count = "1") =>
       Number(count) === answers && truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value),
@@ -269,26 +267,36 @@ const CLAIMS: readonly Claim[] = [
       (change === undefined || (change === "timeout" ? truth.all("timer-fired").length > 0 : (view ?? 0) > 0)),
   ],
   [
-    "It needed (\\d+) matching votes \\(a quorum\\)( in \\S+ and \\S+)?, and got them",
+    "The proposal got the needed quorum: (\\d+) matching votes( in \\S+ and \\S+)?",
     ({ truth, view, quorum }, count, twice) =>
       Number(count) === quorum &&
       (twice ? [1, 2] : [1]).every((place) =>
         range(truth.run.replicas).some((id) => truth.voters(id, place, view, null).length >= quorum),
       ),
   ],
-  ['It (?:is|was) decided by (".*)', ({ truth }) => truth.executed.some(({ proof }) => proof !== undefined)],
+  ['The proposal (?:is|was) decided by (".*)', ({ truth }) => truth.executed.some(({ proof }) => proof !== undefined)],
   [
     "IDS caught up after a restart",
     ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id) && truth.executed.some(({ replica }) => replica === id)),
   ],
   [
-    "The client accepted VALUE (?:after (\\d+) matching replies, as 1 replica might lie|from the first reply)",
+    "The client accepted VALUE (?:after (\\d+) matching replies, since one could be a lie|from the first reply)",
     ({ truth, answers }, value, count = "1") =>
       Number(count) === answers && truth.all("answered").some((event) => event.seq === truth.seq && answerIn(event) === value),
   ],
   [
-    "IDS lies? too, and votes? for both, so both get a quorum of (\\d+) votes",
-    ({ truth, quorum }, ids, count) => Number(count) === quorum && truth.hasDiverged && every(ids, (id) => truth.isTwoFaced(id)),
+    "IDS lies? too, so there are two quorums: IDS, and IDS",
+    ({ truth, quorum }, ids, ...quorums) => {
+      const votes = truth.messages(1, null);
+      const isFor = (voters: string, { digest, view }: Said) =>
+        every(voters, (id) => votes.some((each) => each.from === id && each.digest === digest && each.view === view));
+      const [ones = [], others = []] = quorums.map((voters) => votes.filter((vote) => isFor(voters, vote)));
+      return (
+        every(ids, (id) => truth.wasSetToLie(id)) &&
+        quorums.every((voters) => idsIn(voters).length >= quorum) &&
+        ones.some((one) => others.some((other) => one.view === other.view && one.digest !== other.digest))
+      );
+    },
   ],
   ["These liars have no common plan; try: bft byzantine \\S+ collude", ({ truth }) => truth.run.protocol === "pbft"],
 ];

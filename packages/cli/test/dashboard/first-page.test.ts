@@ -1,5 +1,6 @@
 import { widthOf } from "@bft/cluster/base/text";
-import { range, VIEWS_PER_EPOCH } from "@bft/core";
+import { EMPTY_DIGEST, range, VIEWS_PER_EPOCH } from "@bft/core";
+import { findingsOf, kindOfFinding } from "@bft/observe/account";
 import { expect } from "chai";
 import { allUp, isDown, reported, runs, START_MS, slot, status } from "../../../cluster/test/support/fixtures.js";
 import { frameOf } from "../../src/dashboard/picture.js";
@@ -33,7 +34,7 @@ describe("the dashboard's first page", () => {
     expect(textOf(dashboard(allUp())))
       .to.contain("AGREES · 4/4 up The cluster works, and no replica is faulty.")
       .and.match(/request ─*→ pre-prepare ─*→ prepare ─*→ commit ─*→ reply replica 0 primary ○○○ ○○○/)
-      .and.contain("It then needs 3 matching votes (a quorum). Each circle fills with one vote.");
+      .and.contain("The proposal needs 3 matching votes (a quorum). Each circle fills with one vote.");
   });
 
   it("tells the whole story of a request once its replay rests", () => {
@@ -41,15 +42,15 @@ describe("the dashboard's first page", () => {
       .to.match(/sequence number 1: set x 1 ─+ the last request.* finished in /)
       .and.match(/request ✓ ─*→ pre-prepare ✓ ─*→ prepare ✓ ─*→ commit ✓ ─*→ reply ✓/)
       .and.contain("replica 1 backup set x 1 ●●● 3 votes ✓ ●●● 3 votes ✓ executes it")
-      .and.contain("It needed 3 matching votes (a quorum) in prepare and commit, and got them.")
-      .and.contain('The client accepted "ok" after 2 matching replies, as 1 replica might lie.');
+      .and.contain("The proposal got the needed quorum: 3 matching votes in prepare and commit.")
+      .and.contain('The client accepted "ok" after 2 matching replies, since one could be a lie.');
   });
 
-  it("says during a replay that the request has already finished, and ticks only the phases behind it", () => {
+  it("says during a replay that the request has already finished, and ticks neither later phases nor a lie", () => {
     expect(textOf(atStep(lie, 2)))
       .to.contain("already finished · slow-motion replay")
-      .and.match(/request ✓ ─*→ pre-prepare ✓ ─*→ prepare ─*→ commit ─*→ reply /)
-      .and.contain("●●● 3 votes ✓ ○○○")
+      .and.match(/request ✓ ─*→ pre-prepare ─*→ prepare ─*→ commit ─*→ reply /)
+      .and.contain("●●● 3 ✓ ○○○")
       .and.contain("The pre-prepare counts as the primary's vote.");
   });
 
@@ -65,17 +66,42 @@ describe("the dashboard's first page", () => {
       .to.contain("SERVES Works, although replica 1 lies. One more fault would be too many.")
       .and.contain("It is proven that replica 1 lied: it signed two conflicting messages.")
       .and.contain("It still stays the primary, as long as requests finish in time.")
-      .and.match(/3 is deceived .* ●●○ (2, needs 3|only 2) .* fetches it/)
+      .and.match(/backup 3 deceived .* ●●○ only 2 ●○○ only 1 fetches set x 3/)
       .and.contain("The lie failed: a proposal needs 3 matching votes (the pre-prepare counts as one)")
       .and.match(REASON)
       .and.contain("Replica 0, the primary, went down.")
       .and.match(/sequence number 3 set x 3 → ok in .*, although replica 1 lied/);
   });
 
+  it("says that the request in the panel is older than a fault that the verdict names", () => {
+    expect(textOf(lie)).to.not.contain("executed before");
+    expect(textOf(after([...README, lying("collude", 0, 1)]))).to.contain("executed before replica 0 was set to lie");
+    expect(textOf(after(README.slice(0, 2)))).to.contain("executed before replica 0 went down");
+    expect(textOf(after(README.slice(0, 3)))).to.not.contain("executed before");
+  });
+
+  it("calls only the replica with the empty proposal deceived, after a fork", () => {
+    const account = after([lying("collude", 0, 1), "set x 1"]).replay.account ?? expect.fail("no account");
+    // The simulated liars propose two copies of the request where real ones propose nothing.
+    const other = account.executions.find(({ replica }) => replica === 3)?.digest ?? "";
+    const acts = JSON.parse(JSON.stringify(account.acts).replaceAll(other, EMPTY_DIGEST));
+    const executions = account.executions.map((each) => (each.digest === other ? { ...each, digest: EMPTY_DIGEST } : each));
+    const findings = findingsOf({ ...account, acts, executions });
+    expect(findings.find(({ kind }) => kind === "deceived")?.text).to.equal("Replica 3 was deceived.");
+  });
+
+  it("lets no operation choose the colour of a sentence", () => {
+    expect(kindOfFinding('Replica 1 lies: it proposes "set The lie failed: x" to replica 0.')).to.equal("lied");
+  });
+
+  it("keeps the counts of votes beside a long operation", () => {
+    expect(textOf(after([lying("equivocate", 0), "set longer-key 22222"]))).to.contain("●●○ only 2 ●○○ only 1 fetches another");
+  });
+
   it("keeps all five columns in a terminal of 60", () => {
     expect(textOf({ ...lie, size: { columns: 60, rows: 24 } }))
       .to.contain("commit ✓ reply ✓")
-      .and.match(/3 deceived .* ●●○ ●○○ fetches/);
+      .and.match(/3: deceived .* ●●○ ●○○ fetches/);
   });
 
   it("has no symbol but slots, ticks, arrows, edges and punctuation", () => {
@@ -95,7 +121,9 @@ describe("the dashboard's first page", () => {
     expect(textOf(given(fork, reports)))
       .to.contain("DIVERGED A fork at sequence number 4: correct replicas 2 and 3 executed different things.")
       .and.contain("Replicas 0 and 1 lie, but the cluster tolerates only 1 liar. Answers cannot be trusted")
-      .and.contain("Replica 0 lies too, and votes for both, so both get a quorum of 3 votes. The lie worked: ")
+      .and.contain("pre-prepare ──→ prepare ✓ ───→ commit ✓ ────→ reply ")
+      .and.contain("backup 3 set x 4 ●●● 3 votes ✓ ●●● 3 votes ✓ executes it")
+      .and.contain("so there are two quorums: replicas 0, 1 and 2, and replicas 0, 1 and 3. The lie worked: ")
       .and.match(REASON)
       .and.match(/went down\. (It came back later|.* Replica 0 came back)\./)
       .and.contain("sequence number 4 a fork: ");

@@ -39,12 +39,12 @@ describe("the dashboard of a protocol whose leaders take turns", () => {
     expect(replayOf(1, 2))
       .to.match(/\[height 1, view 1\] ←─+ \[height 2, view 2\] qc: votes of 0 2 3/)
       .and.contain(
-        "Replica 2 commits height 1 with a proof in which this block and its child each have a certificate of votes, from views in a row: 1 and 2",
+        "The votes for a later block committed this one: heights 1 and 2 each got a quorum, in the consecutive views 1 and 2.",
       );
     expect(replayOf(1, 3, 5, 7, 8))
       .to.contain("[height 5, view 8]")
-      .and.contain("its descendant at height 4 and its child");
-    expect(replayOf(1, 3)).to.contain("its descendant at height 2 has a qc from view 3");
+      .and.contain("heights 4 and 5 each got a quorum, in the consecutive views 7 and 8");
+    expect(replayOf(1, 3)).to.contain("height 2 got a quorum in view 3");
   });
 
   it("shows the whole quorum in 80 columns, although stakes have ten digits", () => {

@@ -1,9 +1,8 @@
-import { type CertifiedBlock, listed, viewName } from "@bft/core";
+import { type CertifiedBlock, listed, stakeOf, viewName } from "@bft/core";
 import { type Account, correctExecutions } from "./account.js";
 
 /** The blocks with which a replica has proved its decision, in a protocol such as HotStuff. */
 export interface Chain {
-  readonly replica: number;
   readonly blocks: readonly CertifiedBlock[];
   /** The last blocks, as far as their views follow each other and their certificates are of one kind. */
   readonly inRow: readonly CertifiedBlock[];
@@ -13,21 +12,23 @@ export interface Chain {
 export function chainOf(account: Account): Chain | null {
   const execution = correctExecutions(account).find(({ chain = [] }) => chain.length > 0);
   if (execution?.chain === undefined) return null;
-  const { replica, chain: blocks } = execution;
+  const blocks = execution.chain;
   const first = blocks.findLastIndex(({ view, certificate }, index) => {
     const parent = blocks[index - 1];
     return parent?.view !== view - 1 || parent.certificate !== certificate;
   });
-  return { replica, blocks, inRow: blocks.slice(first) };
+  return { blocks, inRow: blocks.slice(first) };
 }
 
 /** Says what the proof has. Only the protocol knows how much of that its rule needs. */
-export function chainText({ seq, rules: { words } }: Account, { replica, inRow }: Chain): string {
-  const [first] = inRow as readonly [CertifiedBlock];
-  const views = listed(inRow.map(({ view }) => viewName(view)));
-  const commits = `Replica ${replica} commits ${words.seq} ${seq} with a proof in which`;
-  const block = first.seq === seq ? "this block" : `its descendant at ${words.seq} ${first.seq}`;
-  if (inRow.length === 1) return `${commits} ${block} has a ${first.certificate} from ${words.view} ${views}.`;
-  const children = inRow.length === 2 ? "its child" : `the next ${inRow.length - 1} blocks`;
-  return `${commits} ${block} and ${children} each have a certificate of votes, from ${words.view}s in a row: ${views}.`;
+export function chainText({ rules }: Account, { inRow }: Chain): string {
+  const { seq, view } = rules.words;
+  const numbers = listed(inRow.map((block) => block.seq));
+  const views = listed(inRow.map((block) => viewName(block.view)));
+  const got = inRow.every(({ voters }) => stakeOf(rules, voters) >= rules.quorum) ? "a quorum" : "a certificate";
+  const proof =
+    inRow.length === 1
+      ? `${seq} ${numbers} got ${got} in ${view} ${views}`
+      : `${seq}s ${numbers} each got ${got}, in the consecutive ${view}s ${views}`;
+  return `The votes for a later block committed this one: ${proof}.`;
 }

@@ -1,4 +1,4 @@
-import { ascending, distinct, groupBy, type OperationResult, sameResults } from "@bft/core";
+import { ascending, distinct, EMPTY_DIGEST, groupBy, type OperationResult, sameResults, without } from "@bft/core";
 import {
   type Account,
   type Act,
@@ -84,9 +84,11 @@ export function deceivedIn(account: Account, act: Act): readonly number[] {
   if (!account.liars.has(act.leader) || versionsOf(proposal, act.leader).length < 2) return [];
   const told = correctIn(account).filter((id) => toldIn(act, id) !== null);
   const executed = distinct(correctExecutions(account).map(({ digest }) => digest));
-  if (executed.length > 1) return told;
+  // If a fork has a request on one side and nothing on the other, only the other side was deceived.
+  const requests = without(executed, EMPTY_DIGEST);
+  if (requests.length > 1) return told;
   const groups = [...groupBy(told, (id) => toldIn(act, id))].sort(([, a], [, b]) => b.length - a.length);
-  const winner = executed[0] ?? groups[0]?.[0];
+  const winner = requests[0] ?? executed[0] ?? groups[0]?.[0];
   return told.filter((id) => toldIn(act, id) !== winner);
 }
 

@@ -33,6 +33,7 @@ import { decidedByText, decidingRound, isNeedless } from "./proof.js";
 import {
   answerText,
   batchText,
+  caughtUpText,
   countsProposal,
   divergenceText,
   findingsOf,
@@ -75,7 +76,7 @@ export function stepsOf(account: Account): readonly AccountStep[] {
   const isBroken = findings.some(({ kind }) => kind === "broken");
   const falseReplies = lies.filter(({ kind }) => kind === "false-reply");
   const decidedBy = decidedByText(account);
-  const execution = sentences(executionText(account), decidedBy !== null && `It is ${decidedBy}.`);
+  const execution = sentences(executionText(account), decidedBy !== null && `The proposal is ${decidedBy}.`);
   const reply = sentences(execution, ...aboutLiars(account, falseReplies), answerSentence(account));
   const chain = chainOf(account);
   return truthy<AccountStep>([
@@ -321,14 +322,13 @@ function executionText(account: Account): string {
   if (outcome.kind === "diverged") return `${capital(divergenceText(account, outcome.groups))}.`;
   const executions = correctExecutions(account);
   const ids = ascending(executions.map(({ replica }) => replica));
-  const later = ids.filter((id) => account.down.includes(id));
-  const now = without(ids, ...later);
+  const now = without(ids, ...account.down);
   const name = batchText(account, executions[0]?.digest ?? null);
   const isRepeat = executions.every((execution) => isSkipped(account, execution));
   return sentences(
     now.length > 0 &&
       capital(isRepeat ? `${replicasDo(now, "skip")} ${name} as a repeat.` : `${replicasDo(now, "execute")} ${name}.`),
-    later.length > 0 && `${capital(replicasDo(later, "catch", "catches"))} up after a restart.`,
+    caughtUpText(account),
   );
 }
 

@@ -1,9 +1,20 @@
-import { amountText, ascending, capital, listed, moreThanFaulty, replicaList, replicasDo, truthy, without } from "@bft/core";
-import { type Account, type Act, answerOf, correctExecutions, isSkipped, toldIn } from "./account.js";
+import {
+  amountText,
+  ascending,
+  capital,
+  EMPTY_DIGEST,
+  listed,
+  moreThanFaulty,
+  replicaList,
+  replicasDo,
+  truthy,
+  without,
+} from "@bft/core";
+import { type Account, type Act, answerOf, correctExecutions, isSkipped, tallyOf, toldIn } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
 import { changeBefore, decidedByText, shownRound } from "./proof.js";
-import { answerText, batchText, type Finding, findingsOf, lieText, winnersIn } from "./words.js";
+import { answerText, batchText, caughtUpText, type Finding, findingsOf, lieText, winnersIn } from "./words.js";
 
 /** One sentence of a summary. */
 export interface SummarySentence {
@@ -56,9 +67,9 @@ function decisionText(account: Account, round: Act): string | false {
   const proposed = round.leader === null ? null : toldIn(round, round.leader);
   const hasQuorums = votes.every((phase) => winnersIn(account, round, phase).has(proposed));
   const decidedBy = decidedByText(account);
-  if (decidedBy !== null && (!hasQuorums || rules.fastPath !== undefined)) return `It was ${decidedBy}.`;
+  if (decidedBy !== null && (!hasQuorums || rules.fastPath !== undefined)) return `The proposal was ${decidedBy}.`;
   const where = votes.length > 1 ? ` in ${listed(votes.map(({ name }) => name))}` : "";
-  return hasQuorums && `It needed ${amountText(rules, rules.quorum, "matching votes")} (a quorum)${where}, and got them.`;
+  return hasQuorums && `The proposal got the needed quorum: ${amountText(rules, rules.quorum, "matching votes")}${where}.`;
 }
 
 function executedText(account: Account): string | false {
@@ -69,11 +80,6 @@ function executedText(account: Account): string | false {
   return executions.length > 0 && (isRepeat ? `${who} skipped ${name} as a repeat.` : `${who} executed ${name}.`);
 }
 
-function caughtUpText(account: Account): string | false {
-  const ids = account.down.filter((id) => account.executions.some(({ replica }) => replica === id));
-  return ids.length > 0 && `${capital(replicaList(ids))} caught up after a restart.`;
-}
-
 function acceptedText(account: Account): string | false {
   const { rules } = account;
   const answer = answerOf(account);
@@ -81,7 +87,8 @@ function acceptedText(account: Account): string | false {
   const accepted = `The client accepted ${answerText(answer.results)}`;
   if (rules.answers <= 1) return `${accepted} from the first reply.`;
   const isAboveLiars = rules.toleratesLies && rules.stakes === undefined && rules.answers === moreThanFaulty(rules);
-  const why = isAboveLiars ? `, as ${rules.faults} ${rules.faults === 1 ? "replica" : "replicas"} might lie` : "";
+  const doubt = rules.faults === 1 ? "one could be a lie" : `up to ${rules.faults} could be lies`;
+  const why = isAboveLiars ? `, since ${doubt}` : "";
   return `${accepted} after ${amountText(rules, rules.answers, "matching replies")}${why}.`;
 }
 
@@ -111,9 +118,11 @@ function helpersText(account: Account, first: Lie, lies: readonly Lie[]): string
   if (ids.length === 0) return false;
   const too = `${capital(replicasDo(ids, "lie"))} too`;
   if (first.kind !== "two-faced" || outcomeOf(account).kind !== "diverged") return `${too}.`;
-  const votes = first.act.phases[1];
-  const votesTwice = (id: number) => lies.some((lie) => lie.kind === "two-faced" && lie.replica === id && lie.phase === votes);
-  if (votes === undefined || !ids.every(votesTwice) || winnersIn(account, first.act, votes).size !== 2) return `${too}.`;
-  const quorum = amountText(account.rules, account.rules.quorum, "votes");
-  return `${too}, and ${ids.length === 1 ? "votes" : "vote"} for both, so both get a quorum of ${quorum}.`;
+  const { act } = first;
+  const [, votes] = act.phases;
+  if (votes === undefined) return `${too}.`;
+  // The sentence about the lie names the empty proposal last, too.
+  const winners = [...winnersIn(account, act, votes)].sort(([a], [b]) => Number(a === EMPTY_DIGEST) - Number(b === EMPTY_DIGEST));
+  const quorums = winners.map(([, [counter = 0]]) => replicaList(tallyOf(account.rules, act, votes, counter).voters));
+  return quorums.length === 2 ? `${too}, so there are two quorums: ${quorums.join(", and ")}.` : `${too}.`;
 }

@@ -115,8 +115,10 @@ export function lieText(account: Account, lie: Lie): string {
   // A reader expects the request first, and then the empty proposal.
   const placeOf = ({ says, isSecond }: Version) => (isSecond ? 2 : Number(says === EMPTY_DIGEST));
   const sorted = lie.versions.toSorted((a, b) => placeOf(a) - placeOf(b));
-  const versions = versionsText(sorted.map((each) => ({ ...each, name: batchText(account, each.says) })));
-  return isVote ? `${liar} votes twice: it sends a ${name} for ${versions}.` : `${liar} lies: it proposes ${versions}.`;
+  const versions = versionsText(
+    sorted.map((each) => ({ ...each, name: `${isVote ? "for " : ""}${batchText(account, each.says)}` })),
+  );
+  return isVote ? `${liar} votes twice: it sends a ${name} ${versions}.` : `${liar} lies: it proposes ${versions}.`;
 }
 
 /** Some protocols name their votes with a verb, which has no plural. */
@@ -158,6 +160,11 @@ export function divergenceText(account: Account, groups: readonly (readonly [Exe
   return parts.join(", but ");
 }
 
+export function caughtUpText({ down, executions }: Account): string | false {
+  const ids = down.filter((id) => executions.some(({ replica }) => replica === id));
+  return ids.length > 0 && `${capital(replicaList(ids))} caught up after a restart.`;
+}
+
 /** One sentence about the lies on a number. */
 export interface Finding {
   /** `held`, `broken` and `open` say how the lies ended. */
@@ -183,7 +190,9 @@ export function findingsOf(account: Account): readonly Finding[] {
 }
 
 /** Charts and explanations keep only the text of a finding, because their JSON has no place for its kind. */
-export function kindOfFinding(text: string): Finding["kind"] {
+export function kindOfFinding(sentence: string): Finding["kind"] {
+  // What a client wrote must not choose the colour.
+  const text = sentence.replace(/"[^"]*"/g, '""');
   if (text.includes("The lie failed: ")) return "held";
   if (/The lie worked: |, but replicas? [^"]* (executed|skipped) /.test(text)) return "broken";
   if (/ (was|were) deceived[.,]/.test(text)) return "deceived";

@@ -131,10 +131,10 @@ function firstSteps({ cluster, selected }: DashboardState): readonly Line[] {
     T: "keep submitting",
     K: `kill replica ${selected}, and see how the others manage`,
     L: `make replica ${selected} lie, and see what the others do about it`,
-    X: "cut it off from the others; X reconnects it",
+    X: `cut replica ${selected} off from the others, or reconnect it`,
   };
   return [
-    [span("Nothing has happened yet. Type commands in a second terminal, or press:", "dim")],
+    [span("Nothing to show yet. Type commands in a second terminal, or press:", "dim")],
     ...Object.entries(steps).map(([key, does]): Line => [span(`  ${key}`, "strong"), span(`  ${does}`)]),
   ];
 }

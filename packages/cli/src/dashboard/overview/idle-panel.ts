@@ -36,10 +36,10 @@ export function idlePanel(state: DashboardState, room: PanelRoom): Panel {
     };
   });
   const quorum = amountText(facts, facts.quorum, "matching votes");
-  const rule = `The ${words.primary} gives each request its ${words.seq}, and proposes it. It then needs ${quorum} (a quorum).`;
+  const rule = `The ${words.primary} proposes each request with its ${words.seq}. The proposal needs ${quorum} (a quorum).`;
   const legend = empty.early && replicas.some(isCounting) ? "Each circle fills with one vote." : "";
   const text = flowed(
-    [span(`${rule} ${legend}`.trimEnd()), span(" The next request is replayed here in slow motion.", "dim")],
+    [span(`${rule} ${legend}`.trimEnd()), span(" Submit a request to see it here in slow motion.", "dim")],
     room.columns,
   );
   const table = phaseTableLines({ stations, rows }, { ...room, rows: room.rowsMax - text.length - 1 });

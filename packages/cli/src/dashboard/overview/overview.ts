@@ -16,6 +16,7 @@ import { idlePanel } from "./idle-panel.js";
 import { nodesPanel } from "./nodes-panel.js";
 import { notesOf } from "./notes.js";
 import { EDGE_COLUMNS, EDGE_ROWS, flowed, type Panel, type Sized, sideBySide, stacked } from "./panel.js";
+import { replayRemarks } from "./replay-remarks.js";
 import { replicaStrip, replicasPanel } from "./replicas-panel.js";
 import { type PanelRoom, requestPanel } from "./request-panel.js";
 import { roundsPanel } from "./rounds-panel.js";
@@ -134,15 +135,14 @@ function contentFor(state: DashboardState, room: PanelRoom): Panel {
   if (classic !== null) return roundsPanel(state, classic, room);
   if (isDag(facts.protocol)) return dagPanel(state, room);
   const { account } = state.replay;
-  return account === null ? idlePanel(state, room) : requestPanel(state, account, room);
+  if (account === null) return idlePanel(state, room);
+  return { ...requestPanel(account, state.replay.step, room), remarks: replayRemarks(state, account) };
 }
 
 function dagPanel(state: DashboardState, { columns, rowsMax }: PanelRoom): Panel {
-  const lines = dagLines(state, rowsMax, columns);
-  const empty = flowed([span("No correct replica reports a block. Rounds run only while requests wait.", "dim")], columns);
   return {
-    title: [span("the DAG", "strong"), span(" of the correct replicas", "dim")],
+    title: [span("the DAG", "strong"), span(": each replica's block in each round", "dim")],
     remarks: state.stillDag === null ? [] : [[span("held; space goes on", "warn")]],
-    lines: lines.length > 0 ? lines : empty,
+    lines: dagLines(state, rowsMax, columns),
   };
 }

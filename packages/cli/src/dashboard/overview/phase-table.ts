@@ -28,8 +28,8 @@ export function cell(tone: Tone, ...wordings: readonly string[]): Cell {
 /** The heading of a column. Together, the headings are the trail of a request. */
 export interface Station {
   readonly name: string;
-  /** `passed` is behind the request too, but without success. A `plain` heading is no part of a trail. */
-  readonly state: "done" | "passed" | "broken" | "now" | "waits" | "future" | "plain";
+  /** `passed`, `lied` and `broken` are behind the request too, but without success. A `plain` heading is no part of a trail. */
+  readonly state: "done" | "passed" | "lied" | "broken" | "now" | "waits" | "future" | "plain";
   readonly isVote?: boolean;
 }
 
@@ -71,19 +71,20 @@ const SPREAD_MAX = 6;
 const TINY = 4;
 
 /** A replica's votes as slots that fill. */
-export function votesCell(rules: Staked & { readonly quorum: number }, have: number, enoughTone: Tone = "good"): Cell {
+export function votesCell(rules: Staked & { readonly quorum: number }, have: number): Cell {
   const { quorum, stakes } = rules;
   const slots = stakes ? "" : slotsText(have, quorum);
   const early = stakes ? "" : slotsText(0, quorum).trimEnd();
   const extras = { early, tiny: slots.trimEnd() || `${have}` };
   const amount = stakes ? `stake ${have}` : counted(have, "vote");
   const ticked = `${amount} ${glyphs.enough}`;
+  const shortest = `${slots}${have} ${glyphs.enough}`;
   if (have >= quorum)
-    return { ...cell(enoughTone, `${slots}${amount}: a quorum`, slots + ticked, slots + amount, ticked), ...extras };
+    return { ...cell("good", `${slots}${amount}: a quorum`, slots + ticked, slots ? shortest : ticked, shortest), ...extras };
   const needs = `${have}, needs ${quorum}`;
   const long = `${slots}${stakes ? amount : have} of ${quorum} needed`;
   if (have === 0) return { ...cell("dim", long, slots + needs, early || needs), ...extras };
-  return { ...cell("warn", long, slots + needs, slots ? `${slots}only ${have}` : needs, needs), ...extras };
+  return { ...cell("warn", long, slots + needs, slots ? `${slots}only ${have}` : needs, `${slots}only ${have}`), ...extras };
 }
 
 interface Group {
@@ -95,16 +96,17 @@ interface Group {
 function nameCell(ids: readonly number[], { name, remark, tone }: Role, isAmongGroups: boolean): Cell {
   const said = (noun: string, what = "") => [noun, what].filter(Boolean).join(", ");
   if (ids.length > 1) {
-    const whole =
-      name === "" ? `${ids.length} replicas ${remark?.[1] ?? ""}` : said(`${ids.length} ${plural(name)}`, remark?.[1]);
-    return cell(tone, whole.trimEnd());
+    const all = name === "" ? `${ids.length} replicas ${remark?.[1] ?? ""}` : said(`${ids.length} ${plural(name)}`, remark?.[1]);
+    return cell(tone, all.trimEnd());
   }
-  const short = `${ids[0]} ${said(name, remark?.[0])}`.trimEnd();
-  const shortest = `${ids[0]} ${remark?.[0] ?? name}`.trimEnd();
-  // Beside "20 backups", "3 backup" would read as a count.
-  const isBare = name === "" && remark === undefined;
-  const wordings = isAmongGroups || isBare ? [`replica ${short}`, `replica ${shortest}`] : [`replica ${short}`, short, shortest];
-  return { wordings, tone, tiny: `${ids[0]} ${remark?.[0].replace(/^(is|was) /, "") ?? name}` };
+  const [id] = ids;
+  const [does = ""] = remark ?? [];
+  const whole = `replica ${id} ${said(name, does)}`.trimEnd();
+  // A name must not begin with a bare number, because "3 backup" reads as a count.
+  const tiny = `${id}: ${does.replace(/^(is|was) /, "") || name}`;
+  if (name === "") return { wordings: [whole], tone, tiny: does === "" ? whole : tiny };
+  const short = isAmongGroups ? `replica ${id} ${does || name}` : `${name} ${id} ${does}`.trimEnd();
+  return { wordings: [whole, short, short, tiny], tone, tiny };
 }
 
 function groupsOf(rows: readonly ReplicaRow[], room: number): readonly Group[] {
@@ -161,6 +163,7 @@ function fittingBrevities(stations: readonly Station[], groups: readonly Group[]
 const STATION_TONES = {
   done: "good",
   passed: "plain",
+  lied: "lying",
   broken: "bad",
   now: "chosen",
   waits: "warnBar",

@@ -1,5 +1,5 @@
-import { fit, glyphs, shorten, timeSpan } from "@bft/cluster/base/text";
-import { range, truthy, viewName } from "@bft/core";
+import { fit, shorten } from "@bft/cluster/base/text";
+import { range } from "@bft/core";
 import {
   type Account,
   type AccountStep,
@@ -8,13 +8,12 @@ import {
   outcomeOf,
   type SummarySentence,
   summaryOf,
-  tookMs,
 } from "@bft/observe/account";
 import { type Line, span } from "../../terminal/line.js";
 import { FINDING_TONES } from "../../terminal/votes.js";
 import { chainLines } from "../figure/chain.js";
-import { type Playing, subjectOf } from "../figure/figure.js";
-import { knownSteps, newestIn, STEP_MS } from "../figure/replay.js";
+import { subjectOf } from "../figure/figure.js";
+import { knownSteps } from "../figure/replay.js";
 import { flowed, type Panel, sentenceLines } from "./panel.js";
 import { phaseTableLines, type TableRoom } from "./phase-table.js";
 import { requestTable } from "./request-table.js";
@@ -32,9 +31,9 @@ const SENTENCE_ROWS = 4;
 const TABLE_ROWS_MIN = 5;
 const SUBJECT_WIDTH = 48;
 
-/** The replay of one request. The panel has the same height at each step. */
-export function requestPanel(state: Playing, account: Account, room: PanelRoom, steps = knownSteps(account)): Panel {
-  const index = Math.min(state.replay.step, steps.length - 1);
+/** The replay of one request, at the step with the index `reached`. The panel has the same height at each step. */
+export function requestPanel(account: Account, reached: number, room: PanelRoom, steps = knownSteps(account)): Panel {
+  const index = Math.min(reached, steps.length - 1);
   const step = steps[index] as AccountStep;
   const isOver = index === steps.length - 1;
   const tableRoom = { ...room, rows: Math.max(Math.min(TABLE_ROWS_MIN, room.rowsMax), room.rowsMax - SENTENCE_ROWS) };
@@ -46,7 +45,6 @@ export function requestPanel(state: Playing, account: Account, room: PanelRoom, 
   const subject = shorten(subjectOf(account), SUBJECT_WIDTH);
   return {
     title: [span(`${account.rules.words.seq} ${account.seq}${subject === "" ? "" : ": "}${subject}`, "strong")],
-    remarks: remarksOf(state, account, step, isOver),
     lines: [...filled(table, height), ...text],
   };
 }
@@ -112,40 +110,4 @@ function summaryLines(account: Account, columns: number, rows: number): readonly
     const dropped = spare === 0 ? 0 : sentences.findLastIndex((each) => each.spare === spare);
     sentences = sentences.toSpliced(dropped, 1);
   }
-}
-
-/** Says whether the panel shows the present or the past, at length and ever more briefly. */
-function remarksOf({ replay, accounts }: Playing, account: Account, step: AccountStep, isOver: boolean): readonly Line[] {
-  const isNewest = (newestIn(accounts)?.seq ?? 0) <= account.seq;
-  const { words } = account.rules;
-  const { view = null, kind } = account.acts[step.act] ?? {};
-  const where = view !== null && kind === "round" && `in ${words.view} ${viewName(view)}`;
-  const joined = (...parts: readonly (string | false)[]) => truthy(parts).join(` ${glyphs.separator} `);
-  const held = replay.isPaused && (isNewest ? "paused" : "paused; End: newest");
-  if (step.mood === "waits")
-    return [joined(`still waits in ${step.name}`, held), `waits in ${step.name}`].map((text) => [span(text, "warn")]);
-  const isOpen = outcomeOf(account).kind === "open";
-  if (isOver && !isOpen) {
-    const took = tookMs(account);
-    const finished = took === null ? "finished" : `finished in ${timeSpan(took)}`;
-    const which = `${isNewest ? "the last" : "an earlier"} ${account.request === null ? "proposal" : "request"}`;
-    const texts = [
-      joined(truthy([which, where]).join(", "), finished, held),
-      joined(which, finished, held),
-      joined(finished, held),
-    ];
-    return [...texts, finished].map((text) => [span(text, "dim")]);
-  }
-  const standing = isOpen ? "not finished yet" : "already finished";
-  const playing = held ? `replay ${held}` : "slow-motion replay";
-  const pace = !held && `${timeSpan(STEP_MS[replay.speed] ?? 0)} a step`;
-  const sample = replay.isSample && "a sample";
-  const texts = [
-    joined(sample, standing, playing, pace),
-    joined(sample, standing, playing),
-    joined(sample, standing, held || "replay"),
-    joined(standing, held || "replay"),
-    held || "replay",
-  ];
-  return texts.map((text) => [span(text, held ? "warn" : "strong")]);
 }

@@ -9,7 +9,6 @@ import {
   batchName,
   countsProposal,
   deceivedIn,
-  EMPTY_NAME,
   hasFetched,
   isNeedless,
   isSkipped,
@@ -23,7 +22,6 @@ import {
   versionsOf,
 } from "@bft/observe/account";
 import { slotsText } from "../../terminal/votes.js";
-import { quorumTone } from "../figure/cells.js";
 import { type Cell, cell, NO_CELL, type PhaseTable, type Role, type Station, votesCell } from "./phase-table.js";
 
 /** What the cells of one table have in common. */
@@ -46,12 +44,17 @@ export function requestTable(account: Account, step: AccountStep, isOver: boolea
   const rows = range(account.rules.replicas).map((id) => ({
     id,
     role: roleOf(scene, act, id),
-    cells: [...phaseCells(id), ...(hasReply ? [replyCell(scene, id)] : [])],
+    cells: [...phaseCells(id), ...(hasReply ? [replyCell(scene, act, id)] : [])],
   }));
   return { stations: stationsOf(scene, act, step, isOver), rows, client: hasReply ? clientCell(scene) : waiting };
 }
 
-function stationsOf({ account, outcome }: RequestScene, act: Act | null, step: AccountStep, isOver: boolean): readonly Station[] {
+function stationsOf(
+  { account, lies, outcome }: RequestScene,
+  act: Act | null,
+  step: AccountStep,
+  isOver: boolean,
+): readonly Station[] {
   const { rules, request } = account;
   const hasWorked = (phase: Phase) =>
     act !== null && phase.isVote
@@ -62,11 +65,13 @@ function stationsOf({ account, outcome }: RequestScene, act: Act | null, step: A
     rules.words.phases.map(({ name }, index) => ({ name, isVote: index > 0, isDone: false }));
   const reply = { name: "reply", isDone: answerOf(account) !== null };
   const all = [{ name: "request", isDone: request !== null }, ...phases, ...(act?.kind === "change" ? [] : [reply])];
+  const isProposalFalse = act?.kind === "round" && lies.some((lie) => lie.kind !== "false-reply" && lie.phase === act.phases[0]);
   return all.map(({ isDone, ...station }, index): Station => {
     if (index > step.reached) return { ...station, state: "future" };
     if (index === step.reached && step.mood === "waits") return { ...station, state: "waits" };
     if (index === step.reached && !isOver) return { ...station, state: "now" };
-    if (index > 0 && (outcome === "diverged" || outcome === "misled")) return { ...station, state: "broken" };
+    if (index === 1 && isProposalFalse) return { ...station, state: "lied" };
+    if (index > phases.length && (outcome === "diverged" || outcome === "misled")) return { ...station, state: "broken" };
     return { ...station, state: isDone ? "done" : "passed" };
   });
 }
@@ -82,8 +87,9 @@ function roleOf({ account, lies, outcome }: RequestScene, act: Act | null, id: n
   const hasLeader = act?.kind === "round" && act.leader !== null;
   const name = hasLeader ? inRound : inChange;
   if (liars.has(id)) return { name, remark: hasLied ? ["lies", "lie"] : ["liar", "liars"], tone: "lying" };
-  const isDeceived = act !== null && deceivedIn(account, act).includes(id);
-  return isDeceived ? { name: "", remark: ["is deceived", "are deceived"], tone: "warn" } : { name, tone: "plain" };
+  // After a fork, no side is the right one.
+  const isDeceived = act !== null && outcome !== "diverged" && deceivedIn(account, act).includes(id);
+  return isDeceived ? { name, remark: ["deceived", "deceived"], tone: "warn" } : { name, tone: "plain" };
 }
 
 /** A proposal's name for a cell, at length and briefly. */
@@ -121,9 +127,7 @@ function lieCell({ account, lies }: RequestScene, act: Act, phase: Phase, id: nu
   const { length } = lie.versions;
   if (!phase.isVote)
     return cell("lying", `sends ${length} different proposals`, length > 2 ? `${length} proposals` : "two proposals");
-  return length > 2
-    ? cell("lying", `votes ${length} times`)
-    : { ...cell("lying", "votes for both", "votes for both", "votes twice"), tiny: "twice" };
+  return length > 2 ? cell("lying", `votes ${length} times`) : { ...cell("lying", "votes twice"), tiny: "twice" };
 }
 
 function proposalCell({ account, lies }: RequestScene, act: Act, phase: Phase, id: number): Cell {
@@ -145,7 +149,7 @@ function tallyCell({ account }: RequestScene, act: Act, phase: Phase, id: number
   const { voters, hasQuorum } = tallyOf(rules, act, phase, id);
   const have = stakeOf(rules, voters);
   if (!hasQuorum && isNeedless(account, act, phase, id)) return cell("dim", "not needed");
-  const votes = votesCell(rules, have, quorumTone(account));
+  const votes = votesCell(rules, have);
   // A replica can learn the decision from the others. It then lacks votes, but doesn't wait for them.
   const isLastRound = act === account.acts.at(-1) && !deceivedIn(account, act).includes(id);
   const hasLearned = !hasQuorum && isLastRound && executions.some(({ replica }) => replica === id);
@@ -166,7 +170,7 @@ function changeCell({ account }: RequestScene, act: Act, phase: Phase, id: numbe
   return act.entered.includes(id) ? cell("plain", `enters ${view}`) : NO_CELL;
 }
 
-function replyCell({ account, lies, outcome }: RequestScene, id: number): Cell {
+function replyCell({ account, lies, outcome }: RequestScene, act: Act | null, id: number): Cell {
   const { executions, replies, down, liars } = account;
   const falseReply = lies.find((lie) => lie.kind === "false-reply" && lie.replica === id);
   if (falseReply?.kind === "false-reply")
@@ -177,13 +181,16 @@ function replyCell({ account, lies, outcome }: RequestScene, id: number): Cell {
   }
   const execution = executions.find(({ replica }) => replica === id);
   if (execution === undefined) return down.includes(id) ? NO_CELL : cell("dim", "has not executed it", "not yet");
-  if (down.includes(id)) return cell("dim", "executes it after its restart", "catches up");
+  if (down.includes(id)) return cell("dim", "caught up after its restart", "caught up");
   const [long, short] = namesOf(account, execution.digest);
   if (isSkipped(account, execution)) return cell(outcome === "diverged" ? "bad" : "plain", "skips it as a repeat", "skips it");
-  if (outcome === "diverged")
-    return cell("bad", `executes ${long}`, long === EMPTY_NAME ? "executes nothing" : `executes ${short}`);
-  if (hasFetched(account, execution)) return { ...cell("good", `fetches and executes ${long}`, "fetches it"), tiny: "fetches" };
-  return { ...cell("good", `executes ${long}`, "executes it"), tiny: "executes" };
+  const tone = outcome === "diverged" ? "bad" : "good";
+  if (hasFetched(account, execution))
+    return { ...cell(tone, `fetches and executes ${long}`, `fetches ${short}`, "fetches another"), tiny: "fetches" };
+  // "it" refers to the proposal in this replica's row.
+  const told = act === null ? null : toldIn(act, id);
+  const isAnother = told === null ? outcome === "diverged" : told !== execution.digest;
+  return { ...cell(tone, `executes ${long}`, `executes ${isAnother ? short : "it"}`), tiny: "executes" };
 }
 
 function clientCell({ account, outcome }: RequestScene): Cell {
