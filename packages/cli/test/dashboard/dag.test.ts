@@ -63,6 +63,12 @@ describe("the dashboard of a DAG", () => {
       .and.not.match(/[◆◇×■□]/);
   });
 
+  it("ticks a liar's vote on its first page, although the liar has made a second block", () => {
+    const grounds = { because: "one vote is enough", counted: [{ role: "vote", round: 2, authors: [1], blocks: ["21x"] }] };
+    const blocks = [...DAG.blocks, block("21x", "11y"), block("21y", "11x")];
+    expect(firstPage(showing(() => ({ blocks, leaders: [{ ...COMMITTED, grounds }] }))).join()).to.contain("2 blocks: vote ✓");
+  });
+
   it("shows rounds by replicas, the leaders' fates, and a liar's blocks side by side", () => {
     expect(rowsOf(showing(() => DAG))).to.include.members([
       "round 1 2 3",

@@ -200,7 +200,11 @@ export class DagPicture {
     const blocks = this.blocksAt(round, author);
     const [block] = blocks;
     if (block === undefined) return { text: "no block", tone: "aside" };
-    if (blocks.length > 1) return { text: blocks.length > 2 ? `${blocks.length} blocks` : "blocks a and b", tone: "lie" };
+    if (blocks.length > 1) {
+      const [role] = blocks.flatMap((each) => roleOf(each, focus) ?? []);
+      const rivals = blocks.length > 2 ? `${blocks.length} blocks` : "blocks a and b";
+      return { text: role === undefined ? rivals : `${blocks.length} blocks: ${role} ✓`, tone: "lie" };
+    }
     const label = this.#labelOf(block, focus);
     const content = block.requests === 0 ? "empty block" : `${block.requests} request${block.requests > 1 ? "s" : ""}`;
     if (label === "leader") return { text: content, tone: LOOKS[focus?.state ?? "undecided"].tone };

@@ -83,7 +83,7 @@ export function historyPanel(state: DashboardState, columns: number, rows: numbe
     if (chosen.size > 1 && linesOf(chosen, true).length > rows) chosen.delete(item);
   }
   const whole = linesOf(chosen, false);
-  const isCut = items.some((item) => !chosen.has(item) && item.weight !== "minor");
+  const isCut = items.some((item) => !chosen.has(item) && (item.weight !== "minor" || item.seq !== undefined));
   return {
     title,
     remarks: isCut ? [[span("shortened; key ", "dim"), span("e", "strong"), span(" shows all events", "dim")]] : [],
