@@ -132,18 +132,18 @@ function tallyCell(scene: Scene, act: Act, phase: Phase, id: number): readonly M
   return [...spread(marks, scene.density), ...(isCounting ? [count] : [])];
 }
 
-function enoughMark(account: Account, amount: number): Mark {
-  return { text: `${amount} ${glyphs.enough}`, tone: quorumTone(account), means: "enough" };
+function enoughMark(amount: number, tone: Tone = "good"): Mark {
+  return { text: `${amount} ${glyphs.enough}`, tone, means: "enough" };
 }
 
 function countOf({ account, isWordy }: Scene, { says, voters, contrary, hasQuorum }: Tally): Mark {
-  if (hasQuorum) return enoughMark(account, stakeOf(account.rules, voters));
+  if (hasQuorum) return enoughMark(stakeOf(account.rules, voters));
   const which = contrary.length === 0 ? "" : ` ${isWordy ? "for " : ""}${letterOf(account, says)}`;
   return span(`${stakeOf(account.rules, voters)}/${account.rules.quorum}${which}`, "warn");
 }
 
-/** A quorum is nothing good if it has helped a lie. */
-export function quorumTone(account: Account): Tone {
+/** An answer is nothing good if a lie has worked. */
+export function answerTone(account: Account): Tone {
   const { kind } = outcomeOf(account);
   return kind === "diverged" || kind === "misled" ? "bad" : "good";
 }
@@ -182,7 +182,7 @@ export function answerCell({ account, lies, density }: Scene): readonly Mark[] {
     return said.includes(resultsText(answer.results)) ? mark(glyphs.busy, "dim", "late") : mark(glyphs.unequal, "bad", "other");
   });
   if (answer !== null)
-    return [...spread(marks, density), enoughMark(account, rules.stakes ? stakeOf(rules, answer.by) : rules.answers)];
+    return [...spread(marks, density), enoughMark(rules.stakes ? stakeOf(rules, answer.by) : rules.answers, answerTone(account))];
   const texts = replies.map(({ results }) => resultsText(results));
   const most = Math.max(0, ...distinct(texts).map((text) => texts.filter((each) => each === text).length));
   const unaccepted = request.answer === null ? "no answer" : "not used";

@@ -28,7 +28,7 @@ export function cell(tone: Tone, ...wordings: readonly string[]): Cell {
 /** The heading of a column. Together, the headings are the trail of a request. */
 export interface Station {
   readonly name: string;
-  /** `passed`, `lied` and `broken` are behind the request too, but without success. A `plain` heading is no part of a trail. */
+  /** `passed`, `lied` and `broken` are over too, but without success. A `plain` heading is no part of a trail. */
   readonly state: "done" | "passed" | "lied" | "broken" | "now" | "waits" | "future" | "plain";
   readonly isVote?: boolean;
 }

@@ -22,6 +22,7 @@ import {
   versionsOf,
 } from "@bft/observe/account";
 import { slotsText } from "../../terminal/votes.js";
+import { answerTone } from "../figure/cells.js";
 import { type Cell, cell, NO_CELL, type PhaseTable, type Role, type Station, votesCell } from "./phase-table.js";
 
 /** What the cells of one table have in common. */
@@ -193,7 +194,7 @@ function replyCell({ account, lies, outcome }: RequestScene, act: Act | null, id
   return { ...cell(tone, `executes ${long}`, `executes ${isAnother ? short : "it"}`), tiny: "executes" };
 }
 
-function clientCell({ account, outcome }: RequestScene): Cell {
+function clientCell({ account }: RequestScene): Cell {
   const { rules, request, replies } = account;
   if (request === null) return NO_CELL;
   const slots = (have: number) => (rules.stakes ? "" : slotsText(have, rules.answers));
@@ -202,8 +203,7 @@ function clientCell({ account, outcome }: RequestScene): Cell {
   if (answer !== null) {
     const accepts = `accepts ${printable(answerText(answer.results))}`;
     const enough = rules.stakes ? `replies with stake ${rules.answers}` : counted(rules.answers, "reply", "matching replies");
-    const tone = outcome === "diverged" || outcome === "misled" ? "bad" : "good";
-    return { ...cell(tone, `${slots(rules.answers)}${enough}: ${accepts}`, `${accepts} ${glyphs.enough}`), early };
+    return { ...cell(answerTone(account), `${slots(rules.answers)}${enough}: ${accepts}`, `${accepts} ${glyphs.enough}`), early };
   }
   const sendersOf = (text: string) => replies.flatMap(({ replica, results }) => (resultsText(results) === text ? replica : []));
   const texts = distinct(replies.map(({ results }) => resultsText(results)));
