@@ -125,15 +125,15 @@ importers:
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
-      '@bft/runner':
-        specifier: workspace:*
-        version: link:../runner
       '@bft/search':
         specifier: workspace:*
         version: link:../search
       '@bft/sim':
         specifier: workspace:*
         version: link:../sim
+      '@bft/testing':
+        specifier: workspace:*
+        version: link:../testing
       '@fontsource/arimo':
         specifier: 5.3.0
         version: 5.3.0
@@ -386,15 +386,6 @@ importers:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
 
-  packages/runner:
-    dependencies:
-      '@bft/core':
-        specifier: workspace:*
-        version: link:../core
-      '@bft/sim':
-        specifier: workspace:*
-        version: link:../sim
-
   packages/search:
     dependencies:
       '@bft/core':
@@ -427,6 +418,48 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+
+  packages/testing:
+    dependencies:
+      '@babel/parser':
+        specifier: 7.29.21
+        version: 7.29.21
+      '@babel/types':
+        specifier: 7.29.20
+        version: 7.29.20
+      '@bft/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/grader':
+        specifier: workspace:*
+        version: link:../grader
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
+      '@bft/modules':
+        specifier: workspace:*
+        version: link:../modules
+      '@bft/nodes':
+        specifier: workspace:*
+        version: link:../nodes
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
+      '@bft/replica':
+        specifier: workspace:*
+        version: link:../replica
+      '@bft/search':
+        specifier: workspace:*
+        version: link:../search
+      '@bft/sim':
+        specifier: workspace:*
+        version: link:../sim
+      valibot:
+        specifier: 1.5.0
+        version: 1.5.0(typescript@7.0.2)
 
 packages:
 

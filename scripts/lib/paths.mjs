@@ -29,11 +29,11 @@ export const packageNames = [
   "lies",
   "sim",
   "search",
-  "runner",
   "cluster",
   "play",
   "gateway",
   "grader",
+  "testing",
   "cli",
 ];
 

@@ -9,7 +9,7 @@ import { plainEnvironment } from "../support/environment.js";
 import { finished } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 
-// packages/runner/test/run.test.ts has the rest of this contract: paused stalls, and workers that fail.
+// packages/testing/test/runner/threads.test.ts has the rest of this contract: paused stalls, and workers that fail.
 
 const BFT = inProject("packages", "cli", "bin", "bft.js");
 

@@ -6,10 +6,10 @@ import { pathToFileURL } from "node:url";
 import { FLAWED as PUBLISHED } from "@bft/core/flaws";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { isLead } from "@bft/observe";
-import { stopwatch } from "@bft/runner";
 import type { Finding, Found, SearchOptions } from "@bft/search";
 import type { Pins } from "@bft/sim";
 import type { Program } from "@bft/sim/program";
+import { stopwatch } from "@bft/testing/runner/clock";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import { compileLess } from "../../packages/cli/src/sim/engine.js";
 import type { Simulator } from "../mutants/modules.js";
@@ -24,7 +24,9 @@ function load<Module>(file: string): Promise<Module> {
 
 /** Releases before 0.9.0 have no runner, and step their search in a plain loop. */
 const RUNNER = "packages/runner/dist/index.js";
-const runner = existsSync(join(contender.checkout, RUNNER)) ? await load<typeof import("@bft/runner")>(RUNNER) : null;
+const runner = existsSync(join(contender.checkout, RUNNER))
+  ? await load<typeof import("@bft/testing/runner/loop")>(RUNNER)
+  : null;
 
 /**
  * As `bft test --jobs 1` does it, or `bft sim explore --jobs 1`. With a budget of processor time, the searches share

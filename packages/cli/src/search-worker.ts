@@ -1,4 +1,4 @@
-import { serve } from "@bft/runner";
+import { serve } from "@bft/testing/runner/threads";
 import { type ExploreOrder, startExploring } from "./explore/first-harm.js";
 import { type HuntOrder, startHunt } from "./test/hunt.js";
 

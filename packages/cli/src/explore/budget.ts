@@ -1,7 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { timeSpan } from "@bft/cluster/base/text";
 import { usableCores } from "@bft/replica";
-import { type Budget, clockBudget } from "@bft/runner";
+import { type Budget, clockBudget } from "@bft/testing/runner/clock";
 import { numberFlag } from "../command-line/flags.js";
 
 const MS_PER_UNIT = 1_000;

@@ -1,7 +1,7 @@
 import { shellWord } from "@bft/modules";
-import type { Budget } from "@bft/runner";
 import type { Finding } from "@bft/search";
 import { keptTranscript, writeTranscript } from "@bft/sim";
+import type { Budget } from "@bft/testing/runner/clock";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
 import { ResultsFolder } from "../sim/results.js";

@@ -1,6 +1,6 @@
 import { exact } from "@bft/cluster/base/text";
-import type { Budget } from "@bft/runner";
 import type { Survey } from "@bft/search";
+import type { Budget } from "@bft/testing/runner/clock";
 import { flagOf } from "./budget.js";
 
 /**

@@ -1,5 +1,5 @@
-import type { Search, Thread } from "@bft/runner";
 import { type Found, type Harmful, HarmSearch, type Progress, type SearchOptions, type Survey } from "@bft/search";
+import type { Search, Thread } from "@bft/testing/runner/loop";
 import { explaining, type PinTexts, pinsOf } from "../sim/subject.js";
 import { unusedIn } from "../user-code/custom-code.js";
 import type { Unused } from "../user-code/simulated-module.js";

@@ -1,4 +1,6 @@
-import { type Budget, type Outcome, type RunOptions, run, type Start } from "@bft/runner";
+import type { Budget } from "@bft/testing/runner/clock";
+import type { Start } from "@bft/testing/runner/loop";
+import { type Outcome, type RunOptions, run } from "@bft/testing/runner/threads";
 import { bundled } from "../command-line/bundled.js";
 import { tellSupervisor } from "../command-line/supervised.js";
 import { compileLess } from "../sim/engine.js";

@@ -1,8 +1,9 @@
 import { CliError } from "@bft/cluster/base/errors";
 import { range, truthy } from "@bft/core";
-import { type Budget, stopwatch, type UnconfirmedRun } from "@bft/runner";
 import { type Harmful, merged, planFor, type SearchOptions } from "@bft/search";
 import { keptTranscript, writeTranscript } from "@bft/sim";
+import { type Budget, stopwatch } from "@bft/testing/runner/clock";
+import type { UnconfirmedRun } from "@bft/testing/runner/loop";
 import { compileLess } from "../sim/engine.js";
 import { isCausedBySignal } from "../sim/signalled.js";
 import { type PinTexts, pinsOf } from "../sim/subject.js";

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
 import { sha256 } from "@bft/lies";
-import { UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/runner";
 import { writeTranscript } from "@bft/sim";
+import { UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/testing/runner/loop";
 import { ResultsFolder } from "../sim/results.js";
 
 /** An unconfirmed run as a transcript, with a name for its file. */

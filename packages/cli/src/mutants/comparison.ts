@@ -1,8 +1,8 @@
 import { getOrCreate } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { stopwatch } from "@bft/runner";
 import { type SearchOptions, viewSearchFor, Walks } from "@bft/search";
 import type { Pins } from "@bft/sim";
+import { stopwatch } from "@bft/testing/runner/clock";
 import type { Mutant } from "./mutant.js";
 
 /** The work that a comparison takes if it sees no difference. */

@@ -3,7 +3,7 @@ import { compact, counted, prefixed, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { riskOf } from "@bft/observe";
-import type { Budget } from "@bft/runner";
+import type { Budget } from "@bft/testing/runner/clock";
 import { budgetText, flagOf } from "../explore/budget.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import type { Mutant, Recipe } from "./mutant.js";

@@ -1,8 +1,8 @@
 import { CliError } from "@bft/cluster/base/errors";
 import { range } from "@bft/core";
-import { type Budget, stopwatch } from "@bft/runner";
 import { seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
+import { type Budget, stopwatch } from "@bft/testing/runner/clock";
 import { USUAL_BOUND } from "../explore/searching.js";
 import { Job } from "./process.js";
 import { combined, type Fate, isOpen, UNTESTED } from "./report.js";

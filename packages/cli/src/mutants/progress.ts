@@ -1,5 +1,5 @@
 import { counted, glyphs } from "@bft/cluster/base/text";
-import type { Budget } from "@bft/runner";
+import type { Budget } from "@bft/testing/runner/clock";
 import { budgetText } from "../explore/budget.js";
 import { ProgressLine } from "../sim/lines.js";
 import { inLocale } from "../terminal/rows.js";

@@ -1,7 +1,8 @@
 import path from "node:path";
 import { bundleWith } from "@bft/modules";
-import { type Budget, budgetFields, drawSeed } from "@bft/runner";
 import { type SearchOptions, seedFor } from "@bft/search";
+import { budgetFields, drawSeed } from "@bft/testing/report/matching";
+import type { Budget } from "@bft/testing/runner/clock";
 import type { Context } from "../command-line/command.js";
 import { type Shard, shardOf } from "../experiment/shard.js";
 import type { PinTexts } from "../sim/subject.js";

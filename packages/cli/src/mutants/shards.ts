@@ -1,6 +1,6 @@
 import { CliError } from "@bft/cluster/base/errors";
 import { distinct } from "@bft/core";
-import { matchShards } from "@bft/runner";
+import { matchShards } from "@bft/testing/report/matching";
 import { codeOf } from "../test/code.js";
 import { reportsIn } from "../test/shards.js";
 import { resultsIn } from "./files.js";

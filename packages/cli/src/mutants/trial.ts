@@ -1,7 +1,8 @@
 import type { Bundle } from "@bft/modules";
-import { type Budget, stopwatch, type Thread, UNFINISHED_STALL } from "@bft/runner";
 import type { Finding, SearchOptions } from "@bft/search";
 import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
+import { type Budget, stopwatch } from "@bft/testing/runner/clock";
+import { type Thread, UNFINISHED_STALL } from "@bft/testing/runner/loop";
 import { runSearch } from "../explore/running.js";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
 import { type HuntNews, huntOf } from "../test/hunt.js";

@@ -1,7 +1,7 @@
 import { harmOf } from "@bft/observe";
-import type { Search, Thread } from "@bft/runner";
 import { Campaign, type Finding, type Route, type SearchOptions, type Survey } from "@bft/search";
 import type { Pins, Plan } from "@bft/sim";
+import type { Search, Thread } from "@bft/testing/runner/loop";
 import { explaining, type PinTexts, pinsOf } from "../sim/subject.js";
 import { unusedIn } from "../user-code/custom-code.js";
 import type { Unused } from "../user-code/simulated-module.js";

@@ -1,9 +1,11 @@
 import path from "node:path";
 import { range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Budget, budgetFields, drawSeed, type Outcome } from "@bft/runner";
 import { FREEDOMS, merged, planFor, type SearchOptions, SLOW_RUNS, type Survey, seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
+import { budgetFields, drawSeed } from "@bft/testing/report/matching";
+import type { Budget } from "@bft/testing/runner/clock";
+import type { Outcome } from "@bft/testing/runner/threads";
 import type { Context } from "../command-line/command.js";
 import { withinBudget } from "../command-line/supervised.js";
 import type { Shard } from "../experiment/shard.js";

@@ -1,4 +1,4 @@
-import { type Missing, matchShards } from "@bft/runner";
+import { type Missing, matchShards } from "@bft/testing/report/matching";
 import type { Report } from "./report.js";
 
 type Test = Report["test"];

@@ -1,8 +1,9 @@
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
-import { type Missing, UNCONFIRMED_MAX } from "@bft/runner";
 import { sampleSentences } from "@bft/search/classics";
 import { uncheckedIn } from "@bft/sim";
+import type { Missing } from "@bft/testing/report/matching";
+import { UNCONFIRMED_MAX } from "@bft/testing/runner/loop";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "../explore/effort.js";
 import { type NeverRan, neverRanIn } from "../explore/never-ran.js";
 import type { UnconfirmedFile } from "../explore/unconfirmed.js";

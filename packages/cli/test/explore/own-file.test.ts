@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { clockBudget } from "@bft/runner";
 import type { Plan, Story } from "@bft/sim";
+import { clockBudget } from "@bft/testing/runner/clock";
 import { expect } from "chai";
 import { foundText, harmFields } from "../../src/explore/lines.js";
 import { neverRanIn } from "../../src/explore/never-ran.js";

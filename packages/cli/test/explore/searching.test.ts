@@ -1,5 +1,5 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { clockBudget } from "@bft/runner";
+import { clockBudget } from "@bft/testing/runner/clock";
 import { expect } from "chai";
 import { searchProtocol } from "../../src/explore/searching.js";
 

@@ -2,7 +2,7 @@ import { sizeWarning } from "@bft/cluster/classic/size";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
-import { clockBudget } from "@bft/runner";
+import { clockBudget } from "@bft/testing/runner/clock";
 import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag } from "../../command-line/flags.js";

@@ -1,6 +1,6 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { sizeWarning } from "@bft/cluster/classic/size";
-import { clockBudget } from "@bft/runner";
+import { clockBudget } from "@bft/testing/runner/clock";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";

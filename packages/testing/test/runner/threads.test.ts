@@ -1,5 +1,6 @@
 import { expect } from "chai";
-import { type RunOptions, run, UNFINISHED_STALL } from "../src/index.js";
+import { UNFINISHED_STALL } from "../../src/runner/loop.js";
+import { type RunOptions, run } from "../../src/runner/threads.js";
 import { startToy, type ToyOrder } from "./toy.js";
 
 const ENDLESS = { unit: "clock", ms: Number.POSITIVE_INFINITY } as const;

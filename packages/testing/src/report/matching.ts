@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { groupBy, range } from "@bft/core";
-import type { Budget } from "./clock.js";
+import type { Budget } from "../runner/clock.js";
 
 /** What shards must have in common. `seed` is null if each has drawn its own. */
 interface Test {

@@ -1,7 +1,8 @@
 import { isMainThread } from "node:worker_threads";
 import type { Plan } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
-import { type Search, serve, type Thread } from "../src/index.js";
+import type { Search, Thread } from "../../src/runner/loop.js";
+import { serve } from "../../src/runner/threads.js";
 
 /** Each step of this search is one second of work. The fields say at which step something happens. */
 export type ToyOrder = Partial<Record<"findsAt" | "stallsUntil" | "throwsAt" | "blocksAt" | "exitsAt" | "endsAt", number>>;
