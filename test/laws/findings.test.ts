@@ -83,7 +83,7 @@ describe("what is saved can be played, and a repair passes", () => {
     writeFileSync(protocol, edited(original.source, edit));
     const order: HuntOrder = {
       kind: "test",
-      texts: { protocol, f: "1" },
+      pins: { protocol, f: 1 },
       options: { seed, bound: null, mayGrow: true },
       stale: [],
     };

@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { remembering } from "@bft/cluster/check/memory";
 import { type CheckReport, line, unlessEmpty, violated, wordFor } from "@bft/cluster/check/report";
+import { judgeWholeRun } from "@bft/cluster/check/whole-run";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { range } from "@bft/core";
-import { type ClusterConfig, ClusterPaths } from "@bft/replica";
+import { type ClusterConfig, ClusterPaths, traceNow } from "@bft/replica";
 import { expect } from "chai";
 import fc from "fast-check";
-import { realStage } from "../../packages/cli/src/scenario/real-stage.js";
 import { packSegments } from "../../packages/replica/src/trace/segment-packer.js";
 import { storeThat } from "../nodes/support.js";
 import { Lab, until } from "../support/lab.js";
@@ -254,7 +254,7 @@ describe("the laws of verdicts on real clusters @long", function () {
       await packSegments(new ClusterPaths(lab.cluster).trace(id), undefined, 0);
       traces.restart(id);
     }
-    const { violations } = await realStage({ cluster, close: async () => {} }, false).judge();
+    const { violations } = await judgeWholeRun(cluster, traceNow());
     expect(violations.map(({ checker }) => checker)).to.contain("agreement");
   });
 

@@ -1,6 +1,6 @@
 import { on } from "node:events";
 import { CliError, reasonOf } from "@bft/cluster/base/errors";
-import { acceptSupervisor } from "./command-line/supervised.js";
+import { acceptSupervisor } from "@bft/modules/supervised";
 import type { Fate } from "./mutants/report.js";
 import { Trial, type TrialNews, type TrialOrder } from "./mutants/trial.js";
 import { compileLess } from "./sim/engine.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
+import { acceptSupervisor, SUPERVISED } from "@bft/modules/supervised";
 import { runCached } from "./command-line/code-cache.js";
 import { isUnderNohup, NOHUP } from "./command-line/nohup.js";
-import { acceptSupervisor, SUPERVISED } from "./command-line/supervised.js";
 import { needsSupervisor, supervise } from "./command-line/supervisor.js";
 
 // bin/bft.js runs this program, as CommonJS. It loads little, because a supervisor needs none of the commands.

@@ -1,5 +1,5 @@
 import { openSync, writeFileSync } from "node:fs";
-import { CliError, whyUnwritable } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/cluster/base/errors";
 import { printable } from "@bft/cluster/base/text";
 import { asTyped } from "../terminal/commands.js";
 import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";
@@ -80,14 +80,6 @@ export function writeError(message: string): void {
 
 export function writeRows(text: string): void {
   process.stdout.write(rowsFor(process.stdout, text));
-}
-
-export function writingTo<T>(where: string, flag: string, act: () => T): T {
-  try {
-    return act();
-  } catch (error) {
-    throw new CliError("not-written", `${where} cannot be written: ${whyUnwritable(error)}; choose another place with ${flag}`);
-  }
 }
 
 export function saveFile(file: string, flag: string, content: string | Uint8Array): void {

@@ -1,4 +1,4 @@
-import { hasSupervisor } from "./supervised.js";
+import { hasSupervisor } from "@bft/modules/supervised";
 
 type StopReason = NodeJS.Signals | "output-closed";
 

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import { type News, SUPERVISED } from "./supervised.js";
+import { type News, SUPERVISED } from "@bft/modules/supervised";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** After a signal, a command has this long to save its results. */

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse, writingTo } from "@bft/cluster/base/errors";
 import { invariant } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { addressOfBoard, attackOn, RULE_LESSONS } from "@bft/play";
@@ -9,7 +9,7 @@ import { clockBudget } from "@bft/testing/runner/clock";
 import { command } from "../command-line/command.js";
 import { durationFlag, fileFlag, numberFlag, optionalArg, switchFlag } from "../command-line/flags.js";
 import { didYouMean } from "../command-line/other-words.js";
-import { type Output, outputWidth, writingTo } from "../command-line/output.js";
+import { type Output, outputWidth } from "../command-line/output.js";
 import { foundText, harmFields, hasSearched, nextSteps } from "../explore/lines.js";
 import { type SearchResult, searchProtocol } from "../explore/searching.js";
 import { FLAW_NAMES, FLAWS, type Flaw } from "../flaws/catalogue.js";

@@ -1,13 +1,12 @@
 import { writeFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError, writingTo } from "@bft/cluster/base/errors";
 import { mapFields } from "@bft/core";
 import { selectScheme, sha256 } from "@bft/net";
 import type { Costs } from "@bft/sim/perf";
 import { type BenchReport, runBench } from "../bench/run.js";
 import type { BenchPlan } from "../bench/workload.js";
 import type { Context } from "../command-line/command.js";
-import { writingTo } from "../command-line/output.js";
 import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import { span } from "../terminal/line.js";
 

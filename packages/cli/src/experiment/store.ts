@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { CliError, misuse, whyUnreadable } from "@bft/cluster/base/errors";
+import { CliError, misuse, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
 import { comparableCode, decodeText, namesIn, orNull, shellWord } from "@bft/modules";
 import { sha256 } from "@bft/net";
@@ -17,7 +17,6 @@ import {
   settingOf,
   visitRuns,
 } from "@bft/sim/perf";
-import { writingTo } from "../command-line/output.js";
 import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.js";
 import { explaining } from "../sim/subject.js";
 import { allowCustomModules } from "../user-code/custom-code.js";

@@ -1,12 +1,12 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { type Attack, isMisuse, judge } from "@bft/core/classics";
+import { withinBudget } from "@bft/modules/supervised";
 import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
 import { countWork, planOfAttack, simulate } from "@bft/sim";
 import type { Budget } from "@bft/testing/runner/clock";
 import type { Search, UnconfirmedRun } from "@bft/testing/runner/loop";
-import { withinBudget } from "../command-line/supervised.js";
 import { ProgressLine } from "../sim/lines.js";
 import type { ClassicOrder } from "./classic-order.js";
 import type { Effort } from "./effort.js";

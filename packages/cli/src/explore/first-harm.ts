@@ -1,11 +1,12 @@
+import { asMisuse } from "@bft/cluster/base/errors";
 import { type Found, type Harmful, HarmSearch, type Progress, type SearchOptions, type Survey } from "@bft/search";
+import type { Pins } from "@bft/sim";
 import type { Search, Thread } from "@bft/testing/runner/loop";
-import { explaining, type PinTexts, pinsOf } from "../sim/subject.js";
-import { unusedIn } from "../user-code/custom-code.js";
+import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
 import type { Unused } from "../user-code/simulated-module.js";
 
 /** What one thread of `bft sim explore` is told. */
-export type ExploreOrder = Readonly<{ kind: "explore"; texts: PinTexts; options: SearchOptions }>;
+export type ExploreOrder = Readonly<{ kind: "explore"; pins: Pins; options: SearchOptions }>;
 
 /** What one thread has done so far. */
 export interface ExploreNews {
@@ -17,13 +18,13 @@ export interface ExploreNews {
   readonly isOver: boolean;
 }
 
-export async function startExploring({ texts, options }: ExploreOrder, thread: Thread<Harmful>): Promise<Search<ExploreNews>> {
-  const pins = await pinsOf(texts);
+export async function startExploring({ pins, options }: ExploreOrder, thread: Thread<Harmful>): Promise<Search<ExploreNews>> {
+  await loadUserCode(pins);
   const { onUnconfirmed, now } = thread;
-  const search = explaining("the search", () => new HarmSearch(pins, { ...options, onUnconfirmed }, now));
+  const search = asMisuse(() => new HarmSearch(pins, { ...options, onUnconfirmed }, now), "the search: ");
   return {
     step() {
-      const found = explaining("the search", () => search.step());
+      const found = asMisuse(() => search.step(), "the search: ");
       if (found !== null) thread.onFound(found);
     },
     news() {

@@ -1,8 +1,8 @@
+import { tellSupervisor } from "@bft/modules/supervised";
 import type { Budget } from "@bft/testing/runner/clock";
 import type { Start } from "@bft/testing/runner/loop";
 import { type Outcome, type RunOptions, run } from "@bft/testing/runner/threads";
 import { bundled } from "../command-line/bundled.js";
-import { tellSupervisor } from "../command-line/supervised.js";
 import { compileLess } from "../sim/engine.js";
 import { isAboutToStop } from "../sim/signalled.js";
 

@@ -58,7 +58,7 @@ export async function searchProtocol(order: SearchOrder): Promise<SearchResult> 
   const aloneMs = bound === null ? undefined : FOR_THE_BOUND * budget.ms;
   const options = { ...faults, seed, bound: bound ?? USUAL_BOUND, aloneMs, hasHelp: helpers.length > 0 };
   const ofHelpers = helpers.map((thread) => ({ ...faults, seed: seed + thread * SEEDS_APART, bound: null }));
-  const orders = [options, ...ofHelpers].map((each): ExploreOrder => ({ kind: "explore", texts, options: each }));
+  const orders = [options, ...ofHelpers].map((each): ExploreOrder => ({ kind: "explore", pins, options: each }));
   const unconfirmed: UnconfirmedRun[] = [];
   const { news, first, isStuck } = await runSearch(startExploring, orders, {
     budget,

@@ -1,7 +1,7 @@
 import { appendFileSync } from "node:fs";
+import { writingTo } from "@bft/cluster/base/errors";
 import { sum } from "@bft/core";
 import { type TestResult, ungraded } from "@bft/grader";
-import { writingTo } from "../command-line/output.js";
 import { csvText } from "../terminal/table.js";
 
 /** `unusable` says why the program could not be graded at all. */

@@ -1,7 +1,7 @@
 import { readSync } from "node:fs";
 import path from "node:path";
+import { writingTo } from "@bft/cluster/base/errors";
 import { openFile, sizeOfFile } from "@bft/modules";
-import { writingTo } from "../command-line/output.js";
 import { ignoreIfOwn, pathsIn, removeLogs, writeWhole } from "../test/folder.js";
 import { type Data, writeData } from "./data.js";
 

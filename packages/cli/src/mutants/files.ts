@@ -1,10 +1,9 @@
 import { accessSync, constants, mkdirSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
+import { CliError, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
 import { refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import { bundled } from "../command-line/bundled.js";
-import { writingTo } from "../command-line/output.js";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../test/folder.js";
 import { keptFilesIn, parseKept, readKept } from "../test/kept.js";
 import type { Report } from "./report.js";

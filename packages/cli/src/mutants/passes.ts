@@ -16,7 +16,7 @@ export interface Candidate {
 }
 
 /** What all searches have in common. */
-export interface Setting extends Pick<TrialOrder, "original" | "texts" | "options" | "known"> {
+export interface Setting extends Pick<TrialOrder, "original" | "pins" | "options" | "known"> {
   /** The runs of the user's kept findings. */
   readonly kept: readonly Plan[];
   readonly jobs: number;
@@ -97,14 +97,14 @@ export class Passes {
 
   /** @param repeat 0 for the first search of this candidate in this pass */
   async #try(job: Job, candidate: Candidate, ms: number, repeat: number): Promise<void> {
-    const { jobs, schedule, unit, options, original, texts, known } = this.#setting;
+    const { jobs, schedule, unit, options, original, pins, known } = this.#setting;
     const { copy, fate: before } = candidate;
     // The complete search would do the same in each job.
     const bound = repeat === 0 ? USUAL_BOUND : null;
     const order: TrialOrder = {
       original,
       copy,
-      texts,
+      pins,
       known,
       options: { ...options, bound, seed: seedFor(options.seed, `${copy?.id} ${this.number} ${repeat}`) },
       plans: this.#plans.slice(this.#plansTried.get(candidate)),

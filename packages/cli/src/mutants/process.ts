@@ -1,10 +1,10 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { timeSpan } from "@bft/cluster/base/text";
+import type { News } from "@bft/modules/supervised";
 import type { Plan } from "@bft/sim";
 import { stopwatch } from "@bft/testing/runner/clock";
 import { bundled } from "../command-line/bundled.js";
-import type { News } from "../command-line/supervised.js";
 import { GRACE_MS } from "../explore/running.js";
 import { type Fate, UNTESTED } from "./report.js";
 import type { Flaw, TrialNews, TrialOrder } from "./trial.js";

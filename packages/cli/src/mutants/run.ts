@@ -6,6 +6,7 @@ import type { Budget } from "@bft/testing/runner/clock";
 import type { Context } from "../command-line/command.js";
 import { type Shard, shardOf } from "../experiment/shard.js";
 import type { PinTexts } from "../sim/subject.js";
+import { pinsOf } from "../sim/subject.js";
 import { codeOf } from "../test/code.js";
 import { knownIn } from "../test/known.js";
 import { keptRunsIn, prepareResults, saveFlaw } from "./files.js";
@@ -58,7 +59,16 @@ export async function runMutants(order: MutantsOrder, { output, signals, version
   // Each shard searches the unchanged file, and must not repeat the runs of the others.
   const ownSeed = shard === null ? seed : seedFor(seed, `shard ${shard.index}`);
   const passes = new Passes(
-    { original, texts, options: { ...faults, seed: ownSeed, bound: null }, known, kept, jobs, schedule, unit },
+    {
+      original,
+      pins: await pinsOf(texts),
+      options: { ...faults, seed: ownSeed, bound: null },
+      known,
+      kept,
+      jobs,
+      schedule,
+      unit,
+    },
     stopped,
   );
   // All are built now, because the user might edit an imported file during the search.

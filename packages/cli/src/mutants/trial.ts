@@ -4,11 +4,10 @@ import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from 
 import { type Budget, stopwatch } from "@bft/testing/runner/clock";
 import { type Thread, UNFINISHED_STALL } from "@bft/testing/runner/loop";
 import { runSearch } from "../explore/running.js";
-import { type PinTexts, pinsOf } from "../sim/subject.js";
 import { type HuntNews, huntOf } from "../test/hunt.js";
 import { triedIn } from "../test/run.js";
 import { sightingOf } from "../test/sighting.js";
-import { allowBundle, allowService } from "../user-code/custom-code.js";
+import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
 import { Comparison } from "./comparison.js";
 import { faultlessPlans } from "./faultless.js";
 import { endingOf, type Failure, mightBeKnown, planToShare, sameFailureOf } from "./judge.js";
@@ -23,7 +22,7 @@ export interface TrialOrder {
   readonly original: Built;
   /** Null for the search of the unchanged file. */
   readonly copy: (Built & Pick<Mutant, "id" | "kind">) | null;
-  readonly texts: PinTexts;
+  readonly pins: Pins;
   readonly options: SearchOptions;
   readonly known: ReadonlySet<string>;
   /** The runs of kept findings, and those that have caught other copies, unless an earlier search has had them. */
@@ -92,12 +91,13 @@ export class Trial {
 
   /** @throws RangeError if the copy can't be loaded */
   async run(): Promise<void> {
-    const { original, copy, texts, options, plans, isFirst, compares, budget } = this.#order;
+    const { original, copy, options, plans, isFirst, compares, budget } = this.#order;
     const usedMs = stopwatch(budget.unit);
     const { name: protocol, bundle } = copy ?? original;
     allowBundle(protocol, bundle);
     allowBundle(original.name, original.bundle);
-    const pins = { ...(await pinsOf(texts)), protocol };
+    await loadUserCode(this.#order.pins);
+    const pins = { ...this.#order.pins, protocol };
     for (const plan of isFirst ? faultlessPlans(pins) : []) this.#simulate(plan, false);
     for (const plan of plans) {
       await allowService(plan.service);

@@ -1,6 +1,6 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { asMisuse, CliError, misuse } from "@bft/cluster/base/errors";
+import { asMisuse, CliError, misuse, writingTo } from "@bft/cluster/base/errors";
 import { isCustomModule, SERVICES } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
@@ -9,7 +9,6 @@ import { NO_COURSE, outlastsFaults, type Plan, type Story, type Transcript, unch
 import { isSlowToJudge, violationName, whyNoBoard } from "@bft/sim/board";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
-import { writingTo } from "../command-line/output.js";
 import { verdictLine } from "../sim/lines.js";
 import { hasLeftScript, replayed, type Stale, staleLine } from "../sim/outcome.js";
 import { storyFor } from "../sim/story.js";

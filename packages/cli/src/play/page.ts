@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
+import { CliError, misuse, reasonOf, writingTo } from "@bft/cluster/base/errors";
 import { verdictText } from "@bft/cluster/classic/words";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { capital, isCustomModule } from "@bft/core";
@@ -16,7 +16,6 @@ import type { Story } from "@bft/sim";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
 import { bundled } from "../command-line/bundled.js";
-import { writingTo } from "../command-line/output.js";
 
 const PAGE_FILE = bundled("play.html");
 const APP = '<div id="app">';

@@ -1,13 +1,11 @@
 import { setTimeout } from "node:timers/promises";
 import { CliError } from "@bft/cluster/base/errors";
 import { SETTLE_MS } from "@bft/cluster/check/check";
-import { checkClients } from "@bft/cluster/check/history";
-import { judgeTrace } from "@bft/cluster/check/trace";
-import { type Cluster, clustersIn } from "@bft/cluster/folder/cluster";
+import { judgeWholeRun } from "@bft/cluster/check/whole-run";
 import { makeFault } from "@bft/cluster/running/make-fault";
-import { type MachineStatus, sum, type TraceEvent } from "@bft/core";
+import { type MachineStatus, sum } from "@bft/core";
 import { ClusterError } from "@bft/modules";
-import { ClusterTrace, type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
+import { type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Answer, Stage } from "@bft/sim/scenario";
 import { withOtherMembers } from "../members/change.js";
 import { running } from "../running/running.js";
@@ -93,13 +91,8 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
       await setTimeout(SETTLE_MS);
       const operations = answers.flatMap((answer) => answer?.results ?? []).length;
       const cost = { messages: sum(processes.values(), ({ messagesOut }) => messagesOut), operations };
-      const parts = (await clustersIn(cluster)).toReversed().map((each) => judgeTraces(each, until));
-      const found = parts.map(({ linearizable }) => linearizable);
-      const isUnknown = found.includes(null) && !found.includes(false);
       return {
-        violations: parts.flatMap(({ violations }) => violations),
-        events: parts.flatMap(({ events }) => events),
-        linearizable: isUnknown ? null : !found.includes(false),
+        ...(await judgeWholeRun(cluster, until)),
         cost,
         lies: sum(processes.values(), ({ liesTold }) => liesTold),
       };
@@ -112,19 +105,4 @@ export function realStage({ cluster: first, close }: TemporaryCluster, keep: boo
 
 function isRefusal(error: unknown): error is Error {
   return (error instanceof ClusterError || error instanceof CliError) && ["refused", "not-now", "no-moment"].includes(error.code);
-}
-
-/** `until` is a time from `traceNow`. */
-function judgeTraces(cluster: Cluster, until: number) {
-  const events: TraceEvent[] = [];
-  const read = (kind: "all" | "judged") => new ClusterTrace(cluster.dir, cluster.config, until, { kind });
-  const latest = judgeTrace(read("all"), cluster.config, (event) => events.push(event));
-  // Under load, the older parts of a trace are packed. They are of no use for a chart, but can show a violation.
-  const { trace, violations, history, order } = latest.trace.isWhole()
-    ? latest
-    : judgeTrace(read("judged"), cluster.config, () => undefined);
-  const { verdict, name, why, replicas, seq } = checkClients(cluster, trace, history, order);
-  const at = events.at(-1)?.at ?? 0;
-  if (verdict === "violated") violations.push({ checker: name, at, what: why ?? "", replicas, seq });
-  return { violations, linearizable: verdict === "unknown" ? null : verdict === "holds", events };
 }

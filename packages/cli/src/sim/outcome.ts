@@ -1,7 +1,7 @@
+import { asMisuse } from "@bft/cluster/base/errors";
 import { printable } from "@bft/cluster/base/text";
 import { replayOf, type SimulationReport, type Transcript, uncheckedIn } from "@bft/sim";
 import { type Line, span } from "../terminal/line.js";
-import { explaining } from "./subject.js";
 
 /** The line of its file from which a script no longer applies. */
 export type Stale = Readonly<{ line: number; reason: string }>;
@@ -19,7 +19,7 @@ export const STALE_HINT = "a repair can end like this, but so can a change that 
 
 /** @param scriptLines the line in the file of each action, and of the end of faults */
 export function replayed(file: string, transcript: Transcript, scriptLines: readonly number[]): Replayed {
-  const { report, misfit, adapted, ignored } = explaining(file, () => replayOf(transcript));
+  const { report, misfit, adapted, ignored } = asMisuse(() => replayOf(transcript), `${file}: `);
   return {
     report,
     stale: misfit && { line: scriptLines[misfit.action] ?? 0, reason: misfit.reason },

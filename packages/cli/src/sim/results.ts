@@ -1,7 +1,8 @@
 import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
+import { writingTo } from "@bft/cluster/base/errors";
 import { isPresent, linkAt, unfinishedFor } from "@bft/modules";
-import { saveFile, writingTo } from "../command-line/output.js";
+import { saveFile } from "../command-line/output.js";
 
 /** A new folder for the results of one run. The link `latest` points to the newest folder. */
 export class ResultsFolder {

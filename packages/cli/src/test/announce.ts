@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { CliError, reasonOf, refuseIfUnrunnable } from "@bft/cluster/base/errors";
+import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/cluster/base/errors";
 import { fileFlag } from "../command-line/flags.js";
-import { type Output, outputWidth, saveFile, writingTo } from "../command-line/output.js";
+import { type Output, outputWidth, saveFile } from "../command-line/output.js";
 import { lineText } from "../terminal/line.js";
 import { junitOf, junitOfError } from "./junit.js";
 import { verdictLines } from "./lines.js";

@@ -1,11 +1,11 @@
 import path from "node:path";
 import { listed, truthy, without } from "@bft/core";
 import { replicasFor } from "@bft/core/classics";
+import { withinBudget } from "@bft/modules/supervised";
 import { seedFor } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
 import type { Plan } from "@bft/sim";
 import type { Context } from "../command-line/command.js";
-import { withinBudget } from "../command-line/supervised.js";
 import { checkedPromises, notTestedOf, tooFewText, untestedText } from "../explore/classic-lines.js";
 import type { ClassicOrder } from "../explore/classic-order.js";
 import { type ClassicSearched, effortOfClassic, huntClassic, UNCONFIRMED_ATTACK } from "../explore/classic-search.js";

@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { writingTo } from "@bft/cluster/base/errors";
 import { beginsLike, decodeText, isPresent, namesIn, orNull, unfinishedFor } from "@bft/modules";
-import { writingTo } from "../command-line/output.js";
 import type { UnconfirmedFile } from "../explore/unconfirmed.js";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {

@@ -1,9 +1,9 @@
+import { asMisuse } from "@bft/cluster/base/errors";
 import { harmOf } from "@bft/observe";
 import { Campaign, type Finding, type Route, type SearchOptions, type Survey } from "@bft/search";
 import type { Pins, Plan } from "@bft/sim";
 import type { Search, Thread } from "@bft/testing/runner/loop";
-import { explaining, type PinTexts, pinsOf } from "../sim/subject.js";
-import { unusedIn } from "../user-code/custom-code.js";
+import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
 import type { Unused } from "../user-code/simulated-module.js";
 import { type Sighting, sightingOf } from "./sighting.js";
 
@@ -11,13 +11,14 @@ import { type Sighting, sightingOf } from "./sighting.js";
 export type StaleFinding = Readonly<{ plan: Plan; route: Route | undefined }>;
 
 /** What one thread of `bft test` is told. */
-export type HuntOrder = Readonly<{ kind: "test"; texts: PinTexts; options: SearchOptions; stale: readonly StaleFinding[] }>;
+export type HuntOrder = Readonly<{ kind: "test"; pins: Pins; options: SearchOptions; stale: readonly StaleFinding[] }>;
 
 /** What one thread has done so far. */
 export type HuntNews = Readonly<{ survey: Survey; unused: Unused | null; skipped: number }>;
 
-export async function startHunt({ texts, options, stale }: HuntOrder, thread: Thread<Sighting>): Promise<Search<HuntNews>> {
-  return huntOf(await pinsOf(texts), options, stale, { ...thread, onFound: (finding) => thread.onFound(sightingOf(finding)) });
+export async function startHunt({ pins, options, stale }: HuntOrder, thread: Thread<Sighting>): Promise<Search<HuntNews>> {
+  await loadUserCode(pins);
+  return huntOf(pins, options, stale, { ...thread, onFound: (finding) => thread.onFound(sightingOf(finding)) });
 }
 
 /** The search of `bft test`, which goes on after each finding. */
@@ -29,14 +30,14 @@ export function huntOf(
 ): Search<HuntNews> {
   const all = { ...options, leads: stale.flatMap(({ route }) => route ?? []), onUnconfirmed: thread.onUnconfirmed };
   const plans = stale.map(({ plan }) => plan);
-  const campaign = explaining("the search", () => new Campaign(pins, all, plans, thread.now));
+  const campaign = asMisuse(() => new Campaign(pins, all, plans, thread.now), "the search: ");
   let hasFoundStall = false;
   function onFinding(finding: Finding): void {
     hasFoundStall ||= harmOf(finding.violation.checker) === "stall";
     thread.onFound(finding);
   }
   return {
-    step: () => explaining("the search", () => campaign.step(onFinding)),
+    step: () => asMisuse(() => campaign.step(onFinding), "the search: "),
     news: () => ({ survey: campaign.survey, unused: unusedIn(pins.protocol), skipped: campaign.repeats.skipped }),
     stalling: () => (hasFoundStall ? [] : campaign.stalling),
   };

@@ -1,13 +1,13 @@
 import path from "node:path";
 import { range, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { withinBudget } from "@bft/modules/supervised";
 import { FREEDOMS, merged, planFor, type SearchOptions, SLOW_RUNS, type Survey, seedFor } from "@bft/search";
-import type { Plan } from "@bft/sim";
+import type { Pins, Plan } from "@bft/sim";
 import { budgetFields, drawSeed } from "@bft/testing/report/matching";
 import type { Budget } from "@bft/testing/runner/clock";
 import type { Outcome } from "@bft/testing/runner/threads";
 import type { Context } from "../command-line/command.js";
-import { withinBudget } from "../command-line/supervised.js";
 import type { Shard } from "../experiment/shard.js";
 import { usedText } from "../explore/budget.js";
 import { effortOf, wholeRunsIn } from "../explore/effort.js";
@@ -79,7 +79,9 @@ export async function runTest(order: TestOrder, context: Context, onFinding?: (r
       });
       tellFindings();
       if (budget.ms === 0 || stopped()) return null;
-      return withinBudget(budget.ms + GRACE_MS, () => search({ ...order, seed }, findings, { line, stopped, tellFindings }));
+      return withinBudget(budget.ms + GRACE_MS, () =>
+        search({ ...order, seed, pins }, findings, { line, stopped, tellFindings }),
+      );
     });
     const isInterrupted = stopped();
     const shrinkingMs = Math.min(SHRINKING.share * budget.ms, SHRINKING.msMax);
@@ -151,12 +153,12 @@ export function relativeTo(folder: string, { stretches, ...rest }: Unused): Unus
 
 type Audience = Readonly<{ line: ProgressLine; stopped: () => boolean; tellFindings: () => void }>;
 
-function search(order: TestOrder & { seed: number }, findings: Findings, { line, stopped, tellFindings }: Audience) {
-  const { texts, faults, budget, jobs, seed, known } = order;
+function search(order: TestOrder & { seed: number; pins: Pins }, findings: Findings, { line, stopped, tellFindings }: Audience) {
+  const { pins, faults, budget, jobs, seed, known } = order;
   const shard = order.shard?.index ?? 1;
   const orderFor = (thread: number): HuntOrder => ({
     kind: "test",
-    texts,
+    pins,
     stale: findings.stale,
     // The complete search would do the same everywhere.
     options: { ...faults, seed: seedFor(seed, `${shard} ${thread}`), bound: shard === 1 && thread === 0 ? USUAL_BOUND : null },

@@ -1,10 +1,9 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError, writingTo } from "@bft/cluster/base/errors";
 import { groupBy, listed, truthy, without } from "@bft/core";
 import { isPresent, namesIn, orNull, readJson, refuseUnlessOwn } from "@bft/modules";
 import type { GenericSchema } from "valibot";
-import { writingTo } from "../command-line/output.js";
 import type { Shard } from "../experiment/shard.js";
 import { fileBeside } from "../sim/places.js";
 import { codeToCompare } from "./code.js";

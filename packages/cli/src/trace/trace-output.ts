@@ -1,12 +1,13 @@
 import { writeFileSync } from "node:fs";
 import { extname } from "node:path";
+import { writingTo } from "@bft/cluster/base/errors";
 import type { Chart } from "@bft/observe/chart";
 import { mergedHeaderLine } from "@bft/replica";
 import { chartMermaid } from "../chart/mermaid.js";
 import { chartSvg } from "../chart/svg.js";
 import { chartLines } from "../chart/text.js";
 import type { TraceSource } from "../chart/trace.js";
-import { LineWriter, type Output, outputWidth, writeRows, writingTo } from "../command-line/output.js";
+import { LineWriter, type Output, outputWidth, writeRows } from "../command-line/output.js";
 import { pngOf } from "../picture/png.js";
 import { chartPage } from "../play/page.js";
 import { lineText, span } from "../terminal/line.js";

@@ -1,19 +1,19 @@
 import { existsSync } from "node:fs";
-import { isMainThread } from "node:worker_threads";
 import { asMisuse, misuse } from "@bft/cluster/base/errors";
 import { adviceAbout, getOrCreate, isCustomModule, warningAbout } from "@bft/core";
 import { BUILT_IN_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
 import { Programs } from "@bft/grader";
 import { lieOf, readLiesWith } from "@bft/lies";
 import type { Bundle } from "@bft/modules";
+import { tellSupervisor } from "@bft/modules/supervised";
 import { openUserService } from "@bft/replica";
+import type { Pins } from "@bft/sim";
 import { addService, type Crash, type Tracer } from "@bft/sim";
 import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { bundled } from "../command-line/bundled.js";
-import { tellSupervisor } from "../command-line/supervised.js";
 import { inspectedService } from "./differences.js";
 import { commandFor, directCommand } from "./program-command.js";
-import { openReports, warn } from "./reports.js";
+import { noteOnce, openReports, warn } from "./reports.js";
 import { SimulatedModule, type Unused } from "./simulated-module.js";
 
 const modules = new Map<string, SimulatedModule>();
@@ -33,7 +33,7 @@ export function allowCustomModules(): void {
     const module = read(name);
     const declared = module.declared as CustomProtocol;
     const warning = warningAbout(name, declared);
-    if (warning !== null && isMainThread) process.stderr.write(`${warning}\n`);
+    if (warning !== null) noteOnce(warning);
     return module.protocol();
   });
   readLiesWith((name) => lieOf(read(name).lie(), name));
@@ -98,6 +98,13 @@ export function renewPrograms(): void {
 
 export function listenToPrograms(onPrint: Programs["onPrint"]): void {
   if (programs !== null) programs.onPrint = onPrint;
+}
+
+/** Makes the protocol and the service of these options known to the simulator in this thread. */
+export async function loadUserCode({ service, protocol }: Pick<Pins, "service" | "protocol">): Promise<void> {
+  allowCustomModules();
+  await allowService(service);
+  allowProgram(protocol);
 }
 
 /** If `name` is a program, registers it as a protocol for the simulator in this thread. */

@@ -13,6 +13,21 @@ const WARNINGS_MAX = 10;
 const warned = new Set<string>();
 let channel: BroadcastChannel | null = null;
 
+/** Gets each line for the user. Null means that the command is about to end with an error. */
+type LineListener = (line: string | null) => void;
+
+let listener: LineListener = () => undefined;
+
+/** Only the main thread needs a listener, because the other threads pass their warnings on to it. */
+export function listenToUserCode(onLine: LineListener): void {
+  listener = onLine;
+}
+
+/** Passes on a whole line, unless this is a worker. Each thread loads the same modules, and would say the same. */
+export function noteOnce(line: string): void {
+  if (isMainThread) listener(line);
+}
+
 /** The main thread must call this before it starts threads that run users' code. */
 export function openReports(): BroadcastChannel {
   if (channel !== null) return channel;
@@ -23,11 +38,11 @@ export function openReports(): BroadcastChannel {
 }
 
 function show(report: Report): void {
-  const clearLine = process.stderr.isTTY ? "\r\u001b[K" : "";
-  process.stderr.write(clearLine);
-  // main.ts prints the error, and ends the process.
-  if ("failure" in report) process.emit("uncaughtException", new CliError("module-failed", report.failure, 2));
-  else if (isNew(report.warning)) process.stderr.write(`warning: ${report.warning}\n`);
+  if ("failure" in report) {
+    listener(null);
+    // The command line prints the error, and ends the process.
+    process.emit("uncaughtException", new CliError("module-failed", report.failure, 2));
+  } else if (isNew(report.warning)) listener(`warning: ${report.warning}`);
 }
 
 function isNew(warning: string): boolean {
@@ -36,7 +51,7 @@ function isNew(warning: string): boolean {
   return true;
 }
 
-/** Prints the warning once, however many threads find it. */
+/** Reports the warning once, however many threads find it. */
 export function warn(warning: string): void {
   if (isMainThread) show({ warning });
   else if (isNew(warning)) openReports().postMessage({ warning } satisfies Report);

@@ -13,9 +13,9 @@ import {
   Roots,
   UserModule,
 } from "@bft/modules";
+import { tellSupervisor } from "@bft/modules/supervised";
 import type { HasVariables, Interruptible } from "@bft/search";
 import type { Crash } from "@bft/sim";
-import { tellSupervisor } from "../command-line/supervised.js";
 import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
 import { inspectable, type Outside, startWithRoots } from "./inspectable.js";

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from "node:v8";
 import { distinct } from "@bft/core";
 import type { Roots } from "@bft/modules";
-import { tellSupervisor } from "../command-line/supervised.js";
+import { tellSupervisor } from "@bft/modules/supervised";
 import { abandon } from "./reports.js";
 
 /** A rule usually takes microseconds. */

@@ -53,3 +53,11 @@ export function asMisuse<T>(act: () => T, about = "", code = "misuse"): T {
     throw error instanceof RangeError ? new CliError(code, about + error.message, 2) : error;
   }
 }
+
+export function writingTo<T>(where: string, flag: string, act: () => T): T {
+  try {
+    return act();
+  } catch (error) {
+    throw new CliError("not-written", `${where} cannot be written: ${whyUnwritable(error)}; choose another place with ${flag}`);
+  }
+}

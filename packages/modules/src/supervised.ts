@@ -2,7 +2,7 @@ import { writeSync } from "node:fs";
 import { Writable } from "node:stream";
 import { isatty, WriteStream } from "node:tty";
 
-/** What a command tells its supervisor (supervisor.ts). */
+/** What a command tells its supervisor (cli/src/command-line/supervisor.ts). */
 export type News =
   | { readonly kind: "runs"; readonly name: string }
   /** Null when the search has ended. */
