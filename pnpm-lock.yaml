@@ -86,12 +86,6 @@ importers:
       '@alcalzone/ansi-tokenize':
         specifier: 0.3.2
         version: 0.3.2
-      '@babel/parser':
-        specifier: 7.29.21
-        version: 7.29.21
-      '@babel/types':
-        specifier: 7.29.20
-        version: 7.29.20
       '@bft/cluster':
         specifier: workspace:*
         version: link:../cluster

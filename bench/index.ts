@@ -6,7 +6,7 @@ import { setTimeout } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { isCustomModule, sum, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { allowCustomModules } from "../packages/cli/src/user-code/custom-code.js";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { inProject } from "../test/support/project.js";
 import { page } from "./page.js";
 import { type Section, sectionText } from "./report.js";

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CLASSIC_NAMES } from "@bft/core/classics";
+import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
-import { MISTAKES } from "../../packages/cli/src/flaws/mistakes.js";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 

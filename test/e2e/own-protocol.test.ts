@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
-import { allowCustomModules } from "../../packages/cli/src/user-code/custom-code.js";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 

@@ -1,7 +1,7 @@
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { idOf } from "@bft/testing/folder/known";
 import { expect } from "chai";
-import { idOf } from "../../packages/cli/src/test/known.js";
 import { Checkout, singleReplica, tendermintWith } from "../support/checkout.js";
 import { finished, Lab } from "../support/lab.js";
 

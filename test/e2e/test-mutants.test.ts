@@ -3,10 +3,10 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Readable } from "node:stream";
+import type { Mutant } from "@bft/testing/mutants/mutant";
+import type { Verdict } from "@bft/testing/mutants/verdict";
 import { Ajv } from "ajv";
 import { expect } from "chai";
-import type { Mutant } from "../../packages/cli/src/mutants/mutant.js";
-import type { Verdict } from "../../packages/cli/src/mutants/verdict.js";
 import { finished, Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 

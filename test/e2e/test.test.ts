@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import type { Verdict } from "@bft/testing/report/verdict";
 import { expect } from "chai";
-import type { Verdict } from "../../packages/cli/src/test/verdict.js";
 import { finished, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 

@@ -1,6 +1,6 @@
+import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import fc from "fast-check";
-import { templateOf } from "../../packages/cli/src/flaws/mistakes.js";
 import { loaded, verdictOf } from "./classics/bench.js";
 import { HIDING_PLACES, type HidingPlace, hiding, TIMINGS } from "./classics/hiding-places.js";
 

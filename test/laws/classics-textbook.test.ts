@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
-import { templateOf } from "../../packages/cli/src/flaws/mistakes.js";
 import { Lab } from "../support/lab.js";
 import { inProject } from "../support/project.js";
 

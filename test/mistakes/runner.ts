@@ -2,8 +2,8 @@ import { createHash } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import path from "node:path";
 import { type Program, ProgramError } from "@bft/sim/program";
+import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { transformSync } from "esbuild";
-import { commandFor, directCommand } from "../../packages/cli/src/user-code/program-command.js";
 import type { Programs } from "../../packages/grader/src/programs.js";
 import { inProject } from "../support/project.js";
 

@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 import { parentPort } from "node:worker_threads";
 import { measure } from "@bft/sim/perf";
+import { allowCustomModules, allowService } from "@bft/testing/user-code/custom-code";
 import { workloadOf } from "./bench/workload.js";
 import type { Measured, Task } from "./experiment/pool.js";
-import { allowCustomModules, allowService } from "./user-code/custom-code.js";
 
 /** A worker thread of `bft experiment`. */
 allowCustomModules();

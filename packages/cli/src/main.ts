@@ -1,5 +1,5 @@
+import { listenToUserCode } from "@bft/testing/user-code/warnings";
 import { runCommandLine } from "./command-line/command-line.js";
-import { listenToUserCode } from "./user-code/reports.js";
 
 listenToUserCode((line) => {
   // A line of progress might be in the way.

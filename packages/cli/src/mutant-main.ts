@@ -1,9 +1,9 @@
 import { on } from "node:events";
 import { CliError, reasonOf } from "@bft/cluster/base/errors";
 import { acceptSupervisor } from "@bft/modules/supervised";
-import type { Fate } from "./mutants/report.js";
-import { Trial, type TrialNews, type TrialOrder } from "./mutants/trial.js";
-import { compileLess } from "./sim/engine.js";
+import { compileLess } from "@bft/testing/base/compiler";
+import type { Fate } from "@bft/testing/mutants/report";
+import { Trial, type TrialNews, type TrialOrder } from "@bft/testing/mutants/trial";
 
 /** A process of `bft test --mutants`. It searches one copy after the other, until the command ends it. */
 acceptSupervisor();

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { type AttackOptions, attackOf, measureSlowdown } from "@bft/sim";
-import { allowCustomModules } from "./user-code/custom-code.js";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 
 /** A worker thread of `bft sim slowdown`. */
 allowCustomModules();

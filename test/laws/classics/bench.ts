@@ -6,7 +6,7 @@ import { type Classic, isMisuse, promisesOf } from "@bft/core/classics";
 import { addClassic, classicNamed } from "@bft/core/protocols";
 import { type ClassicCrash, type ClassicFinding, type ClassicOptions, ClassicSearch } from "@bft/search/classics";
 import { parseTranscript, planOfAttack, replayOf, writeTranscript } from "@bft/sim";
-import { SimulatedModule } from "../../../packages/cli/src/user-code/simulated-module.js";
+import { SimulatedModule } from "@bft/testing/user-code/simulated-module";
 
 /** A finding or a crash. */
 export type Found = ClassicFinding | ClassicCrash;

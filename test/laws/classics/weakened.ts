@@ -1,4 +1,4 @@
-import { MISTAKES, templateOf } from "../../../packages/cli/src/flaws/mistakes.js";
+import { MISTAKES, templateOf } from "@bft/testing/mutants/usual-mistakes";
 
 const EDITS: readonly (readonly [RegExp, string])[] = [
   [/ > /g, " >= "],

@@ -1,6 +1,6 @@
 import { groupBy } from "@bft/core";
 import type { Random } from "@bft/lies";
-import { isFunction, nameIn, rangeOf, Syntax } from "../../../packages/cli/src/mutants/changes/syntax.js";
+import { isFunction, nameIn, rangeOf, Syntax } from "@bft/testing/mutants/changes/syntax";
 
 type Node = Syntax["nodes"][number];
 

@@ -1,6 +1,8 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { isCustomModule } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
+import { serviceToReplicate } from "@bft/testing/user-code/differences";
 import { compareCommands } from "../bench/compare.js";
 import { parsePlannedFault } from "../bench/faults.js";
 import { benchPlot, plotFormatOf } from "../bench/plot.js";
@@ -27,8 +29,6 @@ import { COLUMN_MM } from "../picture/size.js";
 import { plotFile } from "../picture/vega.js";
 import { startTemporaryCluster } from "../running/temporary-cluster.js";
 import { noteUnauthenticated, refuseIdleCrypto } from "../status/unauthenticated.js";
-import { serviceToReplicate } from "../up/custom-service.js";
-import { loadOwnProtocol } from "../user-code/custom-code.js";
 
 function withFresh<Flag extends { summary?: string }>(flag: Flag): Flag {
   return { ...flag, summary: `with --fresh: ${flag.summary}`, dependsOn: ["fresh"] };

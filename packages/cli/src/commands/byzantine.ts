@@ -10,6 +10,7 @@ import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { dirFlag, shellWord } from "@bft/modules";
 import { clusterExists } from "@bft/replica";
 import { UNFIT } from "@bft/sim/program";
+import { allowCustomModules, allowProgram } from "@bft/testing/user-code/custom-code";
 import { folderCommand } from "../command-line/command.js";
 import { numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { outputWidth } from "../command-line/output.js";
@@ -32,7 +33,6 @@ import { replicasIn } from "../faults/roles.js";
 import { running } from "../running/running.js";
 import { explaining } from "../sim/subject.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
-import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
 
 export default folderCommand({
   summary: "turn replicas or a client into liars",

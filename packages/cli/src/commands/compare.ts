@@ -1,12 +1,12 @@
 import { titleOf } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
+import { isProgram } from "@bft/testing/user-code/custom-code";
 import { command } from "../command-line/command.js";
 import { switchFlag, textFlag } from "../command-line/flags.js";
 import { EXIT_CODES, interrupted, playFlags, playScenario, requestFor, scenarioArg } from "../scenario/command.js";
 import { compareJson, compareLines, shortCompareLines } from "../scenario/compare-lines.js";
 import { entryLines, introLines, premiseLines, scenarioExitCode, stageLines } from "../scenario/lines.js";
 import type { Line } from "../terminal/line.js";
-import { isProgram } from "../user-code/custom-code.js";
 
 export default command({
   summary: "run a scenario on PBFT, Multi-Paxos and Raft, and compare the results",

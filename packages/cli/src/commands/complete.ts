@@ -2,12 +2,12 @@ import { misuse } from "@bft/cluster/base/errors";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { loadCluster } from "@bft/replica";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import type { Command } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import { optionalArg } from "../command-line/flags.js";
 import { writeRows } from "../command-line/output.js";
 import { questionScenarios, shippedScenarios } from "../scenario/load.js";
-import { allowCustomModules } from "../user-code/custom-code.js";
 
 /** `bft complete -- <words>` prints one completion per line: the word, a tab and its meaning. */
 const SCRIPTS: Readonly<Record<string, string>> = {

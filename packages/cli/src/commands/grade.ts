@@ -1,11 +1,11 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { STAGES, STARTERS } from "@bft/grader";
+import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { command } from "../command-line/command.js";
 import { choiceFlag, durationFlag, fileFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { reportToClassroom } from "../grade/reports.js";
 import { courseRules, courseRuleText } from "../grade/rules.js";
 import { runGrade, type Subject } from "../grade/run.js";
-import { commandFor, directCommand } from "../user-code/program-command.js";
 
 const LANGUAGES = Object.keys(STARTERS) as readonly (keyof typeof STARTERS)[];
 

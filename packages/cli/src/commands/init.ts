@@ -4,6 +4,7 @@ import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup } from "@bft/replica";
+import { serviceToReplicate, warnOfDifferences } from "@bft/testing/user-code/differences";
 import { Flags } from "@oclif/core";
 import { command } from "../command-line/command.js";
 import {
@@ -19,8 +20,6 @@ import {
 import { MAIN_FILES, TOOLS, writeDeployment } from "../init/deployment.js";
 import { hostsOf, startCommands } from "../init/hosts.js";
 import { span } from "../terminal/line.js";
-import { serviceToReplicate } from "../up/custom-service.js";
-import { warnOfDifferences } from "../user-code/differences.js";
 
 export default command({
   summary: "create a cluster whose replicas run on several machines",

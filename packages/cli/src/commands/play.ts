@@ -7,6 +7,7 @@ import { misuse, writingTo } from "@bft/cluster/base/errors";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { refuseUnlessOwn } from "@bft/modules";
 import { TRAITOR_CHAPTER } from "@bft/play";
+import { allowCustomModules, allowProgram } from "@bft/testing/user-code/custom-code";
 import { folderCommand } from "../command-line/command.js";
 import { fileFlag, numberFlag, optionalArg, portFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
@@ -16,7 +17,6 @@ import { boardFor, type Playable, WORKS_OFFLINE } from "../play/board.js";
 import { startLiveServer } from "../play/live-server.js";
 import { labPage } from "../play/page.js";
 import { span } from "../terminal/line.js";
-import { allowCustomModules, allowProgram } from "../user-code/custom-code.js";
 
 const USUAL_FILE = "bft-play.html";
 const OWN_PAGE = /^<!doctype html>.*<title>bft play\b/s;

@@ -3,6 +3,7 @@ import { collectFiles } from "@bft/cluster/folder/collect";
 import { isCustomModule } from "@bft/core";
 import { classicNamed, isProtocol } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
+import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";
 import { folderCommand } from "../command-line/command.js";
@@ -20,7 +21,6 @@ import { unknownExtension } from "../picture/extension.js";
 import { PAGE_MM } from "../picture/size.js";
 import { refuseInstancesIn, traceInstances } from "../trace/classic.js";
 import { CHART_FORMATS, formatOf, reportWritten, writeChart, writeEvents } from "../trace/trace-output.js";
-import { loadOwnProtocol } from "../user-code/custom-code.js";
 
 export default folderCommand({
   summary: "show who sent what to whom, as a message sequence chart",

@@ -22,13 +22,13 @@ import {
   sizesOf,
   timeoutsFor,
 } from "@bft/sim/perf";
+import { serviceToReplicate } from "@bft/testing/user-code/differences";
 import { type Answered, closedLoop, type LoadOptions, openLoop, submitTo, withClients } from "../bench/load.js";
 import { workloadOf } from "../bench/workload.js";
 import type { Output } from "../command-line/output.js";
 import { whenPossible } from "../faults/when-possible.js";
 import { running } from "../running/running.js";
 import { startTemporaryCluster } from "../running/temporary-cluster.js";
-import { serviceToReplicate } from "../up/custom-service.js";
 import type { Store } from "./store.js";
 
 const REPLICAS_MAX = 31;

@@ -1,10 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
+import type { Shard } from "@bft/testing/base/shard";
+import { SHARDS_MAX } from "@bft/testing/base/shard";
 import { Flags } from "@oclif/core";
-
-/** `index` counts from 1. */
-export type Shard = Readonly<{ index: number; of: number }>;
-
-export const SHARDS_MAX = 100_000;
 
 export const shardFlag = Flags.custom<Shard>({
   summary: "do only one share of the work, such as the third of forty",
@@ -17,11 +14,6 @@ export const shardFlag = Flags.custom<Shard>({
     return { index, of };
   },
 });
-
-/** Deals out the items in turn, so that each shard gets some of the slow items. */
-export function shardOf<T>(items: readonly T[], shard: Shard | null): readonly T[] {
-  return shard === null ? items : items.filter((_, place) => place % shard.of === shard.index - 1);
-}
 
 /** A shard of `bft sim run` gets consecutive seeds, because the search for bugs learns from earlier seeds. */
 export function rangeOf({ from, seeds }: { readonly from: number; readonly seeds: number }, shard: Shard | null) {

@@ -17,9 +17,9 @@ import {
   settingOf,
   visitRuns,
 } from "@bft/sim/perf";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { FILE_BYTES_MAX, invalidFile, type Report, reported } from "../scenario/load.js";
 import { explaining } from "../sim/subject.js";
-import { allowCustomModules } from "../user-code/custom-code.js";
 import type { Measured } from "./pool.js";
 import type { Row } from "./summary.js";
 

@@ -1,10 +1,8 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { timeSpan } from "@bft/cluster/base/text";
 import { usableCores } from "@bft/replica";
+import { MS_PER_UNIT } from "@bft/testing/runner/budget-text";
 import { type Budget, clockBudget } from "@bft/testing/runner/clock";
 import { numberFlag } from "../command-line/flags.js";
-
-const MS_PER_UNIT = 1_000;
 
 export const workFlag = numberFlag(
   "instead of --budget: search for so many units of work, each roughly a second of one core; with one job, a --seed then gives the same findings on every machine",
@@ -25,18 +23,4 @@ export function budgetIn({ budget, work }: Flags): Budget | null {
 /** A budget of work is meant to give the same result on a machine with more cores. */
 export function jobsIn({ jobs, work }: Flags): number {
   return jobs ?? (work === undefined ? usableCores() : 1);
-}
-
-/** The flag that gives a search more time. */
-export function flagOf(unit: Budget["unit"] | undefined): string {
-  return unit === "work" ? "--work" : "--budget";
-}
-
-export function budgetText({ unit, ms }: Budget): string {
-  const units = Math.floor(ms / MS_PER_UNIT);
-  return unit === "work" ? `${units} unit${units === 1 ? "" : "s"} of work` : timeSpan(ms);
-}
-
-export function usedText(usedMs: number, budget: Budget): string {
-  return `${budget.unit === "work" ? Math.floor(usedMs / MS_PER_UNIT) : timeSpan(usedMs)} of ${budgetText(budget)}`;
 }

@@ -4,12 +4,12 @@ import { type Classic, promisesOf, replicasFor } from "@bft/core/classics";
 import type { Finding } from "@bft/search";
 import { type Coverage, coverageSentences, gapsOf } from "@bft/search/classics";
 import { simulate } from "@bft/sim";
+import { shortfallOf, TOO_SHORT } from "@bft/testing/report/effort";
 import { pitfallLines } from "../terminal/instance.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { runLines } from "../terminal/rounds.js";
 import type { ClassicOrder } from "./classic-order.js";
 import { type ClassicSearched, effortOfClassic, UNCONFIRMED_ATTACK } from "./classic-search.js";
-import { shortfallOf, TOO_SHORT } from "./effort.js";
 
 /** The broken promise, and the picture of its run in the simulator. */
 export function attackLines(

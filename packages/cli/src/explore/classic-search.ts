@@ -5,12 +5,12 @@ import { withinBudget } from "@bft/modules/supervised";
 import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
 import { countWork, planOfAttack, simulate } from "@bft/sim";
+import type { Effort } from "@bft/testing/report/effort";
 import type { Budget } from "@bft/testing/runner/clock";
 import type { Search, UnconfirmedRun } from "@bft/testing/runner/loop";
+import { deadlineFor, runSearch } from "@bft/testing/runner/search";
 import { ProgressLine } from "../sim/lines.js";
 import type { ClassicOrder } from "./classic-order.js";
-import type { Effort } from "./effort.js";
-import { deadlineFor, runSearch } from "./running.js";
 
 /** How long to search, and who follows. */
 export interface ClassicHunt {

@@ -1,7 +1,8 @@
 import { shellWord } from "@bft/modules";
 import type { Finding } from "@bft/search";
-import { keptTranscript, writeTranscript } from "@bft/sim";
+import { processorMs } from "@bft/testing/base/cpu-time";
 import type { Budget } from "@bft/testing/runner/clock";
+import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
 import { ResultsFolder } from "../sim/results.js";
@@ -9,7 +10,6 @@ import { attackLines, nothingFoundLines, tooFewText, untestedText } from "./clas
 import type { ClassicOrder } from "./classic-order.js";
 import { type ClassicHunt, type ClassicSearched, huntClassic } from "./classic-search.js";
 import { nextSteps } from "./lines.js";
-import { processorMs } from "./processor-time.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "./unconfirmed.js";
 
 /** A search that has ended at its first finding. */
@@ -32,10 +32,6 @@ export async function firstAttack(order: ClassicOrder, hunt: Omit<ClassicHunt, "
     elapsedMs: Math.round(performance.now() - began.atMs),
     processorMs: Math.round(processorMs() - began.processorMs),
   };
-}
-
-export function transcriptOf({ plan, violation }: Finding): string {
-  return writeTranscript(keptTranscript(violation.what, plan, violation));
 }
 
 /** The fields in JSON. */

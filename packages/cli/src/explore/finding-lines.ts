@@ -1,11 +1,11 @@
 import { classicNamed } from "@bft/core/protocols";
 import type { Finding } from "@bft/search";
 import { changeablePlan } from "@bft/sim";
+import { isProgram } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
 import { panicLines, verdictLine } from "../sim/lines.js";
 import { storyAndVerdict, storyFor } from "../sim/story.js";
 import type { Line } from "../terminal/line.js";
-import { isProgram } from "../user-code/custom-code.js";
 import { attackLines } from "./classic-lines.js";
 
 /** What `bft sim explore` and `bft test` say about a finding. This repeats its run. */

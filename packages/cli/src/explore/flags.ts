@@ -2,11 +2,11 @@ import { misuse } from "@bft/cluster/base/errors";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { USUAL_PHASES } from "@bft/search/classics";
 import { faultsOf } from "@bft/sim/perf";
+import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Interfaces } from "@oclif/core";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { pinFlags, withoutFlag } from "../sim/flags.js";
 import { type PinTexts, pinsOf, pinTextsOf } from "../sim/subject.js";
-import { programNamed } from "../user-code/custom-code.js";
 
 const REPLICAS_MAX = 7;
 /** Ben-Or needs so many for two liars. */

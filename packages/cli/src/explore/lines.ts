@@ -1,19 +1,19 @@
 import { compact, counted, timeSpan } from "@bft/cluster/base/text";
-import { listed, truthy, without } from "@bft/core";
-import { protocolNamed } from "@bft/core/protocols";
+import { listed, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { harmOf, invariantIn } from "@bft/observe";
-import { type Finding, FREEDOMS, type Freedom, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
+import { type Finding, FREEDOMS, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
 import { invariantsOf, type Plan } from "@bft/sim";
+import { effortOf, type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
+import type { NeverRan } from "@bft/testing/report/never-ran";
+import { flagOf } from "@bft/testing/runner/budget-text";
 import type { Budget } from "@bft/testing/runner/clock";
+import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
+import { isProgram, programNamed } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
-import { EXCUSED_WAIT, hasUnknownPaths, UNKNOWN_PATHS } from "../sim/lines.js";
 import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { isProgram, programNamed } from "../user-code/custom-code.js";
-import { flagOf } from "./budget.js";
-import { effortOf, type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "./effort.js";
-import { type NeverRan, neverRanText } from "./never-ran.js";
+import { neverRanText } from "./never-ran-text.js";
 
 /** What a search has done. `plan` is its smallest cluster. */
 export interface Searched {
@@ -190,20 +190,6 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
     !isEmpty && survey.whyNotComplete === null && (isComplete ? deeper : longer),
     unseen.length > 0 && `not tried here: ${unseen.join(", ")}`,
   ]);
-}
-
-/** The freedoms of the adversary that no run has used. `why` is set if the search view by view can't draw one. */
-export function notTriedIn({ survey: { used, freedoms }, plan }: Pick<Searched, "survey" | "plan">) {
-  const goesWithoutSaying: Freedom[] = used.includes("liars")
-    ? []
-    : ["liars-together", "postponed-timers", "hurried-views", "reused-values"];
-  if (!used.includes("restarts")) goesWithoutSaying.push("restarts-after-promises");
-  if (protocolNamed(plan.protocol).acceptsStakes !== true || plan.stakes) goesWithoutSaying.push("uneven-stakes");
-  const unused = without(Object.keys(FREEDOMS) as Freedom[], ...used, ...goesWithoutSaying);
-  return unused.map((fault) => {
-    const declared = freedoms?.[fault] ?? "drawn";
-    return { fault, why: declared === "drawn" ? null : declared.never };
-  });
 }
 
 function unseenTexts(searched: Searched): readonly string[] {

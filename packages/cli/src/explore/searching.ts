@@ -1,18 +1,22 @@
 import { CliError } from "@bft/cluster/base/errors";
 import { range, truthy } from "@bft/core";
+import type { Violation } from "@bft/observe";
 import { type Harmful, merged, planFor, type SearchOptions } from "@bft/search";
-import { keptTranscript, writeTranscript } from "@bft/sim";
+import type { Plan } from "@bft/sim";
+import { keptTranscript, simulate, writeTranscript } from "@bft/sim";
+import { compileLess } from "@bft/testing/base/compiler";
+import { processorMs } from "@bft/testing/base/cpu-time";
+import { isAboutToStop } from "@bft/testing/base/signals";
+import { type ExploreNews, type ExploreOrder, startExploring } from "@bft/testing/explore/first-harm";
+import { neverRanIn } from "@bft/testing/report/never-ran";
 import { type Budget, stopwatch } from "@bft/testing/runner/clock";
 import type { UnconfirmedRun } from "@bft/testing/runner/loop";
-import { compileLess } from "../sim/engine.js";
-import { isCausedBySignal } from "../sim/signalled.js";
+import { runSearch, STUCK } from "@bft/testing/runner/search";
+import { USUAL_BOUND } from "@bft/testing/simulated/searches";
+import { programNamed, renewPrograms } from "@bft/testing/user-code/custom-code";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
 import type { Line } from "../terminal/line.js";
-import { type ExploreNews, type ExploreOrder, startExploring } from "./first-harm.js";
 import { closingLines, progressText, type Searched } from "./lines.js";
-import { neverRanIn } from "./never-ran.js";
-import { processorMs } from "./processor-time.js";
-import { runSearch, STUCK } from "./running.js";
 
 export interface SearchOrder extends Pick<SearchOptions, "mayGrow" | "withoutIdeas"> {
   /** `liars` and `crashes` are the most of each. The other options fix the cluster. */
@@ -37,7 +41,6 @@ export interface SearchResult extends Searched {
   readonly unconfirmed: readonly UnconfirmedRun[];
 }
 
-export const USUAL_BOUND = { views: 2, timeouts: 2 };
 /** With a bound: the share of the time for the complete search. If that is not enough, the rest goes to samples. */
 const FOR_THE_BOUND = 0.7;
 /** The seeds of one command's threads are this far apart. */
@@ -99,4 +102,14 @@ function withTranscript(found: Harmful): NonNullable<SearchResult["found"]> {
   const { plan, violation } = found;
   const purpose = violation.what;
   return { ...found, transcript: writeTranscript(keptTranscript(purpose, plan, violation)) };
+}
+
+/** True if bft has been told to stop, and new processes of the program don't repeat this violation. */
+async function isCausedBySignal(
+  { plan, violation }: Readonly<{ plan: Plan; violation: Violation }>,
+  stopped: () => boolean,
+): Promise<boolean> {
+  if (programNamed(plan.protocol) === null || !(await isAboutToStop(stopped))) return false;
+  renewPrograms();
+  return simulate(plan).violation?.checker !== violation.checker;
 }

@@ -1,18 +1,9 @@
 import path from "node:path";
 import { counted } from "@bft/cluster/base/text";
-import { sha256 } from "@bft/lies";
-import { writeTranscript } from "@bft/sim";
+import type { UnconfirmedFile } from "@bft/testing/folder/files";
 import { UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/testing/runner/loop";
+import { unconfirmedFile } from "@bft/testing/simulated/transcripts";
 import { ResultsFolder } from "../sim/results.js";
-
-/** An unconfirmed run as a transcript, with a name for its file. */
-export type UnconfirmedFile = Readonly<{ file: string; suspicion: string; transcript: string }>;
-
-export function unconfirmedFile({ plan, suspicion }: UnconfirmedRun): UnconfirmedFile {
-  const purpose = `unconfirmed: this run looked wrong (${suspicion}), but the simulator has seen no violation in it`;
-  const transcript = writeTranscript({ purpose, plan, violated: null, trace: null });
-  return { file: `unconfirmed-${sha256(transcript).slice(0, 8)}.txt`, suspicion, transcript };
-}
 
 /** Users copy all transcripts of a result to their findings, so the unconfirmed runs get a folder of their own. */
 export function saveUnconfirmedIn(out: string, runs: readonly UnconfirmedRun[]): readonly Omit<UnconfirmedFile, "transcript">[] {

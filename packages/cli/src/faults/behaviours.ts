@@ -5,9 +5,9 @@ import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@b
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
 import { dirFlag, shellWord } from "@bft/modules";
+import { allowCustomModules, isProgram } from "@bft/testing/user-code/custom-code";
 import { didYouMean } from "../command-line/other-words.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import { allowCustomModules, isProgram } from "../user-code/custom-code.js";
 import type { ClientLies } from "./client-lies.js";
 
 type Behaviours = readonly BehaviourInfo[];

@@ -1,8 +1,8 @@
 import { RULE_LESSONS } from "@bft/play";
+import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { column, columnsThatFit, tableLines } from "../terminal/table.js";
 import type { Flaw } from "./catalogue.js";
-import { MISTAKES } from "./mistakes.js";
 import { repairIn } from "./source.js";
 
 /** A column's title, how much it matters on a narrow screen, and its text. */

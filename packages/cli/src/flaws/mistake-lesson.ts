@@ -5,15 +5,16 @@ import { shellWord } from "@bft/modules";
 import type { Finding } from "@bft/search";
 import { lookalikeOf } from "@bft/search/classics";
 import { planOfAttack, simulate } from "@bft/sim";
+import { type Mistake, mistakeFields, templateOf } from "@bft/testing/mutants/usual-mistakes";
 import { clockBudget } from "@bft/testing/runner/clock";
+import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import { type Output, outputWidth } from "../command-line/output.js";
-import { attackFields, exitCodeOf, firstAttack, transcriptOf } from "../explore/classic.js";
+import { attackFields, exitCodeOf, firstAttack } from "../explore/classic.js";
 import { attackLines, nothingFoundLines } from "../explore/classic-lines.js";
 import { type ClassicOrder, classicOrderOf } from "../explore/classic-order.js";
 import { ResultsFolder } from "../sim/results.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { pairLines } from "../terminal/rounds.js";
-import { type Mistake, mistakeFields, templateOf } from "./mistakes.js";
 import { roundsLines } from "./rounds-in-words.js";
 
 /** What a lesson shows: the simulator's run, and perhaps one that a replica can't tell from it. */

@@ -1,10 +1,10 @@
 import { invariant } from "@bft/core";
 import { attackOn, type BoardLevel, openingOf, wholeOf } from "@bft/play";
 import { Board, openingText } from "@bft/sim/board";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import type { Output } from "../command-line/output.js";
 import { ResultsFolder } from "../sim/results.js";
 import { type Line, paragraph } from "../terminal/line.js";
-import { allowCustomModules } from "../user-code/custom-code.js";
 import { lowered } from "./lines.js";
 import { changeLines } from "./rule-change.js";
 import { type Comparison, commandLines, compare, faultsText, proseWidth, type Screen, screenLines, sidesOf } from "./screen.js";

@@ -6,15 +6,15 @@ import { getOrCreate, truthy } from "@bft/core";
 import { isPresent, orNull } from "@bft/modules";
 import { oneLine } from "@bft/nodes";
 import { harmOf } from "@bft/observe";
+import { pathsIn, writeWhole } from "@bft/testing/folder/files";
+import { fileNameFor, readKept, SYMPTOM_MARK } from "@bft/testing/folder/saved";
+import { type FormerCrash, isSameCrash } from "@bft/testing/live/former-ids";
+import { saveLogs } from "@bft/testing/live/logs";
+import type { FailedRun, Run } from "@bft/testing/live/one-run";
+import { scenarioText, stepLine } from "@bft/testing/live/scenario-file";
+import type { Subject } from "@bft/testing/live/system";
+import type { Entry } from "@bft/testing/report/stored";
 import { span } from "../terminal/line.js";
-import { pathsIn, writeWhole } from "../test/folder.js";
-import { fileNameFor, readKept, SYMPTOM_MARK } from "../test/kept.js";
-import type { Entry } from "../test/report.js";
-import { type FormerCrash, isSameCrash } from "./former-ids.js";
-import { saveLogs } from "./logs.js";
-import type { FailedRun, Run } from "./one-run.js";
-import { scenarioText, stepLine } from "./scenario-file.js";
-import type { Subject } from "./subject.js";
 
 const REPETITIONS = 3;
 /** The rest of a finding's time is for its repetitions. */

@@ -8,28 +8,31 @@ import type { RunningCluster } from "@bft/cluster/running/interface";
 import { clamp, range, truthy } from "@bft/core";
 import { sha256 } from "@bft/lies";
 import { seedFor } from "@bft/search";
+import { processorMs } from "@bft/testing/base/cpu-time";
+import { isAboutToStop } from "@bft/testing/base/signals";
+import { codeOf } from "@bft/testing/folder/code-hash";
+import type { UnconfirmedFile } from "@bft/testing/folder/files";
+import { prepareFolder, saveUnconfirmed, whyGitIgnores } from "@bft/testing/folder/files";
+import { whyKnown } from "@bft/testing/folder/known";
+import { keptFilesIn, readKept } from "@bft/testing/folder/saved";
+import { formerCrashIn } from "@bft/testing/live/former-ids";
+import { saveLogs } from "@bft/testing/live/logs";
+import { whyUnwanted } from "@bft/testing/live/on-request";
+import type { ClusterLauncher } from "@bft/testing/live/one-run";
+import { runOnce, type UnjudgedRun } from "@bft/testing/live/one-run";
+import { readScenario, scenarioText } from "@bft/testing/live/scenario-file";
+import { liesOf, nameOfSystem, notTestedIn, type Subject, scenarioFlagsOf } from "@bft/testing/live/system";
+import { Coverage, whyNoTest } from "@bft/testing/live/tally";
 import { drawSeed } from "@bft/testing/report/matching";
+import type { Replay, Report } from "@bft/testing/report/stored";
 import { stopwatch } from "@bft/testing/runner/clock";
 import { UNCONFIRMED_MAX } from "@bft/testing/runner/loop";
 import type { Context } from "../command-line/command.js";
-import { processorMs } from "../explore/processor-time.js";
-import type { UnconfirmedFile } from "../explore/unconfirmed.js";
+import { running } from "../running/running.js";
+import { startTemporary } from "../running/temporary-cluster.js";
 import { ProgressLine } from "../sim/lines.js";
-import { isAboutToStop } from "../sim/signalled.js";
-import { codeOf } from "../test/code.js";
-import { prepareFolder, saveUnconfirmed, whyGitIgnores } from "../test/folder.js";
-import { keptFilesIn, readKept } from "../test/kept.js";
-import { whyKnown } from "../test/known.js";
-import type { Replay, Report } from "../test/report.js";
 import type { TestOrder } from "../test/run.js";
-import { Coverage, whyNoTest } from "./coverage.js";
 import { type Attempt, LiveFindings } from "./findings.js";
-import { formerCrashIn } from "./former-ids.js";
-import { saveLogs } from "./logs.js";
-import { whyUnwanted } from "./on-request.js";
-import { runOnce, type UnjudgedRun } from "./one-run.js";
-import { readScenario, scenarioText } from "./scenario-file.js";
-import { liesOf, nameOfSystem, notTestedIn, type Subject, scenarioFlagsOf } from "./subject.js";
 
 /** What the user asks of a test on real processes. */
 export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "faults" | "budget"> {
@@ -44,6 +47,11 @@ export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "fault
 const EXAMINING = { share: 0.5, msMin: 60_000, msMax: 600_000 };
 const REPLAYS_MAX = 3;
 const TICK_MS = 250;
+
+const launch: ClusterLauncher = async (...args) => {
+  const { cluster, close } = await startTemporary(...args);
+  return { cluster: running(cluster), close };
+};
 
 /** One `bft test` on real processes: it replays the kept findings, searches, and examines what is new. */
 export class LiveTest {
@@ -118,7 +126,7 @@ export class LiveTest {
     for (const attempt of range(REPLAYS_MAX, 1)) {
       this.#doing = () => `replaying ${file}, run ${attempt} of at most ${REPLAYS_MAX}`;
       let refusal: string | undefined;
-      const run = await runOnce({ ...subject, size: kept.size }, this.#stopping.signal, async ({ player }) => {
+      const run = await runOnce({ ...subject, size: kept.size }, launch, this.#stopping.signal, async ({ player }) => {
         await player.play(kept.steps);
         [refusal] = player.refusals.values();
       });
@@ -163,7 +171,7 @@ export class LiveTest {
   }
 
   async #searchOnce(seed: number, draw: typeof drawLongPlan, isOver: () => boolean): Promise<void> {
-    const run = await runOnce(this.#order.subject, this.#stopping.signal, (rig) => {
+    const run = await runOnce(this.#order.subject, launch, this.#stopping.signal, (rig) => {
       const plan = draw(seed, this.#choicesFor(rig.cluster), this.#coverage.notTried);
       return this.#coverage.during(rig, () => rig.player.playPlan(plan, isOver));
     });
@@ -223,7 +231,7 @@ export class LiveTest {
   readonly #attempt: Attempt = (plan, doing, limit) => {
     this.#doing = () => doing;
     const signal = AbortSignal.any(truthy([this.#stopping.signal, limit]));
-    return runOnce(this.#order.subject, signal, ({ player }) => player.playPlan(plan)).catch((error: unknown) => {
+    return runOnce(this.#order.subject, launch, signal, ({ player }) => player.playPlan(plan)).catch((error: unknown) => {
       if (limit?.aborted) return null;
       throw error;
     });

@@ -1,9 +1,9 @@
+import { type Gathered, type Verdict, verdictOf } from "@bft/testing/mutants/verdict";
 import { type Output, outputWidth } from "../command-line/output.js";
-import { judging, saveJunit } from "../test/announce.js";
-import { type Case, suiteOf } from "../test/junit.js";
-import { saveReportFiles } from "./files.js";
+import { judging, saveJunit } from "../testing/announce.js";
+import { type Case, suiteOf } from "../testing/junit.js";
 import { fateText, placeOf, verdictLines } from "./lines.js";
-import { type Gathered, type Verdict, verdictOf } from "./verdict.js";
+import { saveReportFiles } from "./stryker.js";
 
 /** Where a verdict goes. */
 export interface Audience {

@@ -1,18 +1,18 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { shellWord } from "@bft/modules";
+import { type Shard, shardOf } from "@bft/testing/base/shard";
+import { resultsIn } from "@bft/testing/mutants/files";
+import { edited } from "@bft/testing/mutants/mutant";
+import { chosenIn, type Original, originalOf } from "@bft/testing/mutants/original";
+import { forgetReport, saveReport } from "@bft/testing/report/merge";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, writeRows } from "../command-line/output.js";
-import { type Shard, shardOf } from "../experiment/shard.js";
 import { budgetIn, jobsIn } from "../explore/budget.js";
 import { clusterFlags, testedCluster } from "../explore/flags.js";
-import { forgetReport, saveReport } from "../test/shards.js";
 import { type Audience, announceMutants } from "./announce.js";
-import { resultsIn } from "./files.js";
 import { listLines } from "./lines.js";
-import { edited } from "./mutant.js";
-import { chosenIn, type Original, originalOf } from "./original.js";
 import { runMutants } from "./run.js";
 
 const dependsOn = ["mutants"];

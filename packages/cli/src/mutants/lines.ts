@@ -3,13 +3,13 @@ import { compact, counted, prefixed, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { riskOf } from "@bft/observe";
+import type { Mutant, Recipe } from "@bft/testing/mutants/mutant";
+import { type Fate, isSurvivor, type Result, type Searched, type State, totalOf } from "@bft/testing/mutants/report";
+import type { Schedule } from "@bft/testing/mutants/schedule";
+import type { Verdict } from "@bft/testing/mutants/verdict";
+import { budgetText, flagOf } from "@bft/testing/runner/budget-text";
 import type { Budget } from "@bft/testing/runner/clock";
-import { budgetText, flagOf } from "../explore/budget.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
-import type { Mutant, Recipe } from "./mutant.js";
-import { type Fate, isSurvivor, type Result, type Searched, type State, totalOf } from "./report.js";
-import type { Schedule } from "./schedule.js";
-import type { Verdict } from "./verdict.js";
 
 /** What the screen needs besides the verdict. `page` is the file with Stryker's viewer. */
 export type Surroundings = Readonly<{ flags: string; page: string | null; width: number }>;

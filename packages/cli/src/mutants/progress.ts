@@ -1,10 +1,10 @@
 import { counted, glyphs } from "@bft/cluster/base/text";
+import type { Candidate, Passes } from "@bft/testing/mutants/passes";
+import { type Fate, isSurvivor } from "@bft/testing/mutants/report";
+import { budgetText } from "@bft/testing/runner/budget-text";
 import type { Budget } from "@bft/testing/runner/clock";
-import { budgetText } from "../explore/budget.js";
 import { ProgressLine } from "../sim/lines.js";
 import { inLocale } from "../terminal/rows.js";
-import type { Candidate, Passes } from "./passes.js";
-import { type Fate, isSurvivor } from "./report.js";
 
 const BAR_COLUMNS = 18;
 const DRAW_EVERY_MS = 250;

@@ -1,22 +1,22 @@
 import path from "node:path";
 import { bundleWith } from "@bft/modules";
 import { type SearchOptions, seedFor } from "@bft/search";
+import { type Shard, shardOf } from "@bft/testing/base/shard";
+import { codeOf } from "@bft/testing/folder/code-hash";
+import { knownIn } from "@bft/testing/folder/known";
+import { keptRunsIn, prepareResults, saveFlaw } from "@bft/testing/mutants/files";
+import { edited, type Recipe, withProbe } from "@bft/testing/mutants/mutant";
+import type { Original } from "@bft/testing/mutants/original";
+import { type Candidate, Passes } from "@bft/testing/mutants/passes";
+import { type Fate, type Report, UNTESTED } from "@bft/testing/mutants/report";
+import { scheduleFor } from "@bft/testing/mutants/schedule";
 import { budgetFields, drawSeed } from "@bft/testing/report/matching";
 import type { Budget } from "@bft/testing/runner/clock";
 import type { Context } from "../command-line/command.js";
-import { type Shard, shardOf } from "../experiment/shard.js";
 import type { PinTexts } from "../sim/subject.js";
 import { pinsOf } from "../sim/subject.js";
-import { codeOf } from "../test/code.js";
-import { knownIn } from "../test/known.js";
-import { keptRunsIn, prepareResults, saveFlaw } from "./files.js";
 import { openingText } from "./lines.js";
-import { edited, type Recipe, withProbe } from "./mutant.js";
-import type { Original } from "./original.js";
-import { type Candidate, Passes } from "./passes.js";
 import { showProgress } from "./progress.js";
-import { type Fate, type Report, UNTESTED } from "./report.js";
-import { scheduleFor } from "./schedule.js";
 
 /** What the user asks of `bft test --mutants`. */
 export interface MutantsOrder extends Pick<Report, "flags"> {

@@ -1,7 +1,11 @@
+import { readFileSync } from "node:fs";
 import path from "node:path";
+import { writeWhole } from "@bft/testing/folder/files";
+import { prepareResults, resultsIn } from "@bft/testing/mutants/files";
+import { isTypeScript } from "@bft/testing/mutants/original";
+import type { Report, State } from "@bft/testing/mutants/report";
+import { bundled } from "../command-line/bundled.js";
 import { fateText } from "./lines.js";
-import { isTypeScript } from "./original.js";
-import type { Report, State } from "./report.js";
 
 /** Stryker counts its status `Timeout` as caught. With these statuses, its viewer shows the same score as bft. */
 const STATUSES: Readonly<Record<State, string>> = {
@@ -56,4 +60,18 @@ app.report = ${json.replaceAll("<", "\\u003c")};
 </script>
 </html>
 `;
+}
+
+/** The report in Stryker's format, and the page that shows it. */
+export type ReportFiles = Readonly<{ json: string; html: string }>;
+
+/** A longer search of one survivor must not replace the report on all copies. */
+export function saveReportFiles(folder: string, report: Report): ReportFiles {
+  const name = path.join(resultsIn(folder), report.isSelection ? "selection" : "mutation");
+  const files = { json: `${name}.json`, html: `${name}.html` };
+  const json = JSON.stringify(strykerReportOf(report));
+  prepareResults(folder);
+  writeWhole(files.json, `${json}\n`);
+  writeWhole(files.html, pageOf(json, readFileSync(bundled("mutation-viewer.txt"), "utf8")));
+  return files;
 }

@@ -7,14 +7,15 @@ import { shellWord } from "@bft/modules";
 import { addressOfBoard, BOARD_LEVELS, type OwnBoard, type Retrial } from "@bft/play";
 import { NO_COURSE, outlastsFaults, type Plan, type Story, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
 import { isSlowToJudge, violationName, whyNoBoard } from "@bft/sim/board";
+import { replayed, type Stale } from "@bft/testing/simulated/replay";
+import { isProgram } from "@bft/testing/user-code/custom-code";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
 import { verdictLine } from "../sim/lines.js";
-import { hasLeftScript, replayed, type Stale, staleLine } from "../sim/outcome.js";
+import { hasLeftScript, staleLine } from "../sim/outcome.js";
 import { storyFor } from "../sim/story.js";
 import { explaining, subjectOf } from "../sim/subject.js";
 import { type Line, span } from "../terminal/line.js";
-import { isProgram } from "../user-code/custom-code.js";
 import { boardPage, importOf, pageAt, storyPage } from "./page.js";
 
 /** A page, the end of the address at which it opens, and what people should know before. */

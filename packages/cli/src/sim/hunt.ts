@@ -2,8 +2,9 @@ import { EventEmitter, once } from "node:events";
 import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "@bft/cluster/base/errors";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
+import { compileLess } from "@bft/testing/base/compiler";
+import { isAboutToStop } from "@bft/testing/base/signals";
 import { ThreadPool } from "../command-line/worker.js";
-import { compileLess } from "./engine.js";
 import { flagsToRepeat, type PinTexts } from "./subject.js";
 
 export interface SeedTask {
@@ -122,4 +123,13 @@ function runnerOf(thread: SeedRunner, pins: PinTexts): SeedRunner {
       const what = `seed ${seed} caused an error in the simulator: ${reasonOf(error)}`;
       throw new CliError("simulator-failed", `${what}; to reproduce it: bft sim replay ${flagsToRepeat(seed, like, pins)}`);
     });
+}
+
+/** Holds a violation back for a moment. If a signal comes meanwhile, the hunt abandons that seed. */
+export function awaitingSignals(runner: SeedRunner, stopped: () => boolean): SeedRunner {
+  return async (task) => {
+    const outcome = await runner(task);
+    if (outcome.violation !== null) await isAboutToStop(stopped);
+    return outcome;
+  };
 }

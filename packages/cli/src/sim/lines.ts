@@ -1,9 +1,10 @@
 import { compact, counted, fit, printable, shorten, timeSpan } from "@bft/cluster/base/text";
 import { boundText } from "@bft/cluster/folder/stakes";
-import { groupBy, isCustomModule, listed, quorumsIn, thresholdsOf, truthy, viewName } from "@bft/core";
+import { groupBy, isCustomModule, listed, quorumsIn, truthy, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { ANY, type OptionInfo, type Pins, type Plan, reasonIn, type SimulationStats } from "@bft/sim";
+import { EXCUSED_WAIT } from "@bft/testing/simulated/gaps";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import type { HuntProgress } from "./hunt.js";
 
@@ -151,16 +152,6 @@ export function neverHappened(pins: Pins, happened: Pick<SimulationStats, "lies"
   if (happened.clientLies === 0 && (lyingClients > 0 || (pins["client-behaviour"] ?? ANY) !== ANY))
     return `no client lied; ${lyingClients > 0 ? retry : "add a lying client with: --set lying-clients=1"}`;
   return happened.crashes === 0 && crashes > 0 ? `no replica crashed; ${retry}` : null;
-}
-
-export const EXCUSED_WAIT = "whether answers come in time (bounded-wait doesn't allow for long timers or ticks)";
-
-export const UNKNOWN_PATHS = `whether each execution has enough votes (the file has several paths, and no "decides")`;
-
-/** Whether the checkers can judge executions and second votes only by the smallest certificates that might do. */
-export function hasUnknownPaths(plan: Plan): boolean {
-  const protocol = protocolNamed(plan.protocol);
-  return protocol.plain !== undefined && thresholdsOf(protocol.plain.module, quorumsIn(protocol, plan)).isUncertain;
 }
 
 export function excusedWaitLines(hasExcusedWait: boolean): readonly Line[] {

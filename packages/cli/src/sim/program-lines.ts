@@ -1,7 +1,8 @@
 import { printable } from "@bft/cluster/base/text";
 import { listed, truthy, without } from "@bft/core";
 import type { ProgramSurvey } from "@bft/search";
-import { type ProgramProtocol, TWIN } from "@bft/sim/program";
+import type { ProgramProtocol } from "@bft/sim/program";
+import { limitsOf, UNLISTED, unusedLiesIn } from "@bft/testing/simulated/gaps";
 import { type Line, paragraph, span } from "../terminal/line.js";
 
 /** What JSON says about the phases at which the faults aim. */
@@ -43,25 +44,10 @@ export function gapsIn(program: ProgramProtocol, survey: ProgramSurvey): readonl
   return truthy([unused.length > 0 && `${unused.length === 1 ? "the lie" : "the lies"} ${listed(unused)}`, ...limitsOf(program)]);
 }
 
-export function unusedLiesIn({ declared }: ProgramProtocol, { lies }: ProgramSurvey): readonly string[] {
-  return [TWIN, ...Object.keys(declared?.lies ?? {})].filter((name) => !Object.hasOwn(lies, name));
-}
-
-/** What no search can test in a program. */
-export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
-  const offered = Object.keys(declared?.lies ?? {});
-  return truthy([
-    declared?.signs === true && offered.length === 0 && "false messages, because the program offers no lies",
-    declared?.restarts === false && "restarts of correct replicas",
-  ]);
-}
-
 /** What JSON says about the differences from a real node. Null means that they are unknown. */
 export function notTestedField({ declared }: ProgramProtocol) {
   return { notTested: declared?.notTested ?? null };
 }
-
-export const UNLISTED = 'whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
 
 /** A verdict is about the adapter, so each clean one says how that differs from a real node. */
 export function notTestedLines({ declared }: ProgramProtocol, width: number): readonly Line[] {

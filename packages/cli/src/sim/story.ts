@@ -1,9 +1,9 @@
 import { fit, printable, shorten, timeSpan, widthOf } from "@bft/cluster/base/text";
 import type { Violation } from "@bft/observe";
 import { type Beat, type Plan, type Recap, rowsOf, type Scene, STORY_SIZE, type Story, storyOf, type Words } from "@bft/sim";
+import { tracerFor } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
 import { type Line, lineText, lineWidth, paragraph, span } from "../terminal/line.js";
-import { tracerFor } from "../user-code/custom-code.js";
 import { abridged } from "./abridged.js";
 import { gridLines, legendLines, TONES } from "./grid.js";
 import { panicLines } from "./lines.js";

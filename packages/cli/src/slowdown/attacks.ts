@@ -1,8 +1,8 @@
 import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
 import { type Attack, type AttackOptions, attackOf, type Slowdown } from "@bft/sim";
+import { compileLess } from "@bft/testing/base/compiler";
 import { bundled } from "../command-line/bundled.js";
 import { ThreadPool } from "../command-line/worker.js";
-import { compileLess } from "../sim/engine.js";
 
 /** An attack, and what it has cost. */
 export type Measured = Readonly<{ attack: Attack; slowdown: Slowdown }>;

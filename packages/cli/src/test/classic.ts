@@ -5,17 +5,17 @@ import { withinBudget } from "@bft/modules/supervised";
 import { seedFor } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
 import type { Plan } from "@bft/sim";
+import { processorMs } from "@bft/testing/base/cpu-time";
+import type { Report } from "@bft/testing/report/stored";
+import { GRACE_MS } from "@bft/testing/runner/search";
+import { sightingOf } from "@bft/testing/simulated/finding";
+import { unusedIn } from "@bft/testing/user-code/custom-code";
 import type { Context } from "../command-line/command.js";
 import { checkedPromises, notTestedOf, tooFewText, untestedText } from "../explore/classic-lines.js";
 import type { ClassicOrder } from "../explore/classic-order.js";
 import { type ClassicSearched, effortOfClassic, huntClassic, UNCONFIRMED_ATTACK } from "../explore/classic-search.js";
-import { processorMs } from "../explore/processor-time.js";
-import { GRACE_MS } from "../explore/running.js";
-import { unusedIn } from "../user-code/custom-code.js";
 import { Findings } from "./findings.js";
-import type { Report } from "./report.js";
 import { beginTest, relativeTo, type TestOrder } from "./run.js";
-import { sightingOf } from "./sighting.js";
 
 /**
  * Replays the kept findings of a classic, and searches it.

@@ -1,36 +1,43 @@
 import path from "node:path";
-import { range, sum, truthy } from "@bft/core";
+import { range, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";
 import { FREEDOMS, merged, planFor, type SearchOptions, SLOW_RUNS, type Survey, seedFor } from "@bft/search";
 import type { Pins, Plan } from "@bft/sim";
+import { compileLess } from "@bft/testing/base/compiler";
+import { processorMs } from "@bft/testing/base/cpu-time";
+import type { Shard } from "@bft/testing/base/shard";
+import { isAboutToStop } from "@bft/testing/base/signals";
+import { codeOf } from "@bft/testing/folder/code-hash";
+import { prepareFolder, whyGitIgnores } from "@bft/testing/folder/files";
+import { titleOf } from "@bft/testing/folder/places";
+import { keptFilesIn } from "@bft/testing/folder/saved";
+import { effortOf } from "@bft/testing/report/effort";
 import { budgetFields, drawSeed } from "@bft/testing/report/matching";
+import type { Report } from "@bft/testing/report/stored";
+import { usedText } from "@bft/testing/runner/budget-text";
 import type { Budget } from "@bft/testing/runner/clock";
+import { GRACE_MS, runSearch, STUCK } from "@bft/testing/runner/search";
 import type { Outcome } from "@bft/testing/runner/threads";
+import type { Sighting } from "@bft/testing/simulated/finding";
+import {
+  EXCUSED_WAIT,
+  hasUnknownPaths,
+  limitsOf,
+  notTriedIn,
+  UNKNOWN_PATHS,
+  UNLISTED,
+  unusedLiesIn,
+} from "@bft/testing/simulated/gaps";
+import { type HuntNews, type HuntOrder, startHunt, triedIn, USUAL_BOUND } from "@bft/testing/simulated/searches";
+import { programNamed } from "@bft/testing/user-code/custom-code";
+import type { Unused } from "@bft/testing/user-code/simulated-module";
 import type { Context } from "../command-line/command.js";
-import type { Shard } from "../experiment/shard.js";
-import { usedText } from "../explore/budget.js";
-import { effortOf, wholeRunsIn } from "../explore/effort.js";
-import { notTriedIn } from "../explore/lines.js";
-import { processorMs } from "../explore/processor-time.js";
-import { GRACE_MS, runSearch, STUCK } from "../explore/running.js";
-import { USUAL_BOUND } from "../explore/searching.js";
-import { compileLess } from "../sim/engine.js";
-import { EXCUSED_WAIT, hasUnknownPaths, ProgressLine, UNKNOWN_PATHS } from "../sim/lines.js";
-import { titleOf } from "../sim/places.js";
-import { limitsOf, phaseLines, UNLISTED, unusedLiesIn } from "../sim/program-lines.js";
-import { isAboutToStop } from "../sim/signalled.js";
+import { ProgressLine } from "../sim/lines.js";
+import { phaseLines } from "../sim/program-lines.js";
 import { explaining, type PinTexts, pinsOf } from "../sim/subject.js";
-import { programNamed } from "../user-code/custom-code.js";
-import type { Unused } from "../user-code/simulated-module.js";
-import { codeOf } from "./code.js";
+import { triedText } from "../testing/lines.js";
 import { Findings } from "./findings.js";
-import { prepareFolder, whyGitIgnores } from "./folder.js";
-import { type HuntNews, type HuntOrder, startHunt } from "./hunt.js";
-import { keptFilesIn } from "./kept.js";
-import { triedText } from "./lines.js";
-import type { Report } from "./report.js";
-import type { Sighting } from "./sighting.js";
 
 /** What the user asks of `bft test`. */
 export interface TestOrder {
@@ -181,17 +188,6 @@ function search(order: TestOrder & { seed: number; pins: Pins }, findings: Findi
       line.update(() => `${usedText(usedMs, budget)} · ${counts} · ${triedText(triedIn(all))}`);
     },
   });
-}
-
-export function triedIn(news: readonly HuntNews[]): Report["tried"] {
-  const survey = merged(news.map((each) => each.survey));
-  const { viewByView, complete } = survey;
-  return {
-    views: viewByView?.views ?? 0,
-    runs: wholeRunsIn(survey),
-    unexamined: sum(news, ({ skipped }) => skipped),
-    unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
-  };
 }
 
 function gapsOf(plan: Plan, survey: Survey): Pick<Report, "notTried" | "notTested"> {

@@ -1,18 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
 import { fromHere } from "@bft/cluster/base/text";
-import { isCustomModule, SERVICES } from "@bft/core";
-import { type BuiltService, builtModule, comparableCode, dirFlag, orNull, shellWord, splitOrigin } from "@bft/modules";
+import { isCustomModule } from "@bft/core";
+import { builtModule, comparableCode, dirFlag, orNull, shellWord, splitOrigin } from "@bft/modules";
 import { type ClusterConfig, ClusterPaths, changedSource, sourcesInUse } from "@bft/replica";
-import { inspectedService } from "../user-code/differences.js";
-
-export async function serviceToReplicate(service: string): Promise<string | BuiltService> {
-  if (isCustomModule(service)) return inspectedService(service);
-  if (SERVICES.has(service)) return service;
-  const names = [...SERVICES.keys()].join(", ");
-  throw new CliError("bad-service", `there is no service ${service}; use ${names} or the path of your own module`, 2);
-}
 
 export function sourceChanged(dir: string, { module }: ClusterConfig): string | null {
   const changed = changedSource(dir, module);

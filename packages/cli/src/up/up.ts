@@ -43,6 +43,7 @@ import {
   whyNotRead,
 } from "@bft/replica";
 import { latenciesFor, timeoutsFor } from "@bft/sim/perf";
+import { serviceToReplicate, warnOfDifferences } from "@bft/testing/user-code/differences";
 import type { Context } from "../command-line/command.js";
 import { numberFlag, switchFlag } from "../command-line/flags.js";
 import type { Output } from "../command-line/output.js";
@@ -52,9 +53,8 @@ import { running } from "../running/running.js";
 import { startReport } from "../running/start-report.js";
 import { noteUnauthenticated } from "../status/unauthenticated.js";
 import { span } from "../terminal/line.js";
-import { warnOfDifferences } from "../user-code/differences.js";
 import { refuseFlagsOfClassics, refuseUnfitFlags } from "./classic.js";
-import { protocolChanged, serviceToReplicate, sourceChanged } from "./custom-service.js";
+import { protocolChanged, sourceChanged } from "./custom-service.js";
 import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes.js";
 import { type EndWatch, lockCluster, watchForEnd } from "./lock.js";
 import { type NodesRequest, prepareNodes } from "./nodes.js";

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { distinct, range } from "@bft/core";
 import type { ClassicRun, Told } from "@bft/core/classics";
 import { layoutsFor, passageKey } from "@bft/observe/picture";
+import { MISTAKES, type Mistake } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import { Output } from "../../src/command-line/output.js";
 import { mistakeLines, type Shown, teachMistake } from "../../src/flaws/mistake-lesson.js";
-import { MISTAKES, type Mistake } from "../../src/flaws/mistakes.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
 
 /** The texts of the lessons count replicas and votes, so they rely on these sizes. */

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plan } from "@bft/cluster/loop/steps";
+import { prepareFolder } from "@bft/testing/folder/files";
+import type { FailedRun } from "@bft/testing/live/one-run";
+import type { Subject } from "@bft/testing/live/system";
 import { expect } from "chai";
 import { LiveFindings } from "../../src/live-test/findings.js";
-import type { FailedRun } from "../../src/live-test/one-run.js";
-import type { Subject } from "../../src/live-test/subject.js";
-import { prepareFolder } from "../../src/test/folder.js";
 
 const SUBJECT: Subject = {
   system: { protocol: "raft", service: "kv" },

@@ -1,6 +1,6 @@
+import { recipesFor } from "@bft/testing/mutants/changes/recipes";
+import { type Report, UNTESTED } from "@bft/testing/mutants/report";
 import { expect } from "chai";
-import { recipesFor } from "../../src/mutants/changes/recipes.js";
-import { type Report, UNTESTED } from "../../src/mutants/report.js";
 import { strykerReportOf } from "../../src/mutants/stryker.js";
 
 describe("the report in Stryker's format", () => {

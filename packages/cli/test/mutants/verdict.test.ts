@@ -1,10 +1,10 @@
+import { faultlessPlans } from "@bft/testing/mutants/faultless";
+import { combined, type Report, type Result, STATES, type State } from "@bft/testing/mutants/report";
+import { fillingJobs, laterPassMs, scheduleFor } from "@bft/testing/mutants/schedule";
+import { verdictOf } from "@bft/testing/mutants/verdict";
 import { expect } from "chai";
-import { faultlessPlans } from "../../src/mutants/faultless.js";
 import { verdictLines } from "../../src/mutants/lines.js";
 import { progressText } from "../../src/mutants/progress.js";
-import { combined, type Report, type Result, STATES, type State } from "../../src/mutants/report.js";
-import { fillingJobs, laterPassMs, scheduleFor } from "../../src/mutants/schedule.js";
-import { verdictOf } from "../../src/mutants/verdict.js";
 import { lineText } from "../../src/terminal/line.js";
 
 const searched = { views: 50_000, runs: 20, processorMs: 40_000, unconfirmed: 0, excused: 0, unfinished: 0 };

@@ -2,9 +2,9 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { differenceFrom, parseTranscript, simulate, tracedRun } from "@bft/sim";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { allowCustomModules } from "../../src/user-code/custom-code.js";
 
 describe("The protocol that bft new protocol --tolerates lies writes", () => {
   const folder = mkdtempSync(join(tmpdir(), "bft-template-"));

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { parseTranscript } from "@bft/sim";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { sourceOf } from "../../src/flaws/source.js";
 import { storyAndVerdict, storyFor } from "../../src/sim/story.js";
 import { lineText } from "../../src/terminal/line.js";
-import { allowCustomModules } from "../../src/user-code/custom-code.js";
 
 // The folder findings/ has runs that `bft sim explore` has found. Unlike in scripts by hand, their liars make up messages.
 

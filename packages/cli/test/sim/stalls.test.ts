@@ -2,13 +2,13 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { type Plan, parseTranscript, type Story, type Tracer } from "@bft/sim";
+import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { textsIn, told, trueStory } from "../../../sim/test/story/told.js";
 import { sourceOf } from "../../src/flaws/source.js";
 import { storyLines } from "../../src/sim/story.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
-import { allowCustomModules, loadOwnProtocol, tracerFor } from "../../src/user-code/custom-code.js";
 
 /** Decides one batch in view 0, which replica 0 leads. It has no way out if that fails. */
 const BALLOT = `const about = { view: "number", seq: "number", digest: "digest" };

@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { drawPlan, type Plan, type Story } from "@bft/sim";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
+import { codeAt } from "@bft/testing/user-code/slicer";
 import { expect } from "chai";
 import { storyFor, storyLines } from "../../src/sim/story.js";
 import { lineText } from "../../src/terminal/line.js";
-import { allowCustomModules } from "../../src/user-code/custom-code.js";
-import { codeAt } from "../../src/user-code/slicer.js";
 
 /** Each replica executes the first request that it gets. */
 const HASTY = `export default {

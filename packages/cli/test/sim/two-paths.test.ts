@@ -4,13 +4,13 @@ import path from "node:path";
 import { outcomeOf, shownRound, stepsOf, tallyOf } from "@bft/observe/account";
 import { type Plan, parseTranscript, type Story } from "@bft/sim";
 import { Board } from "@bft/sim/board";
+import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { symptomOf } from "../../../sim/src/story/signature.js";
 import { textsIn, trueStory } from "../../../sim/test/story/told.js";
 import { storyLines } from "../../src/sim/story.js";
 import { lineText } from "../../src/terminal/line.js";
-import { allowCustomModules, loadOwnProtocol, tracerFor } from "../../src/user-code/custom-code.js";
 import { accountsAfter, killing } from "../account/examples.js";
 
 type Change = readonly [before: string, after: string];

@@ -7,10 +7,10 @@ import { runInNewContext } from "node:vm";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { builtModule, defaultExportOf, splitOrigin } from "@bft/modules";
 import { drawPlan, type Pins, simulate } from "@bft/sim";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
+import { SimulatedModule } from "@bft/testing/user-code/simulated-module";
 import { expect } from "chai";
 import { labPage } from "../../src/play/page.js";
-import { allowCustomModules } from "../../src/user-code/custom-code.js";
-import { SimulatedModule } from "../../src/user-code/simulated-module.js";
 
 type Files = Readonly<Record<string, string>>;
 

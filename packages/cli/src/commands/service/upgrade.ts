@@ -1,11 +1,11 @@
 import { fromHere } from "@bft/cluster/base/text";
 import { refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { changeServiceCode } from "@bft/replica";
+import { inspectedService } from "@bft/testing/user-code/differences";
 import { clusterCommand } from "../../command-line/command.js";
 import { requiredArg } from "../../command-line/flags.js";
 import { presentIn } from "../../members/present.js";
 import { changeAlone } from "../../up/lock.js";
-import { inspectedService } from "../../user-code/differences.js";
 
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",

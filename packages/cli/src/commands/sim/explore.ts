@@ -4,6 +4,9 @@ import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { withinBudget } from "@bft/modules/supervised";
 import { clockBudget } from "@bft/testing/runner/clock";
+import { deadlineFor } from "@bft/testing/runner/search";
+import { notTriedIn } from "@bft/testing/simulated/gaps";
+import { programNamed } from "@bft/testing/user-code/custom-code";
 import { Flags } from "@oclif/core";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag } from "../../command-line/flags.js";
@@ -12,17 +15,7 @@ import { exploreClassic } from "../../explore/classic.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { violationLines } from "../../explore/finding-lines.js";
 import { clusterFlags, failIfShortFlag, searchedCluster } from "../../explore/flags.js";
-import {
-  cycleOf,
-  foundText,
-  harmFields,
-  hasSearched,
-  nextSteps,
-  notTriedIn,
-  shortfallIn,
-  subjectText,
-} from "../../explore/lines.js";
-import { deadlineFor } from "../../explore/running.js";
+import { cycleOf, foundText, harmFields, hasSearched, nextSteps, shortfallIn, subjectText } from "../../explore/lines.js";
 import { type SearchResult, searchProtocol } from "../../explore/searching.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "../../explore/unconfirmed.js";
 import { allFlag, outFlag, pinFlags } from "../../sim/flags.js";
@@ -30,7 +23,6 @@ import { ProgressLine } from "../../sim/lines.js";
 import { notTestedField, phaseFields, phaseLines } from "../../sim/program-lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { type Line, span } from "../../terminal/line.js";
-import { programNamed } from "../../user-code/custom-code.js";
 
 const BUDGET_MS = 300_000;
 

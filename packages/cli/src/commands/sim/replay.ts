@@ -5,6 +5,9 @@ import { classicNamed, tellsViews } from "@bft/core/protocols";
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
 import { differenceFrom, formatterFor, type Plan, Recording, simulate, storyFrom, tracedRun, whyDifferent } from "@bft/sim";
+import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
+import { replayed } from "@bft/testing/simulated/replay";
+import { isProgram, listenToPrograms, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { fileFlag, switchFlag } from "../../command-line/flags.js";
 import { LineWriter, saveFile } from "../../command-line/output.js";
@@ -13,22 +16,13 @@ import { writeFindingPage } from "../../play/board.js";
 import { roundsPage, writeRunPage } from "../../play/page.js";
 import { allFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
 import { reportInstance } from "../../sim/instance.js";
-import {
-  excusedWaitLines,
-  hasUnknownPaths,
-  neverHappened,
-  panicLines,
-  statsLine,
-  UNKNOWN_PATHS,
-  verdictLine,
-} from "../../sim/lines.js";
-import { hasLeftScript, outcomeFields, replayed, STALE_HINT, staleLine } from "../../sim/outcome.js";
+import { excusedWaitLines, neverHappened, panicLines, statsLine, verdictLine } from "../../sim/lines.js";
+import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "../../sim/outcome.js";
 import { notTestedField, notTestedLines } from "../../sim/program-lines.js";
 import { isFolder, replayFolder } from "../../sim/regression.js";
 import { storyAbove, storyVerdictLine, storyWidth } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 import { span } from "../../terminal/line.js";
-import { isProgram, listenToPrograms, programNamed, tracerFor } from "../../user-code/custom-code.js";
 
 export default command({
   summary: "run one seed or transcript again, and tell what went wrong",

@@ -2,6 +2,7 @@ import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { shellWord } from "@bft/modules";
 import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
+import { isProgram } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { numberFlag } from "../../command-line/flags.js";
 import { outFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
@@ -10,7 +11,6 @@ import { ResultsFolder } from "../../sim/results.js";
 import { shrunk } from "../../sim/shrinking.js";
 import { storyAndVerdict, storyFor } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
-import { isProgram } from "../../user-code/custom-code.js";
 
 const TRACE_LINES_MAX = 400;
 /** In the stall of a program, each run waits for long, and the first ones remove most. */

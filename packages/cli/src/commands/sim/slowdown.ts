@@ -6,6 +6,7 @@ import { CLIENT_BEHAVIOURS } from "@bft/lies";
 import { shellWord } from "@bft/modules";
 import { usableCores } from "@bft/replica";
 import { type AttackOptions, attackOf, type Culprit, culpritsOf, writeTranscript } from "@bft/sim";
+import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { faultsFlag, numberFlag, protocolFlag, textFlag } from "../../command-line/flags.js";
 import { outputWidth } from "../../command-line/output.js";
@@ -15,7 +16,6 @@ import { ProgressLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
 import { isFinding, isWorse, type Measured, runAttacks } from "../../slowdown/attacks.js";
 import { closingLines, costText, type Worst, worstLines } from "../../slowdown/lines.js";
-import { allowCustomModules } from "../../user-code/custom-code.js";
 
 export default command({
   summary: "measure how much one liar or one client can slow a correct client",

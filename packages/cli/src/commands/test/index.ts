@@ -1,5 +1,10 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { sizeWarning } from "@bft/cluster/classic/size";
+import { knownIn } from "@bft/testing/folder/known";
+import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
+import { forgetReport, saveReport } from "@bft/testing/report/merge";
+import type { Report } from "@bft/testing/report/stored";
+import { verdictOf } from "@bft/testing/report/verdict";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
@@ -7,17 +12,12 @@ import { shardFlag } from "../../experiment/shard.js";
 import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
 import { classicOrderOf } from "../../explore/classic-order.js";
 import { clusterFlags, failIfShortFlag, testedCluster } from "../../explore/flags.js";
-import { testLive } from "../../live-test/command.js";
-import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../live-test/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
-import { folderFor, nearby, protocolFromHere } from "../../sim/places.js";
-import { announce, junitFlag } from "../../test/announce.js";
 import { testClassic } from "../../test/classic.js";
-import { knownIn } from "../../test/known.js";
-import type { Report } from "../../test/report.js";
 import { runTest } from "../../test/run.js";
-import { forgetReport, saveReport } from "../../test/shards.js";
-import { verdictOf } from "../../test/verdict.js";
+import { announce, junitFlag } from "../../testing/announce.js";
+import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../testing/live-flags.js";
+import { testLive } from "../../testing/live-options.js";
 
 const BUDGET_MS = 60_000;
 

@@ -1,19 +1,19 @@
 import { misuse } from "@bft/cluster/base/errors";
+import { pathsIn } from "@bft/testing/folder/files";
+import { knownIn } from "@bft/testing/folder/known";
+import { fileBeside, folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
+import { folderOfSystem } from "@bft/testing/live/system";
+import { gatherMutants } from "@bft/testing/mutants/shards";
+import { gather } from "@bft/testing/report/merge";
+import { verdictOf } from "@bft/testing/report/verdict";
 import { command } from "../../command-line/command.js";
 import { optionalArg, switchFlag } from "../../command-line/flags.js";
 import { failIfShortFlag } from "../../explore/flags.js";
-import { systemFlags, systemIn } from "../../live-test/flags.js";
-import { folderOfSystem } from "../../live-test/subject.js";
 import { announceMutants } from "../../mutants/announce.js";
 import { minCaughtFlag } from "../../mutants/command.js";
-import { gatherMutants } from "../../mutants/shards.js";
-import { fileBeside, folderFor, nearby, protocolFromHere } from "../../sim/places.js";
 import { isFolder } from "../../sim/regression.js";
-import { announce, junitFlag } from "../../test/announce.js";
-import { pathsIn } from "../../test/folder.js";
-import { knownIn } from "../../test/known.js";
-import { gather } from "../../test/shards.js";
-import { verdictOf } from "../../test/verdict.js";
+import { announce, junitFlag } from "../../testing/announce.js";
+import { systemFlags, systemIn } from "../../testing/live-flags.js";
 
 export default command({
   summary: "give one verdict for the shards of bft test",

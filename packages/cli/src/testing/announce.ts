@@ -1,0 +1,53 @@
+import { mkdirSync } from "node:fs";
+import path from "node:path";
+import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/cluster/base/errors";
+import type { Verdict } from "@bft/testing/report/verdict";
+import { fileFlag } from "../command-line/flags.js";
+import { type Output, outputWidth, saveFile } from "../command-line/output.js";
+import type { Line } from "../terminal/line.js";
+import { lineText } from "../terminal/line.js";
+import { junitOf, junitOfError } from "./junit.js";
+import { verdictLines } from "./lines.js";
+
+export const junitFlag = fileFlag("also write the verdict to this file, as JUnit XML");
+
+const EXIT_CODES: Readonly<Record<Verdict["outcome"], number>> = { passed: 0, failed: 1, incomplete: 2, interrupted: 130 };
+
+/** Prints the verdict in each wanted form, and returns the exit code. No error has the code of a finding. */
+export async function announce(
+  subject: string,
+  junit: string | undefined,
+  output: Output,
+  judge: () => Promise<Verdict>,
+): Promise<number> {
+  const verdict = await judging(subject, junit, judge);
+  output.answer(jsonOf(verdict), verdictLines(verdict, outputWidth(120)));
+  saveJunit(junit, junitOf(verdict, process.uptime()));
+  return EXIT_CODES[verdict.outcome];
+}
+
+export function saveJunit(junit: string | undefined, xml: string): void {
+  if (junit === undefined) return;
+  writingTo(junit, "--junit", () => mkdirSync(path.dirname(junit), { recursive: true }));
+  saveFile(junit, "--junit", xml);
+}
+
+/** Whatever keeps `judge` from its result gets into the JUnit file, and has exit code 2. */
+export function judging<T>(subject: string, junit: string | undefined, judge: () => Promise<T>): Promise<T> {
+  // A killed process must not leave an earlier verdict behind.
+  saveJunit(junit, junitOfError(subject, "bft test has not finished"));
+  return judge().catch((error: unknown) => {
+    saveJunit(junit, junitOfError(subject, reasonOf(error)));
+    refuseIfUnrunnable(error);
+    if (error instanceof CliError) throw error;
+    throw Object.assign(new CliError("not-tested", `could not test: ${reasonOf(error)}`, 2), { stack: (error as Error).stack });
+  });
+}
+
+function jsonOf({ isProgram: _, isInterrupted, ...verdict }: Verdict): object {
+  const findings = verdict.findings.map(({ transcript: _, keptText: _kept, formerIds: _former, story, ...entry }) => ({
+    ...entry,
+    story: (story as readonly Line[]).map(lineText),
+  }));
+  return { ...verdict, interrupted: isInterrupted, findings };
+}

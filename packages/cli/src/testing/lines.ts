@@ -1,0 +1,154 @@
+import path from "node:path";
+import { compact, counted, timeSpan } from "@bft/cluster/base/text";
+import { groupBy, isCustomModule, listed, truthy } from "@bft/core";
+import { shellWord } from "@bft/modules";
+import { uncheckedIn } from "@bft/sim";
+import { pathsIn } from "@bft/testing/folder/files";
+import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
+import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
+import type { Entry, Replay } from "@bft/testing/report/stored";
+import type { Absent, Verdict } from "@bft/testing/report/verdict";
+import { neverRanText } from "../explore/never-ran-text.js";
+import { unconfirmedTexts } from "../explore/unconfirmed.js";
+import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { faultsText, loadText, notTriedTexts } from "./live-lines.js";
+
+const OUTCOMES: Readonly<Record<Verdict["outcome"], readonly [string, Tone]>> = {
+  passed: ["passed", "good"],
+  failed: ["failed", "bad"],
+  incomplete: ["could not test", "warn"],
+  interrupted: ["interrupted", "warn"],
+};
+
+export function signatureText({ symptom, title = symptom, needs }: Entry): string {
+  return needs.length === 0 ? title : `${title}; needs ${listed(needs)}`;
+}
+
+export function triedText({ views, runs }: Verdict["tried"]): string {
+  const parts = truthy([views > 0 && `${compact(views)} views or rounds`, runs > 0 && counted(runs, "other run")]);
+  return parts.join(", ") || "nothing";
+}
+
+export function absentText({ state }: Absent): string {
+  if (state === "gone") return "its transcript passes, and no other run has shown it; remove its line from known.txt";
+  return "no run has shown it, but no transcript shows that it is repaired";
+}
+
+/** The story of one finding, and how to see more. */
+export function entryLines(
+  { protocol, isProgram, live, classic, folder, shards }: Verdict,
+  { id, story, what, file }: Entry,
+): readonly Line[] {
+  const subject =
+    isProgram || isCustomModule(protocol) ? `${shellWord(file)} --protocol ${shellWord(protocol)}` : shellWord(file);
+  // A job tells no story if it is ended, and neither does a shard that knows the finding.
+  const told = story.length > 0 ? (story as readonly Line[]) : what.split("\n").map((text) => [span(text)]);
+  if (live !== undefined) {
+    const logs = path.join(pathsIn(folder).logs, id) + (shards === null ? "" : ", where the shard has run");
+    return [
+      ...told,
+      [span(`  logs       ${logs}`)],
+      [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)],
+    ];
+  }
+  const play = classic === undefined ? [[span(`  play it    bft play ${subject}`)]] : [];
+  return [...told, ...play, [span(`  watch it   bft dashboard ${subject}`)], [span(`  replay it  bft sim replay ${subject}`)]];
+}
+
+/** The stories of the new findings, and last the summary, which is what people see of a log. */
+export function verdictLines(verdict: Verdict, width: number): readonly Line[] {
+  const fresh = verdict.findings.filter(({ known }) => known === null);
+  const stories = fresh.flatMap((entry) => [[span(`--- ${entry.id}`, "bad")], ...entryLines(verdict, entry), []]);
+  return [...stories, ...summaryLines(verdict, width)];
+}
+
+export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
+  const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards, live } = verdict;
+  const rows = (name: string, texts: readonly (string | false)[], tone: Tone = "plain") =>
+    truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
+  const fresh = findings.filter(({ known }) => known === null).map(entryText);
+  const known = findings.flatMap((entry) => (entry.known === null ? [] : `${entryText(entry)}: ${entry.known}`));
+  const replayRows = (word: string, textOf: (replay: Replay) => string, tone?: Tone) =>
+    rows(word, replays.filter((each) => wordFor(each) === word).map(textOf), tone);
+  const hasSearched = tried.views + tried.runs > 0;
+  const scope = shards === null ? "" : `, in ${shardsText(shards)}`;
+  const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
+  const related = findings.find(
+    (entry) =>
+      entry.known === null && findings.some((other) => other !== entry && marksOf(other).includes(entry.id + ANY_FAULTS)),
+  );
+  const markAll = related === undefined ? "" : `; ${related.id}${ANY_FAULTS} also marks those that only need other faults`;
+  // A new finding means something, however short the search was.
+  const tooShort = outcome === "failed" ? null : verdict.tooShort;
+  const [word, tone] = OUTCOMES[outcome];
+  const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
+  // Users of a classic expect that every attack was tried.
+  const isSample = outcome === "passed" && verdict.classic?.isComplete === false;
+  const caveat = tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT;
+  return [
+    caveat === false ? [span(word, tone), counts] : [span(word, "warn"), counts, span(`; ${caveat}`, "warn")],
+    ...rows("new", fresh, "bad"),
+    ...rows("known", known, "warn"),
+    ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),
+    ...rows("problem", obstacles, "warn"),
+    ...rows("note", verdict.notes),
+    ...rows("replayed", [replays.length > 0 && replaysText(replays, live ? "scenario" : "transcript")]),
+    ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),
+    ...replayRows("stale", ({ file, reason }) => `${file} no longer applies ${reason}`),
+    ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
+    ...rows("holds", [listed(verdict.classic?.holds ?? [])], "good"),
+    ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
+    ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
+    ...rows("too short", [tooShort !== null && shortfallText(tooShort, verdict.unit)], "warn"),
+    ...rows("unconfirmed", live ? unjudgedTexts(verdict) : unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
+    ...rows("unexamined", [tried.unexamined > 0 && `${counted(tried.unexamined, "more run")} looked like these findings`]),
+    ...rows("never ran", [
+      neverRan !== null && (verdict.classic === undefined || neverRan.lines.length > 0) && neverRanText(neverRan),
+    ]),
+    ...rows("not tried", live && hasSearched ? notTriedTexts(notTried, live) : [hasSearched && notTried.join(", ")]),
+    ...rows("not tested", notTested),
+    ...rows("next", [fresh.length > 0 && mark + markAll]),
+  ];
+}
+
+/** Null unless the protocol is a classic. */
+function coveredTexts({ classic, processorMs, seeds }: Verdict, showsAttack: boolean): readonly string[] | null {
+  if (classic === undefined) return null;
+  const [first, ...details] = classic.covered;
+  const seed = seeds.length === 1 && !classic.isComplete ? `, with --seed ${seeds.join()}` : "";
+  // The details would push the picture of the attack off a screen of 24 rows.
+  const isBrief = showsAttack && classic.isComplete;
+  return [`${first}, in ${timeSpan(processorMs)} of processor time${seed}`, ...(isBrief ? [] : details)];
+}
+
+function entryText(entry: Entry): string {
+  const seen = truthy([entry.transcript === null && "replayed", entry.runs > 0 && `found ${counted(entry.runs, "time")}`]);
+  return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
+}
+
+function shardsText({ done, of }: NonNullable<Verdict["shards"]>): string {
+  return done.length === 1 ? `shard ${done[0]} of ${of}` : `${done.length} of ${counted(of, "shard")}`;
+}
+
+function wordFor({ outcome, reason }: Replay): string {
+  return outcome === "stale" && uncheckedIn(reason) !== null ? "not judged" : outcome.replace("-", " ");
+}
+
+function replaysText(replays: readonly Replay[], noun: string): string {
+  const counts = [...groupBy(replays, wordFor)].map(([word, { length }]) => `${length} ${word}`);
+  return `${counted(replays.length, noun)}: ${counts.join(", ")}`;
+}
+
+function unjudgedTexts({ tried, unconfirmedRuns }: Verdict): readonly string[] {
+  const files = unconfirmedRuns.map(({ file, suspicion }) => `${file} (${suspicion})`);
+  return tried.unconfirmed === 0 ? [] : [`${counted(tried.unconfirmed, "more episode")} got no verdict`, ...files];
+}
+
+function searchedText({ tried, processorMs, live, seeds }: Verdict): string {
+  const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
+  if (live !== undefined) {
+    const episodes = `${counted(live.episodes, "episode")} (${live.withDown} with replicas that stayed down)`;
+    return `${episodes} on ${counted(tried.runs, "cluster")}${seed}; that is a sample, and no proof`;
+  }
+  return `${triedText(tried)}, in ${timeSpan(processorMs)} of processor time${seed}; that is a sample, and no proof`;
+}

@@ -1,0 +1,28 @@
+import { readSync } from "node:fs";
+import path from "node:path";
+import { writingTo } from "@bft/cluster/base/errors";
+import { openFile, sizeOfFile } from "@bft/modules";
+import { ignoreIfOwn, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
+import { type Data, writeData } from "./data.js";
+
+const BYTES_MAX = 8 << 20;
+
+/** The end of a replica's output. */
+export function readLog(file: string): string {
+  const size = sizeOfFile(file);
+  if (size === 0) return "";
+  using log = openFile(file);
+  const bytes = Buffer.alloc(Math.min(size, BYTES_MAX));
+  readSync(log.fd, bytes, { position: size - bytes.length });
+  return bytes.toString();
+}
+
+/** Replaces the logs and data folders that have this name. */
+export function saveLogs(folder: string, name: string, logs: readonly string[], data: readonly Data[] = []): void {
+  const at = (...names: string[]) => path.join(pathsIn(folder).logs, ...names);
+  removeLogs(folder, name);
+  // The data of nodes include their secret keys.
+  if (!ignoreIfOwn(at(), /-[\da-f]{8}$/)) ignoreIfOwn(at(name), /^replica-/);
+  for (const [id, text] of logs.entries()) writeWhole(at(name, `replica-${id}.log`), text);
+  for (const [id, each] of data.entries()) writingTo(at(name), "--folder", () => writeData(at(name, `replica-${id}`), each));
+}

@@ -1,0 +1,145 @@
+import type { AnyCluster } from "@bft/cluster/folder/cluster";
+import { causeOf } from "@bft/cluster/loop/cause";
+import { Load } from "@bft/cluster/loop/load";
+import { Player } from "@bft/cluster/loop/player";
+import type { Plan, Step } from "@bft/cluster/loop/steps";
+import { failureIn, headlineOf, partingOf, symptomOf } from "@bft/cluster/loop/symptom";
+import type { RunningCluster } from "@bft/cluster/running/interface";
+import { killAll } from "@bft/cluster/running/stop";
+import { range } from "@bft/core";
+import { createNodes } from "@bft/nodes";
+import { createCluster } from "@bft/replica";
+import { isAboutToStop } from "../base/signals.js";
+import { idOf } from "../folder/known.js";
+import { serviceToReplicate } from "../user-code/differences.js";
+import { DATA_BYTES_MAX, type Data, readData } from "./data.js";
+import { readLog } from "./logs.js";
+import type { Subject } from "./system.js";
+
+/** Another program can take a port between its choice and its use. */
+const STARTS_MAX = 2;
+
+/** What is kept of a run that did not hold. `logs` has the output of each replica. */
+type Traces = Readonly<{ what: string; steps: readonly Step[]; logs: readonly string[] }>;
+
+/** A run that has broken a promise. */
+export interface FailedRun extends Traces {
+  readonly kind: "violated";
+  readonly id: string;
+  readonly checker: string;
+  readonly replicas: readonly number[];
+  readonly symptom: string;
+  readonly title: string;
+  /** For a crash: the line by which it has shown. */
+  readonly failure: string;
+  readonly data: readonly Data[];
+  readonly plan: Plan;
+  readonly parting: ReturnType<typeof partingOf>;
+}
+
+/** A run whose last check had no verdict. `stayedDown` is a replica that should have run, and has no excuse. */
+export type UnjudgedRun = Traces & Readonly<{ kind: "unknown"; stayedDown: number | undefined }>;
+
+/** How the life of one cluster has ended. */
+export type Run = Readonly<{ kind: "holds" }> | UnjudgedRun | FailedRun;
+
+/** A new cluster, with all that acts on it. */
+export type Rig = Readonly<{ cluster: RunningCluster; load: Load; player: Player }>;
+
+/**
+ * Creates a cluster in a temporary folder, and starts it. `close` kills it, and deletes that folder unless `keep` is set.
+ * With `keepsLogs`, a cluster that cannot start keeps its folder, because the error names its logs.
+ */
+export type ClusterLauncher = (
+  create: (dir: string) => Promise<AnyCluster>,
+  keepsLogs: boolean,
+  signal: AbortSignal,
+) => Promise<Readonly<{ cluster: RunningCluster; close(keep: boolean): Promise<void> }>>;
+
+/** Starts a cluster, lets `play` use it, and leaves nothing of it. @throws if `signal` is aborted */
+export async function runOnce(
+  subject: Subject,
+  launch: ClusterLauncher,
+  signal: AbortSignal,
+  play: (rig: Rig) => Promise<unknown>,
+): Promise<Run> {
+  const beganMs = performance.now();
+  const temporary = await start(subject, launch, signal);
+  const { cluster } = temporary;
+  const load = new Load(cluster, subject.load);
+  const player = new Player(cluster, load, { startMs: performance.now() - beganMs, withinMs: subject.withinMs }, signal);
+  // This makes the present step fail soon. It can still start a process, so the cluster is closed only after it.
+  const interrupt = () => void killAll(cluster).catch(() => undefined);
+  signal.addEventListener("abort", interrupt);
+  try {
+    await play({ cluster, load, player });
+    const run = await outcomeOf({ cluster, load, player });
+    // A signal that is meant for all processes of a job looks like a crash.
+    await isAboutToStop(() => signal.aborted);
+    signal.throwIfAborted();
+    return run;
+  } finally {
+    signal.removeEventListener("abort", interrupt);
+    load.set(null);
+    await cluster.close().finally(() => temporary.close(false));
+  }
+}
+
+async function start({ system, size, load }: Subject, launch: ClusterLauncher, signal: AbortSignal): ReturnType<ClusterLauncher> {
+  async function create(dir: string): Promise<AnyCluster> {
+    if ("node" in system) return createNodes(dir, { ...system, ...size, signal });
+    const service = await serviceToReplicate(system.service);
+    return { dir, config: await createCluster({ ...system, ...size, service, clients: load.clients, dir, basePort: null }) };
+  }
+  for (let attempt = 1; ; attempt++) {
+    signal.throwIfAborted();
+    const isLast = attempt === STARTS_MAX;
+    try {
+      return await launch(create, isLast, signal);
+    } catch (error) {
+      if (isLast) throw error;
+    }
+  }
+}
+
+async function outcomeOf({ cluster, load, player }: Rig): Promise<Run> {
+  const { ruling, steps, plan } = player;
+  if (ruling.kind === "holds") return ruling;
+  const [heights, { nodes, replicas: members }] = await Promise.all([cluster.heights(), cluster.look()]);
+  const logs = (await Promise.all(range(heights.length).map((id) => cluster.logOf(id)))).map(readLog);
+  // The cluster's folder is about to be deleted.
+  const portable = (text: string) => text.replace(/; see [^;]*\.log/g, "").replaceAll(`${cluster.dir}/`, "");
+  if (ruling.kind === "unknown") {
+    const what = load.served === 0 ? `no request got through: ${load.lastFailure}` : ruling.why;
+    const down = members.filter(({ id, process }) => process === "down" && !player.inEffect.down.includes(id));
+    const stayedDown = down.find(({ id }) => !nodes?.nodes[id]?.isExcused && !nodes?.liars.includes(id))?.id;
+    return { kind: "unknown", what: portable(what), steps, logs, stayedDown };
+  }
+  const { checker, replicas } = ruling.violation;
+  const failure = failureIn(ruling.violation.what);
+  const cause = nodes && checker === "broke" ? causeOf(failure, logs[replicas[0] ?? 0] ?? "") : null;
+  const violation = { ...ruling.violation, cause };
+  const symptom = symptomOf(violation);
+  const lastSeen = heights.map((height, id) => height ?? nodes?.nodes[id]?.lastHeight ?? null);
+  const id = idOf({ checker, symptom, needs: [] });
+  const parting = partingOf(violation, lastSeen);
+  const title = portable(headlineOf(violation));
+  const what = portable(cause ? violation.what.replace(/(?<=has failed: ).*(?=; see )/s, () => title) : violation.what);
+  await killAll(cluster);
+  const data = logs.map((_, replica) => readData(cluster.homeOf(replica), DATA_BYTES_MAX / logs.length));
+  return {
+    kind: "violated",
+    id,
+    checker,
+    replicas,
+    symptom,
+    title,
+    failure: portable(failure),
+    what,
+    parting,
+    plan,
+    steps,
+    logs,
+    data,
+  };
+}

@@ -1,0 +1,51 @@
+import { getOrCreate } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { type SearchOptions, viewSearchFor, Walks } from "@bft/search";
+import type { Pins } from "@bft/sim";
+import { stopwatch } from "../runner/clock.js";
+import type { Mutant } from "./mutant.js";
+
+/** The work that a comparison takes if it sees no difference. */
+const WORK_MS = 1_500;
+
+type Faults = Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
+type Method = "views" | "steps";
+
+/**
+ * Tells whether the replicas of a copy act differently. The same seed gives both files the same runs, step for step,
+ * until some replica accepts, remembers or sends something else. From then on, the runs take other amounts of work.
+ */
+export class Comparison {
+  readonly #pins: Pins & { protocol: string };
+  readonly #faults: Faults;
+  readonly #ofOriginal = new Map<Method, readonly number[]>();
+
+  /** @param pins those of the unchanged file */
+  constructor(pins: Pins & { protocol: string }, { liars, crashes, mayGrow }: Faults) {
+    this.#pins = pins;
+    this.#faults = { liars, crashes, mayGrow };
+  }
+
+  differs(copy: string, kind: Mutant["kind"]): boolean {
+    // The search view by view looks into the memory, so a forgotten field would always change its course.
+    const method = kind === "memory" || protocolNamed(copy).hasSecretViews === true ? "steps" : "views";
+    const expected = getOrCreate(this.#ofOriginal, method, () => [...this.#course(this.#pins.protocol, method)]);
+    const actual = this.#course(copy, method);
+    return expected.some((workMs) => actual.next().value !== workMs);
+  }
+
+  /** The work so far, after each try. */
+  *#course(protocol: string, method: Method): Generator<number> {
+    const pins = { ...this.#pins, protocol };
+    const { liars = Number(protocolNamed(protocol).toleratesLies) } = this.#faults;
+    // These liars run the changed code in states that no correct replica can have.
+    const withoutIdeas = ["false-memory", "corrupt-twins"] as const;
+    const search =
+      method === "steps" ? new Walks(pins, liars, 1) : viewSearchFor(pins, { ...this.#faults, seed: 1, withoutIdeas });
+    const workMs = stopwatch("work");
+    while (workMs() < WORK_MS) {
+      search.next();
+      yield workMs();
+    }
+  }
+}

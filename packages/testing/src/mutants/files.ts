@@ -1,0 +1,48 @@
+import { accessSync, constants, mkdirSync } from "node:fs";
+import path from "node:path";
+import { CliError, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
+import { refuseUnlessOwn } from "@bft/modules";
+import type { Plan } from "@bft/sim";
+import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
+import { keptFilesIn, parseKept, readKept } from "../folder/saved.js";
+import type { Report } from "./report.js";
+import type { Flaw } from "./trial.js";
+
+/** `--mutants` writes only to this part of a protocol's folder. */
+export function resultsIn(folder: string): string {
+  return path.join(folder, "mutants");
+}
+
+const REPORT_NAMES = ["mutation", "selection"];
+
+/** A folder that can't be written shows before the search. */
+export function prepareResults(folder: string): void {
+  for (const name of REPORT_NAMES) {
+    const file = path.join(resultsIn(folder), name);
+    refuseUnlessOwn(`${file}.json`, /^\{"schemaVersion":.{1,80}"framework":\{"name":"bft"/, OTHER_FOLDER);
+    refuseUnlessOwn(`${file}.html`, /<title>bft test --mutants</, OTHER_FOLDER);
+  }
+  writingTo(folder, "--folder", () => {
+    mkdirSync(resultsIn(folder), { recursive: true });
+    accessSync(resultsIn(folder), constants.W_OK);
+  });
+  ignoreIfOwn(resultsIn(folder), /^(?:shards|(?:mutation|selection)\.\w+|.*-[\da-f]{8}\.txt)$/);
+}
+
+/** The kept findings are part of the test, so they can catch a copy. @throws CliError if one is damaged */
+export function keptRunsIn(folder: string, protocol: string, without: readonly string[]): readonly Plan[] {
+  const { findings } = pathsIn(folder);
+  return keptFilesIn(folder).transcripts.map((file) => {
+    try {
+      return parseKept(readKept(folder, file), protocol, without).transcript.plan;
+    } catch (error) {
+      throw new CliError("bad-transcript", `${path.join(findings, file)} cannot be replayed: ${whyUnreadable(error)}`, 2);
+    }
+  });
+}
+
+export function saveFlaw(folder: string, { id, what, transcript }: Flaw): Report["baseline"]["findings"][number] {
+  const file = path.join(resultsIn(folder), `${id}.txt`);
+  writeWhole(file, transcript);
+  return { id, what, file };
+}

@@ -1,0 +1,128 @@
+import { CliError } from "@bft/cluster/base/errors";
+import { range } from "@bft/core";
+import { seedFor } from "@bft/search";
+import type { Plan } from "@bft/sim";
+import { type Budget, stopwatch } from "../runner/clock.js";
+import { USUAL_BOUND } from "../simulated/searches.js";
+import { Job } from "./process.js";
+import { combined, type Fate, isOpen, UNTESTED } from "./report.js";
+import { fillingJobs, laterPassMs, type Schedule } from "./schedule.js";
+import type { Flaw, TrialOrder } from "./trial.js";
+
+/** A copy or the unchanged file, with what its searches have shown so far. */
+export interface Candidate {
+  readonly copy: TrialOrder["copy"];
+  fate: Fate;
+}
+
+/** What all searches have in common. */
+export interface Setting extends Pick<TrialOrder, "original" | "pins" | "options" | "known"> {
+  /** The runs of the user's kept findings. */
+  readonly kept: readonly Plan[];
+  readonly jobs: number;
+  readonly schedule: Schedule;
+  readonly unit: Budget["unit"];
+}
+
+/** Searches the unchanged file, then each copy briefly, and then the survivors for the rest of the time. */
+export class Passes {
+  readonly baseline: Candidate = { copy: null, fate: UNTESTED };
+  /** By id. The first one ends all searches, because it could catch any copy. */
+  readonly flaws = new Map<string, Flaw>();
+  /** 0 is the pass of the unchanged file. */
+  number = 0;
+  readonly #setting: Setting;
+  readonly #stopped: () => boolean;
+  readonly #jobs: readonly Job[];
+  /** The kept runs, and then those that have caught a copy. One attack often suits several mistakes. */
+  readonly #plans: Plan[];
+  /** How many of those each candidate has had. */
+  readonly #plansTried = new Map<Candidate, number>();
+  readonly #elapsedMs = stopwatch("clock");
+  /** The time for which hanging copies have kept a job, and the work of all trials. Both are divided by the jobs. */
+  #waitedMs = 0;
+  #workMs = 0;
+
+  constructor(setting: Setting, stopped: () => boolean) {
+    this.#setting = setting;
+    this.#stopped = () => stopped() || this.flaws.size > 0;
+    this.#jobs = range(setting.jobs).map(() => new Job());
+    this.#plans = [...setting.kept];
+  }
+
+  /** In the unit of the budget. */
+  get usedMs(): number {
+    return this.#setting.unit === "work" ? this.#workMs : this.#elapsedMs() - this.#waitedMs;
+  }
+
+  get leftMs(): number {
+    return this.#setting.schedule.budgetMs - this.usedMs;
+  }
+
+  /** @throws CliError if the unchanged file can't be searched */
+  run(copies: readonly Candidate[]): Promise<void> {
+    return this.#allPasses(copies).finally(() => Promise.all(this.#jobs.map((job) => job.close())));
+  }
+
+  async #allPasses(copies: readonly Candidate[]): Promise<void> {
+    const { jobs, schedule, original } = this.#setting;
+    await this.#pass(fillingJobs([this.baseline], jobs), () => schedule.baselineMs);
+    const { fate } = this.baseline;
+    if (!isOpen(fate)) throw new CliError("module-failed", `${original.name} fails without any change: ${fate.reason}`, 2);
+    for (const ms of schedule.briefPassesMs) await this.#pass(copies, () => (this.number === 1 || this.leftMs > ms ? ms : null));
+    const timeFor = (waiting: number) => laterPassMs(this.leftMs, waiting, jobs);
+    const survivors = () => copies.filter((each) => isOpen(each.fate));
+    while (survivors().length > 0 && timeFor(1) !== null && !this.#stopped()) {
+      const leastFirst = survivors().sort((a, b) => a.fate.searched.views - b.fate.searched.views);
+      await this.#pass(fillingJobs(leastFirst, jobs), timeFor);
+    }
+  }
+
+  async #pass(candidates: readonly Candidate[], timeFor: (waiting: number) => number | null): Promise<void> {
+    // All jobs take from the same iterator.
+    const waiting = candidates.entries();
+    const work = async (job: Job) => {
+      for (const [place, candidate] of waiting) {
+        const ms = timeFor(candidates.length - place);
+        if (ms !== null && this.#isWanted(candidate)) await this.#try(job, candidate, ms, place - candidates.indexOf(candidate));
+      }
+    };
+    await Promise.all(this.#jobs.map(work));
+    this.number += 1;
+  }
+
+  #isWanted({ fate }: Candidate): boolean {
+    return isOpen(fate) && !this.#stopped();
+  }
+
+  /** @param repeat 0 for the first search of this candidate in this pass */
+  async #try(job: Job, candidate: Candidate, ms: number, repeat: number): Promise<void> {
+    const { jobs, schedule, unit, options, original, pins, known } = this.#setting;
+    const { copy, fate: before } = candidate;
+    // The complete search would do the same in each job.
+    const bound = repeat === 0 ? USUAL_BOUND : null;
+    const order: TrialOrder = {
+      original,
+      copy,
+      pins,
+      known,
+      options: { ...options, bound, seed: seedFor(options.seed, `${copy?.id} ${this.number} ${repeat}`) },
+      plans: this.#plans.slice(this.#plansTried.get(candidate)),
+      isFirst: before.state === "untested",
+      compares: this.number > schedule.briefPassesMs.length && repeat === 0 && before.actsDifferently === undefined,
+      budget: { unit, ms },
+    };
+    this.#plansTried.set(candidate, this.#plans.length);
+    const tookMs = stopwatch("clock");
+    const { fate, isSpoiled } = await job.try(order, {
+      isWanted: () => this.#isWanted(candidate),
+      onFlaw: (flaw) => this.flaws.set(flaw.id, flaw),
+      onCatch: (plan) => this.#plans.push(plan),
+    });
+    candidate.fate = combined(candidate.fate, fate);
+    // How much a copy has done before it was stopped depends on the machine.
+    this.#workMs += (isSpoiled ? ms : (fate.searched.workMs ?? 0)) / jobs;
+    // The others must not pay for the wait.
+    if (isSpoiled) this.#waitedMs += Math.max(0, tookMs() - ms) / jobs;
+  }
+}

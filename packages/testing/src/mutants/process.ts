@@ -1,0 +1,112 @@
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { timeSpan } from "@bft/cluster/base/text";
+import type { News } from "@bft/modules/supervised";
+import type { Plan } from "@bft/sim";
+import { bundled } from "../base/bundled.js";
+import { stopwatch } from "../runner/clock.js";
+import { GRACE_MS } from "../runner/search.js";
+import { type Fate, UNTESTED } from "./report.js";
+import type { Flaw, TrialNews, TrialOrder } from "./trial.js";
+
+const TICK_MS = 100;
+/** A loop in the copy's own code ends after 4 s. This limit is for code that blocks in a library or a system call. */
+const SILENCE_MS = 45_000;
+/** A step that has begun gets this long after the copy's time. That includes the runner's wait for paused stalls. */
+const OVERTIME_MS = 90_000;
+/** A process keeps each copy that it has loaded. */
+const TRIALS_MAX = 100;
+const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
+
+/** Who follows the search of a copy. */
+export interface Listener {
+  isWanted(): boolean;
+  onFlaw(flaw: Flaw): void;
+  onCatch(plan: Plan): void;
+}
+
+/**
+ * Searches copies in a process that can loop, block or run out of memory without harm to the command. It keeps that
+ * process for the next copy, because V8 needs seconds to compile the search.
+ */
+export class Job {
+  #child: ChildProcess | null = null;
+  #trials = 0;
+
+  async try(order: TrialOrder, listener: Listener): Promise<Tried> {
+    if (this.#child?.connected !== true) this.#child = startProcess();
+    const tried = await follow(this.#child, order, listener);
+    this.#trials += 1;
+    if (tried.isSpoiled || this.#trials % TRIALS_MAX === 0) await this.close();
+    return tried;
+  }
+
+  async close(): Promise<void> {
+    const child = this.#child;
+    this.#child = null;
+    if (child?.kill("SIGKILL") === true) await once(child, "exit");
+  }
+}
+
+/** The end of a trial. A process that `isSpoiled` can't search another copy. */
+type Tried = Readonly<{ fate: Fate; isSpoiled: boolean }>;
+
+function startProcess(): ChildProcess {
+  const child = fork(bundled("mutant-main.js"), {
+    stdio: ["ignore", "ignore", "ignore", "pipe", "ipc"],
+    serialization: "advanced",
+  });
+  // A supervised process prints to this descriptor.
+  child.stdio[3]?.on("data", () => undefined);
+  return child;
+}
+
+function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCatch }: Listener): Promise<Tried> {
+  const usedMs = stopwatch("clock");
+  let fate = UNTESTED;
+  let heardMs = 0;
+  let steppedMs = 0;
+  // Work has no end on the clock, so only a single step can take too long.
+  const limitMs = () => (order.budget.unit === "work" ? steppedMs + GRACE_MS : order.budget.ms + OVERTIME_MS);
+
+  return new Promise((resolve, reject) => {
+    function end(last: Fate, isSpoiled = true): void {
+      clearInterval(ticks);
+      child.off("message", onNews).off("close", onClose).off("error", reject);
+      resolve({ fate: last, isSpoiled });
+    }
+
+    const hang = (reason: string) => end({ ...fate, state: "hangs", reason });
+
+    /** A copy that is only slow stays a survivor. To count it apart would raise the score. */
+    function giveUp(): void {
+      if (order.isFirst && fate === UNTESTED) hang(`its first runs have not ended within ${timeSpan(usedMs())}`);
+      else end({ ...fate, searched: { ...fate.searched, unfinished: 1 } });
+    }
+
+    function onNews(news: TrialNews | News): void {
+      heardMs = usedMs();
+      if (news.kind === "flaw") onFlaw(news.flaw);
+      else if (news.kind === "catch") onCatch(news.plan);
+      else if (news.kind === "finished") end(fate, news.isSpoiled);
+      else if (news.kind === "fate") {
+        fate = news.fate;
+        steppedMs = heardMs;
+      }
+    }
+
+    function onClose(code: number | null, signal: string | null): void {
+      // Ctrl-C reaches this process too.
+      if (STOP_SIGNALS.includes(signal ?? "")) end(fate);
+      else hang(`its process has ended with ${signal ?? `code ${code}`}, perhaps for lack of memory`);
+    }
+
+    const ticks = setInterval(() => {
+      if (!isWanted()) end(fate);
+      else if (usedMs() - heardMs > SILENCE_MS) hang(`its code has blocked for ${timeSpan(SILENCE_MS)}`);
+      else if (usedMs() > limitMs()) giveUp();
+    }, TICK_MS);
+    child.on("message", onNews).on("close", onClose).on("error", reject);
+    child.send(order, () => undefined);
+  });
+}

@@ -1,0 +1,98 @@
+import { distinct, objectOf, sum } from "@bft/core";
+import { natural } from "@bft/modules";
+import * as v from "valibot";
+import { SHARDS_MAX } from "../base/shard.js";
+import { MUTANT } from "./mutant.js";
+
+/** Only the first three count for the score. `faultless` is a copy that fails without any fault. */
+export const STATES = ["caught", "survived", "never-ran", "faultless", "throws", "hangs", "skipped", "untested"] as const;
+
+/** `excused` counts the findings that might be known ones, and `unfinished` the runs that took too long. */
+const SEARCHED = v.object({
+  views: natural,
+  runs: natural,
+  processorMs: natural,
+  /** Only with a budget of work. */
+  workMs: v.optional(natural),
+  unconfirmed: natural,
+  excused: natural,
+  unfinished: natural,
+});
+
+const RESULT = v.object({
+  ...MUTANT.entries,
+  state: v.picklist(STATES),
+  /** For a finding: its harm, or else its checker. */
+  by: v.nullable(v.string()),
+  reason: v.nullable(v.string()),
+  /** Whether a short comparison with the unchanged file has seen a difference. Missing without a comparison. */
+  actsDifferently: v.optional(v.boolean()),
+  searched: SEARCHED,
+});
+
+const shardNumber = v.pipe(natural, v.minValue(1), v.maxValue(SHARDS_MAX));
+
+export const REPORT = v.object({
+  protocol: v.string(),
+  source: v.string(),
+  /** Shards belong together only if all of this is the same. `seed` is null if each has drawn its own. */
+  test: v.object({
+    code: v.string(),
+    release: v.string(),
+    options: v.string(),
+    known: v.optional(v.string()),
+    seed: v.nullable(natural),
+    budgetMs: v.optional(v.number()),
+    workMs: v.optional(v.number()),
+  }),
+  /** The flags that a further search of the same cluster needs. */
+  flags: v.string(),
+  isSelection: v.boolean(),
+  shard: v.nullable(v.object({ index: shardNumber, of: shardNumber })),
+  seed: natural,
+  endedAt: natural,
+  isInterrupted: v.boolean(),
+  /** The search of the unchanged file, and its findings that are not known. */
+  baseline: v.object({ searched: SEARCHED, findings: v.array(v.object({ id: v.string(), what: v.string(), file: v.string() })) }),
+  /** All chosen mutants. Those of other shards are untested. */
+  mutants: v.array(RESULT),
+  notChanged: v.array(v.string()),
+});
+
+/** What has become of a copy. */
+export type State = (typeof STATES)[number];
+/** The work that one copy has had. */
+export type Searched = v.InferOutput<typeof SEARCHED>;
+/** A mutant, and what has become of it. */
+export type Result = v.InferOutput<typeof RESULT>;
+/** What one or several searches have shown about a copy. */
+export type Fate = Pick<Result, "state" | "by" | "reason" | "actsDifferently" | "searched">;
+/** What one command has seen. A merge needs nothing else. */
+export type Report = v.InferOutput<typeof REPORT>;
+
+const NOTHING: Searched = { views: 0, runs: 0, processorMs: 0, unconfirmed: 0, excused: 0, unfinished: 0 };
+export const UNTESTED: Fate = { state: "untested", by: null, reason: null, searched: NOTHING };
+
+/** The states that a further search can change. Each one overrules those before it. */
+const OPEN: readonly State[] = ["untested", "never-ran", "survived"];
+
+export function isOpen({ state }: Fate): boolean {
+  return OPEN.includes(state);
+}
+
+export function isSurvivor({ state }: Fate): boolean {
+  return state === "survived" || state === "never-ran";
+}
+
+/** The first ending of a copy stays. */
+export function combined(earlier: Fate, later: Fate): Fate {
+  const rankOf = (fate: Fate) => (isOpen(fate) ? OPEN.indexOf(fate.state) : OPEN.length);
+  const { state, by, reason } = rankOf(later) > rankOf(earlier) ? later : earlier;
+  const actsDifferently = earlier.actsDifferently ?? later.actsDifferently;
+  return { state, by, reason, ...(actsDifferently !== undefined && { actsDifferently }), searched: totalOf([earlier, later]) };
+}
+
+export function totalOf(all: readonly Pick<Fate, "searched">[]): Searched {
+  const names = distinct([NOTHING, ...all.map(({ searched }) => searched)].flatMap(Object.keys));
+  return objectOf(names, (name) => sum(all, ({ searched }) => searched[name as keyof Searched] ?? 0)) as Searched;
+}

@@ -1,0 +1,158 @@
+import type { Bundle } from "@bft/modules";
+import type { Finding, SearchOptions } from "@bft/search";
+import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
+import { type Budget, stopwatch } from "../runner/clock.js";
+import { type Thread, UNFINISHED_STALL } from "../runner/loop.js";
+import { runSearch } from "../runner/search.js";
+import { sightingOf } from "../simulated/finding.js";
+import { type HuntNews, huntOf, triedIn } from "../simulated/searches.js";
+import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
+import { Comparison } from "./comparison.js";
+import { faultlessPlans } from "./faultless.js";
+import { endingOf, type Failure, mightBeKnown, planToShare, sameFailureOf } from "./judge.js";
+import { type Mutant, PROBE } from "./mutant.js";
+import type { Fate } from "./report.js";
+
+/** A module that is ready to run under this name. */
+export type Built = Readonly<{ name: string; bundle: Bundle }>;
+
+/** What a process is told about one search. */
+export interface TrialOrder {
+  readonly original: Built;
+  /** Null for the search of the unchanged file. */
+  readonly copy: (Built & Pick<Mutant, "id" | "kind">) | null;
+  readonly pins: Pins;
+  readonly options: SearchOptions;
+  readonly known: ReadonlySet<string>;
+  /** The runs of kept findings, and those that have caught other copies, unless an earlier search has had them. */
+  readonly plans: readonly Plan[];
+  /** False if an earlier search has had the runs without faults. */
+  readonly isFirst: boolean;
+  /** Whether to find out if the copy acts differently. */
+  readonly compares: boolean;
+  /** For all of that, and the search. */
+  readonly budget: Budget;
+}
+
+/** A finding of the unchanged file that is not known. */
+export type Flaw = Readonly<{ id: string; what: string; transcript: string }>;
+
+/** What that process says. Each fate replaces the one before. */
+export type TrialNews = Readonly<
+  | { kind: "fate"; fate: Fate }
+  | { kind: "flaw"; flaw: Flaw }
+  | { kind: "catch"; plan: Plan }
+  | { kind: "finished"; isSpoiled: boolean }
+>;
+
+/** A copy is searched at least this long, however small the budget is. */
+const SEARCH_MS_MIN = 1_000;
+
+/** All trials of a process are about one file. */
+let comparison: Comparison | undefined;
+
+/** One search of one copy, until its first finding that counts. */
+export class Trial {
+  readonly #order: TrialOrder;
+  readonly #tell: (news: TrialNews) => void;
+  readonly #processorMs = stopwatch("processor");
+  readonly #workMs = stopwatch("work");
+  #news: readonly HuntNews[] = [];
+  #ending: Omit<Fate, "searched"> | null = null;
+  #hasFlaw = false;
+  #isReached = false;
+  #differs: boolean | undefined;
+  #excused = 0;
+  #unfinished = 0;
+
+  constructor(order: TrialOrder, tell: (news: TrialNews) => void) {
+    this.#order = order;
+    this.#tell = tell;
+    Reflect.set(globalThis, PROBE, (value: unknown) => {
+      this.#isReached = true;
+      return value;
+    });
+  }
+
+  get fate(): Fate {
+    const { views, runs, unconfirmed } = triedIn(this.#news);
+    const processorMs = Math.round(this.#processorMs());
+    const work = this.#order.budget.unit === "work" && { workMs: Math.round(this.#workMs()) };
+    const searched = { views, runs, unconfirmed, excused: this.#excused, unfinished: this.#unfinished, processorMs, ...work };
+    const survival = this.#isReached ? "survived" : "never-ran";
+    const state = views + runs === 0 ? "untested" : survival;
+    return { state, by: null, reason: null, actsDifferently: this.#differs, searched, ...this.#ending };
+  }
+
+  get #isOver(): boolean {
+    return this.#ending !== null || this.#hasFlaw;
+  }
+
+  /** @throws RangeError if the copy can't be loaded */
+  async run(): Promise<void> {
+    const { original, copy, options, plans, isFirst, compares, budget } = this.#order;
+    const usedMs = stopwatch(budget.unit);
+    const { name: protocol, bundle } = copy ?? original;
+    allowBundle(protocol, bundle);
+    allowBundle(original.name, original.bundle);
+    await loadUserCode(this.#order.pins);
+    const pins = { ...this.#order.pins, protocol };
+    for (const plan of isFirst ? faultlessPlans(pins) : []) this.#simulate(plan, false);
+    for (const plan of plans) {
+      await allowService(plan.service);
+      this.#simulate({ ...plan, protocol }, true);
+    }
+    comparison ??= new Comparison({ ...pins, protocol: original.name }, options);
+    if (compares && copy !== null && !this.#isOver) this.#differs = comparison.differs(protocol, copy.kind);
+    // On a busy machine, a short search can end before its first run.
+    for (let ms = Math.max(SEARCH_MS_MIN, budget.ms - usedMs()); !this.#hasFlaw && this.fate.state === "untested"; ms *= 2)
+      await this.#search(pins, { ...budget, ms });
+  }
+
+  #simulate(plan: Plan, hasFaults: boolean): void {
+    const violation = this.#isOver ? null : simulate(plan).violation;
+    if (violation !== null) this.#judge({ plan, violation }, hasFaults);
+  }
+
+  async #search(pins: Pins, budget: Budget): Promise<void> {
+    const start = (options: SearchOptions, thread: Thread<Finding>) => huntOf(pins, options, [], thread);
+    const { news } = await runSearch(start, [this.#order.options], {
+      budget,
+      until: "budget",
+      stopped: () => this.#isOver,
+      onFound: (finding) => {
+        this.#judge(finding, true);
+        const plan = this.#ending?.state === "caught" ? planToShare(finding) : null;
+        if (plan !== null) this.#tell({ kind: "catch", plan });
+      },
+      onUnconfirmed: ({ suspicion }) => {
+        if (suspicion === UNFINISHED_STALL) this.#unfinished += 1;
+      },
+      onNews: (latest) => {
+        this.#news = latest;
+        this.#tell({ kind: "fate", fate: this.fate });
+      },
+    });
+    this.#news = news;
+  }
+
+  #judge(failure: Failure, hasFaults: boolean): void {
+    if (this.#isOver) return;
+    const { original, copy, known } = this.#order;
+    const shared = copy === null ? failure : sameFailureOf(original.name, failure);
+    // If only the copy fails without a fault, that is its own doing, whatever it looks like.
+    const isKnown = (hasFaults || shared !== null) && mightBeKnown(shared ?? failure, known);
+    if (isKnown) this.#excused += 1;
+    else if (shared === null) this.#ending = endingOf(failure.violation, hasFaults);
+    else {
+      this.#hasFlaw = true;
+      this.#tell({ kind: "flaw", flaw: flawOf(shared) });
+    }
+  }
+}
+
+function flawOf(failure: Failure): Flaw {
+  const { id, plan, violation } = sightingOf(failure);
+  const { what } = violation;
+  return { id, what, transcript: writeTranscript({ ...keptTranscript(what, plan, violation), trace: null }) };
+}

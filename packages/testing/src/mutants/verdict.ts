@@ -1,0 +1,85 @@
+import { counted } from "@bft/cluster/base/text";
+import { objectOf, truthy } from "@bft/core";
+import { shardOf } from "../base/shard.js";
+import { shortfallOf } from "../report/effort.js";
+import { isSurvivor, type Report, type Result, STATES, type State } from "./report.js";
+
+/** The report of one command, or those of all shards as one. */
+export interface Gathered {
+  readonly report: Report;
+  readonly seeds: readonly number[];
+  readonly missing: readonly Readonly<{ shard: number; why: string }>[];
+}
+
+/** The result of `bft test --mutants`, or of a merge. */
+export interface Verdict
+  extends Pick<Report, "protocol" | "shard" | "baseline" | "notChanged">,
+    Pick<Gathered, "seeds" | "missing"> {
+  readonly outcome: "measured" | "failed" | "incomplete" | "interrupted";
+  /** Set if the budget was one of work. */
+  readonly unit?: "work";
+  readonly caught: number;
+  /** The caught copies and the survivors. */
+  readonly of: number;
+  readonly counts: Readonly<Record<State, number>>;
+  /** How many survivors have had too short a search to mean much. */
+  readonly brief: number;
+  readonly mutants: readonly Result[];
+  /** Why it has failed, and why it is incomplete. */
+  readonly failures: readonly string[];
+  readonly obstacles: readonly string[];
+}
+
+/** A shorter search has hardly begun its whole runs, with disks and many requests. */
+const BRIEF_MS = 15_000;
+
+function isBrief({ searched: { views, processorMs, workMs = processorMs } }: Result): boolean {
+  return workMs < BRIEF_MS || shortfallOf({ unit: "views", count: views }) !== null;
+}
+
+/** @param minCaught in percent */
+export function verdictOf({ report, seeds, missing }: Gathered, minCaught: number | null, failsIfShort = false): Verdict {
+  const { protocol, shard, baseline, notChanged } = report;
+  const wanted = report.mutants.filter(({ state }) => state !== "skipped");
+  const mutants = shard === null ? report.mutants : shardOf(wanted, shard);
+  const counts = objectOf(STATES, (name) => mutants.filter(({ state }) => state === name).length) as Verdict["counts"];
+  const { caught, untested } = counts;
+  const survivors = mutants.filter(isSurvivor);
+  const of = caught + survivors.length;
+  const brief = survivors.filter(isBrief).length;
+  const obstacles = truthy([
+    ...missing.map((each) => `shard ${each.shard} is missing (${each.why}); run it again`),
+    untested > 0 && `${counted(untested, "copy was", "copies were")} not searched`,
+    failsIfShort && brief > 0 && "the search was too short, and you have given --fail-if-short",
+    minCaught !== null && of + untested === 0 && "no copy counts, so there is no share for --min-caught",
+  ]);
+  const isTooFew = obstacles.length === 0 && !report.isInterrupted && 100 * caught < (minCaught ?? 0) * of;
+  const failures = truthy([
+    ...baseline.findings.map(({ id, what }) => `the unchanged file has the finding ${id}: ${what}`),
+    isTooFew && `${Math.floor((100 * caught) / of)} % are caught, but --min-caught asks for ${minCaught} %`,
+  ]);
+  const outcome = outcomeFrom(failures, report.isInterrupted, obstacles);
+  return {
+    outcome,
+    protocol,
+    ...(report.test.workMs !== undefined && { unit: "work" }),
+    caught,
+    of,
+    counts,
+    brief,
+    mutants,
+    baseline,
+    notChanged,
+    failures,
+    obstacles,
+    seeds,
+    shard,
+    missing,
+  };
+}
+
+function outcomeFrom(failures: readonly string[], isInterrupted: boolean, obstacles: readonly string[]): Verdict["outcome"] {
+  if (failures.length > 0) return "failed";
+  if (isInterrupted) return "interrupted";
+  return obstacles.length > 0 ? "incomplete" : "measured";
+}

@@ -1,0 +1,46 @@
+import { quorumsIn, thresholdsOf, truthy, without } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import type { Freedom, ProgramSurvey, Survey } from "@bft/search";
+import { FREEDOMS } from "@bft/search";
+import type { Plan } from "@bft/sim";
+import type { ProgramProtocol } from "@bft/sim/program";
+import { TWIN } from "@bft/sim/program";
+
+export const EXCUSED_WAIT = "whether answers come in time (bounded-wait doesn't allow for long timers or ticks)";
+
+export const UNKNOWN_PATHS = `whether each execution has enough votes (the file has several paths, and no "decides")`;
+
+/** Whether the checkers can judge executions and second votes only by the smallest certificates that might do. */
+export function hasUnknownPaths(plan: Plan): boolean {
+  const protocol = protocolNamed(plan.protocol);
+  return protocol.plain !== undefined && thresholdsOf(protocol.plain.module, quorumsIn(protocol, plan)).isUncertain;
+}
+
+export function unusedLiesIn({ declared }: ProgramProtocol, { lies }: ProgramSurvey): readonly string[] {
+  return [TWIN, ...Object.keys(declared?.lies ?? {})].filter((name) => !Object.hasOwn(lies, name));
+}
+
+/** What no search can test in a program. */
+export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
+  const offered = Object.keys(declared?.lies ?? {});
+  return truthy([
+    declared?.signs === true && offered.length === 0 && "false messages, because the program offers no lies",
+    declared?.restarts === false && "restarts of correct replicas",
+  ]);
+}
+
+export const UNLISTED = 'whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
+
+/** The freedoms of the adversary that no run has used. `why` is set if the search view by view can't draw one. */
+export function notTriedIn({ survey: { used, freedoms }, plan }: Readonly<{ survey: Survey; plan: Plan }>) {
+  const goesWithoutSaying: Freedom[] = used.includes("liars")
+    ? []
+    : ["liars-together", "postponed-timers", "hurried-views", "reused-values"];
+  if (!used.includes("restarts")) goesWithoutSaying.push("restarts-after-promises");
+  if (protocolNamed(plan.protocol).acceptsStakes !== true || plan.stakes) goesWithoutSaying.push("uneven-stakes");
+  const unused = without(Object.keys(FREEDOMS) as Freedom[], ...used, ...goesWithoutSaying);
+  return unused.map((fault) => {
+    const declared = freedoms?.[fault] ?? "drawn";
+    return { fault, why: declared === "drawn" ? null : declared.never };
+  });
+}

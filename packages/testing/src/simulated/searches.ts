@@ -1,0 +1,60 @@
+import { asMisuse } from "@bft/cluster/base/errors";
+import { sum } from "@bft/core";
+import { harmOf } from "@bft/observe";
+import { Campaign, type Finding, merged, type Route, type SearchOptions, type Survey } from "@bft/search";
+import type { Pins, Plan } from "@bft/sim";
+import { wholeRunsIn } from "../report/effort.js";
+import type { Report } from "../report/stored.js";
+import type { Search, Thread } from "../runner/loop.js";
+import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
+import type { Unused } from "../user-code/simulated-module.js";
+import { type Sighting, sightingOf } from "./finding.js";
+
+/** A kept finding whose script no longer applies. */
+export type StaleFinding = Readonly<{ plan: Plan; route: Route | undefined }>;
+
+/** What one thread of `bft test` is told. */
+export type HuntOrder = Readonly<{ kind: "test"; pins: Pins; options: SearchOptions; stale: readonly StaleFinding[] }>;
+
+/** What one thread has done so far. */
+export type HuntNews = Readonly<{ survey: Survey; unused: Unused | null; skipped: number }>;
+
+export async function startHunt({ pins, options, stale }: HuntOrder, thread: Thread<Sighting>): Promise<Search<HuntNews>> {
+  await loadUserCode(pins);
+  return huntOf(pins, options, stale, { ...thread, onFound: (finding) => thread.onFound(sightingOf(finding)) });
+}
+
+/** The search of `bft test`, which goes on after each finding. */
+export function huntOf(
+  pins: Pins,
+  options: SearchOptions,
+  stale: readonly StaleFinding[],
+  thread: Thread<Finding>,
+): Search<HuntNews> {
+  const all = { ...options, leads: stale.flatMap(({ route }) => route ?? []), onUnconfirmed: thread.onUnconfirmed };
+  const plans = stale.map(({ plan }) => plan);
+  const campaign = asMisuse(() => new Campaign(pins, all, plans, thread.now), "the search: ");
+  let hasFoundStall = false;
+  function onFinding(finding: Finding): void {
+    hasFoundStall ||= harmOf(finding.violation.checker) === "stall";
+    thread.onFound(finding);
+  }
+  return {
+    step: () => asMisuse(() => campaign.step(onFinding), "the search: "),
+    news: () => ({ survey: campaign.survey, unused: unusedIn(pins.protocol), skipped: campaign.repeats.skipped }),
+    stalling: () => (hasFoundStall ? [] : campaign.stalling),
+  };
+}
+
+export const USUAL_BOUND = { views: 2, timeouts: 2 };
+
+export function triedIn(news: readonly HuntNews[]): Report["tried"] {
+  const survey = merged(news.map((each) => each.survey));
+  const { viewByView, complete } = survey;
+  return {
+    views: viewByView?.views ?? 0,
+    runs: wholeRunsIn(survey),
+    unexamined: sum(news, ({ skipped }) => skipped),
+    unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
+  };
+}

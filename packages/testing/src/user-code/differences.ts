@@ -1,0 +1,51 @@
+import { isMainThread } from "node:worker_threads";
+import { CliError, reasonOf } from "@bft/cluster/base/errors";
+import { isCustomModule, SERVICES } from "@bft/core";
+import { type BuiltService, type Bundle, bundleOf, orNull, UserModule } from "@bft/modules";
+import { buildUserService } from "@bft/replica";
+import { SimulatedGlobals } from "./globals.js";
+import { parser } from "./parser.js";
+import { type OnWarning, warn } from "./warnings.js";
+
+/** Taken before a module can add its misspelt variables. */
+const BUILT_INS = Object.getOwnPropertyNames(globalThis);
+
+type Options = Readonly<{ isService?: boolean; report?: OnWarning; bundle?: Bundle }>;
+
+/**
+ * Warns where a module would act differently in Node.js, or in a replay.
+ * This runs its top level without a time limit, so load the module first.
+ */
+export function warnOfDifferences(name: string, { isService = false, report = warn, bundle }: Options = {}): void {
+  if (!isMainThread) return;
+  try {
+    const { built, probes } = parser().inspected(bundle ?? bundleOf(name), isService, BUILT_INS, (place, what) =>
+      report(`${place}: ${what}`),
+    );
+    const globals = new SimulatedGlobals(
+      () => name,
+      () => undefined,
+    );
+    globals.isMuted = true;
+    const watch = { probes, enter: () => undefined, traceOf: () => null };
+    const module = new UserModule(name, built, { watch, globals: globals.create.bind(globals) });
+    // Errors of the top level have already shown when the module was loaded.
+    orNull(() => module.copy());
+  } catch (error) {
+    report(`${name} was not compared with what Node.js would do: ${reasonOf(error)}`);
+  }
+}
+
+/** Builds a service, and warns of its differences. @throws ClusterError */
+export async function inspectedService(name: string, report: OnWarning = warn): Promise<BuiltService> {
+  const built = await buildUserService(name);
+  warnOfDifferences(name, { isService: true, report });
+  return built;
+}
+
+export async function serviceToReplicate(service: string): Promise<string | BuiltService> {
+  if (isCustomModule(service)) return inspectedService(service);
+  if (SERVICES.has(service)) return service;
+  const names = [...SERVICES.keys()].join(", ");
+  throw new CliError("bad-service", `there is no service ${service}; use ${names} or the path of your own module`, 2);
+}

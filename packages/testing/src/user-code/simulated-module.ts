@@ -1,0 +1,252 @@
+import { reasonOf } from "@bft/cluster/base/errors";
+import { mapFields } from "@bft/core";
+import type { Snapshot } from "@bft/core/classics";
+import { type Classic, isClassic } from "@bft/core/classics";
+import type { CustomProtocol } from "@bft/core/protocols";
+import {
+  BuiltIns,
+  type Bundle,
+  bundleOf,
+  type Instrumented,
+  type NamedFunction,
+  type Position,
+  Roots,
+  UserModule,
+} from "@bft/modules";
+import { tellSupervisor } from "@bft/modules/supervised";
+import type { HasVariables, Interruptible } from "@bft/search";
+import type { Crash } from "@bft/sim";
+import { warnOfDifferences } from "./differences.js";
+import { REPLACED, SimulatedGlobals } from "./globals.js";
+import { inspectable, type Outside, startWithRoots } from "./inspectable.js";
+import { parser } from "./parser.js";
+import { Slicer } from "./slicer.js";
+import { abandon, type OnWarning, warn } from "./warnings.js";
+import { Watch } from "./watch.js";
+
+/** The kinds of messages that no replica has sent, and the statements that have not run. */
+export interface Unused {
+  readonly messages: readonly string[];
+  readonly stretches: readonly (Instrumented["stretches"][number] & { readonly index: number })[];
+  /**
+   * Whether any replica has called `execute` or `commit`. Missing if the module has no table of certificates, or
+   * `decides`.
+   */
+  readonly hasExecuted?: boolean | undefined;
+}
+
+/** The module in a form whose variables can be read. */
+type ExposedModule = Outside & Readonly<{ code: string; module: UserModule }>;
+
+/** A user's protocol or lie in the simulator. Each replica gets a new copy at each start. */
+export class SimulatedModule {
+  /** The default export of a copy that no replica runs. */
+  readonly declared: unknown;
+  readonly #module: UserModule;
+  readonly #globals: SimulatedGlobals | null;
+  readonly #built: string;
+  /** The code that runs, with its counters and probes. */
+  readonly #watched: string;
+  #functions: readonly NamedFunction[] | null = null;
+  readonly #watch: Watch;
+  readonly #stretches: Instrumented["stretches"];
+  /** The kinds of messages that replicas have sent. */
+  readonly #told = new Set<unknown>();
+  #hasExecuted = false;
+  /** A classic always runs in this form, and another protocol only in the complete search. */
+  readonly #exposed: () => ExposedModule;
+  #instead: CustomProtocol["start"] | null = null;
+
+  /** @throws RangeError if the module can't be loaded */
+  constructor(name: string, report: OnWarning = warn, bundle: Bundle = bundleOf(name)) {
+    this.#built = bundle.built;
+    const { built: counting, stretches, globals: used, promise, change } = instrumented(name, this.#built);
+    if (promise !== null)
+      report(`${promise}: the simulator does not wait for promises (async, await, import()), unlike a real cluster`);
+    if (change !== null)
+      report(`${change.place}: all simulated replicas share the changes to ${change.name}, unlike real ones; use a variable`);
+    const placesOf = (error: Error) => {
+      const places = this.#module.places.of(error);
+      return places.length === 0 ? [name] : places;
+    };
+    const here = () => placesOf(new Error())[0] ?? name;
+    const globals = REPLACED.some((each) => used.has(each)) ? new SimulatedGlobals(here, report) : null;
+    this.#globals = globals;
+    this.#stretches = stretches;
+    const warned = new Set<string>();
+    const { built, probes } = parser().watchful({ ...bundle, built: counting }, (place, what) => {
+      // A probe can fire in each step, and `here` is slow.
+      if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`);
+      warned.add(`${place} ${what}`);
+    });
+    this.#watch = Object.assign(new Watch(placesOf, stretches.length), { probes });
+    this.#watched = built;
+    const harness = { watch: this.#watch, globals: globals?.create.bind(globals) ?? null };
+    this.#module = new UserModule(name, built, harness);
+    if (loaded.length === 0) process.on("unhandledRejection", onRejection);
+    loaded.push(this.#module);
+    tellSupervisor({ kind: "runs", name });
+    const builtIns = new BuiltIns();
+    this.declared = this.#module.copy();
+    let exposed: ExposedModule | undefined;
+    this.#exposed = () => {
+      if (exposed !== undefined) return exposed;
+      const { built: code, outside: use } = parser().exposed({ ...bundle, built });
+      exposed = { code, module: new UserModule(name, code, harness), use, builtIns };
+      return exposed;
+    };
+    if (isClassic(this.declared)) {
+      this.#watched = this.#exposed().code;
+      this.#module = this.#exposed().module;
+      loaded.splice(-1, 1, this.#module);
+      this.declared = this.#copy();
+    }
+    warnOfDifferences(name, { report, bundle });
+  }
+
+  protocol(): CustomProtocol {
+    const protocol = this.#module.asProtocol(this.declared, () => this.#copy());
+    if (protocol === this.declared) return protocol;
+    // The registry of protocols takes both kinds under one type.
+    if (isClassic(this.declared))
+      return inspectable(protocol as unknown as Classic, this.#watch, this.#exposed()) as unknown as CustomProtocol;
+    const start: CustomProtocol["start"] = (replica) => {
+      if (protocol.certificates !== undefined) this.#noteCalls(replica);
+      return (this.#instead ?? protocol.start)(replica);
+    };
+    const asLiar: Interruptible["asLiar"] = (run) => this.#watch.briefly(run);
+    const added: Record<string, unknown> = { start, asLiar, ...this.#variables() };
+    return Object.create(
+      protocol,
+      mapFields(added, (value) => ({ value })),
+    );
+  }
+
+  #variables(): HasVariables {
+    let protocol: CustomProtocol | undefined;
+    let lost: string | null = null;
+    return {
+      stateOutside: () => lost ?? this.#exposed().use ?? this.#exposed().builtIns.changed(),
+      inspecting: (begin) => {
+        const { module, builtIns } = this.#exposed();
+        let read = (): Snapshot => ({ names: [], contents: [] });
+        this.#instead = (replica) => {
+          protocol ??= module.asProtocol(this.declared, () => this.#copy(module));
+          const roots = new Roots(builtIns, replica);
+          const { rules, unsaved } = startWithRoots(protocol, replica, this.#watch, roots);
+          read = () => {
+            lost ??= unsaved.first();
+            return roots.snapshot(null);
+          };
+          return rules;
+        };
+        try {
+          begin();
+        } finally {
+          this.#instead = null;
+        }
+        return read;
+      },
+    };
+  }
+
+  #noteCalls(replica: Parameters<CustomProtocol["start"]>[0] & { commit?(leader: unknown): void }): void {
+    const { tell, execute, commit } = replica;
+    replica.tell = (message, to) => {
+      this.#told.add(message?.kind);
+      tell.call(replica, message, to);
+    };
+    replica.execute = (batch, because) => {
+      this.#told.add(because?.kind);
+      this.#hasExecuted = true;
+      execute.call(replica, batch, because);
+    };
+    if (commit === undefined) return;
+    replica.commit = (leader) => {
+      this.#hasExecuted = true;
+      commit.call(replica, leader);
+    };
+  }
+
+  /** What the replicas in this thread have not used so far. */
+  get unused(): Unused {
+    const { messages, phases = [], certificates, decides } = this.declared as CustomProtocol;
+    const kinds = certificates === undefined ? [] : messages === undefined ? phases : Object.keys(messages);
+    return {
+      messages: kinds.filter((kind) => !this.#told.has(kind)),
+      stretches: this.#stretches.flatMap((each, index) => (this.#watch.ran[index] === 1 ? [] : { ...each, index })),
+      ...(certificates !== undefined && !Array.isArray(decides) && { hasExecuted: this.#hasExecuted }),
+    };
+  }
+
+  /** What a rule has thrown last in this thread. */
+  get latestCrash(): Crash | null {
+    const latest = this.#module.latestError;
+    if (latest === null) return null;
+    this.#functions ??= parser().namedFunctions(this.#watched);
+    const functionAt = (at: Position) => this.#functions?.find(({ start, end }) => !isBefore(at, start) && isBefore(at, end));
+    return { error: latest.text, calls: latest.stack.flatMap((position) => functionAt(position)?.name ?? []) };
+  }
+
+  /** While `run` runs, replicas follow copies in which each statement reports to a slicer, and which print nothing. */
+  whileSliced(run: (slicer: Slicer) => void): void {
+    const { name } = this.#module;
+    const { built, statements } = parser().probed(this.#built);
+    const slicer = new Slicer(statements);
+    const watch = Object.assign(new Watch(() => [name]), { slicer });
+    const globals = this.#globals;
+    const module = new UserModule(name, parser().instrumented(built).built, {
+      watch,
+      globals: globals?.create.bind(globals) ?? null,
+    });
+    this.#instead = (replica) =>
+      slicer.start(replica, () => {
+        const copy = module.copy();
+        return module.asProtocol(copy, () => copy);
+      });
+    if (globals !== null) globals.isMuted = true;
+    try {
+      run(slicer);
+    } finally {
+      this.#instead = null;
+      if (globals !== null) globals.isMuted = false;
+    }
+  }
+
+  lie(): unknown {
+    return this.#module.asLie(this.#copy());
+  }
+
+  /** What the top level prints has already appeared once. */
+  #copy(module = this.#module): unknown {
+    const globals = this.#globals;
+    if (globals === null) return module.copy();
+    globals.isMuted = true;
+    try {
+      return module.copy();
+    } finally {
+      globals.isMuted = false;
+    }
+  }
+}
+
+function isBefore(a: Position, b: Position): boolean {
+  return a.line < b.line || (a.line === b.line && a.column < b.column);
+}
+
+const loaded: UserModule[] = [];
+
+function onRejection(error: unknown): void {
+  // Only users' code throws values without a stack.
+  const module = loaded.find(({ places }) => !(error instanceof Error) || places.of(error).length > 0);
+  if (module === undefined) throw error;
+  abandon(`a promise in ${module.name} has failed, which would end a real replica: ${module.describe(error)}`);
+}
+
+function instrumented(name: string, built: string): Instrumented {
+  try {
+    return parser().instrumented(built);
+  } catch (error) {
+    throw new RangeError(`${name} cannot be loaded: ${reasonOf(error)}`, { cause: error });
+  }
+}
