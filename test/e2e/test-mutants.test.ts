@@ -4,7 +4,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import type { Readable } from "node:stream";
 import type { Mutant } from "@bft/testing/mutants/mutant";
-import type { Verdict } from "@bft/testing/mutants/verdict";
+import type { MutationVerdict } from "@bft/testing/mutants/verdict";
 import { Ajv } from "ajv";
 import { expect } from "chai";
 import { finished, Lab } from "../support/lab.js";
@@ -55,7 +55,7 @@ describe("bft test --mutants @long", function () {
     return [file, "--only", ids.join(), "--jobs", "1", "--seed", "1", "--f", "1"];
   }
 
-  const verdictOf = async (code: number, ...args: readonly string[]): Promise<Verdict> =>
+  const verdictOf = async (code: number, ...args: readonly string[]): Promise<MutationVerdict> =>
     JSON.parse((await run(code, ...args, "--json")).stdout);
 
   it("catches a copy that forks, and leaves the file and its findings alone", async () => {

@@ -7,8 +7,8 @@ import { drawPlan, isSteered, type Plan, parseTranscript, shrinkSteps, simulate,
 import { prepareFolder } from "@bft/testing/folder/files";
 import { edited, type Recipe } from "@bft/testing/mutants/mutant";
 import { originalOf } from "@bft/testing/mutants/original";
-import { run } from "@bft/testing/runner/threads";
-import { type Sighting, sightingOf } from "@bft/testing/simulated/finding";
+import { runThreads } from "@bft/testing/runner/threads";
+import { identified, type SimulatedFinding } from "@bft/testing/simulated/finding";
 import { type HuntOrder, startHunt } from "@bft/testing/simulated/searches";
 import { expect } from "chai";
 import { shrunk } from "../../packages/cli/src/sim/shrinking.js";
@@ -61,7 +61,7 @@ describe("what is saved can be played, and a repair passes", () => {
   }
 
   /** Saves a finding as `bft test` does, and replays it on the copy and on the original. */
-  async function expectLawful(sighting: Sighting, original: string, shrinkingMs: number): Promise<void> {
+  async function expectLawful(sighting: SimulatedFinding, original: string, shrinkingMs: number): Promise<void> {
     const { id, plan } = sighting;
     const folder = mkdtempSync(join(dir, "test-"));
     prepareFolder(folder);
@@ -77,7 +77,12 @@ describe("what is saved can be played, and a repair passes", () => {
   }
 
   /** Returns the copy's first finding, if there is one soon. */
-  async function tryCopy(name: string, { mutant, edit }: Recipe, seed: number, shrinkingMs: number): Promise<Sighting | null> {
+  async function tryCopy(
+    name: string,
+    { mutant, edit }: Recipe,
+    seed: number,
+    shrinkingMs: number,
+  ): Promise<SimulatedFinding | null> {
     const original = await template(name);
     const protocol = join(dir, `${name}-${mutant.id}.ts`);
     writeFileSync(protocol, edited(original.source, edit));
@@ -87,7 +92,10 @@ describe("what is saved can be played, and a repair passes", () => {
       options: { seed, bound: null, mayGrow: true },
       stale: [],
     };
-    const { first, failures } = await run({ start: startHunt, orders: [order] }, { budget: work(1_500), until: "first-finding" });
+    const { first, failures } = await runThreads(
+      { start: startHunt, orders: [order] },
+      { budget: work(1_500), until: "first-finding" },
+    );
     expect(failures).to.deep.equal([]);
     if (first === null) return null;
     await expectLawful(first, original.protocol, 0);
@@ -115,7 +123,7 @@ describe("what is saved can be played, and a repair passes", () => {
     if (found === null || !isSteered(found.plan)) expect.fail("this seed must give a livelock");
     const { plan } = await shrunk(found.plan, found.violation, 500, { stopped: never });
     const violation = simulate(plan).violation ?? expect.fail("the small plan passes");
-    await expectLawful(sightingOf({ plan, violation }), join(dir, "tendermint.ts"), 0);
+    await expectLawful(identified({ plan, violation }), join(dir, "tendermint.ts"), 0);
   });
 
   for (const name of TEMPLATES)

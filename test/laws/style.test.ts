@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { range } from "@bft/core";
 import { Random } from "@bft/lies";
 import { simulate } from "@bft/sim";
-import { parseKept } from "@bft/testing/folder/saved";
+import { parseSaved } from "@bft/testing/folder/saved";
 import { recipesFor } from "@bft/testing/mutants/changes/recipes";
 import { edited } from "@bft/testing/mutants/mutant";
 import { originalOf } from "@bft/testing/mutants/original";
-import { sightingOf } from "@bft/testing/simulated/finding";
+import { identified } from "@bft/testing/simulated/finding";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../support/project.js";
@@ -89,9 +89,9 @@ describe("style doesn't matter:", function () {
   }
 
   function findingOf(flaw: string, source: string, name: string): string {
-    const { plan } = parseKept(textOf(`${flaw}.txt`), saved(source, name), []).transcript;
+    const { plan } = parseSaved(textOf(`${flaw}.txt`), saved(source, name), []).transcript;
     const { violation } = simulate(plan);
-    return violation === null ? "none" : `${sightingOf({ plan, violation, route: undefined }).id} at ${violation.at}`;
+    return violation === null ? "none" : `${identified({ plan, violation, route: undefined }).id} at ${violation.at}`;
   }
 
   describe("tendermint has the same weakenings with", () => {

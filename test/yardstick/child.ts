@@ -33,8 +33,8 @@ const runner = existsSync(join(contender.checkout, RUNNER))
  * their time in the same way on a busy machine.
  */
 function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>): Result {
-  const usedMs = stopwatch("processor");
-  const loop = runner && new runner.Loop({ unit: "processor", ms: limitMs });
+  const usedMs = stopwatch("cpu");
+  const loop = runner && new runner.SearchLoop({ unit: "cpu", ms: limitMs });
   const options = { seed, bound: { views: 2, timeouts: 2 }, withoutIdeas: contender.without, ...limits };
   let result: Result = { ms: limitMs, found: null };
   const isOver = () => result.found !== null || usedMs() >= limitMs;
@@ -55,7 +55,7 @@ function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>
     if (harm) onFinding(harm);
   }
   if (loop === null) while (!isOver()) step();
-  else Array.from(loop.slices({ step, isOver, news: () => running.survey }));
+  else Array.from(loop.slices({ step, isOver, progress: () => running.survey }));
   return result;
 }
 

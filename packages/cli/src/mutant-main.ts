@@ -2,8 +2,8 @@ import { on } from "node:events";
 import { CliError, reasonOf } from "@bft/cluster/base/errors";
 import { acceptSupervisor } from "@bft/modules/supervised";
 import { compileLess } from "@bft/testing/base/compiler";
-import type { Fate } from "@bft/testing/mutants/report";
-import { Trial, type TrialNews, type TrialOrder } from "@bft/testing/mutants/trial";
+import type { MutantFate } from "@bft/testing/mutants/report";
+import { MutantTrial, type TrialMessage, type TrialOrder } from "@bft/testing/mutants/trial";
 
 /** A process of `bft test --mutants`. It searches one copy after the other, until the command ends it. */
 acceptSupervisor();
@@ -11,14 +11,14 @@ process.channel?.ref();
 compileLess();
 for await (const [order] of on(process, "message")) await carryOut(order);
 
-function tell(news: TrialNews): void {
-  process.send?.(news, () => undefined);
+function tell(message: TrialMessage): void {
+  process.send?.(message, () => undefined);
 }
 
 async function carryOut(order: TrialOrder): Promise<void> {
-  const trial = new Trial(order, tell);
+  const trial = new MutantTrial(order, tell);
 
-  function finish(fate: Fate, isSpoiled: boolean): void {
+  function finish(fate: MutantFate, isSpoiled: boolean): void {
     tell({ kind: "fate", fate });
     tell({ kind: "finished", isSpoiled });
   }

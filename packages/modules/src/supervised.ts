@@ -3,7 +3,7 @@ import { Writable } from "node:stream";
 import { isatty, WriteStream } from "node:tty";
 
 /** What a command tells its supervisor (cli/src/command-line/supervisor.ts). */
-export type News =
+export type SupervisorMessage =
   | { readonly kind: "runs"; readonly name: string }
   /** Null when the search has ended. */
   | { readonly kind: "budget"; readonly ms: number | null }
@@ -44,8 +44,8 @@ function write(chunk: Buffer, _: unknown, done: (error?: Error) => void): void {
 }
 
 /** Only the main thread reaches the supervisor. */
-export function tellSupervisor(news: News): void {
-  if (hasSupervisor()) process.send?.(news, () => undefined);
+export function tellSupervisor(message: SupervisorMessage): void {
+  if (hasSupervisor()) process.send?.(message, () => undefined);
 }
 
 /** Lets the supervisor end the command if a user's code keeps `search` from ending at its budget. */

@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { setImmediate } from "node:timers/promises";
-import { type News, SUPERVISED } from "@bft/modules/supervised";
+import { SUPERVISED, type SupervisorMessage } from "@bft/modules/supervised";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 /** After a signal, a command has this long to save its results. */
@@ -81,7 +81,7 @@ export async function supervise({ watchesCode, ignoresHangUp }: Duties, wantsJso
     if (stopping !== undefined && performance.now() < stopping.untilMs) stopping.timer.refresh();
   }
 
-  child.on("message", (news: News) => {
+  child.on("message", (news: SupervisorMessage) => {
     if (!watchesCode) return;
     if (news.kind === "runs") modules.add(news.name);
     else if (news.kind === "budget") watchBudget(news.ms);

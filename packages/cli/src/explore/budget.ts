@@ -1,7 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { usableCores } from "@bft/replica";
 import { MS_PER_UNIT } from "@bft/testing/runner/budget-text";
-import { type Budget, clockBudget } from "@bft/testing/runner/clock";
+import { clockBudget, type SearchBudget } from "@bft/testing/runner/clock";
 import { numberFlag } from "../command-line/flags.js";
 
 export const workFlag = numberFlag(
@@ -14,7 +14,7 @@ export const workFlag = numberFlag(
 type Flags = Readonly<Record<"budget" | "work" | "jobs", number | undefined>>;
 
 /** Null if the user has given none. */
-export function budgetIn({ budget, work }: Flags): Budget | null {
+export function budgetIn({ budget, work }: Flags): SearchBudget | null {
   if (work !== undefined && budget !== undefined) throw misuse("--work takes the place of --budget; omit one of them");
   if (work !== undefined) return { unit: "work", ms: MS_PER_UNIT * work };
   return budget === undefined ? null : clockBudget(budget);

@@ -5,16 +5,16 @@ import { withinBudget } from "@bft/modules/supervised";
 import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
 import { countWork, planOfAttack, simulate } from "@bft/sim";
-import type { Effort } from "@bft/testing/report/effort";
-import type { Budget } from "@bft/testing/runner/clock";
-import type { Search, UnconfirmedRun } from "@bft/testing/runner/loop";
+import type { SearchEffort } from "@bft/testing/report/effort";
+import type { SearchBudget } from "@bft/testing/runner/clock";
+import type { SteppedSearch, UnconfirmedRun } from "@bft/testing/runner/loop";
 import { deadlineFor, runSearch } from "@bft/testing/runner/search";
 import { ProgressLine } from "../sim/lines.js";
 import type { ClassicOrder } from "./classic-order.js";
 
 /** How long to search, and who follows. */
 export interface ClassicHunt {
-  readonly budget: Budget;
+  readonly budget: SearchBudget;
   readonly seed: number;
   stopped(): boolean;
   /** Gets each finding as soon as the simulator has confirmed it. */
@@ -52,7 +52,7 @@ export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promi
   }
 
   let isDone = false;
-  const stepped: Search<null> = {
+  const stepped: SteppedSearch<null> = {
     step() {
       for (let steps = 0; steps < STEPS_AT_ONCE && !isDone; steps++) {
         countWork("step of a classic", order.replicas ** 2);
@@ -60,13 +60,13 @@ export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promi
       }
       if (!search.isShrinking) confirmNews();
     },
-    news: () => null,
+    progress: () => null,
     isOver: () => isDone || hunt.stopped(),
   };
 
   try {
-    const onNews = () => line.update(() => progressText(search.result));
-    const options = { budget: hunt.budget, until: "budget", stopped: hunt.stopped, onNews } as const;
+    const onProgress = () => line.update(() => progressText(search.result));
+    const options = { budget: hunt.budget, until: "budget", stopped: hunt.stopped, onProgress } as const;
     await withinBudget(deadlineFor(hunt.budget), () => runSearch(() => stepped, [order], options));
     confirmNews();
     return { coverage: search.result.coverage, unconfirmed };
@@ -101,6 +101,6 @@ function progressText({ findings, crashes, coverage: { openings, openingsDone, s
 }
 
 /** Undefined for a complete search, which is never too short. */
-export function effortOfClassic({ isComplete, samples }: Coverage): Effort | undefined {
+export function effortOfClassic({ isComplete, samples }: Coverage): SearchEffort | undefined {
   return isComplete ? undefined : { unit: "attacks", count: samples };
 }

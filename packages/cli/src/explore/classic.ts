@@ -1,7 +1,7 @@
 import { shellWord } from "@bft/modules";
 import type { Finding } from "@bft/search";
-import { processorMs } from "@bft/testing/base/cpu-time";
-import type { Budget } from "@bft/testing/runner/clock";
+import { cpuTimeMs } from "@bft/testing/base/cpu-time";
+import type { SearchBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
@@ -21,7 +21,7 @@ export interface FirstAttack extends ClassicSearched {
 }
 
 export async function firstAttack(order: ClassicOrder, hunt: Omit<ClassicHunt, "onFinding">): Promise<FirstAttack> {
-  const began = { atMs: performance.now(), processorMs: processorMs() };
+  const began = { atMs: performance.now(), processorMs: cpuTimeMs() };
   const findings: Finding[] = [];
   const stopped = () => findings.length > 0 || hunt.stopped();
   const searched = await huntClassic(order, { ...hunt, stopped, onFinding: (finding) => findings.push(finding) });
@@ -30,7 +30,7 @@ export async function firstAttack(order: ClassicOrder, hunt: Omit<ClassicHunt, "
     found: findings[0] ?? null,
     interrupted: findings.length === 0 && !searched.coverage.isComplete && hunt.stopped(),
     elapsedMs: Math.round(performance.now() - began.atMs),
-    processorMs: Math.round(processorMs() - began.processorMs),
+    processorMs: Math.round(cpuTimeMs() - began.processorMs),
   };
 }
 
@@ -47,7 +47,7 @@ export function exitCodeOf(order: ClassicOrder, { found, interrupted, coverage, 
   return coverage.isComplete && unconfirmed.length === 0 && untestedText(order, coverage) === null ? 0 : 2;
 }
 
-type Flags = Readonly<{ budget: Budget; seed: number; out: string }>;
+type Flags = Readonly<{ budget: SearchBudget; seed: number; out: string }>;
 
 /** `bft sim explore` for a classic. Returns the exit code. */
 export async function exploreClassic(

@@ -7,7 +7,7 @@ import { invariantsOf, type Plan } from "@bft/sim";
 import { effortOf, type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { NeverRan } from "@bft/testing/report/never-ran";
 import { flagOf } from "@bft/testing/runner/budget-text";
-import type { Budget } from "@bft/testing/runner/clock";
+import type { SearchBudget } from "@bft/testing/runner/clock";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { isProgram, programNamed } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
@@ -20,7 +20,7 @@ export interface Searched {
   readonly survey: Survey;
   readonly plan: Plan;
   readonly options: SearchOptions;
-  readonly unit?: Budget["unit"];
+  readonly unit?: SearchBudget["unit"];
   /** Null unless the protocol is a user's file. */
   readonly neverRan: NeverRan | null;
   /** Everything within the bound has been tried. */

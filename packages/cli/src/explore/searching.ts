@@ -5,11 +5,11 @@ import { type Harmful, merged, planFor, type SearchOptions } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { keptTranscript, simulate, writeTranscript } from "@bft/sim";
 import { compileLess } from "@bft/testing/base/compiler";
-import { processorMs } from "@bft/testing/base/cpu-time";
+import { cpuTimeMs } from "@bft/testing/base/cpu-time";
 import { isAboutToStop } from "@bft/testing/base/signals";
 import { type ExploreNews, type ExploreOrder, startExploring } from "@bft/testing/explore/first-harm";
 import { neverRanIn } from "@bft/testing/report/never-ran";
-import { type Budget, stopwatch } from "@bft/testing/runner/clock";
+import { type SearchBudget, stopwatch } from "@bft/testing/runner/clock";
 import type { UnconfirmedRun } from "@bft/testing/runner/loop";
 import { runSearch, STUCK } from "@bft/testing/runner/search";
 import { USUAL_BOUND } from "@bft/testing/simulated/searches";
@@ -21,7 +21,7 @@ import { closingLines, progressText, type Searched } from "./lines.js";
 export interface SearchOrder extends Pick<SearchOptions, "mayGrow" | "withoutIdeas"> {
   /** `liars` and `crashes` are the most of each. The other options fix the cluster. */
   readonly pins: PinTexts;
-  readonly budget: Budget;
+  readonly budget: SearchBudget;
   readonly seed?: number;
   /** The number of threads. With one, the search stays in this thread. */
   readonly jobs?: number;
@@ -56,28 +56,28 @@ export async function searchProtocol(order: SearchOrder): Promise<SearchResult> 
   const most = (text?: string) => (text === undefined ? undefined : Number(text));
   const faults = { liars: most(liars), crashes: most(crashes), mayGrow: order.mayGrow, withoutIdeas: order.withoutIdeas };
   const elapsedMs = stopwatch("clock");
-  const earlierMs = processorMs();
+  const earlierMs = cpuTimeMs();
   const helpers = bound === null ? range(jobs - 1, 1) : [];
   const aloneMs = bound === null ? undefined : FOR_THE_BOUND * budget.ms;
   const options = { ...faults, seed, bound: bound ?? USUAL_BOUND, aloneMs, hasHelp: helpers.length > 0 };
   const ofHelpers = helpers.map((thread) => ({ ...faults, seed: seed + thread * SEEDS_APART, bound: null }));
   const orders = [options, ...ofHelpers].map((each): ExploreOrder => ({ kind: "explore", pins, options: each }));
   const unconfirmed: UnconfirmedRun[] = [];
-  const { news, first, isStuck } = await runSearch(startExploring, orders, {
+  const { progress, first, isStuck } = await runSearch(startExploring, orders, {
     budget,
     until: "first-finding",
     stopped,
     onUnconfirmed: (run) => unconfirmed.push(run),
-    onNews: (all) => order.onProgress?.(() => progressText(surveyOf(all), all[0]?.latest ?? null, leadIn(all))),
+    onProgress: (all) => order.onProgress?.(() => progressText(surveyOf(all), all[0]?.latest ?? null, leadIn(all))),
   });
   const harm = first !== null && (await isCausedBySignal(first, stopped)) ? null : first;
-  const lead = leadIn(news);
+  const lead = leadIn(progress);
   const found = harm ?? (lead && { ...lead, lead: lead.violation });
   if (found === null && isStuck) throw new CliError("module-failed", STUCK, 2);
-  const [own, ...others] = news;
+  const [own, ...others] = progress;
   const searched: Searched = {
     neverRan: own.unused && neverRanIn([own.unused, ...truthy(others.map(({ unused }) => unused))]),
-    survey: surveyOf(news),
+    survey: surveyOf(progress),
     plan: planFor(pins, []),
     options,
     unit: budget.unit,
@@ -85,7 +85,7 @@ export async function searchProtocol(order: SearchOrder): Promise<SearchResult> 
     isComplete: own.latest === null && own.survey.complete.states > 0,
     isInterrupted: harm === null && !own.isOver && stopped(),
     elapsedMs: Math.round(elapsedMs()),
-    processorMs: Math.round(processorMs() - earlierMs),
+    processorMs: Math.round(cpuTimeMs() - earlierMs),
   };
   return {
     ...searched,
@@ -95,8 +95,8 @@ export async function searchProtocol(order: SearchOrder): Promise<SearchResult> 
   };
 }
 
-const surveyOf = (news: readonly ExploreNews[]) => merged(news.map(({ survey }) => survey));
-const leadIn = (news: readonly ExploreNews[]) => news.find(({ lead }) => lead !== null)?.lead ?? null;
+const surveyOf = (progress: readonly ExploreNews[]) => merged(progress.map(({ survey }) => survey));
+const leadIn = (progress: readonly ExploreNews[]) => progress.find(({ lead }) => lead !== null)?.lead ?? null;
 
 function withTranscript(found: Harmful): NonNullable<SearchResult["found"]> {
   const { plan, violation } = found;

@@ -5,7 +5,7 @@ import { shellWord } from "@bft/modules";
 import type { Finding } from "@bft/search";
 import { lookalikeOf } from "@bft/search/classics";
 import { planOfAttack, simulate } from "@bft/sim";
-import { type Mistake, mistakeFields, templateOf } from "@bft/testing/mutants/usual-mistakes";
+import { mistakeFields, templateOf, type UsualMistake } from "@bft/testing/mutants/usual-mistakes";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import { type Output, outputWidth } from "../command-line/output.js";
@@ -33,7 +33,7 @@ export interface LessonOrder {
 }
 
 /** Shows the attack on a mistake, and its repair. Returns the exit code. */
-export async function teachMistake(mistake: Mistake, order: LessonOrder, output: Output): Promise<number> {
+export async function teachMistake(mistake: UsualMistake, order: LessonOrder, output: Output): Promise<number> {
   const { name, protocol, breaks, attack: textbook } = mistake;
   const { repairBudgetMs } = order;
   const width = outputWidth(120);
@@ -85,7 +85,7 @@ function shownOf({ classic }: ClassicOrder, found: Finding, attack: Attack | und
 
 /** A small screen leaves out the empty lines, and then the commands. */
 export function mistakeLines(
-  mistake: Mistake,
+  mistake: UsualMistake,
   { classic, found, run, lookalike }: Shown,
   { out, rows }: Pick<LessonOrder, "out" | "rows">,
   width: number,

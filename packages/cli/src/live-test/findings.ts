@@ -7,12 +7,12 @@ import { isPresent, orNull } from "@bft/modules";
 import { oneLine } from "@bft/nodes";
 import { harmOf } from "@bft/observe";
 import { pathsIn, writeWhole } from "@bft/testing/folder/files";
-import { fileNameFor, readKept, SYMPTOM_MARK } from "@bft/testing/folder/saved";
+import { fileNameFor, readSaved, SYMPTOM_MARK } from "@bft/testing/folder/saved";
 import { type FormerCrash, isSameCrash } from "@bft/testing/live/former-ids";
 import { saveLogs } from "@bft/testing/live/logs";
-import type { FailedRun, Run } from "@bft/testing/live/one-run";
+import type { FailedRun, LiveRun } from "@bft/testing/live/one-run";
 import { scenarioText, stepLine } from "@bft/testing/live/scenario-file";
-import type { Subject } from "@bft/testing/live/system";
+import type { ClusterSetup } from "@bft/testing/live/system";
 import type { Entry } from "@bft/testing/report/stored";
 import { span } from "../terminal/line.js";
 
@@ -22,7 +22,7 @@ const SHRINKING_SHARE = 0.7;
 const STEPS_SHOWN = 24;
 
 /** Plays a plan on a new cluster. Null if `limit` has ended it. */
-export type Attempt = (plan: Plan, doing: string, limit: AbortSignal | null) => Promise<Run | null>;
+export type Attempt = (plan: Plan, doing: string, limit: AbortSignal | null) => Promise<LiveRun | null>;
 
 /** All runs with one id. */
 interface Finding {
@@ -49,10 +49,10 @@ export class LiveFindings {
   readonly #formerIds = new Map<string, Set<string>>();
   readonly #all = new Map<string, Finding>();
   readonly #folder: string;
-  readonly #subject: Subject;
+  readonly #subject: ClusterSetup;
   readonly #onChange: () => void;
 
-  constructor(folder: string, subject: Subject, onChange: () => void) {
+  constructor(folder: string, subject: ClusterSetup, onChange: () => void) {
     this.#folder = folder;
     this.#subject = subject;
     this.#onChange = onChange;
@@ -115,7 +115,7 @@ export class LiveFindings {
   }
 
   /** If the run shows another finding, that one is kept too. */
-  #shows(run: Run | null, id: string): run is FailedRun {
+  #shows(run: LiveRun | null, id: string): run is FailedRun {
     if (run?.kind !== "violated") return false;
     if (run.id !== id) this.add(run);
     return run.id === id;
@@ -127,7 +127,7 @@ export class LiveFindings {
 
   /** Leaves a file alone that the user has edited meanwhile, or in which another shard has saved this finding. */
   #save(finding: Finding, run: FailedRun): void {
-    const present = orNull(() => readKept(this.#folder, finding.file));
+    const present = orNull(() => readSaved(this.#folder, finding.file));
     const isOurs = !isPresent(this.#pathOf(finding.file)) || present === finding.text;
     const about = truthy([run.what, run.parting && `The replicas part ${run.parting.text}`]).join(". ");
     finding.run = run;

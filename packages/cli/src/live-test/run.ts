@@ -8,21 +8,21 @@ import type { RunningCluster } from "@bft/cluster/running/interface";
 import { clamp, range, truthy } from "@bft/core";
 import { sha256 } from "@bft/lies";
 import { seedFor } from "@bft/search";
-import { processorMs } from "@bft/testing/base/cpu-time";
+import { cpuTimeMs } from "@bft/testing/base/cpu-time";
 import { isAboutToStop } from "@bft/testing/base/signals";
 import { codeOf } from "@bft/testing/folder/code-hash";
 import type { UnconfirmedFile } from "@bft/testing/folder/files";
 import { prepareFolder, saveUnconfirmed, whyGitIgnores } from "@bft/testing/folder/files";
 import { whyKnown } from "@bft/testing/folder/known";
-import { keptFilesIn, readKept } from "@bft/testing/folder/saved";
+import { readSaved, savedFilesIn } from "@bft/testing/folder/saved";
 import { formerCrashIn } from "@bft/testing/live/former-ids";
 import { saveLogs } from "@bft/testing/live/logs";
 import { whyUnwanted } from "@bft/testing/live/on-request";
 import type { ClusterLauncher } from "@bft/testing/live/one-run";
 import { runOnce, type UnjudgedRun } from "@bft/testing/live/one-run";
 import { readScenario, scenarioText } from "@bft/testing/live/scenario-file";
-import { liesOf, nameOfSystem, notTestedIn, type Subject, scenarioFlagsOf } from "@bft/testing/live/system";
-import { Coverage, whyNoTest } from "@bft/testing/live/tally";
+import { type ClusterSetup, liesOf, nameOfSystem, notTestedIn, scenarioFlagsOf } from "@bft/testing/live/system";
+import { FaultTally, whyNoTest } from "@bft/testing/live/tally";
 import { drawSeed } from "@bft/testing/report/matching";
 import type { Replay, Report } from "@bft/testing/report/stored";
 import { stopwatch } from "@bft/testing/runner/clock";
@@ -37,7 +37,7 @@ import { type Attempt, LiveFindings } from "./findings.js";
 /** What the user asks of a test on real processes. */
 export interface LiveOrder extends Omit<TestOrder, "protocol" | "texts" | "faults" | "budget"> {
   readonly budgetMs: number;
-  readonly subject: Subject;
+  readonly subject: ClusterSetup;
   readonly faults: readonly FaultName[];
   /** The faults that the flags name. Some come only then. */
   readonly requested: readonly FaultName[];
@@ -60,7 +60,7 @@ export class LiveTest {
   readonly #test: Report["test"];
   readonly #seed: number;
   readonly #findings: LiveFindings;
-  readonly #coverage = new Coverage();
+  readonly #coverage = new FaultTally();
   readonly #replays: Replay[] = [];
   readonly #unjudged: UnconfirmedFile[] = [];
   readonly #obstacles: string[] = [];
@@ -89,7 +89,7 @@ export class LiveTest {
     this.#context.output.warn(whyGitIgnores(folder));
     using _ = this.#ticking();
     await this.#guarded(async () => {
-      for (const file of keptFilesIn(folder).scenarios) this.#replays.push({ file, ...(await this.#replay(file)) });
+      for (const file of savedFilesIn(folder).scenarios) this.#replays.push({ file, ...(await this.#replay(file)) });
     });
     if (budgetMs > 0 && this.#obstacles.length === 0) await this.#search();
     const isInterrupted = this.#stopping.signal.aborted;
@@ -240,14 +240,14 @@ export class LiveTest {
   #report(isInterrupted: boolean): Report {
     const { subject, shard, folder } = this.#order;
     const { covered, runs, notTried, reasons } = this.#coverage;
-    const { transcripts, others, scenarios } = keptFilesIn(folder);
+    const { transcripts, others, scenarios } = savedFilesIn(folder);
     return {
       test: this.#test,
       shard,
       isProgram: true,
       seed: this.#seed,
       endedAt: Date.now(),
-      processorMs: Math.round(processorMs()),
+      processorMs: Math.round(cpuTimeMs()),
       isInterrupted,
       replays: this.#replays,
       findings: this.#findings.entries,
@@ -265,9 +265,9 @@ export class LiveTest {
 }
 
 /** A text says why the file cannot be played. */
-function keptScenario(folder: string, file: string, subject: Subject) {
+function keptScenario(folder: string, file: string, subject: ClusterSetup) {
   try {
-    const text = readKept(folder, file);
+    const text = readSaved(folder, file);
     return { text, ...readScenario(text, subject) };
   } catch (error) {
     return whyUnreadable(error);

@@ -1,7 +1,7 @@
-import { type Gathered, type Verdict, verdictOf } from "@bft/testing/mutants/verdict";
+import { type GatheredMutants, type MutationVerdict, mutationVerdictOf } from "@bft/testing/mutants/verdict";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { judging, saveJunit } from "../testing/announce.js";
-import { type Case, suiteOf } from "../testing/junit.js";
+import { type JunitCase, suiteOf } from "../testing/junit.js";
 import { fateText, placeOf, verdictLines } from "./lines.js";
 import { saveReportFiles } from "./stryker.js";
 
@@ -13,16 +13,21 @@ export interface Audience {
   readonly output: Output;
 }
 
-const EXIT_CODES: Readonly<Record<Verdict["outcome"], number>> = { measured: 0, failed: 1, incomplete: 2, interrupted: 130 };
+const EXIT_CODES: Readonly<Record<MutationVerdict["outcome"], number>> = {
+  measured: 0,
+  failed: 1,
+  incomplete: 2,
+  interrupted: 130,
+};
 
 /** Gives the verdict in each wanted form, and returns the exit code. */
 export async function announceMutants(
   { subject, folder, flags, output }: Audience,
-  gather: () => Promise<Gathered>,
+  gather: () => Promise<GatheredMutants>,
 ): Promise<number> {
   const gathered = await judging(subject, flags.junit, gather);
   const { report } = gathered;
-  const verdict = verdictOf(gathered, flags["min-caught"] ?? null, flags["fail-if-short"]);
+  const verdict = mutationVerdictOf(gathered, flags["min-caught"] ?? null, flags["fail-if-short"]);
   const files = report.shard === null ? saveReportFiles(folder, report) : null;
   const lines = verdictLines(verdict, { flags: report.flags, page: files?.html ?? null, width: outputWidth(120) });
   output.answer({ ...verdict, files }, lines);
@@ -31,8 +36,8 @@ export async function announceMutants(
 }
 
 /** A survivor is a skipped test, because it need not be anybody's mistake. */
-function casesOf({ protocol, mutants, outcome, failures, obstacles }: Verdict): readonly Case[] {
-  const copies = mutants.map((mutant): Case => {
+function casesOf({ protocol, mutants, outcome, failures, obstacles }: MutationVerdict): readonly JunitCase[] {
+  const copies = mutants.map((mutant): JunitCase => {
     const name = `${mutant.id}: ${mutant.change}`;
     return mutant.state === "caught"
       ? { name }

@@ -3,7 +3,7 @@ import { shellWord } from "@bft/modules";
 import { type Shard, shardOf } from "@bft/testing/base/shard";
 import { resultsIn } from "@bft/testing/mutants/files";
 import { edited } from "@bft/testing/mutants/mutant";
-import { chosenIn, type Original, originalOf } from "@bft/testing/mutants/original";
+import { chosenIn, type OriginalFile, originalOf } from "@bft/testing/mutants/original";
 import { forgetReport, saveReport } from "@bft/testing/report/merge";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
@@ -66,7 +66,7 @@ export async function testMutants(protocol: string, folder: string, flags: Flags
   });
 }
 
-function list(original: Original, { only, shard }: Flags, output: Output): number {
+function list(original: OriginalFile, { only, shard }: Flags, output: Output): number {
   const chosen = chosenIn(original, only);
   const wanted = chosen.filter(({ skipped }) => skipped === null);
   const recipes = shard === undefined ? chosen : shardOf(wanted, shard);
@@ -76,7 +76,7 @@ function list(original: Original, { only, shard }: Flags, output: Output): numbe
   return 0;
 }
 
-function show(original: Original, id: string, output: Output): number {
+function show(original: OriginalFile, id: string, output: Output): number {
   const [recipe, ...others] = chosenIn(original, id);
   if (recipe === undefined || others.length > 0)
     throw misuse(`"${id}" names ${others.length + 1} copies; give --show one id, such as ${recipe?.mutant.id}`);

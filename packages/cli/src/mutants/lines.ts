@@ -4,17 +4,24 @@ import { groupBy, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { riskOf } from "@bft/observe";
 import type { Mutant, Recipe } from "@bft/testing/mutants/mutant";
-import { type Fate, isSurvivor, type Result, type Searched, type State, totalOf } from "@bft/testing/mutants/report";
-import type { Schedule } from "@bft/testing/mutants/schedule";
-import type { Verdict } from "@bft/testing/mutants/verdict";
+import {
+  isSurvivor,
+  type MutantEffort,
+  type MutantFate,
+  type MutantResult,
+  type MutantState,
+  totalOf,
+} from "@bft/testing/mutants/report";
+import type { MutationSchedule } from "@bft/testing/mutants/schedule";
+import type { MutationVerdict } from "@bft/testing/mutants/verdict";
 import { budgetText, flagOf } from "@bft/testing/runner/budget-text";
-import type { Budget } from "@bft/testing/runner/clock";
+import type { SearchBudget } from "@bft/testing/runner/clock";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 
 /** What the screen needs besides the verdict. `page` is the file with Stryker's viewer. */
 export type Surroundings = Readonly<{ flags: string; page: string | null; width: number }>;
 
-const WORDS: Readonly<Record<State, readonly [one: string, many: string]>> = {
+const WORDS: Readonly<Record<MutantState, readonly [one: string, many: string]>> = {
   caught: ["caught", "caught"],
   survived: ["survived", "survived"],
   "never-ran": ["never ran in", "never ran"],
@@ -24,7 +31,7 @@ const WORDS: Readonly<Record<State, readonly [one: string, many: string]>> = {
   skipped: ["is skipped", "are skipped"],
   untested: ["was not searched", "were not searched"],
 };
-const APART: readonly State[] = ["faultless", "throws", "hangs", "skipped"];
+const APART: readonly MutantState[] = ["faultless", "throws", "hangs", "skipped"];
 const FEW = 5;
 const MEANING = "either the protocol doesn't need that code, or the search never put it to the test; bft can't tell which";
 
@@ -34,8 +41,8 @@ export function openingText(
   protocol: string,
   copies: number,
   jobs: number,
-  { budgetMs, expectedMs }: Schedule,
-  unit: Budget["unit"],
+  { budgetMs, expectedMs }: MutationSchedule,
+  unit: SearchBudget["unit"],
 ): string {
   const roughly = (ms: number) => budgetText({ unit, ms }).replace(/ 0 (s|min)$/, "");
   if (copies === 0) return `no copy of ${protocol} is left to search`;
@@ -48,12 +55,12 @@ export function placeOf(protocol: string, { location: { start } }: Mutant): stri
   return `${path.normalize(protocol)}:${start.line}:${start.column}`;
 }
 
-function searchedText({ views, runs, processorMs }: Searched): string {
+function searchedText({ views, runs, processorMs }: MutantEffort): string {
   return `${compact(views)} view${views === 1 ? "" : "s"} and ${counted(runs, "other run")} (${timeSpan(processorMs)})`;
 }
 
 /** What has become of a copy, as the rest of a sentence about it. */
-export function fateText(fate: Fate): string {
+export function fateText(fate: MutantFate): string {
   const [words] = WORDS[fate.state];
   if (!isSurvivor(fate)) return words + prefixed(": ", fate.reason);
   const { excused, unconfirmed, unfinished } = fate.searched;
@@ -76,11 +83,11 @@ export function listLines(protocol: string, recipes: readonly Recipe[], width: n
   });
 }
 
-const isDifferentSurvivor = (result: Result) => isSurvivor(result) && result.actsDifferently === true;
-const differentFirst = (a: Result, b: Result) => Number(isDifferentSurvivor(b)) - Number(isDifferentSurvivor(a));
+const isDifferentSurvivor = (result: MutantResult) => isSurvivor(result) && result.actsDifferently === true;
+const differentFirst = (a: MutantResult, b: MutantResult) => Number(isDifferentSurvivor(b)) - Number(isDifferentSurvivor(a));
 
 /** The survivors, and last the summary, which is what people see of a log. */
-export function verdictLines(verdict: Verdict, around: Surroundings): readonly Line[] {
+export function verdictLines(verdict: MutationVerdict, around: Surroundings): readonly Line[] {
   const { protocol, mutants, baseline } = verdict;
   if (baseline.findings.length > 0) return flawLines(verdict, around);
   // With few copies, people want to see the fate of each.
@@ -99,7 +106,7 @@ function rowsIn(width: number) {
     truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(13)}`, "dim")));
 }
 
-function flawLines({ protocol, baseline: { findings } }: Verdict, { width }: Surroundings): readonly Line[] {
+function flawLines({ protocol, baseline: { findings } }: MutationVerdict, { width }: Surroundings): readonly Line[] {
   const rows = rowsIn(width);
   return [
     [span("failed", "bad"), span(`: ${protocol} has a finding without any change, so its copies say nothing`)],
@@ -111,7 +118,7 @@ function flawLines({ protocol, baseline: { findings } }: Verdict, { width }: Sur
   ];
 }
 
-function headlineOf({ outcome, caught, of, shard, brief }: Verdict): Line {
+function headlineOf({ outcome, caught, of, shard, brief }: MutationVerdict): Line {
   return truthy([
     outcome !== "measured" && span(`${outcome}: `, outcome === "failed" ? "bad" : "warn"),
     span(`caught ${caught} of ${copiesText(of)}`, "strong"),
@@ -120,7 +127,7 @@ function headlineOf({ outcome, caught, of, shard, brief }: Verdict): Line {
   ]);
 }
 
-function summaryLines(verdict: Verdict, { flags, page, width }: Surroundings): readonly Line[] {
+function summaryLines(verdict: MutationVerdict, { flags, page, width }: Surroundings): readonly Line[] {
   const { protocol, mutants, counts, brief, baseline, seeds, shard } = verdict;
   const rows = rowsIn(width);
   const survivors = mutants.filter(isSurvivor);
@@ -146,7 +153,7 @@ function summaryLines(verdict: Verdict, { flags, page, width }: Surroundings): r
   ];
 }
 
-function catchesText(mutants: readonly Result[]): string {
+function catchesText(mutants: readonly MutantResult[]): string {
   const caught = mutants.filter(({ state }) => state === "caught");
   const groups = [...groupBy(caught, ({ by }) => (riskOf(by ?? "") === null ? by : "inner rule"))];
   return groups.map(([by, { length }]) => `${by} (${length})`).join(", ");

@@ -1,8 +1,8 @@
 import { counted, glyphs } from "@bft/cluster/base/text";
-import type { Candidate, Passes } from "@bft/testing/mutants/passes";
-import { type Fate, isSurvivor } from "@bft/testing/mutants/report";
+import type { MutantCandidate, MutationPasses } from "@bft/testing/mutants/passes";
+import { isSurvivor, type MutantFate } from "@bft/testing/mutants/report";
 import { budgetText } from "@bft/testing/runner/budget-text";
-import type { Budget } from "@bft/testing/runner/clock";
+import type { SearchBudget } from "@bft/testing/runner/clock";
 import { ProgressLine } from "../sim/lines.js";
 import { inLocale } from "../terminal/rows.js";
 
@@ -10,9 +10,12 @@ const BAR_COLUMNS = 18;
 const DRAW_EVERY_MS = 250;
 
 /** The state of the passes at one moment. `leftMs` is what remains of the budget. */
-export type Moment = Readonly<{ pass: number; fates: readonly Fate[]; elapsedMs: number; leftMs: number }>;
+export type MutationProgress = Readonly<{ pass: number; fates: readonly MutantFate[]; elapsedMs: number; leftMs: number }>;
 
-export function progressText({ pass, fates, elapsedMs, leftMs: ofBudgetMs }: Moment, unit: Budget["unit"] = "clock"): string {
+export function progressText(
+  { pass, fates, elapsedMs, leftMs: ofBudgetMs }: MutationProgress,
+  unit: SearchBudget["unit"] = "clock",
+): string {
   const waiting = fates.filter(({ state }) => state === "untested").length;
   const tried = fates.length - waiting;
   // The first pass is finished even after the budget. The unchanged file counts as one more copy.
@@ -27,7 +30,7 @@ export function progressText({ pass, fates, elapsedMs, leftMs: ofBudgetMs }: Mom
 }
 
 /** Draws a bar in a terminal. A file or a pipe gets a line now and then. */
-export function showProgress(passes: Passes, copies: readonly Candidate[], unit: Budget["unit"]): Disposable {
+export function showProgress(passes: MutationPasses, copies: readonly MutantCandidate[], unit: SearchBudget["unit"]): Disposable {
   function text(): string {
     const fates = copies.map(({ fate }) => fate);
     const whole = progressText({ pass: passes.number, fates, elapsedMs: passes.usedMs, leftMs: passes.leftMs }, unit);

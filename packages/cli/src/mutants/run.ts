@@ -4,14 +4,14 @@ import { type SearchOptions, seedFor } from "@bft/search";
 import { type Shard, shardOf } from "@bft/testing/base/shard";
 import { codeOf } from "@bft/testing/folder/code-hash";
 import { knownIn } from "@bft/testing/folder/known";
-import { keptRunsIn, prepareResults, saveFlaw } from "@bft/testing/mutants/files";
+import { prepareResults, saveBaselineFinding, savedRunsIn } from "@bft/testing/mutants/files";
 import { edited, type Recipe, withProbe } from "@bft/testing/mutants/mutant";
-import type { Original } from "@bft/testing/mutants/original";
-import { type Candidate, Passes } from "@bft/testing/mutants/passes";
-import { type Fate, type Report, UNTESTED } from "@bft/testing/mutants/report";
+import type { OriginalFile } from "@bft/testing/mutants/original";
+import { type MutantCandidate, MutationPasses } from "@bft/testing/mutants/passes";
+import { type MutantFate, type MutationReport, UNTESTED } from "@bft/testing/mutants/report";
 import { scheduleFor } from "@bft/testing/mutants/schedule";
 import { budgetFields, drawSeed } from "@bft/testing/report/matching";
-import type { Budget } from "@bft/testing/runner/clock";
+import type { SearchBudget } from "@bft/testing/runner/clock";
 import type { Context } from "../command-line/command.js";
 import type { PinTexts } from "../sim/subject.js";
 import { pinsOf } from "../sim/subject.js";
@@ -19,25 +19,25 @@ import { openingText } from "./lines.js";
 import { showProgress } from "./progress.js";
 
 /** What the user asks of `bft test --mutants`. */
-export interface MutantsOrder extends Pick<Report, "flags"> {
-  readonly original: Original;
+export interface MutantsOrder extends Pick<MutationReport, "flags"> {
+  readonly original: OriginalFile;
   readonly chosen: readonly Recipe[];
   readonly folder: string;
   readonly texts: PinTexts;
   readonly faults: Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
-  readonly budget: Budget | null;
+  readonly budget: SearchBudget | null;
   readonly jobs: number;
   readonly seed: number | null;
   readonly shard: Shard | null;
 }
 
 /** Builds the copies in memory, and searches them. */
-export async function runMutants(order: MutantsOrder, { output, signals, version }: Context): Promise<Report> {
+export async function runMutants(order: MutantsOrder, { output, signals, version }: Context): Promise<MutationReport> {
   const { chosen, folder, texts, faults, jobs, shard, flags, budget } = order;
   const unit = budget?.unit ?? "clock";
   const { protocol, source, recipes, notChanged } = order.original;
   const known = new Set(knownIn(folder).keys());
-  const kept = keptRunsIn(folder, protocol, texts["without"]?.split(",") ?? []);
+  const kept = savedRunsIn(folder, protocol, texts["without"]?.split(",") ?? []);
   const options = JSON.stringify([{ ...texts, protocol: null }, faults, chosen.map(({ mutant }) => mutant.id)]);
   const test = {
     code: codeOf(protocol) ?? "",
@@ -58,7 +58,7 @@ export async function runMutants(order: MutantsOrder, { output, signals, version
   const seed = order.seed ?? drawSeed();
   // Each shard searches the unchanged file, and must not repeat the runs of the others.
   const ownSeed = shard === null ? seed : seedFor(seed, `shard ${shard.index}`);
-  const passes = new Passes(
+  const passes = new MutationPasses(
     {
       original,
       pins: await pinsOf(texts),
@@ -76,7 +76,7 @@ export async function runMutants(order: MutantsOrder, { output, signals, version
   using _progress = showProgress(passes, copies, unit);
   if (copies.length > 0) await passes.run(copies);
 
-  const fateOf = (recipe: Recipe): Fate =>
+  const fateOf = (recipe: Recipe): MutantFate =>
     recipe.skipped === null
       ? (copies[own.indexOf(recipe)]?.fate ?? UNTESTED)
       : { ...UNTESTED, state: "skipped", reason: recipe.skipped };
@@ -92,14 +92,14 @@ export async function runMutants(order: MutantsOrder, { output, signals, version
     isInterrupted: stopped(),
     baseline: {
       searched: passes.baseline.fate.searched,
-      findings: [...passes.flaws.values()].map((flaw) => saveFlaw(folder, flaw)),
+      findings: [...passes.flaws.values()].map((flaw) => saveBaselineFinding(folder, flaw)),
     },
     mutants: chosen.map((recipe) => ({ ...recipe.mutant, ...fateOf(recipe) })),
     notChanged: [...notChanged],
   };
 }
 
-async function candidateFor({ mutant, edit }: Recipe, { protocol, source }: Original): Promise<Candidate> {
+async function candidateFor({ mutant, edit }: Recipe, { protocol, source }: OriginalFile): Promise<MutantCandidate> {
   // No file has this name. It is beside the user's file, so that `require` finds the same modules.
   const name = `${protocol}.${mutant.id}${path.extname(protocol)}`;
   try {

@@ -3,12 +3,12 @@ import path from "node:path";
 import { writeWhole } from "@bft/testing/folder/files";
 import { prepareResults, resultsIn } from "@bft/testing/mutants/files";
 import { isTypeScript } from "@bft/testing/mutants/original";
-import type { Report, State } from "@bft/testing/mutants/report";
+import type { MutantState, MutationReport } from "@bft/testing/mutants/report";
 import { bundled } from "../command-line/bundled.js";
 import { fateText } from "./lines.js";
 
 /** Stryker counts its status `Timeout` as caught. With these statuses, its viewer shows the same score as bft. */
-const STATUSES: Readonly<Record<State, string>> = {
+const STATUSES: Readonly<Record<MutantState, string>> = {
   caught: "Killed",
   survived: "Survived",
   "never-ran": "NoCoverage",
@@ -20,7 +20,7 @@ const STATUSES: Readonly<Record<State, string>> = {
 };
 
 /** The format is that of the package mutation-testing-report-schema. */
-export function strykerReportOf({ protocol, source, mutants, test }: Report): object {
+export function strykerReportOf({ protocol, source, mutants, test }: MutationReport): object {
   const file = {
     language: isTypeScript(protocol) ? "typescript" : "javascript",
     source,
@@ -66,7 +66,7 @@ app.report = ${json.replaceAll("<", "\\u003c")};
 export type ReportFiles = Readonly<{ json: string; html: string }>;
 
 /** A longer search of one survivor must not replace the report on all copies. */
-export function saveReportFiles(folder: string, report: Report): ReportFiles {
+export function saveReportFiles(folder: string, report: MutationReport): ReportFiles {
   const name = path.join(resultsIn(folder), report.isSelection ? "selection" : "mutation");
   const files = { json: `${name}.json`, html: `${name}.html` };
   const json = JSON.stringify(strykerReportOf(report));

@@ -7,7 +7,7 @@ import { shellWord } from "@bft/modules";
 import { addressOfBoard, BOARD_LEVELS, type OwnBoard, type Retrial } from "@bft/play";
 import { NO_COURSE, outlastsFaults, type Plan, type Story, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
 import { isSlowToJudge, violationName, whyNoBoard } from "@bft/sim/board";
-import { replayed, type Stale } from "@bft/testing/simulated/replay";
+import { replayed, type StaleScript } from "@bft/testing/simulated/replay";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { bundled } from "../command-line/bundled.js";
 import { didYouMean } from "../command-line/other-words.js";
@@ -64,7 +64,7 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
     throw misuse(`a classic has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
   const playable = (page: string, notes: readonly Line[] = []) => ({ page, hash: "", about: WORKS_OFFLINE, notes });
   const { violated = null } = transcript ?? {};
-  const retrialOf = (stale: Stale | null) =>
+  const retrialOf = (stale: StaleScript | null) =>
     violated === null ? undefined : retrialFor(violated, plan, stale, protocol !== undefined);
   const name = path.basename(file);
   // A replay changes a run with a violation only if its script goes on after the faults. So one run is enough.
@@ -96,7 +96,7 @@ function whyNotPlayable({ protocol, service, liars, lyingClients, actions, input
   return needed === undefined ? whyNoBoard(protocolNamed(protocol)) : `it imports ${needed}, which a browser does not have`;
 }
 
-function retrialFor(checker: string, { protocol, without = [] }: Plan, stale: Stale | null, isOtherFile: boolean): Retrial {
+function retrialFor(checker: string, { protocol, without = [] }: Plan, stale: StaleScript | null, isOtherFile: boolean): Retrial {
   const isUnconfirmed = stale?.reason === NO_COURSE;
   return {
     violation: violationName(checker),

@@ -1,14 +1,20 @@
 import { truthy } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
 import type { InstanceRun } from "@bft/observe";
-import type { Replayed } from "@bft/testing/simulated/replay";
+import type { TranscriptReplay } from "@bft/testing/simulated/replay";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { instanceJson, instanceLines } from "../terminal/instance.js";
 import { span } from "../terminal/line.js";
 import { hasLeftScript, outcomeFields, STALE_HINT, staleLine } from "./outcome.js";
 
 /** Shows the replay of a classic's transcript. Returns the exit code. */
-export function reportInstance(classic: Classic, run: InstanceRun, replay: Replayed, isStrict: boolean, output: Output): number {
+export function reportInstance(
+  classic: Classic,
+  run: InstanceRun,
+  replay: TranscriptReplay,
+  isStrict: boolean,
+  output: Output,
+): number {
   const { plan, violation, undecided, stats } = replay.report;
   const isUnjudged = run.verdict.kind === "assumption-broken";
   const stale = isUnjudged ? null : replay.stale;

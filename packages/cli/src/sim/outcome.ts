@@ -1,22 +1,22 @@
 import { printable } from "@bft/cluster/base/text";
 import { uncheckedIn } from "@bft/sim";
-import type { Replayed, Stale } from "@bft/testing/simulated/replay";
+import type { StaleScript, TranscriptReplay } from "@bft/testing/simulated/replay";
 import { outcomeOf } from "@bft/testing/simulated/replay";
 import { type Line, span } from "../terminal/line.js";
 
 export const STALE_HINT = "a repair can end like this, but so can a change that leaves the bug in; only a new search tells which";
 
 /** The fields of a verdict in JSON. */
-export function outcomeFields(replay: Replayed) {
+export function outcomeFields(replay: TranscriptReplay) {
   return { outcome: outcomeOf(replay), stale: replay.stale, adapted: replay.adapted };
 }
 
 /** False if the replay is stale only because the check of its finding is missing. */
-export function hasLeftScript(stale: Stale | null): boolean {
+export function hasLeftScript(stale: StaleScript | null): boolean {
   return stale !== null && uncheckedIn(stale.reason) === null;
 }
 
-export function staleLine({ line, reason }: Stale): Line {
+export function staleLine({ line, reason }: StaleScript): Line {
   if (uncheckedIn(reason) !== null) return [span("was not judged", "warn"), span(`: ${printable(reason)}`)];
   return [span("no longer applies", "warn"), span(` from line ${line} on: ${printable(reason)}`)];
 }

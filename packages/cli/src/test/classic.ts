@@ -5,10 +5,10 @@ import { withinBudget } from "@bft/modules/supervised";
 import { seedFor } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
 import type { Plan } from "@bft/sim";
-import { processorMs } from "@bft/testing/base/cpu-time";
+import { cpuTimeMs } from "@bft/testing/base/cpu-time";
 import type { Report } from "@bft/testing/report/stored";
 import { GRACE_MS } from "@bft/testing/runner/search";
-import { sightingOf } from "@bft/testing/simulated/finding";
+import { identified } from "@bft/testing/simulated/finding";
 import { unusedIn } from "@bft/testing/user-code/custom-code";
 import type { Context } from "../command-line/command.js";
 import { checkedPromises, notTestedOf, tooFewText, untestedText } from "../explore/classic-lines.js";
@@ -44,7 +44,7 @@ export async function testClassic(
           budget,
           seed,
           stopped,
-          onFinding: (found) => findings.add(sightingOf(found), tellFindings),
+          onFinding: (found) => findings.add(identified(found), tellFindings),
         });
   for (const run of searched?.unconfirmed ?? []) findings.addUnconfirmed(run);
   const results = { ...resultsOf(subject, findings), ...(searched && coverageOf(subject, searched, findings)) };
@@ -75,7 +75,7 @@ function resultsOf(subject: ClassicOrder, { replays, entries, unconfirmed, skipp
     unused: [],
     obstacles: unconfirmed.length === 0 ? [] : [UNCONFIRMED_ATTACK],
     endedAt: Date.now(),
-    processorMs: Math.round(processorMs()),
+    processorMs: Math.round(cpuTimeMs()),
   };
 }
 

@@ -9,11 +9,11 @@ import { isAboutToStop } from "@bft/testing/base/signals";
 import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "@bft/testing/folder/files";
 import { whyKnown } from "@bft/testing/folder/known";
 import { nameInTranscript, placesShortener } from "@bft/testing/folder/places";
-import { fileNameFor, formerIdsOf, keptFilesIn, parseKept, readKept, SYMPTOM_MARK } from "@bft/testing/folder/saved";
+import { fileNameFor, formerIdsOf, parseSaved, readSaved, SYMPTOM_MARK, savedFilesIn } from "@bft/testing/folder/saved";
 import type { Entry, Replay } from "@bft/testing/report/stored";
-import { type Budget, stopwatch } from "@bft/testing/runner/clock";
+import { type SearchBudget, stopwatch } from "@bft/testing/runner/clock";
 import { UNCONFIRMED_MAX, type UnconfirmedRun } from "@bft/testing/runner/loop";
-import { type Sighting, sightingOf } from "@bft/testing/simulated/finding";
+import { identified, type SimulatedFinding } from "@bft/testing/simulated/finding";
 import { outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import type { StaleFinding } from "@bft/testing/simulated/searches";
 import { unconfirmedFile } from "@bft/testing/simulated/transcripts";
@@ -39,7 +39,7 @@ const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.max
 interface Group extends Pick<Entry, "checker" | "file" | "runs"> {
   leads: readonly string[];
   formerIds: readonly string[];
-  sighting: Sighting;
+  sighting: SimulatedFinding;
   /** Its transcript, as it was last read or written. Null until then. */
   text: string | null;
   /** Whether its file was there before. Such a file is never changed. */
@@ -84,7 +84,7 @@ export class Findings {
   }
 
   async replayKept(stopped: () => boolean, onFile: (file: string) => void): Promise<void> {
-    for (const file of keptFilesIn(this.#folder).transcripts) {
+    for (const file of savedFilesIn(this.#folder).transcripts) {
       if (stopped()) return;
       onFile(file);
       const unreadable = (error: unknown): Replay => ({ file, outcome: "unreadable", reason: whyUnreadable(error) });
@@ -97,8 +97,8 @@ export class Findings {
 
   /** Null if the file is skipped, or if a signal has spoiled the run. */
   async #replay(file: string, stopped: () => boolean): Promise<Replay | null> {
-    const text = readKept(this.#folder, file);
-    const parsed = parseKept(text, this.#protocol, this.#without);
+    const text = readSaved(this.#folder, file);
+    const parsed = parseSaved(text, this.#protocol, this.#without);
     const { plan } = parsed.transcript;
     if (!this.#belongs(plan)) {
       this.skipped.push(file);
@@ -108,7 +108,7 @@ export class Findings {
     const replay = replayed("its run", parsed.transcript, parsed.scriptLines);
     const { report, stale } = replay;
     if (report.violation !== null) {
-      const sighting = await this.confirmed(sightingOf({ plan: report.plan, violation: report.violation }), stopped);
+      const sighting = await this.confirmed(identified({ plan: report.plan, violation: report.violation }), stopped);
       if (sighting === null) return null;
       const group = this.#groupOf(sighting, file);
       group.text ??= text;
@@ -119,11 +119,11 @@ export class Findings {
   }
 
   /** Null if a program has failed only because somebody has ended its processes. */
-  async confirmed(first: Sighting, stopped: () => boolean): Promise<Sighting | null> {
+  async confirmed(first: SimulatedFinding, stopped: () => boolean): Promise<SimulatedFinding | null> {
     if (programNamed(this.#protocol) === null || this.#groups.has(first.id)) return first;
     if (await isAboutToStop(stopped)) {
       renewPrograms();
-      const again = sightingOf(first);
+      const again = identified(first);
       return again.symptom === DOES_NOT_REPEAT ? null : again;
     }
     if (first.symptom !== DOES_NOT_REPEAT || harmOf(first.violation.checker) !== "crash") return first;
@@ -143,7 +143,7 @@ export class Findings {
    * Saves a finding at once, so that it outlasts a killed process. One of our inner rules might need no entry.
    * `onFirst` is called for each further id, before the file appears.
    */
-  add(sighting: Sighting, onFirst = () => {}): void {
+  add(sighting: SimulatedFinding, onFirst = () => {}): void {
     const group = this.#groupOf(sighting, null);
     group.runs += 1;
     if (group.isKept) return;
@@ -154,7 +154,7 @@ export class Findings {
     if (riskOf(group.checker) === null) this.#save(group, group.text);
   }
 
-  #groupOf(sighting: Sighting, keptFile: string | null): Group {
+  #groupOf(sighting: SimulatedFinding, keptFile: string | null): Group {
     const { id, violation, plan } = sighting;
     const file = keptFile ?? fileNameFor(id, (name) => this.replays.every((replay) => replay.file.toLowerCase() !== name));
     const group = this.#groups.get(id) ?? {
@@ -173,7 +173,7 @@ export class Findings {
   }
 
   /** Shrinks the findings of the search. They share the time. */
-  async shrink({ unit, ms }: Budget, stopped: () => boolean, onId = (_: string) => {}): Promise<void> {
+  async shrink({ unit, ms }: SearchBudget, stopped: () => boolean, onId = (_: string) => {}): Promise<void> {
     const groups = this.#listed.filter(({ isKept }) => !isKept);
     for (const group of groups) {
       const { id, plan, violation, symptom, route } = group.sighting;
@@ -187,7 +187,7 @@ export class Findings {
         return other?.symptom === symptom ? other.violation : null;
       });
       const last = small.plan === plan ? null : simulate(small.plan).violation;
-      const sighting = last && sightingOf({ plan: small.plan, violation: last, route });
+      const sighting = last && identified({ plan: small.plan, violation: last, route });
       if (sighting?.id === id) group.sighting = sighting;
     }
   }
@@ -229,7 +229,7 @@ export class Findings {
   }
 
   /** Without its trace, because the file is for version control. */
-  #transcriptOf({ plan, violation, symptom, route }: Sighting): string {
+  #transcriptOf({ plan, violation, symptom, route }: SimulatedFinding): string {
     const kept = keptTranscript(this.#shortened(violation.what), plan, violation);
     return truthy([
       writeTranscript({ ...kept, plan: this.#portable(kept.plan), trace: null }),
@@ -240,7 +240,7 @@ export class Findings {
 
   /** Leaves a file alone that the user has edited meanwhile, or in which another shard has saved this finding. */
   #save(group: Group, text: string): void {
-    const present = orNull(() => readKept(this.#folder, group.file));
+    const present = orNull(() => readSaved(this.#folder, group.file));
     const file = path.join(pathsIn(this.#folder).findings, group.file);
     if (!isPresent(file) || present === group.text) writeWhole(file, text);
     group.text = text;

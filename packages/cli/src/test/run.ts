@@ -5,21 +5,21 @@ import { withinBudget } from "@bft/modules/supervised";
 import { FREEDOMS, merged, planFor, type SearchOptions, SLOW_RUNS, type Survey, seedFor } from "@bft/search";
 import type { Pins, Plan } from "@bft/sim";
 import { compileLess } from "@bft/testing/base/compiler";
-import { processorMs } from "@bft/testing/base/cpu-time";
+import { cpuTimeMs } from "@bft/testing/base/cpu-time";
 import type { Shard } from "@bft/testing/base/shard";
 import { isAboutToStop } from "@bft/testing/base/signals";
 import { codeOf } from "@bft/testing/folder/code-hash";
 import { prepareFolder, whyGitIgnores } from "@bft/testing/folder/files";
 import { titleOf } from "@bft/testing/folder/places";
-import { keptFilesIn } from "@bft/testing/folder/saved";
+import { savedFilesIn } from "@bft/testing/folder/saved";
 import { effortOf } from "@bft/testing/report/effort";
 import { budgetFields, drawSeed } from "@bft/testing/report/matching";
 import type { Report } from "@bft/testing/report/stored";
 import { usedText } from "@bft/testing/runner/budget-text";
-import type { Budget } from "@bft/testing/runner/clock";
+import type { SearchBudget } from "@bft/testing/runner/clock";
 import { GRACE_MS, runSearch, STUCK } from "@bft/testing/runner/search";
-import type { Outcome } from "@bft/testing/runner/threads";
-import type { Sighting } from "@bft/testing/simulated/finding";
+import type { RunnerOutcome } from "@bft/testing/runner/threads";
+import type { SimulatedFinding } from "@bft/testing/simulated/finding";
 import {
   EXCUSED_WAIT,
   hasUnknownPaths,
@@ -31,7 +31,7 @@ import {
 } from "@bft/testing/simulated/gaps";
 import { type HuntNews, type HuntOrder, startHunt, triedIn, USUAL_BOUND } from "@bft/testing/simulated/searches";
 import { programNamed } from "@bft/testing/user-code/custom-code";
-import type { Unused } from "@bft/testing/user-code/simulated-module";
+import type { UnusedCode } from "@bft/testing/user-code/simulated-module";
 import type { Context } from "../command-line/command.js";
 import { ProgressLine } from "../sim/lines.js";
 import { phaseLines } from "../sim/program-lines.js";
@@ -45,7 +45,7 @@ export interface TestOrder {
   readonly folder: string;
   readonly texts: PinTexts;
   readonly faults: Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
-  readonly budget: Budget;
+  readonly budget: SearchBudget;
   readonly jobs: number;
   readonly seed: number | null;
   readonly shard: Shard | null;
@@ -123,14 +123,19 @@ export function beginTest(order: Omit<TestOrder, "texts" | "faults">, options: o
     shard,
     isProgram: programNamed(protocol) !== null,
     seed: seed ?? drawSeed(),
-    notReplayed: keptFilesIn(folder).others,
+    notReplayed: savedFilesIn(folder).others,
   };
 }
 
-function resultsOf(plan: Plan, findings: Findings, outcome: Outcome<Sighting, HuntNews> | null, isInterrupted: boolean) {
-  const news: readonly HuntNews[] = outcome?.news ?? [];
-  const survey = merged(news.map((each) => each.survey));
-  const tried = triedIn(news);
+function resultsOf(
+  plan: Plan,
+  findings: Findings,
+  outcome: RunnerOutcome<SimulatedFinding, HuntNews> | null,
+  isInterrupted: boolean,
+) {
+  const progress: readonly HuntNews[] = outcome?.progress ?? [];
+  const survey = merged(progress.map((each) => each.survey));
+  const tried = triedIn(progress);
   const { unrepeatedCrashes } = findings;
   const crashes =
     unrepeatedCrashes > 0 &&
@@ -140,21 +145,21 @@ function resultsOf(plan: Plan, findings: Findings, outcome: Outcome<Sighting, Hu
     replays: findings.replays,
     findings: findings.entries,
     tried: { ...tried, unconfirmed: Math.max(tried.unconfirmed + unrepeatedCrashes, findings.unconfirmed.length) },
-    effort: news.length === 0 ? undefined : effortOf(survey),
+    effort: progress.length === 0 ? undefined : effortOf(survey),
     unconfirmedRuns: findings.unconfirmed,
     ...gapsOf(plan, survey),
-    unused: truthy(news.map(({ unused }) => unused && relativeTo(path.dirname(plan.protocol), unused))),
+    unused: truthy(progress.map(({ unused }) => unused && relativeTo(path.dirname(plan.protocol), unused))),
     obstacles: truthy([
       // The signal might have reached the program, too.
       !isInterrupted && (crashes || survey.program?.different),
       outcome?.isStuck === true && STUCK,
     ]),
     endedAt: Date.now(),
-    processorMs: Math.round(processorMs()),
+    processorMs: Math.round(cpuTimeMs()),
   };
 }
 
-export function relativeTo(folder: string, { stretches, ...rest }: Unused): Unused {
+export function relativeTo(folder: string, { stretches, ...rest }: UnusedCode): UnusedCode {
   return { ...rest, stretches: stretches.map((each) => ({ ...each, file: path.relative(folder, each.file) })) };
 }
 
@@ -182,7 +187,7 @@ function search(order: TestOrder & { seed: number; pins: Pins }, findings: Findi
       // The signal might have spoiled the run.
       if (!(await isAboutToStop(stopped))) findings.addUnconfirmed(run);
     },
-    onNews(all, usedMs) {
+    onProgress(all, usedMs) {
       const found = findings.count(known);
       const counts = `${found.new} new, ${found.known} known`;
       line.update(() => `${usedText(usedMs, budget)} · ${counts} · ${triedText(triedIn(all))}`);

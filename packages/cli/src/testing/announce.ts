@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/cluster/base/errors";
-import type { Verdict } from "@bft/testing/report/verdict";
+import type { TestVerdict } from "@bft/testing/report/verdict";
 import { fileFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, saveFile } from "../command-line/output.js";
 import type { Line } from "../terminal/line.js";
@@ -11,14 +11,14 @@ import { verdictLines } from "./lines.js";
 
 export const junitFlag = fileFlag("also write the verdict to this file, as JUnit XML");
 
-const EXIT_CODES: Readonly<Record<Verdict["outcome"], number>> = { passed: 0, failed: 1, incomplete: 2, interrupted: 130 };
+const EXIT_CODES: Readonly<Record<TestVerdict["outcome"], number>> = { passed: 0, failed: 1, incomplete: 2, interrupted: 130 };
 
 /** Prints the verdict in each wanted form, and returns the exit code. No error has the code of a finding. */
 export async function announce(
   subject: string,
   junit: string | undefined,
   output: Output,
-  judge: () => Promise<Verdict>,
+  judge: () => Promise<TestVerdict>,
 ): Promise<number> {
   const verdict = await judging(subject, junit, judge);
   output.answer(jsonOf(verdict), verdictLines(verdict, outputWidth(120)));
@@ -44,7 +44,7 @@ export function judging<T>(subject: string, junit: string | undefined, judge: ()
   });
 }
 
-function jsonOf({ isProgram: _, isInterrupted, ...verdict }: Verdict): object {
+function jsonOf({ isProgram: _, isInterrupted, ...verdict }: TestVerdict): object {
   const findings = verdict.findings.map(({ transcript: _, keptText: _kept, formerIds: _former, story, ...entry }) => ({
     ...entry,
     story: (story as readonly Line[]).map(lineText),

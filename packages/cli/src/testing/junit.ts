@@ -3,7 +3,7 @@ import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
 import { titleOf } from "@bft/testing/folder/places";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
-import type { Verdict } from "@bft/testing/report/verdict";
+import type { TestVerdict } from "@bft/testing/report/verdict";
 import { xmlText } from "../picture/markup.js";
 import { type Line, lineText, span } from "../terminal/line.js";
 import { absentText, entryLines, signatureText, summaryLines } from "./lines.js";
@@ -11,7 +11,7 @@ import { absentText, entryLines, signatureText, summaryLines } from "./lines.js"
 const WIDTH = 120;
 
 /** One test. Without a `result`, it has passed. */
-export type Case = Readonly<{
+export type JunitCase = Readonly<{
   name: string;
   result?: "failure" | "error" | "skipped";
   message?: string;
@@ -19,13 +19,13 @@ export type Case = Readonly<{
 }>;
 
 /** A known finding and a stale transcript count as skipped, because neither has passed. */
-function casesOf(verdict: Verdict): readonly Case[] {
-  const findings = verdict.findings.map((entry): Case => {
+function casesOf(verdict: TestVerdict): readonly JunitCase[] {
+  const findings = verdict.findings.map((entry): JunitCase => {
     if (entry.known !== null) return { name: entry.id, result: "skipped", message: `known: ${entry.known}` };
     return { name: entry.id, result: "failure", message: signatureText(entry), lines: entryLines(verdict, entry) };
   });
-  const absent = verdict.absent.map((each): Case => ({ name: each.id, result: "skipped", message: absentText(each) }));
-  const replays = verdict.replays.flatMap(({ file, outcome, reason }): Case[] => {
+  const absent = verdict.absent.map((each): JunitCase => ({ name: each.id, result: "skipped", message: absentText(each) }));
+  const replays = verdict.replays.flatMap(({ file, outcome, reason }): JunitCase[] => {
     // Readers follow a test from build to build by its name.
     const name = path.relative(pathsIn(verdict.folder).findings, file);
     if (outcome === "stale") return [{ name, result: "skipped", message: uncheckedIn(reason) ?? `no longer applies ${reason}` }];
@@ -35,14 +35,14 @@ function casesOf(verdict: Verdict): readonly Case[] {
   return [...findings, ...absent, ...replays, { name: "the search has finished", ...resultOfSearch(verdict) }];
 }
 
-function resultOfSearch({ isInterrupted, obstacles, tried, tooShort, unit }: Verdict): Omit<Case, "name"> {
+function resultOfSearch({ isInterrupted, obstacles, tried, tooShort, unit }: TestVerdict): Omit<JunitCase, "name"> {
   if (isInterrupted) return { result: "error", message: "interrupted" };
   if (obstacles.length > 0) return { result: "error", message: obstacles.join("; ") };
   if (tooShort !== null) return { result: "skipped", message: `${TOO_SHORT}: ${shortfallText(tooShort, unit)}` };
   return tried.views + tried.runs === 0 ? { result: "skipped", message: "nothing was searched" } : {};
 }
 
-export function junitOf(verdict: Verdict, seconds = 0): string {
+export function junitOf(verdict: TestVerdict, seconds = 0): string {
   return suiteOf(verdict.protocol, casesOf(verdict), summaryLines(verdict, WIDTH), seconds);
 }
 
@@ -52,12 +52,12 @@ export function junitOfError(subject: string, message: string): string {
 }
 
 /** Some readers fail at an element without a text, or show "NaN" for a missing time. The last case has all the time. */
-export function suiteOf(subject: string, cases: readonly Case[], summary: readonly Line[], seconds: number): string {
+export function suiteOf(subject: string, cases: readonly JunitCase[], summary: readonly Line[], seconds: number): string {
   const title = xmlText(titleOf(subject));
   // Jenkins takes what follows the last dot as the class, and the rest as its package.
   const classname = `bft.${title.replaceAll(".", "_")}`;
   const time = `time="${seconds.toFixed(3)}"`;
-  const count = (wanted: Case["result"]) => cases.filter(({ result }) => result === wanted).length;
+  const count = (wanted: JunitCase["result"]) => cases.filter(({ result }) => result === wanted).length;
   const counts = `tests="${cases.length}" failures="${count("failure")}" errors="${count("error")}" skipped="${count("skipped")}"`;
   const textOf = (lines: readonly Line[]) => lines.map((line) => xmlText(lineText(line))).join("\n");
   const tags = cases.map(({ name, result, message = "", lines = [[span(message)]] }, index) => {

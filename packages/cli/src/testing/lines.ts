@@ -7,13 +7,13 @@ import { pathsIn } from "@bft/testing/folder/files";
 import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { Entry, Replay } from "@bft/testing/report/stored";
-import type { Absent, Verdict } from "@bft/testing/report/verdict";
+import type { AbsentFinding, TestVerdict } from "@bft/testing/report/verdict";
 import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { faultsText, loadText, notTriedTexts } from "./live-lines.js";
 
-const OUTCOMES: Readonly<Record<Verdict["outcome"], readonly [string, Tone]>> = {
+const OUTCOMES: Readonly<Record<TestVerdict["outcome"], readonly [string, Tone]>> = {
   passed: ["passed", "good"],
   failed: ["failed", "bad"],
   incomplete: ["could not test", "warn"],
@@ -24,19 +24,19 @@ export function signatureText({ symptom, title = symptom, needs }: Entry): strin
   return needs.length === 0 ? title : `${title}; needs ${listed(needs)}`;
 }
 
-export function triedText({ views, runs }: Verdict["tried"]): string {
+export function triedText({ views, runs }: TestVerdict["tried"]): string {
   const parts = truthy([views > 0 && `${compact(views)} views or rounds`, runs > 0 && counted(runs, "other run")]);
   return parts.join(", ") || "nothing";
 }
 
-export function absentText({ state }: Absent): string {
+export function absentText({ state }: AbsentFinding): string {
   if (state === "gone") return "its transcript passes, and no other run has shown it; remove its line from known.txt";
   return "no run has shown it, but no transcript shows that it is repaired";
 }
 
 /** The story of one finding, and how to see more. */
 export function entryLines(
-  { protocol, isProgram, live, classic, folder, shards }: Verdict,
+  { protocol, isProgram, live, classic, folder, shards }: TestVerdict,
   { id, story, what, file }: Entry,
 ): readonly Line[] {
   const subject =
@@ -56,13 +56,13 @@ export function entryLines(
 }
 
 /** The stories of the new findings, and last the summary, which is what people see of a log. */
-export function verdictLines(verdict: Verdict, width: number): readonly Line[] {
+export function verdictLines(verdict: TestVerdict, width: number): readonly Line[] {
   const fresh = verdict.findings.filter(({ known }) => known === null);
   const stories = fresh.flatMap((entry) => [[span(`--- ${entry.id}`, "bad")], ...entryLines(verdict, entry), []]);
   return [...stories, ...summaryLines(verdict, width)];
 }
 
-export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
+export function summaryLines(verdict: TestVerdict, width: number): readonly Line[] {
   const { outcome, findings, absent, replays, tried, notTried, notTested, neverRan, obstacles, shards, live } = verdict;
   const rows = (name: string, texts: readonly (string | false)[], tone: Tone = "plain") =>
     truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
@@ -112,7 +112,7 @@ export function summaryLines(verdict: Verdict, width: number): readonly Line[] {
 }
 
 /** Null unless the protocol is a classic. */
-function coveredTexts({ classic, processorMs, seeds }: Verdict, showsAttack: boolean): readonly string[] | null {
+function coveredTexts({ classic, processorMs, seeds }: TestVerdict, showsAttack: boolean): readonly string[] | null {
   if (classic === undefined) return null;
   const [first, ...details] = classic.covered;
   const seed = seeds.length === 1 && !classic.isComplete ? `, with --seed ${seeds.join()}` : "";
@@ -126,7 +126,7 @@ function entryText(entry: Entry): string {
   return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
 }
 
-function shardsText({ done, of }: NonNullable<Verdict["shards"]>): string {
+function shardsText({ done, of }: NonNullable<TestVerdict["shards"]>): string {
   return done.length === 1 ? `shard ${done[0]} of ${of}` : `${done.length} of ${counted(of, "shard")}`;
 }
 
@@ -139,12 +139,12 @@ function replaysText(replays: readonly Replay[], noun: string): string {
   return `${counted(replays.length, noun)}: ${counts.join(", ")}`;
 }
 
-function unjudgedTexts({ tried, unconfirmedRuns }: Verdict): readonly string[] {
+function unjudgedTexts({ tried, unconfirmedRuns }: TestVerdict): readonly string[] {
   const files = unconfirmedRuns.map(({ file, suspicion }) => `${file} (${suspicion})`);
   return tried.unconfirmed === 0 ? [] : [`${counted(tried.unconfirmed, "more episode")} got no verdict`, ...files];
 }
 
-function searchedText({ tried, processorMs, live, seeds }: Verdict): string {
+function searchedText({ tried, processorMs, live, seeds }: TestVerdict): string {
   const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
   if (live !== undefined) {
     const episodes = `${counted(live.episodes, "episode")} (${live.withDown} with replicas that stayed down)`;

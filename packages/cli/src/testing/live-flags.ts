@@ -1,7 +1,7 @@
 import { misuse } from "@bft/cluster/base/errors";
 import { FAULT_NAMES } from "@bft/cluster/loop/rates";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
-import type { System } from "@bft/testing/live/system";
+import type { LiveSystem } from "@bft/testing/live/system";
 import type { Interfaces } from "@oclif/core";
 import { durationFlag, listFlag, nodeFlags, switchFlag, textFlag } from "../command-line/flags.js";
 import { loadFlags } from "../scenario/under-load.js";
@@ -27,7 +27,7 @@ export const liveFlags = {
 export type SystemFlags = Omit<Interfaces.InferredFlags<typeof systemFlags>, "json">;
 
 /** Null if the flags ask for the simulator. */
-export function systemIn({ node, app, live, service = "kv" }: SystemFlags, protocol: string | undefined): System | null {
+export function systemIn({ node, app, live, service = "kv" }: SystemFlags, protocol: string | undefined): LiveSystem | null {
   if (node !== undefined && protocol !== undefined)
     throw misuse(`--node takes no protocol; if ${protocol} is the application, write --app before it`);
   if (node !== undefined) return { node, app };

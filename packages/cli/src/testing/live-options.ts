@@ -6,7 +6,7 @@ import { loadSystem, requireOtherProgram, requireProgram } from "@bft/nodes";
 import type { Shard } from "@bft/testing/base/shard";
 import { knownIn } from "@bft/testing/folder/known";
 import { nearby } from "@bft/testing/folder/places";
-import { folderOfSystem, nameOfSystem, type Size, type System } from "@bft/testing/live/system";
+import { folderOfSystem, type LiveSize, type LiveSystem, nameOfSystem } from "@bft/testing/live/system";
 import { forgetReport, saveReport } from "@bft/testing/report/merge";
 import type { Report } from "@bft/testing/report/stored";
 import { verdictOf } from "@bft/testing/report/verdict";
@@ -30,7 +30,7 @@ type Flags = Omit<Interfaces.InferredFlags<typeof liveFlags & typeof clusterFlag
 const BUDGET_MS = 300_000;
 
 /** `bft test --node` and `bft test --live`. Returns the exit code. */
-export function testLive(system: System, flags: Flags, context: Context): Promise<number> {
+export function testLive(system: LiveSystem, flags: Flags, context: Context): Promise<number> {
   const folder = nearby(flags.folder ?? folderOfSystem(system));
   const { jobs = 1, seed = null, shard = null } = flags;
   const budgetMs = flags["replay-only"] ? 0 : (flags.budget ?? BUDGET_MS);
@@ -46,7 +46,7 @@ export function testLive(system: System, flags: Flags, context: Context): Promis
 }
 
 /** Refuses what can be refused before a cluster starts. */
-async function liveOrderOf(system: System, flags: Flags): Promise<Pick<LiveOrder, "subject" | "faults" | "requested">> {
+async function liveOrderOf(system: LiveSystem, flags: Flags): Promise<Pick<LiveOrder, "subject" | "faults" | "requested">> {
   const ofSimulator = ["mutants", "liars", "phases", "crashes", "replicas", "behaviour"];
   refuseFlags(flags, ofSimulator, "is only for the simulator; real processes take --f, --stakes, --faults and --without");
   const requested = [...faultsNamed(flags.faults)];
@@ -80,7 +80,7 @@ function faultsNamed(lists: readonly string[] | undefined): readonly FaultName[]
   });
 }
 
-function sizeIn({ f, stakes: text }: Flags, system: System): Size {
+function sizeIn({ f, stakes: text }: Flags, system: LiveSystem): LiveSize {
   if (f !== undefined && !/^[0-5]$/.test(f)) throw misuse(`--f must be a whole number from 0 to 5, not "${f}"`);
   if (text === undefined) return { faults: Number(f ?? 1) };
   if (f !== undefined) throw misuse("f follows from --stakes; omit --f");

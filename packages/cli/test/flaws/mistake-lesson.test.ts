@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { distinct, range } from "@bft/core";
 import type { ClassicRun, Told } from "@bft/core/classics";
 import { layoutsFor, passageKey } from "@bft/observe/picture";
-import { MISTAKES, type Mistake } from "@bft/testing/mutants/usual-mistakes";
+import { MISTAKES, type UsualMistake } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import { Output } from "../../src/command-line/output.js";
 import { mistakeLines, type Shown, teachMistake } from "../../src/flaws/mistake-lesson.js";
@@ -22,7 +22,7 @@ const KINDS = {
 };
 const NOUNS = { zero: "0", one: "1", blank: "null" };
 
-async function shownOf(mistake: Mistake): Promise<Shown> {
+async function shownOf(mistake: UsualMistake): Promise<Shown> {
   const out = mkdtempSync(join(tmpdir(), "bft-lesson-"));
   const all: Shown[] = [];
   const order = { out, rows: 23, seed: 1, budgetMs: 300_000, repairBudgetMs: null, stopped: () => false };

@@ -4,11 +4,11 @@ import { join } from "node:path";
 import type { Plan } from "@bft/cluster/loop/steps";
 import { prepareFolder } from "@bft/testing/folder/files";
 import type { FailedRun } from "@bft/testing/live/one-run";
-import type { Subject } from "@bft/testing/live/system";
+import type { ClusterSetup } from "@bft/testing/live/system";
 import { expect } from "chai";
 import { LiveFindings } from "../../src/live-test/findings.js";
 
-const SUBJECT: Subject = {
+const SUBJECT: ClusterSetup = {
   system: { protocol: "raft", service: "kv" },
   size: { faults: 1 },
   load: { command: null, clients: 1 },

@@ -1,5 +1,5 @@
 import { recipesFor } from "@bft/testing/mutants/changes/recipes";
-import { type Report, UNTESTED } from "@bft/testing/mutants/report";
+import { type MutationReport, UNTESTED } from "@bft/testing/mutants/report";
 import { expect } from "chai";
 import { strykerReportOf } from "../../src/mutants/stryker.js";
 
@@ -8,7 +8,7 @@ describe("the report in Stryker's format", () => {
     const source = "replica.remember({ view: 0 }); replica.tell(vote);";
     const { recipes } = recipesFor(source, { isTypeScript: false, hasStakes: false });
     const mutants = recipes.map(({ mutant }) => ({ ...mutant, ...UNTESTED }));
-    const report = strykerReportOf({ protocol: "mine", source, mutants, test: { release: "" } } as Report);
+    const report = strykerReportOf({ protocol: "mine", source, mutants, test: { release: "" } } as MutationReport);
     expect(report).to.nested.include({
       "files.mine.mutants[0].mutatorName": "memory",
       "files.mine.mutants[1].replacement": "undefined",

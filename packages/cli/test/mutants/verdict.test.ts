@@ -1,7 +1,7 @@
 import { faultlessPlans } from "@bft/testing/mutants/faultless";
-import { combined, type Report, type Result, STATES, type State } from "@bft/testing/mutants/report";
+import { combined, type MutantResult, type MutantState, type MutationReport, STATES } from "@bft/testing/mutants/report";
 import { fillingJobs, laterPassMs, scheduleFor } from "@bft/testing/mutants/schedule";
-import { verdictOf } from "@bft/testing/mutants/verdict";
+import { mutationVerdictOf } from "@bft/testing/mutants/verdict";
 import { expect } from "chai";
 import { verdictLines } from "../../src/mutants/lines.js";
 import { progressText } from "../../src/mutants/progress.js";
@@ -17,10 +17,10 @@ const mutant = {
   replacement: "true",
   change: "a < b → true",
 } as const;
-const resultIn = (state: State): Result => ({ ...mutant, state, by: "fork", reason: null, searched });
+const resultIn = (state: MutantState): MutantResult => ({ ...mutant, state, by: "fork", reason: null, searched });
 
-function verdictFor(states: readonly State[], minCaught: number | null = null) {
-  const report: Report = {
+function verdictFor(states: readonly MutantState[], minCaught: number | null = null) {
+  const report: MutationReport = {
     protocol: "./mine.ts",
     source: "",
     test: { code: "", release: "", options: "", seed: null },
@@ -34,7 +34,7 @@ function verdictFor(states: readonly State[], minCaught: number | null = null) {
     mutants: states.map(resultIn),
     notChanged: [],
   };
-  return verdictOf({ report, seeds: [1], missing: [] }, minCaught);
+  return mutationVerdictOf({ report, seeds: [1], missing: [] }, minCaught);
 }
 
 describe("the verdict on mutants", () => {
@@ -49,7 +49,7 @@ describe("the verdict on mutants", () => {
   });
 
   it("adds up the searches of a copy, and keeps the most that they have shown", () => {
-    const after = (...states: readonly State[]) => states.map(resultIn).reduce(combined, resultIn("untested"));
+    const after = (...states: readonly MutantState[]) => states.map(resultIn).reduce(combined, resultIn("untested"));
     expect(after("survived", "never-ran").state).to.equal("survived");
     expect(after("caught", "hangs", "survived")).to.nested.include({ state: "caught", "searched.runs": 80 });
   });

@@ -6,7 +6,7 @@ import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { HarmSearch } from "@bft/search";
 import { keptTranscript, signatureOf } from "@bft/sim";
 import { prepareFolder } from "@bft/testing/folder/files";
-import { type Sighting, sightingOf } from "@bft/testing/simulated/finding";
+import { identified, type SimulatedFinding } from "@bft/testing/simulated/finding";
 import { huntOf } from "@bft/testing/simulated/searches";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
@@ -31,9 +31,9 @@ describe("the search of bft test", () => {
     for (let i = 0; i < 10_000 && found === null; i++) found = search.step();
     if (found === null) expect.fail("nothing was found");
     const { plan, violation } = found;
-    const { id, needs } = sightingOf(found);
+    const { id, needs } = identified(found);
     expect(needs).to.include("restarts");
-    expect(sightingOf({ plan: keptTranscript("", plan, violation).plan, violation }).id).to.equal(id);
+    expect(identified({ plan: keptTranscript("", plan, violation).plan, violation }).id).to.equal(id);
     expect(violationLines(found).map(lineText).join(" ")).to.match(/Replica \d restarts/);
     expect(signatureOf(plan, violation).needs, "this seed must give such a lie").to.deep.equal(["lies"]);
   });
@@ -41,10 +41,10 @@ describe("the search of bft test", () => {
   it("gets the route of a kept finding whose script no longer applies", async () => {
     const protocol = "./routed.ts";
     addProtocol(protocol, FLAWED["dbft"]?.(false) as CustomProtocol);
-    const routed: Sighting[] = [];
+    const routed: SimulatedFinding[] = [];
     const hunt = huntOf({ protocol, f: 1, without: ["liveness"] }, { seed: 1, bound: null }, [], {
       now: () => 0,
-      onFound: (each) => each.route && routed.push(sightingOf(each)),
+      onFound: (each) => each.route && routed.push(identified(each)),
       onUnconfirmed() {},
     });
     for (let i = 0; i < 10_000 && routed.length === 0; i++) hunt.step();

@@ -5,8 +5,8 @@ import { orNull } from "@bft/modules";
 /** Linux counts these times in hundredths of a second. */
 const TICK_MS = 10;
 
-/** The processor time of all threads so far. On Linux, it includes the programs that they have started. */
-export function processorMs(): number {
+/** The CPU time of all threads so far. On Linux, it includes the programs that they have started. */
+export function cpuTimeMs(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000 + timesOf("self").descendantsMs;
 }

@@ -3,7 +3,7 @@ import path from "node:path";
 import { distinct } from "@bft/core";
 import { orNull } from "@bft/modules";
 import { parseTranscript, type Transcript, withoutDetails, withoutUsualDeadline } from "@bft/sim";
-import type { Sighting } from "../simulated/finding.js";
+import type { SimulatedFinding } from "../simulated/finding.js";
 import { pathsIn, readBounded } from "./files.js";
 import { idOf } from "./known.js";
 
@@ -14,12 +14,12 @@ const LITTER = /^\.[_#]|^\.(?!.*\.txt$)|~$|\.new-[\da-f]+$/;
 export const SYMPTOM_MARK = "# symptom: ";
 
 /** @param file within the folder of findings */
-export function readKept(folder: string, file: string): string {
+export function readSaved(folder: string, file: string): string {
   return readBounded(path.join(pathsIn(folder).findings, file), TRANSCRIPT_BYTES_MAX);
 }
 
-/** A kept transcript as a run of this protocol, without these checkers. @throws Error if it is damaged */
-export function parseKept(
+/** A saved transcript as a run of this protocol, without these checkers. @throws Error if it is damaged */
+export function parseSaved(
   text: string,
   protocol: string,
   leftOut: readonly string[],
@@ -34,14 +34,14 @@ export function parseKept(
 }
 
 /** The files among the findings. A transcript's name ends in .txt, or has no ending. Scenarios are among the others. */
-export function keptFilesIn(folder: string): Readonly<Record<"transcripts" | "others" | "scenarios", readonly string[]>> {
+export function savedFilesIn(folder: string): Readonly<Record<"transcripts" | "others" | "scenarios", readonly string[]>> {
   const { findings } = pathsIn(folder);
   const files = existsSync(findings)
     ? filesBelow(findings)
         .map((file) => path.relative(findings, file))
         .sort()
     : [];
-  const hasScript = (file: string) => /^script:/m.test(orNull(() => readKept(folder, file)) ?? "");
+  const hasScript = (file: string) => /^script:/m.test(orNull(() => readSaved(folder, file)) ?? "");
   const isTranscript = (file: string) => /\.txt$/i.test(file) || (path.extname(file) === "" && hasScript(file));
   const scenarios = files.filter((file) => /\.ya?ml$/i.test(file));
   return { transcripts: files.filter(isTranscript), scenarios, others: files.filter((file) => !isTranscript(file)) };
@@ -64,10 +64,14 @@ export function fileNameFor(id: string, suits: (name: string) => boolean, ending
 }
 
 /**
- * The ids that release 0.7.0 can have given the crash in a kept transcript. They lack the function, so they must not
+ * The ids that release 0.7.0 can have given the crash in a saved transcript. They lack the function, so they must not
  * apply to a crash that was saved later.
  */
-export function formerIdsOf({ violation, needs, formerSymptoms }: Sighting, file: string, transcript: string): readonly string[] {
+export function formerIdsOf(
+  { violation, needs, formerSymptoms }: SimulatedFinding,
+  file: string,
+  transcript: string,
+): readonly string[] {
   if (formerSymptoms === undefined || transcript.includes(SYMPTOM_MARK)) return [];
   const [purpose = ""] = /^purpose:.*/m.exec(transcript) ?? [];
   if (crashesElsewhere(purpose, violation.what)) return [];

@@ -10,16 +10,16 @@ const READ_BYTES_MAX = 4 * FILE_BYTES_MAX;
 const ZEROS = Buffer.alloc(4096);
 
 /** The files of one replica. `bytes` lacks the zeros at a file's end. */
-export interface Data {
+export interface ReplicaData {
   readonly files: readonly Readonly<{ name: string; bytes: Buffer; size: number }>[];
   readonly leftOut: readonly string[];
 }
 
 /** Takes the smallest files first, and follows no link. */
-export function readData(home: string, bytesMax: number): Data {
+export function readData(home: string, bytesMax: number): ReplicaData {
   const found = linkAt(home) === null ? orNull(() => filesBelow(home).map((file) => ({ file, stats: lstatSync(file) }))) : null;
   if (found === null) return { files: [], leftOut: ["."] };
-  const files: Data["files"][number][] = [];
+  const files: ReplicaData["files"][number][] = [];
   const leftOut: string[] = [];
   let keptBytes = 0;
   let readBytes = 0;
@@ -45,7 +45,7 @@ function withoutLastZeros(bytes: Buffer): Buffer {
   return Buffer.from(bytes.subarray(0, end));
 }
 
-export function writeData(folder: string, { files, leftOut }: Data): void {
+export function writeData(folder: string, { files, leftOut }: ReplicaData): void {
   for (const { name, bytes, size } of files) {
     const file = path.join(folder, name);
     mkdirSync(path.dirname(file), { recursive: true });

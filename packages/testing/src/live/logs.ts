@@ -3,7 +3,7 @@ import path from "node:path";
 import { writingTo } from "@bft/cluster/base/errors";
 import { openFile, sizeOfFile } from "@bft/modules";
 import { ignoreIfOwn, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
-import { type Data, writeData } from "./data.js";
+import { type ReplicaData, writeData } from "./data.js";
 
 const BYTES_MAX = 8 << 20;
 
@@ -18,7 +18,7 @@ export function readLog(file: string): string {
 }
 
 /** Replaces the logs and data folders that have this name. */
-export function saveLogs(folder: string, name: string, logs: readonly string[], data: readonly Data[] = []): void {
+export function saveLogs(folder: string, name: string, logs: readonly string[], data: readonly ReplicaData[] = []): void {
   const at = (...names: string[]) => path.join(pathsIn(folder).logs, ...names);
   removeLogs(folder, name);
   // The data of nodes include their secret keys.

@@ -12,9 +12,9 @@ import { createCluster } from "@bft/replica";
 import { isAboutToStop } from "../base/signals.js";
 import { idOf } from "../folder/known.js";
 import { serviceToReplicate } from "../user-code/differences.js";
-import { DATA_BYTES_MAX, type Data, readData } from "./data.js";
+import { DATA_BYTES_MAX, type ReplicaData, readData } from "./data.js";
 import { readLog } from "./logs.js";
-import type { Subject } from "./system.js";
+import type { ClusterSetup } from "./system.js";
 
 /** Another program can take a port between its choice and its use. */
 const STARTS_MAX = 2;
@@ -32,7 +32,7 @@ export interface FailedRun extends Traces {
   readonly title: string;
   /** For a crash: the line by which it has shown. */
   readonly failure: string;
-  readonly data: readonly Data[];
+  readonly data: readonly ReplicaData[];
   readonly plan: Plan;
   readonly parting: ReturnType<typeof partingOf>;
 }
@@ -41,10 +41,10 @@ export interface FailedRun extends Traces {
 export type UnjudgedRun = Traces & Readonly<{ kind: "unknown"; stayedDown: number | undefined }>;
 
 /** How the life of one cluster has ended. */
-export type Run = Readonly<{ kind: "holds" }> | UnjudgedRun | FailedRun;
+export type LiveRun = Readonly<{ kind: "holds" }> | UnjudgedRun | FailedRun;
 
 /** A new cluster, with all that acts on it. */
-export type Rig = Readonly<{ cluster: RunningCluster; load: Load; player: Player }>;
+export type ClusterRig = Readonly<{ cluster: RunningCluster; load: Load; player: Player }>;
 
 /**
  * Creates a cluster in a temporary folder, and starts it. `close` kills it, and deletes that folder unless `keep` is set.
@@ -58,11 +58,11 @@ export type ClusterLauncher = (
 
 /** Starts a cluster, lets `play` use it, and leaves nothing of it. @throws if `signal` is aborted */
 export async function runOnce(
-  subject: Subject,
+  subject: ClusterSetup,
   launch: ClusterLauncher,
   signal: AbortSignal,
-  play: (rig: Rig) => Promise<unknown>,
-): Promise<Run> {
+  play: (rig: ClusterRig) => Promise<unknown>,
+): Promise<LiveRun> {
   const beganMs = performance.now();
   const temporary = await start(subject, launch, signal);
   const { cluster } = temporary;
@@ -85,7 +85,11 @@ export async function runOnce(
   }
 }
 
-async function start({ system, size, load }: Subject, launch: ClusterLauncher, signal: AbortSignal): ReturnType<ClusterLauncher> {
+async function start(
+  { system, size, load }: ClusterSetup,
+  launch: ClusterLauncher,
+  signal: AbortSignal,
+): ReturnType<ClusterLauncher> {
   async function create(dir: string): Promise<AnyCluster> {
     if ("node" in system) return createNodes(dir, { ...system, ...size, signal });
     const service = await serviceToReplicate(system.service);
@@ -102,7 +106,7 @@ async function start({ system, size, load }: Subject, launch: ClusterLauncher, s
   }
 }
 
-async function outcomeOf({ cluster, load, player }: Rig): Promise<Run> {
+async function outcomeOf({ cluster, load, player }: ClusterRig): Promise<LiveRun> {
   const { ruling, steps, plan } = player;
   if (ruling.kind === "holds") return ruling;
   const [heights, { nodes, replicas: members }] = await Promise.all([cluster.heights(), cluster.look()]);

@@ -3,7 +3,7 @@ import { stakesField, truthy } from "@bft/core";
 import { faultyStakeFor } from "@bft/core/protocols";
 import { loadSystem } from "@bft/nodes";
 import { parseScenario, type ScenarioStep, withIds } from "@bft/sim/scenario";
-import type { Size, Subject } from "./system.js";
+import type { ClusterSetup, LiveSize } from "./system.js";
 
 /** Quotes a value unless YAML certainly reads it as this text. */
 function scalar(text: string): string {
@@ -16,7 +16,7 @@ export function stepLine(step: Step): string {
   return `- ${stepText(step).replace(/ (.*)/s, (_, rest: string) => `: ${scalar(rest)}`)}`;
 }
 
-export function scenarioText({ system, size }: Subject, name: string, about: string, steps: readonly Step[]): string {
+export function scenarioText({ system, size }: ClusterSetup, name: string, about: string, steps: readonly Step[]): string {
   const lines = truthy([
     `name: ${name}`,
     `about: ${scalar(about)}`,
@@ -28,11 +28,11 @@ export function scenarioText({ system, size }: Subject, name: string, about: str
   return `${lines.join("\n")}\n`;
 }
 
-/** Reads a kept scenario, which then ends with a check. @throws Error with the reason why `bft test` cannot play it */
+/** Reads a saved scenario, which then ends with a check. @throws Error with the reason why `bft test` cannot play it */
 export function readScenario(
   text: string,
-  subject: Subject,
-): Readonly<{ name: string; about: string; size: Size; steps: readonly Step[] }> {
+  subject: ClusterSetup,
+): Readonly<{ name: string; about: string; size: LiveSize; steps: readonly Step[] }> {
   const { system } = subject;
   const parsed = parseScenario(text, null, "node" in system ? loadSystem(system.node) : undefined);
   if (!parsed.ok) throw new Error(`line ${parsed.problems[0]?.line}: ${parsed.problems[0]?.message}`);
@@ -50,7 +50,7 @@ export function readScenario(
   };
 }
 
-function stepOf(step: ScenarioStep, { upgrade }: Subject): Step {
+function stepOf(step: ScenarioStep, { upgrade }: ClusterSetup): Step {
   function refuse(why: string): never {
     throw new Error(`step ${step.number} ${why}`);
   }

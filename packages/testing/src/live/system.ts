@@ -11,48 +11,48 @@ import { HOME, protocolFromHere, wordsIn } from "../folder/places.js";
 const NAME_LENGTH_MAX = 100;
 
 /** Unchanged nodes, or bft's own replicas. */
-export type System = Readonly<{ node: string; app: string | undefined } | { protocol: string; service: string }>;
+export type LiveSystem = Readonly<{ node: string; app: string | undefined } | { protocol: string; service: string }>;
 
 /** The size of a cluster. Stakes, if there are any, decide f. */
-export type Size = Staked & { readonly faults: number };
+export type LiveSize = Staked & { readonly faults: number };
 
 /** What a test on real processes runs. */
-export interface Subject {
-  readonly system: System;
-  readonly size: Size;
+export interface ClusterSetup {
+  readonly system: LiveSystem;
+  readonly size: LiveSize;
   readonly load: LoadOptions;
   readonly upgrade: Upgrade;
   readonly withinMs: number | null;
 }
 
 /** It has the form of a command, so that shards compare the files which it names. */
-export function nameOfSystem(system: System): string {
+export function nameOfSystem(system: LiveSystem): string {
   const words =
     "node" in system ? [system.node, system.app] : ["live", system.protocol, system.service !== "kv" && system.service];
   return protocolFromHere(truthy(words).join(" "));
 }
 
 /** For example, `bft-test/cometbft-my-app`. The application's flags don't count, so findings outlast their change. */
-export function folderOfSystem(system: System): string {
+export function folderOfSystem(system: LiveSystem): string {
   const words = wordsIn(nameOfSystem(system).replace(/\s-.*/s, ""));
   const name = words.map((word) => path.basename(word)).join("-");
   return path.join(HOME, name.replace(/[^\w.-]+/g, "-").slice(0, NAME_LENGTH_MAX));
 }
 
 /** The flags with which `bft scenario run` plays a finding. */
-export function scenarioFlagsOf({ system, load }: Subject): string {
+export function scenarioFlagsOf({ system, load }: ClusterSetup): string {
   const flags = { ...("node" in system && system), load: load.command, clients: load.clients !== CLIENTS && `${load.clients}` };
   return Object.entries(flags)
     .flatMap(([name, value]) => (value ? ` --${name} ${shellWord(value)}` : []))
     .join("");
 }
 
-export function liesOf(system: System): readonly string[] {
+export function liesOf(system: LiveSystem): readonly string[] {
   if ("node" in system) return loadSystem(system.node).tolerates === "lies" ? ["equivocate"] : [];
   return protocolNamed(system.protocol).toleratesLies ? behavioursOf(system.protocol).map(({ name }) => name) : [];
 }
 
-export function notTestedIn(system: System): readonly string[] {
+export function notTestedIn(system: LiveSystem): readonly string[] {
   if (!("node" in system)) return ["torn writes, lost renames, full disks, wrong clocks, changes of the members"];
   return [
     "torn writes, lost renames, full disks, wrong clocks, changed messages, outages of more than 30 s",

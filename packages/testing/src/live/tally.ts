@@ -1,21 +1,21 @@
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { filesNamed } from "@bft/cluster/running/power-failure";
 import { objectOf } from "@bft/core";
-import { addedUp, type Covered, NOTHING_COVERED } from "../report/live-coverage.js";
-import type { Rig } from "./one-run.js";
+import { addedUp, type LiveCounts, NOTHING_COVERED } from "../report/live-coverage.js";
+import type { ClusterRig } from "./one-run.js";
 
 const SPARED_NAMED_MAX = 8;
 
 /** What the runs of a search have done, including those that are going on. */
-export class Coverage {
+export class FaultTally {
   runs = 0;
   /** Why a fault was not drawn, or was refused. */
   readonly reasons = new Map<FaultName, string>();
   readonly #spared = new Set<string>();
-  readonly #active = new Set<Rig>();
+  readonly #active = new Set<ClusterRig>();
   #ended = NOTHING_COVERED;
 
-  async during(rig: Rig, play: () => Promise<void>): Promise<void> {
+  async during(rig: ClusterRig, play: () => Promise<void>): Promise<void> {
     this.runs += 1;
     this.#active.add(rig);
     try {
@@ -28,7 +28,7 @@ export class Coverage {
     }
   }
 
-  get covered(): Covered {
+  get covered(): LiveCounts {
     return addedUp([this.#ended, ...[...this.#active].map(coveredBy)]);
   }
 
@@ -45,14 +45,14 @@ export class Coverage {
   }
 }
 
-function coveredBy({ player, load }: Rig): Covered {
+function coveredBy({ player, load }: ClusterRig): LiveCounts {
   const faults = objectOf(FAULT_NAMES, (name) => player.caused.filter((each) => each === name).length);
   const { judged, discardedBytes } = player;
   return { ...judged, discardedBytes, requests: load.served, failedRequests: load.failed, queries: load.queries, faults };
 }
 
 /** Why a search that has ended in order still cannot pass, or null. */
-export function whyNoTest({ episodes, faults }: Covered, unjudged: number): string | null {
+export function whyNoTest({ episodes, faults }: LiveCounts, unjudged: number): string | null {
   if (episodes === 0) return "no episode of faults has got a verdict";
   if (unjudged > episodes) return "most episodes have got no verdict";
   return Object.values(faults).some((count) => count > 0) ? null : "no fault could be caused";

@@ -12,10 +12,10 @@ type Faults = Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
 type Method = "views" | "steps";
 
 /**
- * Tells whether the replicas of a copy act differently. The same seed gives both files the same runs, step for step,
+ * Tells whether the replicas of a mutant act differently. The same seed gives both files the same runs, step for step,
  * until some replica accepts, remembers or sends something else. From then on, the runs take other amounts of work.
  */
-export class Comparison {
+export class MutantComparison {
   readonly #pins: Pins & { protocol: string };
   readonly #faults: Faults;
   readonly #ofOriginal = new Map<Method, readonly number[]>();

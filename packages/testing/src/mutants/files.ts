@@ -4,9 +4,9 @@ import { CliError, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
 import { refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
-import { keptFilesIn, parseKept, readKept } from "../folder/saved.js";
-import type { Report } from "./report.js";
-import type { Flaw } from "./trial.js";
+import { parseSaved, readSaved, savedFilesIn } from "../folder/saved.js";
+import type { MutationReport } from "./report.js";
+import type { BaselineFinding } from "./trial.js";
 
 /** `--mutants` writes only to this part of a protocol's folder. */
 export function resultsIn(folder: string): string {
@@ -29,19 +29,22 @@ export function prepareResults(folder: string): void {
   ignoreIfOwn(resultsIn(folder), /^(?:shards|(?:mutation|selection)\.\w+|.*-[\da-f]{8}\.txt)$/);
 }
 
-/** The kept findings are part of the test, so they can catch a copy. @throws CliError if one is damaged */
-export function keptRunsIn(folder: string, protocol: string, without: readonly string[]): readonly Plan[] {
+/** The saved findings are part of the test, so they can catch a mutant. @throws CliError if one is damaged */
+export function savedRunsIn(folder: string, protocol: string, without: readonly string[]): readonly Plan[] {
   const { findings } = pathsIn(folder);
-  return keptFilesIn(folder).transcripts.map((file) => {
+  return savedFilesIn(folder).transcripts.map((file) => {
     try {
-      return parseKept(readKept(folder, file), protocol, without).transcript.plan;
+      return parseSaved(readSaved(folder, file), protocol, without).transcript.plan;
     } catch (error) {
       throw new CliError("bad-transcript", `${path.join(findings, file)} cannot be replayed: ${whyUnreadable(error)}`, 2);
     }
   });
 }
 
-export function saveFlaw(folder: string, { id, what, transcript }: Flaw): Report["baseline"]["findings"][number] {
+export function saveBaselineFinding(
+  folder: string,
+  { id, what, transcript }: BaselineFinding,
+): MutationReport["baseline"]["findings"][number] {
   const file = path.join(resultsIn(folder), `${id}.txt`);
   writeWhole(file, transcript);
   return { id, what, file };

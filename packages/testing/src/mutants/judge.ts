@@ -1,5 +1,6 @@
 import { withoutFiller } from "@bft/cluster/base/text";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
+import type { Finding } from "@bft/search";
 import {
   changeablePlan,
   keptTranscript,
@@ -11,21 +12,18 @@ import {
   simulate,
 } from "@bft/sim";
 import { ANY_FAULTS, idOf } from "../folder/known.js";
-import { sightingOf } from "../simulated/finding.js";
-import type { Fate } from "./report.js";
-
-/** A run in which the simulator has seen a rule break. */
-export type Failure = Readonly<{ plan: Plan; violation: Violation }>;
+import { identified } from "../simulated/finding.js";
+import type { MutantFate } from "./report.js";
 
 /**
- * Whether a known finding might be behind this one. The faults that it needs don't count, because a copy can reach the
- * same bug with other faults. And a known harm can break any inner rule on its way.
+ * Whether a known finding might be behind this one. The faults that it needs don't count, because a mutant can reach the
+ * same bug with other faults. And a known harm can break any invariant on its way.
  */
-export function mightBeKnown(failure: Failure, known: ReadonlySet<string>): boolean {
+export function mightBeKnown(failure: Finding, known: ReadonlySet<string>): boolean {
   const { checker } = failure.violation;
   if (known.size === 0) return false;
   if (riskOf(checker) !== null) return true;
-  const { symptom, formerSymptoms = [] } = sightingOf(failure);
+  const { symptom, formerSymptoms = [] } = identified(failure);
   const ids = [symptom, ...formerSymptoms].flatMap((each) =>
     possibleNeeds().map((needs) => idOf({ checker, symptom: each, needs })),
   );
@@ -33,29 +31,29 @@ export function mightBeKnown(failure: Failure, known: ReadonlySet<string>): bool
 }
 
 /** The same run with another protocol, if it breaks the same rule there. */
-export function sameFailureOf(protocol: string, failure: Failure): Failure | null {
+export function sameFailureOf(protocol: string, failure: Finding): Finding | null {
   const { plan, violation } = runWith(protocol, failure);
   return violation?.checker === failure.violation.checker ? { plan, violation } : null;
 }
 
 /** Only the transcript of a livelock tells whether another protocol leaves its script, and so deserves more time. */
-function runWith(protocol: string, { plan, violation }: Failure): SimulationReport {
+function runWith(protocol: string, { plan, violation }: Finding): SimulationReport {
   if (!outlastsFaults(plan)) return simulate({ ...changeablePlan(plan, violation), protocol });
   const kept = keptTranscript("", plan, violation);
   return replayOf({ ...kept, plan: { ...kept.plan, protocol } }).report;
 }
 
 /**
- * The run in a form that is fair to other copies, or null. The time limit of a livelock suits only its own copy, and a
- * lie in bytes can contain votes that another copy never casts.
+ * The run in a form that is fair to other mutants, or null. The time limit of a livelock suits only its own mutant, and a
+ * lie in bytes can contain votes that another mutant never casts.
  */
-export function planToShare({ plan, violation }: Failure): Plan | null {
+export function planToShare({ plan, violation }: Finding): Plan | null {
   const worded = outlastsFaults(plan) ? null : changeablePlan(plan, violation);
   return worded?.actions.some((action) => action.kind === "tell" && "payload" in action) ? null : worded;
 }
 
 /** Any run that reaches an exception shows it, so that says nothing about the search. */
-export function endingOf({ checker, what }: Violation, hasFaults: boolean): Omit<Fate, "searched"> {
+export function endingOf({ checker, what }: Violation, hasFaults: boolean): Omit<MutantFate, "searched"> {
   const harm = harmOf(checker);
   if (harm === "crash") return { state: "throws", by: null, reason: what };
   return { state: hasFaults ? "caught" : "faultless", by: harm ?? checker, reason: withoutFiller(what) };

@@ -18,20 +18,20 @@ export const MUTANT = v.object({
   change: v.string(),
 });
 
-/** A copy of the user's file with one change, as results describe it. */
+/** A mutant of the user's file with one change, as results describe it. */
 export type Mutant = v.InferOutput<typeof MUTANT>;
 
 /** A new expression for a part of a text. `needsSemicolon` if it would continue the statement before it. */
-export type Edit = Readonly<{ start: number; end: number; text: string; needsSemicolon?: boolean }>;
+export type SourceEdit = Readonly<{ start: number; end: number; text: string; needsSemicolon?: boolean }>;
 
 /** A mutant, and how to make it. `skipped` is the reason in the user's comment. `aliases` are its ids in 0.8.0. */
-export type Recipe = Readonly<{ mutant: Mutant; edit: Edit; skipped: string | null; aliases: readonly string[] }>;
+export type Recipe = Readonly<{ mutant: Mutant; edit: SourceEdit; skipped: string | null; aliases: readonly string[] }>;
 
-/** The global function through which a copy tells its search that the changed code has run. */
+/** The global function through which a mutant tells its search that the changed code has run. */
 export const PROBE = "bftReached";
 
-/** The text of a copy. No line moves, so errors name the lines of the user's file. */
-export function edited(source: string, { start, end, text, needsSemicolon }: Edit): string {
+/** The text of a mutant. No line moves, so errors name the lines of the user's file. */
+export function edited(source: string, { start, end, text, needsSemicolon }: SourceEdit): string {
   const breaksIn = (code: string) => code.match(/\r\n?|\n/g) ?? [];
   const lostBreaks = breaksIn(source.slice(start, end)).slice(breaksIn(text).length);
   // As in `return!isLate`.
@@ -39,6 +39,6 @@ export function edited(source: string, { start, end, text, needsSemicolon }: Edi
   return source.slice(0, start) + (needsSemicolon ? ";" : gap) + text + lostBreaks.join("") + source.slice(end);
 }
 
-export function withProbe(edit: Edit): Edit {
+export function withProbe(edit: SourceEdit): SourceEdit {
   return { ...edit, text: `${PROBE}(${edit.text})` };
 }

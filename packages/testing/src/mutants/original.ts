@@ -8,10 +8,10 @@ import type { Recipes } from "./changes/recipes.js";
 import { KINDS, type Recipe } from "./mutant.js";
 
 /** The user's file, as it was when the command began. Its `source` has no byte order mark. */
-export type Original = Recipes & Readonly<{ protocol: string; source: string }>;
+export type OriginalFile = Recipes & Readonly<{ protocol: string; source: string }>;
 
 /** @throws CliError unless this is a one-file protocol in which something can be changed */
-export async function originalOf(protocol: string): Promise<Original> {
+export async function originalOf(protocol: string): Promise<OriginalFile> {
   if (isProgram(protocol) || !isCustomModule(protocol))
     throw misuse(
       `--mutants needs a one-file protocol such as ./mine.ts, not ${shellWord(protocol)}; bft new protocol writes one`,
@@ -53,7 +53,7 @@ export function isTypeScript(protocol: string): boolean {
 }
 
 /** @param only ids, kinds, lines and ranges of lines, between commas. @throws CliError if one names nothing */
-export function chosenIn({ protocol, recipes }: Original, only: string | undefined): readonly Recipe[] {
+export function chosenIn({ protocol, recipes }: OriginalFile, only: string | undefined): readonly Recipe[] {
   if (only === undefined) return recipes;
   const words = only.split(",").map((word) => word.trim().toLowerCase());
   const unused = words.find((word) => !recipes.some((recipe) => isNamedBy(word, recipe)));

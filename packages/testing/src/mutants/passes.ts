@@ -2,51 +2,51 @@ import { CliError } from "@bft/cluster/base/errors";
 import { range } from "@bft/core";
 import { seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";
-import { type Budget, stopwatch } from "../runner/clock.js";
+import { type SearchBudget, stopwatch } from "../runner/clock.js";
 import { USUAL_BOUND } from "../simulated/searches.js";
-import { Job } from "./process.js";
-import { combined, type Fate, isOpen, UNTESTED } from "./report.js";
-import { fillingJobs, laterPassMs, type Schedule } from "./schedule.js";
-import type { Flaw, TrialOrder } from "./trial.js";
+import { TrialProcess } from "./process.js";
+import { combined, isOpen, type MutantFate, UNTESTED } from "./report.js";
+import { fillingJobs, laterPassMs, type MutationSchedule } from "./schedule.js";
+import type { BaselineFinding, TrialOrder } from "./trial.js";
 
-/** A copy or the unchanged file, with what its searches have shown so far. */
-export interface Candidate {
+/** A mutant or the unchanged file, with what its searches have shown so far. */
+export interface MutantCandidate {
   readonly copy: TrialOrder["copy"];
-  fate: Fate;
+  fate: MutantFate;
 }
 
 /** What all searches have in common. */
-export interface Setting extends Pick<TrialOrder, "original" | "pins" | "options" | "known"> {
-  /** The runs of the user's kept findings. */
+export interface PassSettings extends Pick<TrialOrder, "original" | "pins" | "options" | "known"> {
+  /** The runs of the user's saved findings. */
   readonly kept: readonly Plan[];
   readonly jobs: number;
-  readonly schedule: Schedule;
-  readonly unit: Budget["unit"];
+  readonly schedule: MutationSchedule;
+  readonly unit: SearchBudget["unit"];
 }
 
-/** Searches the unchanged file, then each copy briefly, and then the survivors for the rest of the time. */
-export class Passes {
-  readonly baseline: Candidate = { copy: null, fate: UNTESTED };
-  /** By id. The first one ends all searches, because it could catch any copy. */
-  readonly flaws = new Map<string, Flaw>();
+/** Searches the unchanged file, then each mutant briefly, and then the survivors for the rest of the time. */
+export class MutationPasses {
+  readonly baseline: MutantCandidate = { copy: null, fate: UNTESTED };
+  /** By id. The first one ends all searches, because it could catch any mutant. */
+  readonly flaws = new Map<string, BaselineFinding>();
   /** 0 is the pass of the unchanged file. */
   number = 0;
-  readonly #setting: Setting;
+  readonly #setting: PassSettings;
   readonly #stopped: () => boolean;
-  readonly #jobs: readonly Job[];
-  /** The kept runs, and then those that have caught a copy. One attack often suits several mistakes. */
+  readonly #jobs: readonly TrialProcess[];
+  /** The saved runs, and then those that have caught a mutant. One attack often suits several mistakes. */
   readonly #plans: Plan[];
   /** How many of those each candidate has had. */
-  readonly #plansTried = new Map<Candidate, number>();
+  readonly #plansTried = new Map<MutantCandidate, number>();
   readonly #elapsedMs = stopwatch("clock");
-  /** The time for which hanging copies have kept a job, and the work of all trials. Both are divided by the jobs. */
+  /** The time for which hanging mutants have kept a job, and the work of all trials. Both are divided by the jobs. */
   #waitedMs = 0;
   #workMs = 0;
 
-  constructor(setting: Setting, stopped: () => boolean) {
+  constructor(setting: PassSettings, stopped: () => boolean) {
     this.#setting = setting;
     this.#stopped = () => stopped() || this.flaws.size > 0;
-    this.#jobs = range(setting.jobs).map(() => new Job());
+    this.#jobs = range(setting.jobs).map(() => new TrialProcess());
     this.#plans = [...setting.kept];
   }
 
@@ -60,11 +60,11 @@ export class Passes {
   }
 
   /** @throws CliError if the unchanged file can't be searched */
-  run(copies: readonly Candidate[]): Promise<void> {
+  run(copies: readonly MutantCandidate[]): Promise<void> {
     return this.#allPasses(copies).finally(() => Promise.all(this.#jobs.map((job) => job.close())));
   }
 
-  async #allPasses(copies: readonly Candidate[]): Promise<void> {
+  async #allPasses(copies: readonly MutantCandidate[]): Promise<void> {
     const { jobs, schedule, original } = this.#setting;
     await this.#pass(fillingJobs([this.baseline], jobs), () => schedule.baselineMs);
     const { fate } = this.baseline;
@@ -78,10 +78,10 @@ export class Passes {
     }
   }
 
-  async #pass(candidates: readonly Candidate[], timeFor: (waiting: number) => number | null): Promise<void> {
+  async #pass(candidates: readonly MutantCandidate[], timeFor: (waiting: number) => number | null): Promise<void> {
     // All jobs take from the same iterator.
     const waiting = candidates.entries();
-    const work = async (job: Job) => {
+    const work = async (job: TrialProcess) => {
       for (const [place, candidate] of waiting) {
         const ms = timeFor(candidates.length - place);
         if (ms !== null && this.#isWanted(candidate)) await this.#try(job, candidate, ms, place - candidates.indexOf(candidate));
@@ -91,15 +91,15 @@ export class Passes {
     this.number += 1;
   }
 
-  #isWanted({ fate }: Candidate): boolean {
+  #isWanted({ fate }: MutantCandidate): boolean {
     return isOpen(fate) && !this.#stopped();
   }
 
   /** @param repeat 0 for the first search of this candidate in this pass */
-  async #try(job: Job, candidate: Candidate, ms: number, repeat: number): Promise<void> {
+  async #try(job: TrialProcess, candidate: MutantCandidate, ms: number, repeat: number): Promise<void> {
     const { jobs, schedule, unit, options, original, pins, known } = this.#setting;
     const { copy, fate: before } = candidate;
-    // The complete search would do the same in each job.
+    // The exhaustive search would do the same in each job.
     const bound = repeat === 0 ? USUAL_BOUND : null;
     const order: TrialOrder = {
       original,
@@ -120,7 +120,7 @@ export class Passes {
       onCatch: (plan) => this.#plans.push(plan),
     });
     candidate.fate = combined(candidate.fate, fate);
-    // How much a copy has done before it was stopped depends on the machine.
+    // How much a mutant has done before it was stopped depends on the machine.
     this.#workMs += (isSpoiled ? ms : (fate.searched.workMs ?? 0)) / jobs;
     // The others must not pay for the wait.
     if (isSpoiled) this.#waitedMs += Math.max(0, tookMs() - ms) / jobs;

@@ -1,39 +1,39 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { timeSpan } from "@bft/cluster/base/text";
-import type { News } from "@bft/modules/supervised";
+import type { SupervisorMessage } from "@bft/modules/supervised";
 import type { Plan } from "@bft/sim";
 import { bundled } from "../base/bundled.js";
 import { stopwatch } from "../runner/clock.js";
 import { GRACE_MS } from "../runner/search.js";
-import { type Fate, UNTESTED } from "./report.js";
-import type { Flaw, TrialNews, TrialOrder } from "./trial.js";
+import { type MutantFate, UNTESTED } from "./report.js";
+import type { BaselineFinding, TrialMessage, TrialOrder } from "./trial.js";
 
 const TICK_MS = 100;
-/** A loop in the copy's own code ends after 4 s. This limit is for code that blocks in a library or a system call. */
+/** A loop in the mutant's own code ends after 4 s. This limit is for code that blocks in a library or a system call. */
 const SILENCE_MS = 45_000;
-/** A step that has begun gets this long after the copy's time. That includes the runner's wait for paused stalls. */
+/** A step that has begun gets this long after the mutant's time. That includes the runner's wait for paused stalls. */
 const OVERTIME_MS = 90_000;
-/** A process keeps each copy that it has loaded. */
+/** A process keeps each mutant that it has loaded. */
 const TRIALS_MAX = 100;
 const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
 
-/** Who follows the search of a copy. */
-export interface Listener {
+/** Who follows the search of a mutant. */
+export interface TrialListener {
   isWanted(): boolean;
-  onFlaw(flaw: Flaw): void;
+  onFlaw(flaw: BaselineFinding): void;
   onCatch(plan: Plan): void;
 }
 
 /**
- * Searches copies in a process that can loop, block or run out of memory without harm to the command. It keeps that
- * process for the next copy, because V8 needs seconds to compile the search.
+ * Searches mutants in a process that can loop, block or run out of memory without harm to the command. It keeps that
+ * process for the next mutant, because V8 needs seconds to compile the search.
  */
-export class Job {
+export class TrialProcess {
   #child: ChildProcess | null = null;
   #trials = 0;
 
-  async try(order: TrialOrder, listener: Listener): Promise<Tried> {
+  async try(order: TrialOrder, listener: TrialListener): Promise<Tried> {
     if (this.#child?.connected !== true) this.#child = startProcess();
     const tried = await follow(this.#child, order, listener);
     this.#trials += 1;
@@ -48,8 +48,8 @@ export class Job {
   }
 }
 
-/** The end of a trial. A process that `isSpoiled` can't search another copy. */
-type Tried = Readonly<{ fate: Fate; isSpoiled: boolean }>;
+/** The end of a trial. A process that `isSpoiled` can't search another mutant. */
+type Tried = Readonly<{ fate: MutantFate; isSpoiled: boolean }>;
 
 function startProcess(): ChildProcess {
   const child = fork(bundled("mutant-main.js"), {
@@ -61,7 +61,7 @@ function startProcess(): ChildProcess {
   return child;
 }
 
-function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCatch }: Listener): Promise<Tried> {
+function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCatch }: TrialListener): Promise<Tried> {
   const usedMs = stopwatch("clock");
   let fate = UNTESTED;
   let heardMs = 0;
@@ -70,27 +70,27 @@ function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCa
   const limitMs = () => (order.budget.unit === "work" ? steppedMs + GRACE_MS : order.budget.ms + OVERTIME_MS);
 
   return new Promise((resolve, reject) => {
-    function end(last: Fate, isSpoiled = true): void {
+    function end(last: MutantFate, isSpoiled = true): void {
       clearInterval(ticks);
-      child.off("message", onNews).off("close", onClose).off("error", reject);
+      child.off("message", onMessage).off("close", onClose).off("error", reject);
       resolve({ fate: last, isSpoiled });
     }
 
     const hang = (reason: string) => end({ ...fate, state: "hangs", reason });
 
-    /** A copy that is only slow stays a survivor. To count it apart would raise the score. */
+    /** A mutant that is only slow stays a survivor. To count it apart would raise the score. */
     function giveUp(): void {
       if (order.isFirst && fate === UNTESTED) hang(`its first runs have not ended within ${timeSpan(usedMs())}`);
       else end({ ...fate, searched: { ...fate.searched, unfinished: 1 } });
     }
 
-    function onNews(news: TrialNews | News): void {
+    function onMessage(message: TrialMessage | SupervisorMessage): void {
       heardMs = usedMs();
-      if (news.kind === "flaw") onFlaw(news.flaw);
-      else if (news.kind === "catch") onCatch(news.plan);
-      else if (news.kind === "finished") end(fate, news.isSpoiled);
-      else if (news.kind === "fate") {
-        fate = news.fate;
+      if (message.kind === "flaw") onFlaw(message.flaw);
+      else if (message.kind === "catch") onCatch(message.plan);
+      else if (message.kind === "finished") end(fate, message.isSpoiled);
+      else if (message.kind === "fate") {
+        fate = message.fate;
         steppedMs = heardMs;
       }
     }
@@ -106,7 +106,7 @@ function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCa
       else if (usedMs() - heardMs > SILENCE_MS) hang(`its code has blocked for ${timeSpan(SILENCE_MS)}`);
       else if (usedMs() > limitMs()) giveUp();
     }, TICK_MS);
-    child.on("message", onNews).on("close", onClose).on("error", reject);
+    child.on("message", onMessage).on("close", onClose).on("error", reject);
     child.send(order, () => undefined);
   });
 }

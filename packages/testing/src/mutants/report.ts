@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
 import { MUTANT } from "./mutant.js";
 
-/** Only the first three count for the score. `faultless` is a copy that fails without any fault. */
+/** Only the first three count for the score. `faultless` is a mutant that fails without any fault. */
 export const STATES = ["caught", "survived", "never-ran", "faultless", "throws", "hangs", "skipped", "untested"] as const;
 
 /** `excused` counts the findings that might be known ones, and `unfinished` the runs that took too long. */
@@ -32,7 +32,7 @@ const RESULT = v.object({
 
 const shardNumber = v.pipe(natural, v.minValue(1), v.maxValue(SHARDS_MAX));
 
-export const REPORT = v.object({
+export const MUTATION_REPORT = v.object({
   protocol: v.string(),
   source: v.string(),
   /** Shards belong together only if all of this is the same. `seed` is null if each has drawn its own. */
@@ -59,40 +59,40 @@ export const REPORT = v.object({
   notChanged: v.array(v.string()),
 });
 
-/** What has become of a copy. */
-export type State = (typeof STATES)[number];
-/** The work that one copy has had. */
-export type Searched = v.InferOutput<typeof SEARCHED>;
+/** What has become of a mutant. */
+export type MutantState = (typeof STATES)[number];
+/** The work that one mutant has had. */
+export type MutantEffort = v.InferOutput<typeof SEARCHED>;
 /** A mutant, and what has become of it. */
-export type Result = v.InferOutput<typeof RESULT>;
-/** What one or several searches have shown about a copy. */
-export type Fate = Pick<Result, "state" | "by" | "reason" | "actsDifferently" | "searched">;
+export type MutantResult = v.InferOutput<typeof RESULT>;
+/** What one or several searches have shown about a mutant. */
+export type MutantFate = Pick<MutantResult, "state" | "by" | "reason" | "actsDifferently" | "searched">;
 /** What one command has seen. A merge needs nothing else. */
-export type Report = v.InferOutput<typeof REPORT>;
+export type MutationReport = v.InferOutput<typeof MUTATION_REPORT>;
 
-const NOTHING: Searched = { views: 0, runs: 0, processorMs: 0, unconfirmed: 0, excused: 0, unfinished: 0 };
-export const UNTESTED: Fate = { state: "untested", by: null, reason: null, searched: NOTHING };
+const NOTHING: MutantEffort = { views: 0, runs: 0, processorMs: 0, unconfirmed: 0, excused: 0, unfinished: 0 };
+export const UNTESTED: MutantFate = { state: "untested", by: null, reason: null, searched: NOTHING };
 
 /** The states that a further search can change. Each one overrules those before it. */
-const OPEN: readonly State[] = ["untested", "never-ran", "survived"];
+const OPEN: readonly MutantState[] = ["untested", "never-ran", "survived"];
 
-export function isOpen({ state }: Fate): boolean {
+export function isOpen({ state }: MutantFate): boolean {
   return OPEN.includes(state);
 }
 
-export function isSurvivor({ state }: Fate): boolean {
+export function isSurvivor({ state }: MutantFate): boolean {
   return state === "survived" || state === "never-ran";
 }
 
-/** The first ending of a copy stays. */
-export function combined(earlier: Fate, later: Fate): Fate {
-  const rankOf = (fate: Fate) => (isOpen(fate) ? OPEN.indexOf(fate.state) : OPEN.length);
+/** The first ending of a mutant stays. */
+export function combined(earlier: MutantFate, later: MutantFate): MutantFate {
+  const rankOf = (fate: MutantFate) => (isOpen(fate) ? OPEN.indexOf(fate.state) : OPEN.length);
   const { state, by, reason } = rankOf(later) > rankOf(earlier) ? later : earlier;
   const actsDifferently = earlier.actsDifferently ?? later.actsDifferently;
   return { state, by, reason, ...(actsDifferently !== undefined && { actsDifferently }), searched: totalOf([earlier, later]) };
 }
 
-export function totalOf(all: readonly Pick<Fate, "searched">[]): Searched {
+export function totalOf(all: readonly Pick<MutantFate, "searched">[]): MutantEffort {
   const names = distinct([NOTHING, ...all.map(({ searched }) => searched)].flatMap(Object.keys));
-  return objectOf(names, (name) => sum(all, ({ searched }) => searched[name as keyof Searched] ?? 0)) as Searched;
+  return objectOf(names, (name) => sum(all, ({ searched }) => searched[name as keyof MutantEffort] ?? 0)) as MutantEffort;
 }

@@ -1,21 +1,23 @@
 import { clamp } from "@bft/core";
 
-/** Without `--budget`, each copy adds this much time of one job. Caught copies leave most of it to the survivors. */
+/** Without `--budget`, each mutant adds this much time of one job. Caught mutants leave most of it to the survivors. */
 const USUAL_SHARE_MS = 20_000;
 const MINUTE_MS = 60_000;
-/** About the time of the shortest search of a copy, with its runs without faults. */
+/** About the time of the shortest search of a mutant, with its runs without faults. */
 const TRIAL_MS_MIN = 1_500;
 /** A later search must be worth its start. */
 const LATER_MS_MIN = 3_000;
-/** Most mistakes fall at once, and most others soon. So the second pass gets only this part of each copy's share. */
+/** Most mistakes fall at once, and most others soon. So the second pass gets only this part of each mutant's share. */
 const SECOND_PASS = 0.2;
-/** The unchanged file needs little, because each finding of a copy is also tried on it. */
+/** The unchanged file needs little, because each finding of a mutant is also tried on it. */
 const BASELINE = { part: 0.01, msMax: 30_000 };
 
 /** How the budget is shared. `expectedMs` exceeds a budget that is too short for a first pass. */
-export type Schedule = Readonly<Record<"budgetMs" | "expectedMs" | "baselineMs", number> & { briefPassesMs: readonly number[] }>;
+export type MutationSchedule = Readonly<
+  Record<"budgetMs" | "expectedMs" | "baselineMs", number> & { briefPassesMs: readonly number[] }
+>;
 
-export function scheduleFor(copies: number, jobs: number, givenMs: number | null): Schedule {
+export function scheduleFor(copies: number, jobs: number, givenMs: number | null): MutationSchedule {
   const turns = Math.max(1, Math.ceil(copies / jobs));
   const budgetMs = givenMs ?? Math.ceil((turns * USUAL_SHARE_MS) / MINUTE_MS) * MINUTE_MS;
   const shareMs = budgetMs / (turns + 1);
@@ -34,7 +36,7 @@ export function laterPassMs(leftMs: number, waiting: number, jobs: number): numb
   return leftMs < LATER_MS_MIN ? null : Math.max(LATER_MS_MIN, leftMs / Math.ceil(waiting / jobs));
 }
 
-/** Repeats some copies, so that no job is idle in the last turn. Each search has its own seed. */
+/** Repeats some mutants, so that no job is idle in the last turn. Each search has its own seed. */
 export function fillingJobs<T>(copies: readonly T[], jobs: number): readonly T[] {
   return Array.from({ length: Math.ceil(copies.length / jobs) * jobs }, (_, index) => copies[index % copies.length] as T);
 }

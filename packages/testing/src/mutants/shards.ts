@@ -4,12 +4,14 @@ import { codeOf } from "../folder/code-hash.js";
 import { matchShards } from "../report/matching.js";
 import { reportsIn } from "../report/merge.js";
 import { resultsIn } from "./files.js";
-import { combined, REPORT, type Report, totalOf, UNTESTED } from "./report.js";
-import type { Gathered } from "./verdict.js";
+import { combined, MUTATION_REPORT, type MutationReport, totalOf, UNTESTED } from "./report.js";
+import type { GatheredMutants } from "./verdict.js";
 
 /** The newest report says which test is meant. @throws CliError if there is none, or if the code has changed since */
-export function gatherMutants(folders: readonly string[], warn: (text: string) => void, typed?: string): Gathered {
-  const all = folders.flatMap((folder) => reportsIn(resultsIn(folder), warn, REPORT)).sort((a, b) => b.endedAt - a.endedAt);
+export function gatherMutants(folders: readonly string[], warn: (text: string) => void, typed?: string): GatheredMutants {
+  const all = folders
+    .flatMap((folder) => reportsIn(resultsIn(folder), warn, MUTATION_REPORT))
+    .sort((a, b) => b.endedAt - a.endedAt);
   const [newest] = all;
   if (!newest?.shard) {
     const where = folders.map(resultsIn).join(", ");
@@ -23,7 +25,7 @@ export function gatherMutants(folders: readonly string[], warn: (text: string) =
   return { report: joined({ ...newest, protocol }, reports), seeds: distinct(reports.map(({ seed }) => seed)), missing };
 }
 
-function joined(newest: Report, reports: readonly Report[]): Report {
+function joined(newest: MutationReport, reports: readonly MutationReport[]): MutationReport {
   const results = reports.flatMap(({ mutants }) => mutants);
   const fateOf = (id: string) => results.filter((each) => each.id === id).reduce(combined, UNTESTED);
   const baselines = reports.map(({ baseline }) => baseline);

@@ -1,71 +1,71 @@
 import type { Bundle } from "@bft/modules";
 import type { Finding, SearchOptions } from "@bft/search";
 import { keptTranscript, type Pins, type Plan, simulate, writeTranscript } from "@bft/sim";
-import { type Budget, stopwatch } from "../runner/clock.js";
-import { type Thread, UNFINISHED_STALL } from "../runner/loop.js";
+import { type SearchBudget, stopwatch } from "../runner/clock.js";
+import { type SearchThread, UNFINISHED_STALL } from "../runner/loop.js";
 import { runSearch } from "../runner/search.js";
-import { sightingOf } from "../simulated/finding.js";
+import { identified } from "../simulated/finding.js";
 import { type HuntNews, huntOf, triedIn } from "../simulated/searches.js";
 import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
-import { Comparison } from "./comparison.js";
+import { MutantComparison } from "./comparison.js";
 import { faultlessPlans } from "./faultless.js";
-import { endingOf, type Failure, mightBeKnown, planToShare, sameFailureOf } from "./judge.js";
+import { endingOf, mightBeKnown, planToShare, sameFailureOf } from "./judge.js";
 import { type Mutant, PROBE } from "./mutant.js";
-import type { Fate } from "./report.js";
+import type { MutantFate } from "./report.js";
 
 /** A module that is ready to run under this name. */
-export type Built = Readonly<{ name: string; bundle: Bundle }>;
+export type BuiltProtocol = Readonly<{ name: string; bundle: Bundle }>;
 
 /** What a process is told about one search. */
 export interface TrialOrder {
-  readonly original: Built;
+  readonly original: BuiltProtocol;
   /** Null for the search of the unchanged file. */
-  readonly copy: (Built & Pick<Mutant, "id" | "kind">) | null;
+  readonly copy: (BuiltProtocol & Pick<Mutant, "id" | "kind">) | null;
   readonly pins: Pins;
   readonly options: SearchOptions;
   readonly known: ReadonlySet<string>;
-  /** The runs of kept findings, and those that have caught other copies, unless an earlier search has had them. */
+  /** The runs of saved findings, and those that have caught other mutants, unless an earlier search has had them. */
   readonly plans: readonly Plan[];
   /** False if an earlier search has had the runs without faults. */
   readonly isFirst: boolean;
-  /** Whether to find out if the copy acts differently. */
+  /** Whether to find out if the mutant acts differently. */
   readonly compares: boolean;
   /** For all of that, and the search. */
-  readonly budget: Budget;
+  readonly budget: SearchBudget;
 }
 
 /** A finding of the unchanged file that is not known. */
-export type Flaw = Readonly<{ id: string; what: string; transcript: string }>;
+export type BaselineFinding = Readonly<{ id: string; what: string; transcript: string }>;
 
 /** What that process says. Each fate replaces the one before. */
-export type TrialNews = Readonly<
-  | { kind: "fate"; fate: Fate }
-  | { kind: "flaw"; flaw: Flaw }
+export type TrialMessage = Readonly<
+  | { kind: "fate"; fate: MutantFate }
+  | { kind: "flaw"; flaw: BaselineFinding }
   | { kind: "catch"; plan: Plan }
   | { kind: "finished"; isSpoiled: boolean }
 >;
 
-/** A copy is searched at least this long, however small the budget is. */
+/** A mutant is searched at least this long, however small the budget is. */
 const SEARCH_MS_MIN = 1_000;
 
 /** All trials of a process are about one file. */
-let comparison: Comparison | undefined;
+let comparison: MutantComparison | undefined;
 
-/** One search of one copy, until its first finding that counts. */
-export class Trial {
+/** One search of one mutant, until its first finding that counts. */
+export class MutantTrial {
   readonly #order: TrialOrder;
-  readonly #tell: (news: TrialNews) => void;
-  readonly #processorMs = stopwatch("processor");
+  readonly #tell: (progress: TrialMessage) => void;
+  readonly #processorMs = stopwatch("cpu");
   readonly #workMs = stopwatch("work");
-  #news: readonly HuntNews[] = [];
-  #ending: Omit<Fate, "searched"> | null = null;
+  #progress: readonly HuntNews[] = [];
+  #ending: Omit<MutantFate, "searched"> | null = null;
   #hasFlaw = false;
   #isReached = false;
   #differs: boolean | undefined;
   #excused = 0;
   #unfinished = 0;
 
-  constructor(order: TrialOrder, tell: (news: TrialNews) => void) {
+  constructor(order: TrialOrder, tell: (progress: TrialMessage) => void) {
     this.#order = order;
     this.#tell = tell;
     Reflect.set(globalThis, PROBE, (value: unknown) => {
@@ -74,8 +74,8 @@ export class Trial {
     });
   }
 
-  get fate(): Fate {
-    const { views, runs, unconfirmed } = triedIn(this.#news);
+  get fate(): MutantFate {
+    const { views, runs, unconfirmed } = triedIn(this.#progress);
     const processorMs = Math.round(this.#processorMs());
     const work = this.#order.budget.unit === "work" && { workMs: Math.round(this.#workMs()) };
     const searched = { views, runs, unconfirmed, excused: this.#excused, unfinished: this.#unfinished, processorMs, ...work };
@@ -88,7 +88,7 @@ export class Trial {
     return this.#ending !== null || this.#hasFlaw;
   }
 
-  /** @throws RangeError if the copy can't be loaded */
+  /** @throws RangeError if the mutant can't be loaded */
   async run(): Promise<void> {
     const { original, copy, options, plans, isFirst, compares, budget } = this.#order;
     const usedMs = stopwatch(budget.unit);
@@ -102,7 +102,7 @@ export class Trial {
       await allowService(plan.service);
       this.#simulate({ ...plan, protocol }, true);
     }
-    comparison ??= new Comparison({ ...pins, protocol: original.name }, options);
+    comparison ??= new MutantComparison({ ...pins, protocol: original.name }, options);
     if (compares && copy !== null && !this.#isOver) this.#differs = comparison.differs(protocol, copy.kind);
     // On a busy machine, a short search can end before its first run.
     for (let ms = Math.max(SEARCH_MS_MIN, budget.ms - usedMs()); !this.#hasFlaw && this.fate.state === "untested"; ms *= 2)
@@ -114,9 +114,9 @@ export class Trial {
     if (violation !== null) this.#judge({ plan, violation }, hasFaults);
   }
 
-  async #search(pins: Pins, budget: Budget): Promise<void> {
-    const start = (options: SearchOptions, thread: Thread<Finding>) => huntOf(pins, options, [], thread);
-    const { news } = await runSearch(start, [this.#order.options], {
+  async #search(pins: Pins, budget: SearchBudget): Promise<void> {
+    const start = (options: SearchOptions, thread: SearchThread<Finding>) => huntOf(pins, options, [], thread);
+    const { progress } = await runSearch(start, [this.#order.options], {
       budget,
       until: "budget",
       stopped: () => this.#isOver,
@@ -128,19 +128,19 @@ export class Trial {
       onUnconfirmed: ({ suspicion }) => {
         if (suspicion === UNFINISHED_STALL) this.#unfinished += 1;
       },
-      onNews: (latest) => {
-        this.#news = latest;
+      onProgress: (latest) => {
+        this.#progress = latest;
         this.#tell({ kind: "fate", fate: this.fate });
       },
     });
-    this.#news = news;
+    this.#progress = progress;
   }
 
-  #judge(failure: Failure, hasFaults: boolean): void {
+  #judge(failure: Finding, hasFaults: boolean): void {
     if (this.#isOver) return;
     const { original, copy, known } = this.#order;
     const shared = copy === null ? failure : sameFailureOf(original.name, failure);
-    // If only the copy fails without a fault, that is its own doing, whatever it looks like.
+    // If only the mutant fails without a fault, that is its own doing, whatever it looks like.
     const isKnown = (hasFaults || shared !== null) && mightBeKnown(shared ?? failure, known);
     if (isKnown) this.#excused += 1;
     else if (shared === null) this.#ending = endingOf(failure.violation, hasFaults);
@@ -151,8 +151,8 @@ export class Trial {
   }
 }
 
-function flawOf(failure: Failure): Flaw {
-  const { id, plan, violation } = sightingOf(failure);
+function flawOf(failure: Finding): BaselineFinding {
+  const { id, plan, violation } = identified(failure);
   const { what } = violation;
   return { id, what, transcript: writeTranscript({ ...keptTranscript(what, plan, violation), trace: null }) };
 }

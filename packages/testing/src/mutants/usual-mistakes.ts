@@ -3,8 +3,8 @@ import { invariant } from "@bft/core";
 import type { Attack, ClassicName, ClassicPromise } from "@bft/core/classics";
 import { bundled } from "../base/bundled.js";
 
-/** A usual mistake in a classic: one edit of its template. docs/flaws.md lists them too. */
-export interface Mistake {
+/** A usual mistake in a single-shot protocol: one edit of its template. docs/flaws.md lists them too. */
+export interface UsualMistake {
   readonly name: string;
   readonly protocol: ClassicName;
   readonly title: string;
@@ -18,7 +18,7 @@ export interface Mistake {
   readonly attack?: Attack;
 }
 
-export const MISTAKES: readonly Mistake[] = [
+export const MISTAKES: readonly UsualMistake[] = [
   {
     name: "three-generals",
     protocol: "oral-messages",
@@ -143,17 +143,17 @@ export const MISTAKES: readonly Mistake[] = [
 
 export const MISTAKE_NAMES: readonly string[] = MISTAKES.map(({ name }) => name);
 
-export function mistakeNamed(name: string): Mistake | undefined {
+export function mistakeNamed(name: string): UsualMistake | undefined {
   return MISTAKES.find((each) => each.name === name);
 }
 
 /** A mistake in JSON. */
-export function mistakeFields({ name, protocol, title, breaks, about, repair }: Mistake) {
+export function mistakeFields({ name, protocol, title, breaks, about, repair }: UsualMistake) {
   return { name, protocol, title, breaks, about, repair };
 }
 
 /** The template with the mistake, and a comment above it. */
-function withMistake(template: string, { title, repair, edit: [right, wrong] }: Mistake): string {
+function withMistake(template: string, { title, repair, edit: [right, wrong] }: UsualMistake): string {
   const at = template.indexOf(right);
   invariant(at >= 0, `the template has no "${right}"`);
   const edited = template.replace(right, wrong);

@@ -2,29 +2,29 @@ import { counted } from "@bft/cluster/base/text";
 import { objectOf, truthy } from "@bft/core";
 import { shardOf } from "../base/shard.js";
 import { shortfallOf } from "../report/effort.js";
-import { isSurvivor, type Report, type Result, STATES, type State } from "./report.js";
+import { isSurvivor, type MutantResult, type MutantState, type MutationReport, STATES } from "./report.js";
 
 /** The report of one command, or those of all shards as one. */
-export interface Gathered {
-  readonly report: Report;
+export interface GatheredMutants {
+  readonly report: MutationReport;
   readonly seeds: readonly number[];
   readonly missing: readonly Readonly<{ shard: number; why: string }>[];
 }
 
 /** The result of `bft test --mutants`, or of a merge. */
-export interface Verdict
-  extends Pick<Report, "protocol" | "shard" | "baseline" | "notChanged">,
-    Pick<Gathered, "seeds" | "missing"> {
+export interface MutationVerdict
+  extends Pick<MutationReport, "protocol" | "shard" | "baseline" | "notChanged">,
+    Pick<GatheredMutants, "seeds" | "missing"> {
   readonly outcome: "measured" | "failed" | "incomplete" | "interrupted";
   /** Set if the budget was one of work. */
   readonly unit?: "work";
   readonly caught: number;
-  /** The caught copies and the survivors. */
+  /** The caught mutants and the survivors. */
   readonly of: number;
-  readonly counts: Readonly<Record<State, number>>;
+  readonly counts: Readonly<Record<MutantState, number>>;
   /** How many survivors have had too short a search to mean much. */
   readonly brief: number;
-  readonly mutants: readonly Result[];
+  readonly mutants: readonly MutantResult[];
   /** Why it has failed, and why it is incomplete. */
   readonly failures: readonly string[];
   readonly obstacles: readonly string[];
@@ -33,16 +33,20 @@ export interface Verdict
 /** A shorter search has hardly begun its whole runs, with disks and many requests. */
 const BRIEF_MS = 15_000;
 
-function isBrief({ searched: { views, processorMs, workMs = processorMs } }: Result): boolean {
+function isBrief({ searched: { views, processorMs, workMs = processorMs } }: MutantResult): boolean {
   return workMs < BRIEF_MS || shortfallOf({ unit: "views", count: views }) !== null;
 }
 
 /** @param minCaught in percent */
-export function verdictOf({ report, seeds, missing }: Gathered, minCaught: number | null, failsIfShort = false): Verdict {
+export function mutationVerdictOf(
+  { report, seeds, missing }: GatheredMutants,
+  minCaught: number | null,
+  failsIfShort = false,
+): MutationVerdict {
   const { protocol, shard, baseline, notChanged } = report;
   const wanted = report.mutants.filter(({ state }) => state !== "skipped");
   const mutants = shard === null ? report.mutants : shardOf(wanted, shard);
-  const counts = objectOf(STATES, (name) => mutants.filter(({ state }) => state === name).length) as Verdict["counts"];
+  const counts = objectOf(STATES, (name) => mutants.filter(({ state }) => state === name).length) as MutationVerdict["counts"];
   const { caught, untested } = counts;
   const survivors = mutants.filter(isSurvivor);
   const of = caught + survivors.length;
@@ -78,7 +82,11 @@ export function verdictOf({ report, seeds, missing }: Gathered, minCaught: numbe
   };
 }
 
-function outcomeFrom(failures: readonly string[], isInterrupted: boolean, obstacles: readonly string[]): Verdict["outcome"] {
+function outcomeFrom(
+  failures: readonly string[],
+  isInterrupted: boolean,
+  obstacles: readonly string[],
+): MutationVerdict["outcome"] {
   if (failures.length > 0) return "failed";
   if (isInterrupted) return "interrupted";
   return obstacles.length > 0 ? "incomplete" : "measured";

@@ -1,7 +1,7 @@
 import { exact } from "@bft/cluster/base/text";
 import type { Survey } from "@bft/search";
 import { flagOf } from "../runner/budget-text.js";
-import type { Budget } from "../runner/clock.js";
+import type { SearchBudget } from "../runner/clock.js";
 
 /**
  * A search below these counts is too short to mean anything. More is no proof, so they only mark what is surely thin.
@@ -12,35 +12,35 @@ const EFFORT_MIN = {
   views: 1_000,
   /** For programs, and for protocols that don't tell their views. go-ibft gets about 200, and has many lies to try. */
   runs: 50,
-  /** For a classic whose search is not complete. A subtle mistake needs several lies that fit together. */
+  /** For a single-shot protocol whose search is not complete. A subtle mistake needs several lies that fit together. */
   attacks: 1_000,
   /** On real processes, this takes a few minutes. With fewer, several kinds of faults are usually not even drawn. */
   episodes: 10,
 };
 
 /** How much a search has tried. Unlike its time, that means the same on each machine. */
-export type Effort = Readonly<{ unit: keyof typeof EFFORT_MIN; count: number }>;
+export type SearchEffort = Readonly<{ unit: keyof typeof EFFORT_MIN; count: number }>;
 
 /** A search that was too short. */
-export type Shortfall = Effort & { readonly needed: number };
+export type Shortfall = SearchEffort & { readonly needed: number };
 
 export function wholeRunsIn({ randomRuns, randomPlans, crashRuns, slowRuns }: Survey): number {
   return randomRuns + randomPlans + crashRuns + slowRuns;
 }
 
-export function effortOf(survey: Survey): Effort {
+export function effortOf(survey: Survey): SearchEffort {
   const { program, viewByView } = survey;
   if (program === undefined && viewByView !== null) return { unit: "views", count: viewByView.views };
   return { unit: "runs", count: (program?.runs ?? 0) + wholeRunsIn(survey) };
 }
 
-export function shortfallOf(effort: Effort): Shortfall | null {
+export function shortfallOf(effort: SearchEffort): Shortfall | null {
   const needed = EFFORT_MIN[effort.unit];
   return effort.count < needed ? { ...effort, needed } : null;
 }
 
 export const TOO_SHORT = "the search was too short to mean anything";
 
-export function shortfallText({ unit, count, needed }: Shortfall, budgetUnit?: Budget["unit"]): string {
+export function shortfallText({ unit, count, needed }: Shortfall, budgetUnit?: SearchBudget["unit"]): string {
   return `it has tried ${count} of at least ${exact(needed)} ${unit}; raise ${flagOf(budgetUnit)}`;
 }

@@ -19,11 +19,11 @@ export const LIVE = v.object({
 });
 
 /** What has happened to real processes. `episodes` counts those that have a verdict. */
-export type Covered = v.InferOutput<typeof COVERED>;
+export type LiveCounts = v.InferOutput<typeof COVERED>;
 /** The part of a report that only a test on real processes has. */
-export type Live = v.InferOutput<typeof LIVE>;
+export type LiveCoverage = v.InferOutput<typeof LIVE>;
 
-export function addedUp(parts: readonly Covered[]): Covered {
+export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
   const total = (name: (typeof COUNTS)[number]) => sum(parts, (part) => part[name]);
   const names = distinct(parts.flatMap(({ faults }) => Object.keys(faults)));
   return {

@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { groupBy, range } from "@bft/core";
-import type { Budget } from "../runner/clock.js";
+import type { SearchBudget } from "../runner/clock.js";
 
 /** What shards must have in common. `seed` is null if each has drawn its own. */
 interface Test {
@@ -19,14 +19,14 @@ interface Test {
 type Report = Readonly<{ test: Test; shard: Readonly<{ index: number; of: number }> | null; isInterrupted: boolean }>;
 
 /** A shard without which there is no whole test. */
-export type Missing = Readonly<{ shard: number; why: string }>;
+export type MissingShard = Readonly<{ shard: number; why: string }>;
 
 const SEED_MAX = 1_000_000;
 
 export const drawSeed = () => 1 + randomInt(SEED_MAX);
 
 /** A budget as a report states it. */
-export function budgetFields({ unit, ms }: Budget): Pick<Test, "budgetMs" | "workMs"> {
+export function budgetFields({ unit, ms }: SearchBudget): Pick<Test, "budgetMs" | "workMs"> {
   return unit === "work" ? { workMs: ms } : { budgetMs: ms };
 }
 
@@ -46,7 +46,10 @@ const DIFFERENCES: Readonly<Record<string, (test: Test) => unknown>> = {
  * A misfit stands in the place of a shard, but is of another test.
  * @param all the newest first
  */
-export function matchShards<R extends Report>(all: readonly R[], model: R): { belonging: R[]; misfits: R[]; missing: Missing[] } {
+export function matchShards<R extends Report>(
+  all: readonly R[],
+  model: R,
+): { belonging: R[]; misfits: R[]; missing: MissingShard[] } {
   const count = model.shard?.of ?? 0;
   const differenceOf = ({ test }: R) => Object.entries(DIFFERENCES).find(([, part]) => part(test) !== part(model.test))?.[0];
   const byIndex = groupBy(all, ({ shard }) => (shard?.of === count ? shard.index : null));

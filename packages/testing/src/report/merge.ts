@@ -8,10 +8,10 @@ import type { Shard } from "../base/shard.js";
 import { codeToCompare } from "../folder/code-hash.js";
 import { OTHER_FOLDER, pathsIn, readBounded, saveUnconfirmed, writeWhole } from "../folder/files.js";
 import { fileBeside } from "../folder/places.js";
-import { fileNameFor, keptFilesIn, readKept } from "../folder/saved.js";
+import { fileNameFor, readSaved, savedFilesIn } from "../folder/saved.js";
 import { isOfSameProtocol, sortReports } from "./sorting.js";
 import { type Entry, REPORT, type Report } from "./stored.js";
-import { entriesOf, type Gathered, unconfirmedIn } from "./verdict.js";
+import { entriesOf, type GatheredReports, unconfirmedIn } from "./verdict.js";
 
 const REPORT_BYTES_MAX = 256 << 20;
 const OWN_REPORT = /^\{"(?:test":\{"|protocol":")|^$/;
@@ -34,7 +34,7 @@ export function saveReport(folder: string, shard: Shard, report: object): void {
  * @param typed the protocol, if the user has named it
  * @throws CliError if there is no report, or if the code has changed since
  */
-export function gather(folders: readonly [string, ...string[]], warn: (text: string) => void, typed?: string): Gathered {
+export function gather(folders: readonly [string, ...string[]], warn: (text: string) => void, typed?: string): GatheredReports {
   const [folder] = folders;
   const once = [...groupBy(folders, (each) => path.resolve(each)).values()].map(([first]) => first);
   const all = once.flatMap((each) => reportsIn(each, warn, REPORT)).sort((a, b) => b.endedAt - a.endedAt);
@@ -121,9 +121,9 @@ function saveFinding(folder: string, entry: Entry, same: readonly Entry[]): stri
   if (text === undefined || entry.file.split(/[\\/]/).includes("..")) return entry.file;
   const scripts = truthy(same.map(textOf)).map(scriptIn);
   const at = (name: string) => path.join(pathsIn(folder).findings, name);
-  const hasIt = (name: string) => scripts.includes(scriptIn(orNull(() => readKept(folder, name)) ?? ""));
+  const hasIt = (name: string) => scripts.includes(scriptIn(orNull(() => readSaved(folder, name)) ?? ""));
   // The user can have renamed the file since an earlier merge.
-  const { transcripts, scenarios } = keptFilesIn(folder);
+  const { transcripts, scenarios } = savedFilesIn(folder);
   const present = [entry.file, ...transcripts, ...scenarios].find(hasIt);
   if (present !== undefined) return present;
   const name = fileNameFor(entry.id, (each) => !isPresent(at(each)), entry.live ? ".yaml" : ".txt");

@@ -1,5 +1,5 @@
 import { ascending, groupBy, range, runsOf } from "@bft/core";
-import type { Unused } from "../user-code/simulated-module.js";
+import type { UnusedCode } from "../user-code/simulated-module.js";
 
 /** The parts of a user's protocol that no thread of a search has used. */
 export interface NeverRan {
@@ -8,7 +8,7 @@ export interface NeverRan {
   readonly lines: readonly Readonly<{ file: string; from: number; to: number }>[];
 }
 
-export function neverRanIn([first, ...others]: readonly [Unused, ...Unused[]]): NeverRan {
+export function neverRanIn([first, ...others]: readonly [UnusedCode, ...UnusedCode[]]): NeverRan {
   const messages = first.messages.filter((kind) => others.every((each) => each.messages.includes(kind)));
   const stretches = first.stretches.filter(({ index }) =>
     others.every((each) => each.stretches.some((one) => one.index === index)),

@@ -1,4 +1,4 @@
-import { type Missing, matchShards } from "./matching.js";
+import { type MissingShard, matchShards } from "./matching.js";
 import type { Report } from "./stored.js";
 
 type Test = Report["test"];
@@ -7,7 +7,7 @@ type Test = Report["test"];
 export interface Sorted {
   /** The latest report of each shard of this test, even if it has not finished. */
   readonly belonging: readonly Report[];
-  readonly missing: readonly Missing[];
+  readonly missing: readonly MissingShard[];
   /** Reports that stand for no shard, but whose findings count. */
   readonly strays: readonly Report[];
   /** Reports on other code. What they have found might be repaired. */

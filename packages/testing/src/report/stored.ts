@@ -10,7 +10,7 @@ const shardNumber = v.pipe(natural, v.minValue(1), v.maxValue(SHARDS_MAX));
 
 const ENTRY = v.object({
   id: v.pipe(text, v.regex(/^[\w-]{1,100}$/)),
-  /** The ids of its kept transcripts in earlier releases. */
+  /** The ids of its saved transcripts in earlier releases. */
   formerIds: v.optional(list(text)),
   checker: text,
   harm: v.nullable(text),
@@ -19,7 +19,7 @@ const ENTRY = v.object({
   title: v.optional(text),
   needs: list(text),
   what: text,
-  /** The inner rules that its runs break on their way. */
+  /** The invariants that its runs break on their way. */
   leads: list(text),
   /** How many runs of the search have ended like this. */
   runs: natural,
@@ -48,7 +48,7 @@ const boundedStretch = v.pipe(
   v.check(({ line, lastLine }) => lastLine >= line && lastLine - line < STRETCH_LINES_MAX),
 );
 
-/** The `Coverage` of a classic's search, with its size and its sentences. */
+/** The `Coverage` of a single-shot protocol's search, with its size and its sentences. */
 const CLASSIC = v.object({
   ...v.entriesFromList(["replicas", "faults", "liars", "openings", "openingsDone", "states", "choices", "samples"], natural),
   isComplete: v.boolean(),
@@ -104,7 +104,7 @@ export const REPORT = v.object({
 
 /** All findings with one signature, and one of their runs. */
 export type Entry = v.InferOutput<typeof ENTRY>;
-/** The outcome of a kept transcript. */
+/** The outcome of a saved transcript. */
 export type Replay = v.InferOutput<typeof REPLAY>;
 /** What one process has seen. A merge needs nothing else, not even the protocol. */
 export type Report = v.InferOutput<typeof REPORT>;

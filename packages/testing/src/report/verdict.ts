@@ -7,25 +7,25 @@ import { pathsIn } from "../folder/files.js";
 import { ANY_FAULTS, marksOf, whyKnown } from "../folder/known.js";
 import { UNCONFIRMED_MAX } from "../runner/loop.js";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "./effort.js";
-import { addedUp, type Live } from "./live-coverage.js";
-import type { Missing } from "./matching.js";
+import { addedUp, type LiveCoverage } from "./live-coverage.js";
+import type { MissingShard } from "./matching.js";
 import { type NeverRan, neverRanIn } from "./never-ran.js";
 import type { Entry, Replay, Report } from "./stored.js";
 
 /** The reports that belong together, and why each other shard doesn't count. */
-export interface Gathered {
+export interface GatheredReports {
   readonly reports: readonly [Report, ...Report[]];
-  readonly missing: readonly Missing[];
+  readonly missing: readonly MissingShard[];
   /** Reports of which only the findings count. */
   readonly strays?: readonly Report[];
   readonly notes?: readonly string[];
 }
 
 /** A finding that no run has shown. It is `gone` only if its transcripts pass. */
-export type Absent = Readonly<{ id: string; reason: string; state: "gone" | "not-seen" }>;
+export type AbsentFinding = Readonly<{ id: string; reason: string; state: "gone" | "not-seen" }>;
 
 /** The result of `bft test`, or of a merge. Its files have whole paths. */
-export interface Verdict
+export interface TestVerdict
   extends Pick<Report, "tried" | "notTried" | "notTested" | "obstacles" | "processorMs" | "isProgram" | "isInterrupted"> {
   readonly outcome: "passed" | "failed" | "incomplete" | "interrupted";
   readonly protocol: string;
@@ -33,10 +33,10 @@ export interface Verdict
   readonly seeds: readonly number[];
   /** Set if the budget was one of work. */
   readonly unit?: "work";
-  readonly shards: Readonly<{ of: number; done: readonly number[]; missing: Gathered["missing"] }> | null;
+  readonly shards: Readonly<{ of: number; done: readonly number[]; missing: GatheredReports["missing"] }> | null;
   /** `known` is the user's reason. */
   readonly findings: readonly (Entry & { readonly known: string | null })[];
-  readonly absent: readonly Absent[];
+  readonly absent: readonly AbsentFinding[];
   readonly replays: readonly Replay[];
   readonly classic?: Report["classic"];
   readonly neverRan: NeverRan | null;
@@ -45,12 +45,17 @@ export interface Verdict
   readonly unconfirmedRuns: readonly Omit<UnconfirmedFile, "transcript">[];
   /** What the reader should know, although it changes no outcome. */
   readonly notes: readonly string[];
-  readonly live?: Live;
+  readonly live?: LiveCoverage;
 }
 
 const NOTHING_EXECUTED = "no run has put agreement to the test, because no replica has executed a batch";
 
-export function verdictOf(gathered: Gathered, known: ReadonlyMap<string, string>, folder: string, failsIfShort = false): Verdict {
+export function verdictOf(
+  gathered: GatheredReports,
+  known: ReadonlyMap<string, string>,
+  folder: string,
+  failsIfShort = false,
+): TestVerdict {
   const { reports, missing, strays = [], notes = [] } = gathered;
   const [{ test, shard, isProgram }] = reports;
   const located = <T extends { file: string }>(each: T): T => ({ ...each, file: path.join(pathsIn(folder).findings, each.file) });
@@ -119,7 +124,7 @@ function hasNeverExecuted(reports: readonly Report[]): boolean {
   return threads.length > 0 && threads.every(({ hasExecuted }) => hasExecuted === false);
 }
 
-function liveOfAll(reports: readonly Report[]): Pick<Verdict, "live"> {
+function liveOfAll(reports: readonly Report[]): Pick<TestVerdict, "live"> {
   const parts = truthy(reports.map(({ live }) => live));
   const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
   return parts[0] === undefined ? {} : { live: { ...parts[0], ...addedUp(parts), whyNot } };
@@ -132,7 +137,7 @@ function shortfallOfAll(reports: readonly Report[]): Shortfall | null {
   return first === undefined ? null : shortfallOf({ unit: first.unit, count: sum(efforts, ({ count }) => count) });
 }
 
-/** All shards make the same complete search, and each has samples of its own. */
+/** All shards make the same exhaustive search, and each has samples of its own. */
 function classicOfAll(reports: readonly Report[]): Report["classic"] {
   const all = truthy(
     reports.map(
@@ -145,7 +150,7 @@ function classicOfAll(reports: readonly Report[]): Report["classic"] {
   return { ...together, covered: sampleSentences(together, together) };
 }
 
-function neverRanOfAll(reports: Gathered["reports"]): NeverRan | null {
+function neverRanOfAll(reports: GatheredReports["reports"]): NeverRan | null {
   const [first, ...others] = reports.flatMap(({ unused }) => unused);
   if (first === undefined) return null;
   const { messages, lines } = neverRanIn([first, ...others]);
@@ -160,7 +165,7 @@ export function unconfirmedIn(reports: readonly Report[]): readonly UnconfirmedF
   return [...groupBy(all, ({ file }) => file).values()].map(([first]) => first).slice(0, UNCONFIRMED_MAX);
 }
 
-function earlierClassicNotes([{ classic, test }]: Gathered["reports"]): readonly string[] {
+function earlierClassicNotes([{ classic, test }]: GatheredReports["reports"]): readonly string[] {
   if (classic === undefined || classic.untested !== undefined) return [];
   return [`bft ${test.release} has not checked whether any run tests the promises; to see which hold, run the shards again`];
 }
@@ -182,7 +187,7 @@ function outcomeFrom({
   findings,
   isInterrupted,
   obstacles,
-}: Pick<Verdict, "findings" | "isInterrupted" | "obstacles">): Verdict["outcome"] {
+}: Pick<TestVerdict, "findings" | "isInterrupted" | "obstacles">): TestVerdict["outcome"] {
   if (findings.some(({ known }) => known === null)) return "failed";
   if (isInterrupted) return "interrupted";
   return obstacles.length > 0 ? "incomplete" : "passed";
@@ -222,7 +227,7 @@ function whyReplaysAreTooFew(replays: readonly Replay[]): string | null {
   return `nothing was searched, and a kept finding ${what}; give the search some time`;
 }
 
-function absentOf(id: string, reason: string, replays: readonly Replay[]): Absent {
+function absentOf(id: string, reason: string, replays: readonly Replay[]): AbsentFinding {
   const own = replays.filter(({ file }) => path.basename(file).startsWith(id.replace(ANY_FAULTS, "")));
   return { id, reason, state: own.length > 0 && own.every(({ outcome }) => outcome === "passed") ? "gone" : "not-seen" };
 }
@@ -233,7 +238,7 @@ function firstFew(items: readonly string[]): string {
   return items.slice(0, LISTED_MAX).join(", ") + (items.length > LISTED_MAX ? " and more" : "");
 }
 
-function missingText(some: Gathered["missing"], why: string): string {
+function missingText(some: GatheredReports["missing"], why: string): string {
   const shards = some.map(({ shard }) => shard);
   const runs = runsOf(shards, (run, shard) => shard === run[0] + run.length);
   const numbers = firstFew(runs.map((run) => (run.length > 3 ? `${run[0]} to ${run.at(-1)}` : run.join(", "))));

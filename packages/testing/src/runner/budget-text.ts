@@ -1,18 +1,18 @@
 import { timeSpan } from "@bft/cluster/base/text";
-import type { Budget } from "./clock.js";
+import type { SearchBudget } from "./clock.js";
 
 export const MS_PER_UNIT = 1_000;
 
 /** The flag that gives a search more time. */
-export function flagOf(unit: Budget["unit"] | undefined): string {
+export function flagOf(unit: SearchBudget["unit"] | undefined): string {
   return unit === "work" ? "--work" : "--budget";
 }
 
-export function budgetText({ unit, ms }: Budget): string {
+export function budgetText({ unit, ms }: SearchBudget): string {
   const units = Math.floor(ms / MS_PER_UNIT);
   return unit === "work" ? `${units} unit${units === 1 ? "" : "s"} of work` : timeSpan(ms);
 }
 
-export function usedText(usedMs: number, budget: Budget): string {
+export function usedText(usedMs: number, budget: SearchBudget): string {
   return `${budget.unit === "work" ? Math.floor(usedMs / MS_PER_UNIT) : timeSpan(usedMs)} of ${budgetText(budget)}`;
 }

@@ -2,24 +2,24 @@ import { getEnvironmentData, setEnvironmentData, Worker } from "node:worker_thre
 import { workSoFar } from "@bft/sim/work";
 
 /**
- * How long each thread searches. `work` is an estimate of the processor time from counted steps, so it is the same on
- * every machine. `processor` is the time of the whole process, and suits only one thread.
+ * How long each thread searches. `work` is an estimate of the CPU time from counted steps, so it is the same on
+ * every machine. `cpu` is the time of the whole process, and suits only one thread.
  */
-export type Budget = Readonly<{ unit: "clock" | "processor" | "work"; ms: number }>;
+export type SearchBudget = Readonly<{ unit: "clock" | "cpu" | "work"; ms: number }>;
 
-export const clockBudget = (ms: number): Budget => ({ unit: "clock", ms });
+export const clockBudget = (ms: number): SearchBudget => ({ unit: "clock", ms });
 
 /** Returns a function that tells the milliseconds since this call. */
-export function stopwatch(unit: Budget["unit"]): () => number {
+export function stopwatch(unit: SearchBudget["unit"]): () => number {
   const read = MICROSECONDS[unit];
   const began = read();
   return () => (read() - began) / 1_000;
 }
 
-const MICROSECONDS: Readonly<Record<Budget["unit"], () => number>> = {
+const MICROSECONDS: Readonly<Record<SearchBudget["unit"], () => number>> = {
   clock: () => 1_000 * wakingMs(),
   work: workSoFar,
-  processor() {
+  cpu() {
     const { user, system } = process.cpuUsage();
     return user + system;
   },

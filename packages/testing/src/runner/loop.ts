@@ -1,14 +1,14 @@
 import { clamp } from "@bft/core";
 import type { Plan } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
-import { type Budget, stopwatch } from "./clock.js";
+import { type SearchBudget, stopwatch } from "./clock.js";
 
 /** The search of one thread. */
-export interface Search<News> {
+export interface SteppedSearch<Progress> {
   /** Works for a moment. */
   step(): void;
   /** What it has done so far, as plain data. */
-  news(): News;
+  progress(): Progress;
   /** True if more time would change nothing. */
   isOver?(): boolean;
   /** The paused runs that look like a stall, and whose verdict is worth waiting for. */
@@ -16,7 +16,7 @@ export interface Search<News> {
 }
 
 /** What the runner offers to a search. */
-export interface Thread<Found> {
+export interface SearchThread<Found> {
   /** The only clock that the search may read. It has the unit of the budget. */
   now(): number;
   onFound(found: Found): void;
@@ -24,16 +24,19 @@ export interface Thread<Found> {
 }
 
 /** Makes the search of one thread from plain data. */
-export type Start<Order, Found, News> = (order: Order, thread: Thread<Found>) => Search<News> | Promise<Search<News>>;
+export type SearchFactory<Order, Found, Progress> = (
+  order: Order,
+  thread: SearchThread<Found>,
+) => SteppedSearch<Progress> | Promise<SteppedSearch<Progress>>;
 
 /** A run that looked wrong to a search, but in which the simulator has seen no violation. */
 export type UnconfirmedRun = Readonly<{ plan: Plan; suspicion: string }>;
 
 /** What a thread has done in a moment. Workers send nothing else. */
-export interface Slice<Found, News> {
+export interface SearchSlice<Found, Progress> {
   readonly found: readonly Found[];
   readonly unconfirmed: readonly UnconfirmedRun[];
-  readonly news: News;
+  readonly progress: Progress;
   readonly isLast: boolean;
 }
 
@@ -47,14 +50,14 @@ const SLICE_MS = 50;
 const OVERTIME = { share: 0.25, msMin: 10_000, msMax: 60_000 };
 
 /** The one loop that steps every search. */
-export class Loop<Found> implements Thread<Found> {
-  readonly #budget: Budget;
+export class SearchLoop<Found> implements SearchThread<Found> {
+  readonly #budget: SearchBudget;
   readonly #found: Found[] = [];
   readonly #unconfirmed: UnconfirmedRun[] = [];
   #unconfirmedCount = 0;
   #elapsedMs = () => 0;
 
-  constructor(budget: Budget) {
+  constructor(budget: SearchBudget) {
     this.#budget = budget;
   }
 
@@ -65,7 +68,7 @@ export class Loop<Found> implements Thread<Found> {
   };
 
   /** @param lateMs how much of the budget is already over */
-  *slices<News>(search: Search<News>, lateMs = 0): Generator<Slice<Found, News>> {
+  *slices<News>(search: SteppedSearch<News>, lateMs = 0): Generator<SearchSlice<Found, News>> {
     this.#elapsedMs = stopwatch(this.#budget.unit);
     const steps = this.#steps(search, this.#budget.ms - lateMs);
     for (let isLast = false; !isLast; ) {
@@ -73,11 +76,11 @@ export class Loop<Found> implements Thread<Found> {
       // The caller's work on a finding counts, too. So it must come after the same step on every machine.
       do isLast = steps.next().done === true;
       while (!isLast && this.#found.length + this.#unconfirmed.length === 0 && performance.now() < pauseMs);
-      yield { found: this.#found.splice(0), unconfirmed: this.#unconfirmed.splice(0), news: search.news(), isLast };
+      yield { found: this.#found.splice(0), unconfirmed: this.#unconfirmed.splice(0), progress: search.progress(), isLast };
     }
   }
 
-  *#steps(search: Search<unknown>, endMs: number): Generator<void> {
+  *#steps(search: SteppedSearch<unknown>, endMs: number): Generator<void> {
     const hasTime = (untilMs: number) => this.now() < untilMs && search.isOver?.() !== true;
     const step = () => {
       countWork("step of a search");

@@ -2,9 +2,9 @@ import { tellSupervisor } from "@bft/modules/supervised";
 import { bundled } from "../base/bundled.js";
 import { compileLess } from "../base/compiler.js";
 import { isAboutToStop } from "../base/signals.js";
-import type { Budget } from "./clock.js";
-import type { Start } from "./loop.js";
-import { type Outcome, type RunOptions, run } from "./threads.js";
+import type { SearchBudget } from "./clock.js";
+import type { SearchFactory } from "./loop.js";
+import { type RunnerOptions, type RunnerOutcome, runThreads } from "./threads.js";
 
 /** The supervisor, which ends code that blocks, waits this much longer. On a busy machine, one stall takes minutes. */
 export const GRACE_MS = 300_000;
@@ -12,23 +12,23 @@ export const GRACE_MS = 300_000;
 export const STUCK = "a run did not end, minutes after the budget; look for an endless loop in the protocol";
 
 /** From when on the supervisor wants to see progress. Work has no end on the clock, so it gets the benefit of doubt. */
-export function deadlineFor({ unit, ms }: Budget): number {
+export function deadlineFor({ unit, ms }: SearchBudget): number {
   return unit === "clock" ? ms : ms + GRACE_MS;
 }
 
 /** The runner, as all commands use it. @throws the first error of a thread */
-export async function runSearch<Order, Found, News>(
-  start: Start<Order, Found, News>,
+export async function runSearch<Order, Found, Progress>(
+  start: SearchFactory<Order, Found, Progress>,
   orders: readonly Order[],
-  options: RunOptions<Found, News> & { stopped(): boolean },
-): Promise<Outcome<Found, News>> {
+  options: RunnerOptions<Found, Progress> & { stopped(): boolean },
+): Promise<RunnerOutcome<Found, Progress>> {
   compileLess();
-  function onNews(news: readonly News[], usedMs: number): void {
+  function onProgress(progress: readonly Progress[], usedMs: number): void {
     // The supervisor must not take a wait or a suspension for code that blocks.
     tellSupervisor({ kind: "progress" });
-    options.onNews?.(news, usedMs);
+    options.onProgress?.(progress, usedMs);
   }
-  const outcome = await run({ start, orders, workerFile: bundled("search-worker.js") }, { ...options, onNews });
+  const outcome = await runThreads({ start, orders, workerFile: bundled("search-worker.js") }, { ...options, onProgress });
   // A signal also ends the tools that a thread has started.
   if (outcome.failures.length > 0 && !(await isAboutToStop(options.stopped))) throw outcome.failures[0];
   return outcome;

@@ -1,65 +1,65 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { parentPort, Worker, workerData } from "node:worker_threads";
-import { type Budget, wakingMs } from "./clock.js";
-import { Loop, type Slice, type Start, type UnconfirmedRun } from "./loop.js";
+import { type SearchBudget, wakingMs } from "./clock.js";
+import { type SearchFactory, SearchLoop, type SearchSlice, type UnconfirmedRun } from "./loop.js";
 
 /** What to search. This thread gets the first order, and a worker each further one. */
-export interface Subject<Order, Found, News> {
-  readonly start: Start<Order, Found, News>;
+export interface ThreadedSearch<Order, Found, Progress> {
+  readonly start: SearchFactory<Order, Found, Progress>;
   readonly orders: readonly Order[];
-  /** A program that calls `serve`. */
+  /** A program that calls `serveThread`. */
   readonly workerFile?: string | URL;
 }
 
 /** How long to search, and who follows. */
-export interface RunOptions<Found, News> {
-  readonly budget: Budget;
+export interface RunnerOptions<Found, Progress> {
+  readonly budget: SearchBudget;
   readonly until: "first-finding" | "budget";
   stopped?(): boolean;
   onFound?(found: Found): unknown;
   onUnconfirmed?(run: UnconfirmedRun): unknown;
   /** Called a few times in a second. `usedMs` has the unit of the budget. */
-  onNews?(news: readonly News[], usedMs: number): void;
+  onProgress?(progress: readonly Progress[], usedMs: number): void;
   /** Once this thread has finished, a worker that says nothing for so long counts as stuck. */
   readonly silenceMs?: number;
 }
 
 /** How a search has ended. What was found before a failure still counts, so a failure is no exception. */
-export interface Outcome<Found, News> {
+export interface RunnerOutcome<Found, Progress> {
   /** This thread's come first. A worker that has not begun has none. */
-  readonly news: readonly [News, ...News[]];
+  readonly progress: readonly [Progress, ...Progress[]];
   readonly first: Found | null;
   readonly isStuck: boolean;
   /** What searches and listeners have thrown. The first one has ended all threads. */
   readonly failures: readonly unknown[];
 }
 
-type Assignment<Order> = Readonly<{ order: Order; budget: Budget; beganMs: number }>;
+type Assignment<Order> = Readonly<{ order: Order; budget: SearchBudget; beganMs: number }>;
 
-const NEWS_EVERY_MS = 250;
+const PROGRESS_EVERY_MS = 250;
 const POLL_MS = 20;
 /** On a busy machine, one stall takes minutes. */
 const SILENCE_MS = 240_000;
 
 /** Searches in all threads, and prints nothing. @throws whatever `start` throws in this thread */
-export async function run<Order, Found, News>(
-  { start, orders, workerFile = "" }: Subject<Order, Found, News>,
-  options: RunOptions<Found, News>,
-): Promise<Outcome<Found, News>> {
+export async function runThreads<Order, Found, Progress>(
+  { start, orders, workerFile = "" }: ThreadedSearch<Order, Found, Progress>,
+  options: RunnerOptions<Found, Progress>,
+): Promise<RunnerOutcome<Found, Progress>> {
   const { budget, until, silenceMs = SILENCE_MS } = options;
-  const loop = new Loop<Found>(budget);
+  const loop = new SearchLoop<Found>(budget);
   const search = await start(orders[0] as Order, loop);
-  const latest = new Map([[0, search.news()]]);
+  const latest = new Map([[0, search.progress()]]);
   const working = new Set(orders.keys());
-  const unread: Slice<Found, News>[] = [];
+  const unread: SearchSlice<Found, Progress>[] = [];
   const failures: unknown[] = [];
   let first = null as Found | null;
   let heardMs = wakingMs();
   let toldMs = heardMs;
   const mayGoOn = () => failures.length === 0 && options.stopped?.() !== true && (until === "budget" || first === null);
 
-  function receive(thread: number, slice: Slice<Found, News>): void {
-    latest.set(thread, slice.news);
+  function receive(thread: number, slice: SearchSlice<Found, Progress>): void {
+    latest.set(thread, slice.progress);
     first ??= slice.found[0] ?? null;
     unread.push(slice);
     heardMs = wakingMs();
@@ -71,14 +71,14 @@ export async function run<Order, Found, News>(
       for (const each of found) await options.onFound?.(each);
       for (const each of unconfirmed) await options.onUnconfirmed?.(each);
     }
-    if (wakingMs() - toldMs < NEWS_EVERY_MS) return;
+    if (wakingMs() - toldMs < PROGRESS_EVERY_MS) return;
     toldMs = wakingMs();
-    options.onNews?.([...latest.values()], loop.now());
+    options.onProgress?.([...latest.values()], loop.now());
   }
 
   const workers = orders.slice(1).map((order, index) =>
     new Worker(workerFile, { workerData: { order, budget, beganMs: wakingMs() } satisfies Assignment<Order> })
-      .on("message", (slice: Slice<Found, News>) => receive(index + 1, slice))
+      .on("message", (slice: SearchSlice<Found, Progress>) => receive(index + 1, slice))
       .on("error", (error) => failures.push(error))
       .on(
         "exit",
@@ -104,13 +104,13 @@ export async function run<Order, Found, News>(
   working.clear();
   await Promise.all(workers.map((worker) => worker.terminate()));
   await tell();
-  return { news: [...latest.values()] as [News, ...News[]], first, isStuck, failures };
+  return { progress: [...latest.values()] as [Progress, ...Progress[]], first, isStuck, failures };
 }
 
 /** The whole program of a worker. */
-export async function serve<Order>(start: Start<Order, unknown, unknown>): Promise<void> {
+export async function serveThread<Order>(start: SearchFactory<Order, unknown, unknown>): Promise<void> {
   const { order, budget, beganMs } = workerData as Assignment<Order>;
-  const loop = new Loop(budget);
+  const loop = new SearchLoop(budget);
   const search = await start(order, loop);
   for (const slice of loop.slices(search, budget.unit === "clock" ? wakingMs() - beganMs : 0)) {
     parentPort?.postMessage(slice);

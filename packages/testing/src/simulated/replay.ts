@@ -3,19 +3,19 @@ import type { SimulationReport, Transcript } from "@bft/sim";
 import { replayOf } from "@bft/sim";
 
 /** The line of its file from which a script no longer applies. */
-export type Stale = Readonly<{ line: number; reason: string }>;
+export type StaleScript = Readonly<{ line: number; reason: string }>;
 
 /** The replay of a transcript. `adapted` says how the run differs from the file. */
-export interface Replayed {
+export interface TranscriptReplay {
   readonly report: SimulationReport;
-  readonly stale: Stale | null;
+  readonly stale: StaleScript | null;
   readonly adapted: string | null;
   /** A warning about a field in the script that has no effect. */
   readonly ignored: string | null;
 }
 
 /** @param scriptLines the line in the file of each action, and of the end of faults */
-export function replayed(file: string, transcript: Transcript, scriptLines: readonly number[]): Replayed {
+export function replayed(file: string, transcript: Transcript, scriptLines: readonly number[]): TranscriptReplay {
   const { report, misfit, adapted, ignored } = asMisuse(() => replayOf(transcript), `${file}: `);
   return {
     report,
@@ -25,7 +25,7 @@ export function replayed(file: string, transcript: Transcript, scriptLines: read
   };
 }
 
-export function outcomeOf({ report, stale }: Replayed): "failed" | "passed" | "stale" {
+export function outcomeOf({ report, stale }: TranscriptReplay): "failed" | "passed" | "stale" {
   if (report.violation !== null) return "failed";
   return stale === null ? "passed" : "stale";
 }

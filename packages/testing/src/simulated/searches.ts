@@ -5,23 +5,26 @@ import { Campaign, type Finding, merged, type Route, type SearchOptions, type Su
 import type { Pins, Plan } from "@bft/sim";
 import { wholeRunsIn } from "../report/effort.js";
 import type { Report } from "../report/stored.js";
-import type { Search, Thread } from "../runner/loop.js";
+import type { SearchThread, SteppedSearch } from "../runner/loop.js";
 import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
-import type { Unused } from "../user-code/simulated-module.js";
-import { type Sighting, sightingOf } from "./finding.js";
+import type { UnusedCode } from "../user-code/simulated-module.js";
+import { identified, type SimulatedFinding } from "./finding.js";
 
-/** A kept finding whose script no longer applies. */
+/** A saved finding whose script no longer applies. */
 export type StaleFinding = Readonly<{ plan: Plan; route: Route | undefined }>;
 
 /** What one thread of `bft test` is told. */
 export type HuntOrder = Readonly<{ kind: "test"; pins: Pins; options: SearchOptions; stale: readonly StaleFinding[] }>;
 
 /** What one thread has done so far. */
-export type HuntNews = Readonly<{ survey: Survey; unused: Unused | null; skipped: number }>;
+export type HuntNews = Readonly<{ survey: Survey; unused: UnusedCode | null; skipped: number }>;
 
-export async function startHunt({ pins, options, stale }: HuntOrder, thread: Thread<Sighting>): Promise<Search<HuntNews>> {
+export async function startHunt(
+  { pins, options, stale }: HuntOrder,
+  thread: SearchThread<SimulatedFinding>,
+): Promise<SteppedSearch<HuntNews>> {
   await loadUserCode(pins);
-  return huntOf(pins, options, stale, { ...thread, onFound: (finding) => thread.onFound(sightingOf(finding)) });
+  return huntOf(pins, options, stale, { ...thread, onFound: (finding) => thread.onFound(identified(finding)) });
 }
 
 /** The search of `bft test`, which goes on after each finding. */
@@ -29,8 +32,8 @@ export function huntOf(
   pins: Pins,
   options: SearchOptions,
   stale: readonly StaleFinding[],
-  thread: Thread<Finding>,
-): Search<HuntNews> {
+  thread: SearchThread<Finding>,
+): SteppedSearch<HuntNews> {
   const all = { ...options, leads: stale.flatMap(({ route }) => route ?? []), onUnconfirmed: thread.onUnconfirmed };
   const plans = stale.map(({ plan }) => plan);
   const campaign = asMisuse(() => new Campaign(pins, all, plans, thread.now), "the search: ");
@@ -41,20 +44,20 @@ export function huntOf(
   }
   return {
     step: () => asMisuse(() => campaign.step(onFinding), "the search: "),
-    news: () => ({ survey: campaign.survey, unused: unusedIn(pins.protocol), skipped: campaign.repeats.skipped }),
+    progress: () => ({ survey: campaign.survey, unused: unusedIn(pins.protocol), skipped: campaign.repeats.skipped }),
     stalling: () => (hasFoundStall ? [] : campaign.stalling),
   };
 }
 
 export const USUAL_BOUND = { views: 2, timeouts: 2 };
 
-export function triedIn(news: readonly HuntNews[]): Report["tried"] {
-  const survey = merged(news.map((each) => each.survey));
+export function triedIn(progress: readonly HuntNews[]): Report["tried"] {
+  const survey = merged(progress.map((each) => each.survey));
   const { viewByView, complete } = survey;
   return {
     views: viewByView?.views ?? 0,
     runs: wholeRunsIn(survey),
-    unexamined: sum(news, ({ skipped }) => skipped),
+    unexamined: sum(progress, ({ skipped }) => skipped),
     unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
   };
 }

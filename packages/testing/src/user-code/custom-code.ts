@@ -13,7 +13,7 @@ import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/
 import { bundled } from "../base/bundled.js";
 import { inspectedService } from "./differences.js";
 import { commandFor, directCommand } from "./program-command.js";
-import { SimulatedModule, type Unused } from "./simulated-module.js";
+import { SimulatedModule, type UnusedCode } from "./simulated-module.js";
 import { noteOnce, openReports, warn } from "./warnings.js";
 
 const modules = new Map<string, SimulatedModule>();
@@ -40,7 +40,7 @@ export function allowCustomModules(): void {
 }
 
 /** Null unless `name` is a user's module that this thread has loaded. */
-export function unusedIn(name: string | undefined): Unused | null {
+export function unusedIn(name: string | undefined): UnusedCode | null {
   return modules.get(name ?? "")?.unused ?? null;
 }
 
@@ -49,7 +49,7 @@ export function latestCrashIn(name: string): Crash | null {
   return modules.get(name)?.latestCrash ?? null;
 }
 
-/** Lets a story quote the lines of a protocol. Undefined unless `name` is a user's module with certificates. */
+/** Lets a counterexample quote the lines of a protocol. Undefined unless `name` is a user's module with certificates. */
 export function tracerFor(name: string): Tracer | undefined {
   const module = isCustomModule(name) && protocolNamed(name).plain !== undefined ? modules.get(name) : undefined;
   return module && ((run) => module.whileSliced((slicer) => run(() => slicer.calls.splice(0))));

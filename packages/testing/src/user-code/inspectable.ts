@@ -3,13 +3,13 @@ import type { Classic, ClassicReplica, Inspectable } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import { type BuiltIns, Roots } from "@bft/modules";
 import { UnsavedChanges } from "./unsaved.js";
-import type { Watch } from "./watch.js";
+import type { CallWatch } from "./watch.js";
 
 /** What lies outside the copies of a module: the first use that its code shows, and the built-in objects. */
-export type Outside = Readonly<{ use: string | null; builtIns: BuiltIns }>;
+export type OutsideState = Readonly<{ use: string | null; builtIns: BuiltIns }>;
 
-/** Lets the search look into the variables of a classic whose code comes from `exposed`. */
-export function inspectable(classic: Classic, watch: Watch, { use, builtIns }: Outside): Inspectable {
+/** Lets the search look into the variables of a single-shot protocol whose code comes from `exposed`. */
+export function inspectable(classic: Classic, watch: CallWatch, { use, builtIns }: OutsideState): Inspectable {
   const startInspected: Inspectable["startInspected"] = (replica: ClassicReplica) => {
     const roots = new Roots(builtIns, replica);
     watch.roots = roots;
@@ -22,7 +22,7 @@ export function inspectable(classic: Classic, watch: Watch, { use, builtIns }: O
     }
   };
   const added: Record<string, unknown> = { startInspected, outsideUse: use, changedBuiltIn: () => builtIns.changed() };
-  // They are not enumerable, because a classic must have no unknown fields.
+  // They are not enumerable, because a single-shot protocol must have no unknown fields.
   return Object.create(
     classic,
     mapFields(added, (value) => ({ value })),
@@ -33,7 +33,7 @@ export function inspectable(classic: Classic, watch: Watch, { use, builtIns }: O
 export function startWithRoots(
   protocol: CustomProtocol,
   replica: Parameters<CustomProtocol["start"]>[0],
-  watch: Watch,
+  watch: CallWatch,
   roots: Roots,
 ): Readonly<{ rules: ReturnType<CustomProtocol["start"]>; unsaved: UnsavedChanges }> {
   const { remember, rememberEach } = roots.leaveOut(replica);

@@ -18,14 +18,14 @@ import type { HasVariables, Interruptible } from "@bft/search";
 import type { Crash } from "@bft/sim";
 import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
-import { inspectable, type Outside, startWithRoots } from "./inspectable.js";
+import { inspectable, type OutsideState, startWithRoots } from "./inspectable.js";
 import { parser } from "./parser.js";
 import { Slicer } from "./slicer.js";
 import { abandon, type OnWarning, warn } from "./warnings.js";
-import { Watch } from "./watch.js";
+import { CallWatch } from "./watch.js";
 
 /** The kinds of messages that no replica has sent, and the statements that have not run. */
-export interface Unused {
+export interface UnusedCode {
   readonly messages: readonly string[];
   readonly stretches: readonly (Instrumented["stretches"][number] & { readonly index: number })[];
   /**
@@ -36,7 +36,7 @@ export interface Unused {
 }
 
 /** The module in a form whose variables can be read. */
-type ExposedModule = Outside & Readonly<{ code: string; module: UserModule }>;
+type ExposedModule = OutsideState & Readonly<{ code: string; module: UserModule }>;
 
 /** A user's protocol or lie in the simulator. Each replica gets a new copy at each start. */
 export class SimulatedModule {
@@ -48,12 +48,12 @@ export class SimulatedModule {
   /** The code that runs, with its counters and probes. */
   readonly #watched: string;
   #functions: readonly NamedFunction[] | null = null;
-  readonly #watch: Watch;
+  readonly #watch: CallWatch;
   readonly #stretches: Instrumented["stretches"];
   /** The kinds of messages that replicas have sent. */
   readonly #told = new Set<unknown>();
   #hasExecuted = false;
-  /** A classic always runs in this form, and another protocol only in the complete search. */
+  /** A single-shot protocol always runs in this form, and another protocol only in the exhaustive search. */
   readonly #exposed: () => ExposedModule;
   #instead: CustomProtocol["start"] | null = null;
 
@@ -79,7 +79,7 @@ export class SimulatedModule {
       if (!warned.has(`${place} ${what}`)) report(`${place ?? here()}: ${what}`);
       warned.add(`${place} ${what}`);
     });
-    this.#watch = Object.assign(new Watch(placesOf, stretches.length), { probes });
+    this.#watch = Object.assign(new CallWatch(placesOf, stretches.length), { probes });
     this.#watched = built;
     const harness = { watch: this.#watch, globals: globals?.create.bind(globals) ?? null };
     this.#module = new UserModule(name, built, harness);
@@ -169,7 +169,7 @@ export class SimulatedModule {
   }
 
   /** What the replicas in this thread have not used so far. */
-  get unused(): Unused {
+  get unused(): UnusedCode {
     const { messages, phases = [], certificates, decides } = this.declared as CustomProtocol;
     const kinds = certificates === undefined ? [] : messages === undefined ? phases : Object.keys(messages);
     return {
@@ -193,7 +193,7 @@ export class SimulatedModule {
     const { name } = this.#module;
     const { built, statements } = parser().probed(this.#built);
     const slicer = new Slicer(statements);
-    const watch = Object.assign(new Watch(() => [name]), { slicer });
+    const watch = Object.assign(new CallWatch(() => [name]), { slicer });
     const globals = this.#globals;
     const module = new UserModule(name, parser().instrumented(built).built, {
       watch,

@@ -20,7 +20,7 @@ type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields" | "tes
 const CODE_MAX = 200;
 const LINES_MAX = 6;
 
-/** Notes what each statement of a protocol uses while it runs. A story finds the lines behind a step in these notes. */
+/** Notes what each statement of a protocol uses while it runs. A counterexample finds the lines behind a step in these notes. */
 export class Slicer {
   readonly calls: RuleCall[] = [];
   readonly #statements: readonly Statement[];
@@ -219,7 +219,7 @@ export class Slicer {
   }
 }
 
-/** The line at `index`, with the lines into which its expression goes on. The story has already told what is sent. */
+/** The line at `index`, with the lines into which its expression goes on. The counterexample has already told what is sent. */
 export function codeAt(lines: readonly string[], index: number): string {
   const rest = lines.slice(index, index + LINES_MAX).map((line) => line.trim());
   const isLast = (line: string, i: number) => {

@@ -16,12 +16,12 @@ const GAP_MS_MAX = 500;
 const CALLS_PER_BEAT = 4_096;
 
 /** Ends the command if one call into a user's module takes too much time or memory, and names the line. */
-export class Watch {
+export class CallWatch {
   /** The steps until the next `check`. For speed, the instrumented code counts them down itself. */
   fuel = STEPS_PER_CHECK;
   /** The instrumented code sets an entry for each stretch of statements that has run. */
   readonly ran: Uint8Array;
-  /** While this is set, a classic adds its variables. */
+  /** While this is set, a single-shot protocol adds its variables. */
   roots: Roots | null = null;
   readonly #placesOf: (error: Error) => readonly string[];
   #calls = 0;

@@ -1,14 +1,14 @@
 import { expect } from "chai";
 import { UNFINISHED_STALL } from "../../src/runner/loop.js";
-import { type RunOptions, run } from "../../src/runner/threads.js";
+import { type RunnerOptions, runThreads } from "../../src/runner/threads.js";
 import { startToy, type ToyOrder } from "./toy.js";
 
 const ENDLESS = { unit: "clock", ms: Number.POSITIVE_INFINITY } as const;
 
-async function search(orders: readonly ToyOrder[], options: Partial<RunOptions<number, number>> = {}) {
+async function search(orders: readonly ToyOrder[], options: Partial<RunnerOptions<number, number>> = {}) {
   const found: number[] = [];
   const unconfirmed: string[] = [];
-  const outcome = await run(
+  const outcome = await runThreads(
     { start: startToy, orders, workerFile: new URL("toy.js", import.meta.url) },
     {
       budget: { unit: "work", ms: 60_000 },
@@ -26,7 +26,7 @@ describe("the runner", () => {
     describe(place, () => {
       const toy = async (order: ToyOrder, options?: Parameters<typeof search>[1]) => {
         const outcome = await search([...before, order], options);
-        return { ...outcome, steps: outcome.news.at(-1) };
+        return { ...outcome, steps: outcome.progress.at(-1) };
       };
 
       it("goes on after a finding until the budget of work is used up, and not a step longer", async () => {
@@ -59,7 +59,7 @@ describe("the runner", () => {
     });
 
   it("waits for a worker that is still busy at the end of the budget", async () => {
-    expect(await search([{}, {}], { budget: { unit: "clock", ms: 0 } })).to.deep.include({ news: [1, 1], isStuck: false });
+    expect(await search([{}, {}], { budget: { unit: "clock", ms: 0 } })).to.deep.include({ progress: [1, 1], isStuck: false });
   });
 
   it("reports a worker that blocks, or that ends without a word", async () => {
@@ -69,6 +69,6 @@ describe("the runner", () => {
   });
 
   it("takes no step if it is stopped from the start", async () => {
-    expect((await search([{}], { stopped: () => true })).news).to.deep.equal([0]);
+    expect((await search([{}], { stopped: () => true })).progress).to.deep.equal([0]);
   });
 });

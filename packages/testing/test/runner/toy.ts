@@ -1,13 +1,13 @@
 import { isMainThread } from "node:worker_threads";
 import type { Plan } from "@bft/sim";
 import { countWork } from "@bft/sim/work";
-import type { Search, Thread } from "../../src/runner/loop.js";
-import { serve } from "../../src/runner/threads.js";
+import type { SearchThread, SteppedSearch } from "../../src/runner/loop.js";
+import { serveThread } from "../../src/runner/threads.js";
 
 /** Each step of this search is one second of work. The fields say at which step something happens. */
 export type ToyOrder = Partial<Record<"findsAt" | "stallsUntil" | "throwsAt" | "blocksAt" | "exitsAt" | "endsAt", number>>;
 
-export function startToy(order: ToyOrder, thread: Thread<number>): Search<number> {
+export function startToy(order: ToyOrder, thread: SearchThread<number>): SteppedSearch<number> {
   const paused = { seed: 1 } as Plan;
   let steps = 0;
   return {
@@ -19,11 +19,11 @@ export function startToy(order: ToyOrder, thread: Thread<number>): Search<number
       if (steps === order.blocksAt) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
       if (steps === order.exitsAt) process.exit();
     },
-    news: () => steps,
+    progress: () => steps,
     isOver: () => steps === order.endsAt,
     // A run that begins to stall during the overtime must not prolong it.
     stalling: () => (steps < (order.stallsUntil ?? 0) ? [paused] : [{ ...paused }]),
   };
 }
 
-if (!isMainThread) await serve(startToy);
+if (!isMainThread) await serveThread(startToy);

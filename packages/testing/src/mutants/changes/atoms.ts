@@ -1,18 +1,18 @@
 import type { Node } from "@babel/types";
-import { type Roles, remembering } from "./roles.js";
-import type { Sizes } from "./sizes.js";
+import { type CodeRoles, remembering } from "./roles.js";
+import type { ClusterSizes } from "./sizes.js";
 import { spellingOf } from "./spelling.js";
 import { bare, descendantsOf, isCall, isComparison, isNull, nameIn, rangeOf } from "./syntax.js";
-import { reachedFrom, type Values } from "./values.js";
+import { reachedFrom, type ValueFlow } from "./values.js";
 import { isWritten } from "./variables.js";
 
 /** What a single condition means, if it has a given value. */
 export class Atoms {
-  readonly #roles: Roles;
-  readonly #values: Values;
-  readonly #sizes: Sizes;
+  readonly #roles: CodeRoles;
+  readonly #values: ValueFlow;
+  readonly #sizes: ClusterSizes;
 
-  constructor(roles: Roles, sizes: Sizes) {
+  constructor(roles: CodeRoles, sizes: ClusterSizes) {
     this.#roles = roles;
     this.#values = roles.values;
     this.#sizes = sizes;

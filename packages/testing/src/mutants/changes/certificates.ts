@@ -1,10 +1,10 @@
 import type { Node } from "@babel/types";
 import { distinct } from "@bft/core";
-import { bare, type Change, fieldOf, type Gap, isFunction, lineOf, nameIn } from "./syntax.js";
-import type { Values } from "./values.js";
+import { bare, fieldOf, isFunction, lineOf, nameIn, type UnchangedCode, type Weakening } from "./syntax.js";
+import type { ValueFlow } from "./values.js";
 
 /** Lets each certificate do with one vote less. */
-export function certificatesIn(values: Values, hasStakes: boolean): readonly (Change | Gap)[] {
+export function certificatesIn(values: ValueFlow, hasStakes: boolean): readonly (Weakening | UnchangedCode)[] {
   const { syntax } = values;
   const objects = syntax.nodes.filter((node) => node.type === "ObjectExpression");
   const tables = objects
@@ -24,7 +24,7 @@ export function certificatesIn(values: Values, hasStakes: boolean): readonly (Ch
   ];
 }
 
-function smaller(node: Node, values: Values, hasStakes: boolean): readonly Change[] {
+function smaller(node: Node, values: ValueFlow, hasStakes: boolean): readonly Weakening[] {
   const { syntax } = values;
   const sizes = values.fieldsOf(node, "votes").flatMap((each) => values.trailOf(each).filter(isFunction));
   const votes = sizes.flatMap((each) => syntax.resultsOf(each));

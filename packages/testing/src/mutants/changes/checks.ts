@@ -1,16 +1,14 @@
 import type { Node } from "@babel/types";
 import { distinct, getOrCreate, groupBy, truthy } from "@bft/core";
 import { Atoms } from "./atoms.js";
-import { type Atom, type Branch, type Condition, conditionOf, stepsOf } from "./course.js";
+import { type Atom, conditionOf, type FlowBranch, type FlowCondition, stepsOf } from "./control-flow.js";
 import { hasOnly, valuesForNewBatch, weakerValuesOf } from "./direction.js";
-import { isFormula, Reader } from "./reader.js";
-import type { Roles } from "./roles.js";
-import type { Sizes } from "./sizes.js";
+import { FlowReader, isFormula } from "./reader.js";
+import type { CodeRoles } from "./roles.js";
+import type { ClusterSizes } from "./sizes.js";
 import {
   bare,
-  type Change,
   descendantsOf,
-  type Gap,
   isCall,
   isComparison,
   isFunction,
@@ -19,10 +17,12 @@ import {
   lineOf,
   nameIn,
   rangeOf,
+  type UnchangedCode,
+  type Weakening,
 } from "./syntax.js";
-import type { Values } from "./values.js";
+import type { ValueFlow } from "./values.js";
 
-/** An expression that a copy replaces by true or false. */
+/** An expression that a mutant replaces by true or false. */
 type Removal = { readonly node: Node; readonly value: boolean; alsoAt: readonly Node[] };
 
 /** The removal that settles a condition, if there is one, and those that only take a part out of it. */
@@ -31,14 +31,14 @@ type Removals = Readonly<{ whole: Removal | null; parts: readonly Removal[] }>;
 const allOf = ({ whole, parts }: Removals) => truthy([whole, ...parts]);
 
 /** Takes each condition out of its check: `a && b` becomes `true && b`, and `if (a) return` becomes `if (false)`. */
-export function checksIn(roles: Roles, sizes: Sizes): readonly (Change | Gap)[] {
+export function checksIn(roles: CodeRoles, sizes: ClusterSizes): readonly (Weakening | UnchangedCode)[] {
   const { values } = roles;
   const { syntax } = values;
   const atoms = new Atoms(roles, sizes);
-  const reader = new Reader(roles);
+  const reader = new FlowReader(roles);
   const checks = [...groupBy(removalsIn(roles, atoms, reader), ({ node }) => node)].flatMap(([node, removals]) => {
     const wanted = [true, false].filter((value) => removals.some((each) => each.value === value));
-    return wanted.map((value, index): Change => {
+    return wanted.map((value, index): Weakening => {
       const alsoAt = removals.filter((each) => each.value === value).flatMap((each) => each.alsoAt);
       const change = `${syntax.textOf(node)} → ${value}`;
       return { kind: "check", node, replacement: String(value), change, alsoAt, variant: index === 0 ? "" : "false" };
@@ -56,7 +56,7 @@ export function checksIn(roles: Roles, sizes: Sizes): readonly (Change | Gap)[] 
   return [...checks, ...implicit, ...gaps];
 }
 
-function removalsIn(roles: Roles, atoms: Atoms, reader: Reader): readonly Removal[] {
+function removalsIn(roles: CodeRoles, atoms: Atoms, reader: FlowReader): readonly Removal[] {
   const { values } = roles;
   const remover = new Remover(atoms);
   const isHandedOn = (node: Node) =>
@@ -66,12 +66,12 @@ function removalsIn(roles: Roles, atoms: Atoms, reader: Reader): readonly Remova
   const starts = values.syntax.nodes.filter(
     (node) => node.type === "Program" || isFunction(node) || isFormula(node) || isHandedOn(node),
   );
-  const courses = new Map(starts.filter((node) => !isAside(node, roles)).map((node) => [node, reader.courseOf(node)]));
-  return [...courses].flatMap(([node, course]) => {
+  const flows = new Map(starts.filter((node) => !isAside(node, roles)).map((node) => [node, reader.courseOf(node)]));
+  return [...flows].flatMap(([node, flow]) => {
     const takers = isFunction(node) ? values.takersOf(node).filter((call) => !values.calls(call, "every", "some")) : [];
     const isCalledFromOutside = takers.length > 0 || (isFunction(node) && roles.isAccepts(node));
     if (reader.embedded.has(node) && !isCalledFromOutside) return [];
-    const condition = conditionOf(course);
+    const condition = conditionOf(flow);
     const isFinding = takers.length > 0 && takers.every((call) => nameIn(call).startsWith("find"));
     if (isFinding && hasOnly(condition, true, (each) => atoms.isLookup(each))) return remover.of(condition, true).parts;
     // The operands of `(a < b) === isLate` are taken out together.
@@ -83,7 +83,7 @@ function removalsIn(roles: Roles, atoms: Atoms, reader: Reader): readonly Remova
 }
 
 /** The conditions of loops check nothing, and neither do those that choose a text, a pace or an order. */
-function isAside(node: Node, roles: Roles): boolean {
+function isAside(node: Node, roles: CodeRoles): boolean {
   return roles.values.syntax.ancestorsOf(node).some((outer) => {
     if (isCall(outer))
       return !isWithin(node, outer.callee) && (roles.isLog(outer) || roles.values.calls(outer, "waited", "sort", "toSorted"));
@@ -94,7 +94,7 @@ function isAside(node: Node, roles: Roles): boolean {
 }
 
 /** Most `??` only give a default. But `locked ?? replica.take()` checks that a leader is free to propose. */
-function ignoredBatch(node: Node, values: Values): readonly Change[] {
+function ignoredBatch(node: Node, values: ValueFlow): readonly Weakening[] {
   if (node.type !== "LogicalExpression" || node.operator === "&&") return [];
   if (!values.trailOf(node.right).some((each) => values.calls(each, "take"))) return [];
   const left = bare(node.left);
@@ -103,7 +103,7 @@ function ignoredBatch(node: Node, values: Values): readonly Change[] {
 }
 
 /** `my.vote ??= digest` checks that there is no vote yet. `lists[view] ??= []` only gives a default. */
-function overwritten(node: Node, roles: Roles): readonly Change[] {
+function overwritten(node: Node, roles: CodeRoles): readonly Weakening[] {
   if (node.type !== "AssignmentExpression" || !["??=", "||="].includes(node.operator)) return [];
   const right = bare(node.right);
   const isDefault =
@@ -117,7 +117,7 @@ function overwritten(node: Node, roles: Roles): readonly Change[] {
 }
 
 /** `sort` and `Math.max` can choose the highest lock without any condition. `Math.max(1, view)` is only a bound. */
-function ranking(node: Node, roles: Roles): readonly Gap[] {
+function ranking(node: Node, roles: CodeRoles): readonly UnchangedCode[] {
   if (!isCall(node) || isAside(node, roles)) return [];
   const callee = isMember(node.callee) && nameIn(node) === "apply" ? node.callee.object : node.callee;
   const name = ["sort", "toSorted", "max", "min"].find((each) => roles.values.isForeign(callee, each));
@@ -131,14 +131,14 @@ function ranking(node: Node, roles: Roles): readonly Gap[] {
 /** Finds the different ways to bring a condition closer to a value, with one single condition in each. */
 class Remover {
   readonly #atoms: Atoms;
-  readonly #towardsTrue = new Map<Condition, Removals>();
-  readonly #towardsFalse = new Map<Condition, Removals>();
+  readonly #towardsTrue = new Map<FlowCondition, Removals>();
+  readonly #towardsFalse = new Map<FlowCondition, Removals>();
 
   constructor(atoms: Atoms) {
     this.#atoms = atoms;
   }
 
-  of(condition: Condition, value: boolean): Removals {
+  of(condition: FlowCondition, value: boolean): Removals {
     return getOrCreate(value ? this.#towardsTrue : this.#towardsFalse, condition, () => {
       switch (condition.kind) {
         case "atom":
@@ -151,15 +151,15 @@ class Remover {
           const each = condition.parts.map((part) => this.of(part, value));
           return value ? apart(each) : merged(each);
         }
-        case "course": {
-          const branches = stepsOf(condition.course).filter((step) => step.kind === "branch");
+        case "flow": {
+          const branches = stepsOf(condition.flow).filter((step) => step.kind === "branch");
           return apart(branches.flatMap((step) => this.#ofBranch(step, value)));
         }
       }
     });
   }
 
-  #ofBranch(step: Branch, result: boolean): readonly Removals[] {
+  #ofBranch(step: FlowBranch, result: boolean): readonly Removals[] {
     const towards = (value: boolean) => this.of(step.condition, value);
     const removals = weakerValuesOf(step, result, this.#atoms).map(towards);
     return removals.flatMap(allOf).length > 0 ? removals : valuesForNewBatch(step, this.#atoms).map(towards);
@@ -185,17 +185,17 @@ function apart(each: readonly Removals[]): Removals {
   return { whole: null, parts: distinct(each.flatMap(allOf)) };
 }
 
-/** Each part of `a || b` makes the whole true, so they share one copy. */
+/** Each part of `a || b` makes the whole true, so they share one mutant. */
 function merged(each: readonly Removals[]): Removals {
   const [first, ...others] = truthy(each.map(({ whole }) => whole));
   const whole = first === undefined ? null : { ...first, alsoAt: [...first.alsoAt, ...others.flatMap(placesOf)] };
   return { whole, parts: distinct(each.flatMap(({ parts }) => parts)) };
 }
 
-/** A copy replaces the largest expression that its change settles. */
+/** A mutant replaces the largest expression that its change settles. */
 function movedTo(node: Node, value: boolean, { whole, parts }: Removals): Removals {
   const operands: readonly Node[] = node.type === "LogicalExpression" ? [node.left, node.right] : [];
-  // Release 0.8.0 gave the operands of such a chain the opposite value, so their ids must not skip these copies.
+  // Release 0.8.0 gave the operands of such a chain the opposite value, so their ids must not skip these mutants.
   const isKept = (place: Node) => !operands.includes(place);
   if (whole !== null) return { whole: { node, value, alsoAt: placesOf(whole).filter(isKept) }, parts };
   const isConjunction = node.type === "LogicalExpression" && value === (node.operator === "&&");

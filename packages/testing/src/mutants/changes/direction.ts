@@ -1,17 +1,27 @@
 import type { Node } from "@babel/types";
 import { getOrCreate } from "@bft/core";
 import type { Atoms } from "./atoms.js";
-import { type Branch, type Condition, type Course, EMPTY, ERROR, hasActs, NO, stepsOf, YES } from "./course.js";
+import {
+  type ControlFlow,
+  EMPTY,
+  ERROR,
+  type FlowBranch,
+  type FlowCondition,
+  hasActs,
+  NO,
+  stepsOf,
+  YES,
+} from "./control-flow.js";
 import { bare, childrenOf, isCall, isNull, isText, nameIn } from "./syntax.js";
 
 /** A side of a branch, and the value of the condition that leads there. */
-type Side = Readonly<{ value: boolean; own: Course; other: Course }>;
+type Side = Readonly<{ value: boolean; own: ControlFlow; other: ControlFlow }>;
 
 /**
  * The value of the condition with which a branch lets more pass. Both values if the code doesn't show which it is.
  * @param result the result of the whole function that lets more pass: true for `mayVote`, false for `hasVoted`
  */
-export function weakerValuesOf({ condition, yes, no }: Branch, result: boolean, atoms: Atoms): readonly boolean[] {
+export function weakerValuesOf({ condition, yes, no }: FlowBranch, result: boolean, atoms: Atoms): readonly boolean[] {
   const sides: readonly Side[] = [
     { value: true, own: yes, other: no },
     { value: false, own: no, other: yes },
@@ -35,8 +45,8 @@ export function weakerValuesOf({ condition, yes, no }: Branch, result: boolean, 
 }
 
 /** The value with which a leader proposes a new batch instead of an earlier one, as in `locked ? locked : take()`. */
-export function valuesForNewBatch({ yes, no }: Branch, atoms: Atoms): readonly boolean[] {
-  function prefersEarlier(own: Course, other: Course): boolean {
+export function valuesForNewBatch({ yes, no }: FlowBranch, atoms: Atoms): readonly boolean[] {
+  function prefersEarlier(own: ControlFlow, other: ControlFlow): boolean {
     if (own.kind !== "act" || atoms.usesNewBatch(own.node)) return false;
     if (own.next === other) return own.node.type === "AssignmentExpression" && atoms.canHoldNewBatch(own.node.left);
     const [first] = stepsOf(other).filter((step) => step.kind === "act");
@@ -50,7 +60,7 @@ export function valuesForNewBatch({ yes, no }: Branch, atoms: Atoms): readonly b
 }
 
 /** Doing more can mean refusing more: `isValid = false`, `return "too late"`, or `errors.push("too late")`. */
-function mightObject(own: Course, other: Course): boolean {
+function mightObject(own: ControlFlow, other: ControlFlow): boolean {
   if (own.kind !== "act" || stepsOf(other).includes(own) || hasMoreActs(own.next, other)) return false;
   const { node } = own;
   if (isCall(node)) return nameIn(node) === "push" && node.arguments.some(isText);
@@ -58,13 +68,13 @@ function mightObject(own: Course, other: Course): boolean {
   return node.left.type === "Identifier" && (node.right.type.endsWith("Literal") || isNull(node.right));
 }
 
-function hasMoreActs(own: Course, other: Course): boolean {
+function hasMoreActs(own: ControlFlow, other: ControlFlow): boolean {
   const shared = new Set(stepsOf(other));
   return stepsOf(own).some((step) => step.kind === "act" && !shared.has(step));
 }
 
 /** Whether one side can do all that the other can, and something else. */
-function doesMore(own: Course, other: Course): boolean {
+function doesMore(own: ControlFlow, other: ControlFlow): boolean {
   const hasAllEnds = [YES, NO].every((end) => stepsOf(own).includes(end) || !stepsOf(other).includes(end));
   return hasAllEnds && hasMoreActs(own, other) && !hasMoreActs(other, own);
 }
@@ -78,9 +88,9 @@ function isNilFor(nil: Node, full: Node): boolean {
 }
 
 /** Whether the condition can have this value only with enough votes, or after a timer. */
-function needsTrigger(whole: Condition, wanted: boolean, atoms: Atoms): boolean {
-  const [ifTrue, ifFalse] = [new Map<Condition, boolean>(), new Map<Condition, boolean>()];
-  const needs = (condition: Condition, value: boolean): boolean =>
+function needsTrigger(whole: FlowCondition, wanted: boolean, atoms: Atoms): boolean {
+  const [ifTrue, ifFalse] = [new Map<FlowCondition, boolean>(), new Map<FlowCondition, boolean>()];
+  const needs = (condition: FlowCondition, value: boolean): boolean =>
     getOrCreate(value ? ifTrue : ifFalse, condition, () => {
       switch (condition.kind) {
         case "atom":
@@ -91,7 +101,7 @@ function needsTrigger(whole: Condition, wanted: boolean, atoms: Atoms): boolean 
           return needs(condition.inner, value);
         case "both":
           return value ? condition.parts.some((part) => needs(part, true)) : condition.parts.every((part) => needs(part, false));
-        case "course":
+        case "flow":
           return false;
       }
     });
@@ -99,7 +109,7 @@ function needsTrigger(whole: Condition, wanted: boolean, atoms: Atoms): boolean 
 }
 
 /** Whether each single condition fits, with the value that helps the whole to this one. */
-export function hasOnly(condition: Condition, value: boolean, fits: (node: Node, value: boolean) => boolean): boolean {
+export function hasOnly(condition: FlowCondition, value: boolean, fits: (node: Node, value: boolean) => boolean): boolean {
   switch (condition.kind) {
     case "atom":
       return fits(condition.node, value);
@@ -109,7 +119,7 @@ export function hasOnly(condition: Condition, value: boolean, fits: (node: Node,
       return hasOnly(condition.inner, value, fits);
     case "both":
       return condition.parts.every((part) => hasOnly(part, value, fits));
-    case "course":
+    case "flow":
       return false;
   }
 }

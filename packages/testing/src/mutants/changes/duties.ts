@@ -1,9 +1,9 @@
 import type { Node, ObjectExpression } from "@babel/types";
-import { bare, type Change, fieldOf, nameIn } from "./syntax.js";
-import type { Values } from "./values.js";
+import { bare, fieldOf, nameIn, type Weakening } from "./syntax.js";
+import type { ValueFlow } from "./values.js";
 
 /** Weakens what a file leaves to `bft`: each forward, each option of a message, and each way to decide. */
-export function dutiesIn(values: Values): readonly Change[] {
+export function dutiesIn(values: ValueFlow): readonly Weakening[] {
   const objects = values.syntax.nodes.filter((node) => node.type === "ObjectExpression");
   const lists = objects.flatMap((node) => fieldOf(node, "decides") ?? []).flatMap((list) => values.trailOf(list));
   const paths = lists.flatMap((list) => (list.type === "ArrayExpression" ? list.elements : [])).flatMap((path) => path ?? []);
@@ -14,15 +14,15 @@ export function dutiesIn(values: Values): readonly Change[] {
 }
 
 /** What a field is set to, if that is a literal. */
-function literalOf(object: Node, field: string, values: Values): unknown {
+function literalOf(object: Node, field: string, values: ValueFlow): unknown {
   const literal = values.fieldsOf(object, field).flatMap((each) => values.trailOf(each).map(bare));
   return literal.flatMap((each) => (each.type.endsWith("Literal") && "value" in each ? [each.value] : []))[0];
 }
 
-function optionsOf(node: ObjectExpression, values: Values): readonly Change[] {
+function optionsOf(node: ObjectExpression, values: ValueFlow): readonly Weakening[] {
   const { syntax } = values;
   const name = nameIn(syntax.ancestorsOf(syntax.typedOf(node)).find((each) => nameIn(each) !== "") ?? node);
-  const changed = (kind: Change["kind"], fields: string, change: string): Change => {
+  const changed = (kind: Weakening["kind"], fields: string, change: string): Weakening => {
     return { kind, node, replacement: `{ ...${syntax.textOf(node)}, ${fields} }`, change, variant: fields };
   };
   if (fieldOf(node, "of") && literalOf(node, "forward", values) === true)
@@ -37,7 +37,7 @@ function optionsOf(node: ObjectExpression, values: Values): readonly Change[] {
   ];
 }
 
-function weakerPaths(node: Node, values: Values): readonly Change[] {
+function weakerPaths(node: Node, values: ValueFlow): readonly Weakening[] {
   const { syntax } = values;
   if (node.type === "ArrayExpression" && node.elements.length > 1) {
     const names = node.elements.map((each) => (each === null ? "" : syntax.textOf(each)));

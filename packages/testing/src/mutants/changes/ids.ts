@@ -2,7 +2,7 @@ import type { Node } from "@babel/types";
 import { distinct } from "@bft/core";
 import { sha256 } from "@bft/lies";
 import { spellingOf } from "./spelling.js";
-import { bare, type Change, nameIn, type Syntax } from "./syntax.js";
+import { bare, nameIn, type Syntax, type Weakening } from "./syntax.js";
 
 export const ID_DIGITS = 4;
 /** How often the same code can stand in one function, for its former ids to be known. */
@@ -14,7 +14,7 @@ function* idsFor(kind: string, owners: readonly Node[], code: string): Generator
   for (let hash = sha256(text); ; hash = sha256(hash)) yield `${kind}-${hash.slice(0, ID_DIGITS)}`;
 }
 
-export function freeId({ kind, node, variant = "" }: Change, syntax: Syntax, taken: ReadonlySet<string>): string {
+export function freeId({ kind, node, variant = "" }: Weakening, syntax: Syntax, taken: ReadonlySet<string>): string {
   const owners = syntax.ancestorsOf(node).filter((each) => bare(each) === each);
   const ids = idsFor(kind, owners, spellingOf(node, syntax) + variant);
   let id = ids.next().value;

@@ -1,12 +1,12 @@
 import type { Node } from "@babel/types";
-import { bare, type Change, type Gap, isCall, lineOf, nameIn, rangeOf } from "./syntax.js";
-import type { Values } from "./values.js";
+import { bare, isCall, lineOf, nameIn, rangeOf, type UnchangedCode, type Weakening } from "./syntax.js";
+import type { ValueFlow } from "./values.js";
 
 /**
  * Gives each remembered field its first value again whenever the replica starts. The field stays in its object, so
  * invariants still see it, and `advance` still runs again when it changes.
  */
-export function memoryIn(values: Values): readonly (Change | Gap)[] {
+export function memoryIn(values: ValueFlow): readonly (Weakening | UnchangedCode)[] {
   const { syntax } = values;
   return syntax.nodes.filter(isCall).flatMap((call) => {
     const [initial] = call.arguments;
@@ -14,7 +14,7 @@ export function memoryIn(values: Values): readonly (Change | Gap)[] {
     const parts = fieldsIn(initial, values);
     const fields = new Map(parts.filter(isField).map((field) => [nameIn(field), field]));
     const forgetting = values.calls(call, "remember") ? forgettingOnce : forgettingEach;
-    const changes = [...fields].map(([name, node]): Change => {
+    const changes = [...fields].map(([name, node]): Weakening => {
       const wrapper = forgetting(syntax.textOf(call.callee), JSON.stringify(name));
       return {
         kind: "memory",
@@ -46,7 +46,7 @@ function isField(node: Node): boolean {
 }
 
 /** The fields of an object, also through variables, functions and `...`. What can't be followed is returned itself. */
-function fieldsIn(typed: Node, values: Values, seen: readonly Node[] = []): readonly Node[] {
+function fieldsIn(typed: Node, values: ValueFlow, seen: readonly Node[] = []): readonly Node[] {
   const node = bare(typed);
   const follow = (other: Node) => fieldsIn(other, values, [...seen, node]);
   if (seen.includes(node)) return [];

@@ -1,23 +1,23 @@
 import type { Node } from "@babel/types";
 import { distinct } from "@bft/core";
-import { type Roles, SENDING } from "./roles.js";
+import { type CodeRoles, SENDING } from "./roles.js";
 import {
   bare,
-  type Change,
   childrenOf,
   fieldOf,
-  type Gap,
   isCall,
   isFunction,
   isMember,
   isWithin,
   lineOf,
   nameIn,
+  type UnchangedCode,
+  type Weakening,
 } from "./syntax.js";
-import { argumentsOf, type Call, type Values } from "./values.js";
+import { argumentsOf, type CallNode, type ValueFlow } from "./values.js";
 
 /** Leaves out each call that sends. */
-export function messagesIn(roles: Roles): readonly (Change | Gap)[] {
+export function messagesIn(roles: CodeRoles): readonly (Weakening | UnchangedCode)[] {
   const { values } = roles;
   const { nodes } = values.syntax;
   const calls = nodes.filter(isCall);
@@ -31,8 +31,8 @@ export function messagesIn(roles: Roles): readonly (Change | Gap)[] {
   ];
 }
 
-/** One copy for a helper that sends all messages would say nothing. @param alsoAt the calls to which this one leads */
-function omissionsOf(node: Call, roles: Roles, alsoAt: readonly Node[]): readonly Change[] {
+/** One mutant for a helper that sends all messages would say nothing. @param alsoAt the calls to which this one leads */
+function omissionsOf(node: CallNode, roles: CodeRoles, alsoAt: readonly Node[]): readonly Weakening[] {
   const { values } = roles;
   const { syntax } = values;
   const helper = syntax.functionAround(node) ?? node;
@@ -60,7 +60,7 @@ function omissionsOf(node: Call, roles: Roles, alsoAt: readonly Node[]): readonl
 }
 
 /** Whether this is a named function inside another, whose name stands nowhere else. */
-function isUnused(helper: Node, { syntax }: Values): boolean {
+function isUnused(helper: Node, { syntax }: ValueFlow): boolean {
   const owner = helper.type === "FunctionDeclaration" ? helper : syntax.parentOf(helper);
   const id = owner?.type === "FunctionDeclaration" || owner?.type === "VariableDeclarator" ? owner.id : null;
   if (id?.type !== "Identifier" || syntax.functionAround(owner ?? id) === undefined) return false;
@@ -68,14 +68,14 @@ function isUnused(helper: Node, { syntax }: Values): boolean {
 }
 
 /** Whether a helper does nothing but this call, and perhaps logs. */
-function onlyCalls(helper: Node, call: Node, roles: Roles): boolean {
+function onlyCalls(helper: Node, call: Node, roles: CodeRoles): boolean {
   if (!isFunction(helper) || !isWithin(call, helper.body)) return false;
   const effects = helper.body.type === "BlockStatement" ? helper.body.body.flatMap(childrenOf) : [helper.body];
   return effects.map(bare).every((each) => each === call || roles.isIdle(each));
 }
 
 /** The kinds of all messages that a parameter gets. Empty unless each is known. */
-function kindsOf(parameter: Node, values: Values): readonly string[] {
+function kindsOf(parameter: Node, values: ValueFlow): readonly string[] {
   const messages = values.sourcesOf(parameter).flatMap((each) => values.sourcesOf(each));
   const fields = messages.map((message) => values.fieldsOf(message, "kind"));
   const kinds = fields.flat().flatMap((field) => values.trailOf(field).filter((each) => values.sourcesOf(each).length === 0));

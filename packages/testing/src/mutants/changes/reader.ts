@@ -1,55 +1,55 @@
 import type { Node, SwitchStatement } from "@babel/types";
 import { getOrCreate, truthy } from "@bft/core";
-import { type Atom, branch, type Course, conditionOf, EMPTY, ERROR, hasActs, NO, YES } from "./course.js";
-import { type Roles, wrapperOf } from "./roles.js";
+import { type Atom, branch, type ControlFlow, conditionOf, EMPTY, ERROR, hasActs, NO, YES } from "./control-flow.js";
+import { type CodeRoles, wrapperOf } from "./roles.js";
 import { spellingOf } from "./spelling.js";
 import { bare, isCall, isComparison, isFunction, isNull, isText, isWithin } from "./syntax.js";
-import type { Call, Values } from "./values.js";
+import type { CallNode, ValueFlow } from "./values.js";
 
 /** Where `break` and `continue` lead, and whether `return` gives only yes or no. */
-type Exits = Readonly<{ broken: Course; continued: Course; isPredicate: boolean }>;
+type Exits = Readonly<{ broken: ControlFlow; continued: ControlFlow; isPredicate: boolean }>;
 
 const EMPTY_VALUES = ["0", "-1", '""', "[]"];
 
-/** Turns functions and expressions into courses. */
-export class Reader {
-  /** The functions and expressions that have become a part of another course. */
+/** Turns functions and expressions into flows. */
+export class FlowReader {
+  /** The functions and expressions that have become a part of another flow. */
   readonly embedded = new Set<Node>();
   /** The conditions after which both sides seem to do the same. */
   readonly ineffective = new Set<Node>();
-  readonly #roles: Roles;
-  readonly #values: Values;
-  readonly #bodies = new Map<Node, Course>();
-  readonly #truths = new Map<Node, Course>();
+  readonly #roles: CodeRoles;
+  readonly #values: ValueFlow;
+  readonly #bodies = new Map<Node, ControlFlow>();
+  readonly #truths = new Map<Node, ControlFlow>();
   /** The definitions that are being read. One that refers to itself is not followed again. */
   readonly #open = new Set<Node>();
 
-  constructor(roles: Roles) {
+  constructor(roles: CodeRoles) {
     this.#roles = roles;
     this.#values = roles.values;
   }
 
   /** For the program, a function or an expression. */
-  courseOf(node: Node): Course {
+  courseOf(node: Node): ControlFlow {
     if (isFunction(node) || node.type === "Program") return this.#body(node);
     return this.#roles.isBoolean(node) ? this.#truth(node) : this.#value(node, null);
   }
 
-  #once(known: Map<Node, Course>, node: Node, read: () => Course): Course {
+  #once(known: Map<Node, ControlFlow>, node: Node, read: () => ControlFlow): ControlFlow {
     if (this.#open.has(node)) return atom({ node });
     this.#open.add(node);
-    const course = getOrCreate(known, node, read);
+    const flow = getOrCreate(known, node, read);
     this.#open.delete(node);
-    return course;
+    return flow;
   }
 
   #embed(typed: Node): Node {
-    // A function that is only handed on has a course of its own.
+    // A function that is only handed on has a flow of its own.
     if (!isFunction(bare(typed))) this.embedded.add(bare(typed));
     return bare(typed);
   }
 
-  #body(node: Node): Course {
+  #body(node: Node): ControlFlow {
     return this.#once(this.#bodies, node, () => {
       const exits = { broken: NO, continued: NO, isPredicate: this.#roles.isPredicate(node) };
       if (!isFunction(node)) return this.#statement(node, NO, exits);
@@ -60,7 +60,7 @@ export class Reader {
     });
   }
 
-  #statement(node: Node, next: Course, exits: Exits): Course {
+  #statement(node: Node, next: ControlFlow, exits: Exits): ControlFlow {
     const read = (part: Node | null | undefined, after = next) => (part ? this.#statement(part, after, exits) : after);
     switch (node.type) {
       case "Program":
@@ -101,19 +101,19 @@ export class Reader {
     }
   }
 
-  #switch({ cases }: SwitchStatement, next: Course, exits: Exits): Course {
+  #switch({ cases }: SwitchStatement, next: ControlFlow, exits: Exits): ControlFlow {
     const ways = [next];
-    const read = (rest: Course, statement: Node) => this.#statement(statement, rest, { ...exits, broken: next });
+    const read = (rest: ControlFlow, statement: Node) => this.#statement(statement, rest, { ...exits, broken: next });
     for (const { consequent } of cases.toReversed()) ways.unshift(consequent.reduceRight(read, ways[0] ?? next));
     return fork(...ways);
   }
 
-  #result(node: Node, { isPredicate }: Exits): Course {
+  #result(node: Node, { isPredicate }: Exits): ControlFlow {
     return isPredicate ? this.#choice(node, YES, NO) : this.#value(this.#embed(node), null);
   }
 
   /** @param next what follows a statement; null if the value is a result */
-  #value(node: Node, next: Course | null): Course {
+  #value(node: Node, next: ControlFlow | null): ControlFlow {
     const after = next ?? NO;
     const read = (part: Node) => this.#value(this.#embed(part), next);
     if (node.type === "ConditionalExpression") return this.#choice(node.test, read(node.consequent), read(node.alternate));
@@ -133,7 +133,7 @@ export class Reader {
     return called.length > 0 && called.every((each) => this.#body(each) === NO);
   }
 
-  #choice(test: Node, yes: Course, no: Course): Course {
+  #choice(test: Node, yes: ControlFlow, no: ControlFlow): ControlFlow {
     const truth = this.#truth(this.#embed(test));
     if (truth === YES) return yes;
     if (truth === NO) return no;
@@ -141,8 +141,8 @@ export class Reader {
     return branch(conditionOf(truth), yes, no);
   }
 
-  /** A course that ends with yes if the expression is true. */
-  #truth(node: Node): Course {
+  /** A flow that ends with yes if the expression is true. */
+  #truth(node: Node): ControlFlow {
     return this.#once(this.#truths, node, () => {
       const read = (part: Node) => this.#choice(part, YES, NO);
       if ((node.type === "BooleanLiteral" && node.value) || isText(node)) return YES;
@@ -158,13 +158,13 @@ export class Reader {
   }
 
   /** A name that is used once is read as if its definition stood here. */
-  #name(node: Node): Course {
+  #name(node: Node): ControlFlow {
     const roles = this.#roles;
     const isCondition = (each: Node) => !each.type.endsWith("Literal") && (roles.isBoolean(each) || roles.isTested(each));
     const definition = roles.definitionOf(node);
     if (definition !== null && isCondition(definition)) {
-      const course = this.#truth(this.#embed(definition));
-      return this.#values.variableOf(node)?.reads.length === 1 ? code(node, course) : atom({ node, shared: conditionOf(course) });
+      const flow = this.#truth(this.#embed(definition));
+      return this.#values.variableOf(node)?.reads.length === 1 ? code(node, flow) : atom({ node, shared: conditionOf(flow) });
     }
     const sources = this.#values
       .sourcesOf(node)
@@ -176,7 +176,7 @@ export class Reader {
   }
 
   /** So is a helper that is used once. */
-  #call(node: Call): Course {
+  #call(node: CallNode): ControlFlow {
     const values = this.#values;
     const isQuantifier = values.calls(node, "every", "some");
     const callbacks = truthy([node.arguments[0]]).flatMap((each) => values.trailOf(each).filter(isFunction));
@@ -184,10 +184,10 @@ export class Reader {
     if (helper === undefined || another !== undefined || this.#open.has(helper) || !this.#roles.isPredicate(helper))
       return atom({ node });
     this.embedded.add(helper);
-    const course = this.#body(helper);
+    const flow = this.#body(helper);
     const uses = values.callersOf(helper).length + values.takersOf(helper).length;
-    const isInline = uses === 1 && !isQuantifier && !hasActs(course);
-    return isInline ? code(node, course) : atom({ node, shared: conditionOf(course) });
+    const isInline = uses === 1 && !isQuantifier && !hasActs(flow);
+    return isInline ? code(node, flow) : atom({ node, shared: conditionOf(flow) });
   }
 }
 
@@ -196,14 +196,14 @@ export function isFormula(node: Node): boolean {
   return isComparison(node) || wrapperOf(node) !== null || /^(Logical|Conditional)Expression$/.test(node.type);
 }
 
-function fork(...ways: readonly Course[]): Course {
+function fork(...ways: readonly ControlFlow[]): ControlFlow {
   return { kind: "fork", ways };
 }
 
-function atom(fields: Omit<Atom, "kind">): Course {
+function atom(fields: Omit<Atom, "kind">): ControlFlow {
   return branch({ kind: "atom", ...fields }, YES, NO);
 }
 
-function code(node: Node, course: Course): Course {
-  return course === YES || course === NO ? course : branch({ kind: "code", node, inner: conditionOf(course) }, YES, NO);
+function code(node: Node, flow: ControlFlow): ControlFlow {
+  return flow === YES || flow === NO ? flow : branch({ kind: "code", node, inner: conditionOf(flow) }, YES, NO);
 }

@@ -1,28 +1,28 @@
 import type { Node } from "@babel/types";
 import { distinct, groupBy } from "@bft/core";
-import type { Edit, Mutant, Recipe } from "../mutant.js";
+import type { Mutant, Recipe, SourceEdit } from "../mutant.js";
 import { certificatesIn } from "./certificates.js";
 import { checksIn } from "./checks.js";
 import { dutiesIn } from "./duties.js";
 import { formerIds, freeId } from "./ids.js";
 import { memoryIn } from "./memory.js";
 import { messagesIn } from "./messages.js";
-import { Roles } from "./roles.js";
-import { Sizes } from "./sizes.js";
-import { type Named, skipsIn } from "./skips.js";
-import { type Change, childrenOf, fieldOf, isFunction, isWithin, rangeOf, Syntax } from "./syntax.js";
+import { CodeRoles } from "./roles.js";
+import { ClusterSizes } from "./sizes.js";
+import { type NamedWeakening, skipsIn } from "./skips.js";
+import { childrenOf, fieldOf, isFunction, isWithin, rangeOf, Syntax, type Weakening } from "./syntax.js";
 import { thresholdsIn } from "./thresholds.js";
-import { reachedFrom, Values } from "./values.js";
+import { reachedFrom, ValueFlow } from "./values.js";
 
-/** All copies of a file, in the order of their lines; what has none; and what is wrong with its skip comments. */
+/** All mutants of a file, in the order of their lines; what has none; and what is wrong with its skip comments. */
 export type Recipes = Readonly<{ recipes: readonly Recipe[]; notChanged: readonly string[]; warnings: readonly string[] }>;
 
 /** @param source without a byte order mark. @throws SyntaxError */
 export function recipesFor(source: string, traits: Readonly<{ isTypeScript: boolean; hasStakes: boolean }>): Recipes {
   const syntax = new Syntax(source, traits.isTypeScript);
-  const values = new Values(syntax);
-  const roles = new Roles(values);
-  const sizes = new Sizes(roles);
+  const values = new ValueFlow(syntax);
+  const roles = new CodeRoles(values);
+  const sizes = new ClusterSizes(roles);
   const invariants = invariantsIn(values);
   const found = [
     checksIn(roles, sizes),
@@ -60,12 +60,12 @@ export function recipesFor(source: string, traits: Readonly<{ isTypeScript: bool
   return { recipes, notChanged: distinct(found.flatMap((each) => ("what" in each ? inOneLine(each.what) : []))), warnings };
 }
 
-function editOf({ node, replacement, edit }: Change): Edit {
+function editOf({ node, replacement, edit }: Weakening): SourceEdit {
   return edit ?? { ...rangeOf(node), text: replacement };
 }
 
 /** In code without semicolons, a line that begins with `(` calls the line before it. */
-function separated(edit: Edit, syntax: Syntax): Edit {
+function separated(edit: SourceEdit, syntax: Syntax): SourceEdit {
   if (!edit.text.startsWith("(")) return edit;
   const statement = syntax.nodes.find((node) => node.type === "ExpressionStatement" && node.start === edit.start);
   const holder = statement && syntax.parentOf(statement);
@@ -73,7 +73,7 @@ function separated(edit: Edit, syntax: Syntax): Edit {
 }
 
 /** Gives each different change an id. */
-function named(changes: readonly Change[], syntax: Syntax): readonly Named[] {
+function named(changes: readonly Weakening[], syntax: Syntax): readonly NamedWeakening[] {
   const ids = new Set<string>();
   return [...groupBy(changes, (change) => JSON.stringify(editOf(change))).values()].map(([change]) => {
     const id = freeId(change, syntax, ids);
@@ -83,7 +83,7 @@ function named(changes: readonly Change[], syntax: Syntax): readonly Named[] {
 }
 
 /** Invariants are part of the test, so they stay as they are. So do the helpers that only they use. */
-function invariantsIn(values: Values): readonly Node[] {
+function invariantsIn(values: ValueFlow): readonly Node[] {
   const { nodes } = values.syntax;
   const tables = nodes.flatMap((node) => (node.type === "ObjectExpression" && fieldOf(node, "invariants")) || []);
   const inside = (node: Node) => (/^Object(Expression|Property)$/.test(node.type) ? childrenOf(node) : []);

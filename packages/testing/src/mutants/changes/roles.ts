@@ -1,6 +1,6 @@
 import type { Node } from "@babel/types";
 import { bare, childrenOf, isCall, isComparison, isFunction, isMember, isNull, isWithin, nameIn, rootOf } from "./syntax.js";
-import type { Values } from "./values.js";
+import type { ValueFlow } from "./values.js";
 
 /** Names that stand for true or false. */
 const QUESTION = /^(is|are|has|may|can|must|should)([A-Z_]|$)/;
@@ -11,9 +11,9 @@ export const SENDING = ["tell", "send", "broadcast"];
 const LOGGING = ["log", "info", "warn", "error", "debug", "trace", "explain"];
 
 /** An expression that only repeats or negates the truth of its `inner` one, such as `!a` or `a === true`. */
-export type Wrapper = Readonly<{ inner: Node; negates: boolean }>;
+export type TruthWrapper = Readonly<{ inner: Node; negates: boolean }>;
 
-export function wrapperOf(node: Node): Wrapper | null {
+export function wrapperOf(node: Node): TruthWrapper | null {
   if (node.type === "UnaryExpression" && node.operator === "!") return { inner: node.argument, negates: true };
   if (isCall(node) && nameIn(node) === "Boolean" && node.arguments[0]) return { inner: node.arguments[0], negates: false };
   if (node.type === "LogicalExpression" && node.operator === "??" && node.right.type === "BooleanLiteral")
@@ -24,10 +24,10 @@ export function wrapperOf(node: Node): Wrapper | null {
 }
 
 /** What a piece of code is for. These are guesses, because JavaScript has no types. */
-export class Roles {
-  readonly values: Values;
+export class CodeRoles {
+  readonly values: ValueFlow;
 
-  constructor(values: Values) {
+  constructor(values: ValueFlow) {
     this.values = values;
   }
 

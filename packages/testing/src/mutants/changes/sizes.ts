@@ -1,23 +1,23 @@
 import type { Node } from "@babel/types";
-import { type Roles, remembering } from "./roles.js";
+import { type CodeRoles, remembering } from "./roles.js";
 import { bare, childrenOf, isCall, isComparison, isMember, isWithin, nameIn } from "./syntax.js";
-import type { Values } from "./values.js";
+import type { ValueFlow } from "./values.js";
 
 const SIZES = ["quorum", "faults", "crashes", "replicas", "totalStake"];
 const ROUNDING = ["floor", "ceil", "round", "trunc", "min", "max"];
 
 /** A number in a sum or product. `weight` is what one more of it adds to the whole; null if that is no fixed amount. */
-export type Term = Readonly<{ node: Node; isAdded: boolean; weight: number | null }>;
+export type SizeTerm = Readonly<{ node: Node; isAdded: boolean; weight: number | null }>;
 
 /** A comparison of a number of votes with a size of the cluster. `limit` is the side without the votes. */
-export type Threshold = Readonly<{ votes: Term; limit: Node; valueIfReached: boolean }>;
+export type VoteThreshold = Readonly<{ votes: SizeTerm; limit: Node; valueIfReached: boolean }>;
 
 /** Tells the sizes of the cluster from the numbers of votes that are compared with them. */
-export class Sizes {
-  readonly #roles: Roles;
-  readonly #values: Values;
+export class ClusterSizes {
+  readonly #roles: CodeRoles;
+  readonly #values: ValueFlow;
 
-  constructor(roles: Roles) {
+  constructor(roles: CodeRoles) {
     this.#roles = roles;
     this.#values = roles.values;
   }
@@ -64,7 +64,7 @@ export class Sizes {
     return this.#values.isNamed(node, "size", "stakeOf") || (this.#isCount(node) && this.#values.stemsFrom(node, "heard"));
   }
 
-  thresholdIn(node: Node): Threshold | null {
+  thresholdIn(node: Node): VoteThreshold | null {
     if (!isComparison(node)) return null;
     const left = this.#termsOf(node.left);
     const terms = [...left, ...this.#termsOf(node.right)];
@@ -118,7 +118,7 @@ export class Sizes {
   }
 
   /** Also looks into a name such as `missing`, after `const missing = quorum - votes.size`. */
-  #termsOf(typed: Node, seen = new Set<Node>()): readonly Term[] {
+  #termsOf(typed: Node, seen = new Set<Node>()): readonly SizeTerm[] {
     const node = bare(typed);
     const single = [{ node, isAdded: true, weight: 1 }];
     if (seen.has(node)) return single;
@@ -142,7 +142,7 @@ export class Sizes {
 }
 
 /** In `3 * votes > 2 * replicas`, one vote is worth 3. */
-function weightOf({ weight }: Term, operator: string, other: Node): number | null {
+function weightOf({ weight }: SizeTerm, operator: string, other: Node): number | null {
   if (weight === null || operator === "+" || operator === "-") return weight;
   return operator === "*" && other.type === "NumericLiteral" ? weight * other.value : null;
 }

@@ -1,16 +1,16 @@
 import type { Comment, Node } from "@babel/types";
 import { KINDS } from "../mutant.js";
 import { formerIds, ID_DIGITS } from "./ids.js";
-import { type Change, isWithin, lineOf, rangeOf, type Syntax } from "./syntax.js";
+import { isWithin, lineOf, rangeOf, type Syntax, type Weakening } from "./syntax.js";
 
 /** A change with its id. */
-export type Named = Change & Readonly<{ id: string }>;
+export type NamedWeakening = Weakening & Readonly<{ id: string }>;
 
 /** The reason for each skipped change, and a sentence for each comment that might not do what it should. */
-export type Skips = Readonly<{ reasons: ReadonlyMap<Named, string>; warnings: readonly string[] }>;
+export type SkipComments = Readonly<{ reasons: ReadonlyMap<NamedWeakening, string>; warnings: readonly string[] }>;
 
 /** What one comment skips. Each problem completes "the comment ". */
-type Effect = Readonly<{ skipped: readonly Named[]; problems: readonly string[] }>;
+type Effect = Readonly<{ skipped: readonly NamedWeakening[]; problems: readonly string[] }>;
 
 /** Whether a comment is about the code that begins here. */
 type Scope = (node: Node) => boolean;
@@ -28,8 +28,8 @@ const HEAD = new RegExp(
 );
 const STATEMENT = /(Statement|Declaration|Property)$/;
 
-export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[]): Skips {
-  const reasons = new Map<Named, string>();
+export function skipsIn(syntax: Syntax, source: string, changes: readonly NamedWeakening[]): SkipComments {
+  const reasons = new Map<NamedWeakening, string>();
   const warnings: string[] = [];
   for (const comment of syntax.comments.filter(({ value }) => MARK.test(value))) {
     const subject = `the comment in line ${lineOf(comment)}`;
@@ -50,12 +50,12 @@ export function skipsIn(syntax: Syntax, source: string, changes: readonly Named[
 }
 
 /** @param text what follows `skip` */
-function effectOf(text: string, changes: readonly Named[], scopes: readonly Scope[], syntax: Syntax): Effect {
+function effectOf(text: string, changes: readonly NamedWeakening[], scopes: readonly Scope[], syntax: Syntax): Effect {
   const listed: readonly string[] = HEAD.exec(text)?.[0].match(/[\w-]+/g) ?? [];
   const words = new Set([...listed, ...(text.match(IDS) ?? [])]);
   if (words.size === 0) return effectOnAll(text, ofKind(null, changes, scopes));
   const beforeColon = text.slice(0, text.indexOf(":") + 1);
-  const skipped: Named[] = [];
+  const skipped: NamedWeakening[] = [];
   const problems: string[] = [];
   for (const word of words) {
     const near = word.includes("-") ? withId(word, changes, scopes, syntax) : ofKind(word, changes, scopes);
@@ -71,7 +71,7 @@ function effectOf(text: string, changes: readonly Named[], scopes: readonly Scop
 }
 
 /** A word right after `skip` can begin the reason, or be a misspelt kind. */
-function effectOnAll(text: string, skipped: readonly Named[]): Effect {
+function effectOnAll(text: string, skipped: readonly NamedWeakening[]): Effect {
   if (skipped.length === 0) return { skipped, problems: ["skips nothing: its code has no copy"] };
   if (skipped.length === 1 || /^\s*([:*–—-]|$)/.test(text)) return { skipped, problems: [] };
   return {
@@ -80,7 +80,7 @@ function effectOnAll(text: string, skipped: readonly Named[]): Effect {
   };
 }
 
-function ofKind(word: string | null, changes: readonly Named[], scopes: readonly Scope[]): readonly Named[] {
+function ofKind(word: string | null, changes: readonly NamedWeakening[], scopes: readonly Scope[]): readonly NamedWeakening[] {
   const candidates = changes.filter(({ kind }) => word?.startsWith(kind) ?? true);
   return firstFound([
     ...scopes.map((isMeant) => candidates.filter(({ node }) => isMeant(node))),
@@ -88,7 +88,12 @@ function ofKind(word: string | null, changes: readonly Named[], scopes: readonly
   ]);
 }
 
-function withId(id: string, changes: readonly Named[], scopes: readonly Scope[], syntax: Syntax): readonly Named[] {
+function withId(
+  id: string,
+  changes: readonly NamedWeakening[],
+  scopes: readonly Scope[],
+  syntax: Syntax,
+): readonly NamedWeakening[] {
   const isMeant = (node: Node) => scopes.some((scope) => scope(node));
   const hadId = (kind: string, node: Node) => isMeant(node) && formerIds(kind, node, syntax).includes(id);
   return firstFound([
@@ -98,11 +103,11 @@ function withId(id: string, changes: readonly Named[], scopes: readonly Scope[],
   ]);
 }
 
-function firstFound(lists: readonly (readonly Named[])[]): readonly Named[] {
+function firstFound(lists: readonly (readonly NamedWeakening[])[]): readonly NamedWeakening[] {
   return lists.find(({ length }) => length > 0) ?? [];
 }
 
-/** What a comment can be about. A later scope counts only if the one before has no copy. */
+/** What a comment can be about. A later scope counts only if the one before has no mutant. */
 function scopesOf(comment: Comment, syntax: Syntax, source: string): readonly Scope[] {
   const { start, end } = rangeOf(comment);
   const isAlone =

@@ -1,7 +1,7 @@
 import type { Node } from "@babel/types";
 import { bare, isCall, isType, partsOf, rangeOf, type Syntax } from "./syntax.js";
 
-// Users keep hashes of these texts in their comments. If you change one, its copy gets another id.
+// Users keep hashes of these texts in their comments. If you change one, its mutant gets another id.
 
 const COMMENT = /\/\*.*?\*\/|\/\/[^\r\n]*/gs;
 

@@ -1,20 +1,20 @@
 import { type ParserPlugin, parse } from "@babel/parser";
 import type { BinaryExpression, Comment, Function as FunctionNode, Node, ObjectExpression } from "@babel/types";
 import { getOrCreate } from "@bft/core";
-import type { Edit, Mutant } from "../mutant.js";
+import type { Mutant, SourceEdit } from "../mutant.js";
 
-/** One way to weaken a protocol. Without an `edit`, the copy has the `replacement` instead of the `node`. */
-export interface Change extends Pick<Mutant, "kind" | "replacement" | "change"> {
+/** One way to weaken a protocol. Without an `edit`, the mutant has the `replacement` instead of the `node`. */
+export interface Weakening extends Pick<Mutant, "kind" | "replacement" | "change"> {
   readonly node: Node;
-  readonly edit?: Edit;
+  readonly edit?: SourceEdit;
   /** Other places of the same change, such as the definition of a named condition. A comment there can skip it. */
   readonly alsoAt?: readonly Node[];
   /** Tells several changes of one node apart. */
   readonly variant?: string;
 }
 
-/** Code that might deserve a copy, but has none. `what` completes "not changed: ". */
-export type Gap = Readonly<{ node: Node; what: string }>;
+/** Code that might deserve a mutant, but has none. `what` completes "not changed: ". */
+export type UnchangedCode = Readonly<{ node: Node; what: string }>;
 
 type Equality = "==" | "===" | "!=" | "!==";
 
@@ -108,7 +108,7 @@ export function descendantsOf(node: Node): readonly Node[] {
   return childrenOf(node).flatMap((child) => [child, ...descendantsOf(child)]);
 }
 
-export function rangeOf({ start, end }: Node | Comment): Omit<Edit, "text"> {
+export function rangeOf({ start, end }: Node | Comment): Omit<SourceEdit, "text"> {
   return { start: start ?? 0, end: end ?? 0 };
 }
 

@@ -1,10 +1,10 @@
 import type { Node } from "@babel/types";
-import type { Sizes, Threshold } from "./sizes.js";
-import { type Change, type Gap, isWithin, lineOf, rangeOf, type Syntax } from "./syntax.js";
+import type { ClusterSizes, VoteThreshold } from "./sizes.js";
+import { isWithin, lineOf, rangeOf, type Syntax, type UnchangedCode, type Weakening } from "./syntax.js";
 
 /** Lets each comparison with a size of the cluster do with one vote less. */
-export function thresholdsIn(syntax: Syntax, sizes: Sizes): readonly (Change | Gap)[] {
-  return syntax.nodes.flatMap((node): readonly (Change | Gap)[] => {
+export function thresholdsIn(syntax: Syntax, sizes: ClusterSizes): readonly (Weakening | UnchangedCode)[] {
+  return syntax.nodes.flatMap((node): readonly (Weakening | UnchangedCode)[] => {
     if (syntax.parentOf(node)?.type === "ForStatement") return [];
     const threshold = sizes.thresholdIn(node);
     if (threshold !== null) return [lowered(node, threshold, syntax)];
@@ -14,7 +14,7 @@ export function thresholdsIn(syntax: Syntax, sizes: Sizes): readonly (Change | G
 }
 
 /** Lowers the limit. If that isn't measured in votes, as in `votes / replicas > 2 / 3`, it adds a vote instead. */
-function lowered(comparison: Node, { votes, limit }: Threshold, syntax: Syntax): Change {
+function lowered(comparison: Node, { votes, limit }: VoteThreshold, syntax: Syntax): Weakening {
   const isInVotes = votes.isAdded && votes.weight !== null;
   const part = isInVotes ? limit : votes.node;
   const operand = bindsLoosely(part) ? `(${syntax.textOf(part)})` : syntax.textOf(part);

@@ -4,7 +4,7 @@ import { bare, childrenOf, isCall, isFunction, isMember, nameIn, type Syntax } f
 import { isWritten, type Variable, variablesIn } from "./variables.js";
 
 /** A call of a function or of a constructor. */
-export type Call = CallExpression | OptionalCallExpression | NewExpression;
+export type CallNode = CallExpression | OptionalCallExpression | NewExpression;
 
 /** These calls return their arguments, or a copy. */
 const PASSING = ["freeze", "assign", "structuredClone", "remember", "Number", "BigInt"];
@@ -13,14 +13,14 @@ const PASSING = ["freeze", "assign", "structuredClone", "remember", "Number", "B
  * Follows values through variables, fields, parameters and results, so that `cfg.q` is known as the quorum. The order
  * of statements doesn't count: a variable can have any value that it is given anywhere.
  */
-export class Values {
+export class ValueFlow {
   readonly syntax: Syntax;
   readonly #variables: ReadonlyMap<Node, Variable>;
-  readonly #calls: readonly Call[];
+  readonly #calls: readonly CallNode[];
   readonly #writtenFields: ReadonlyMap<string, readonly Node[]>;
   readonly #sources = new Map<Node, readonly Node[]>();
   readonly #trails = new Map<Node, readonly Node[]>();
-  readonly #callers = new Map<Node, Call[]>();
+  readonly #callers = new Map<Node, CallNode[]>();
 
   constructor(syntax: Syntax) {
     this.syntax = syntax;
@@ -91,17 +91,17 @@ export class Values {
   }
 
   /** The functions in this file that the call can run. */
-  calledBy(call: Call): readonly Node[] {
+  calledBy(call: CallNode): readonly Node[] {
     const called = call.type === "NewExpression" ? this.fieldsOf(call.callee, "constructor") : this.trailOf(calleeOf(call));
     return called.filter(isFunction);
   }
 
-  callersOf(definition: Node): readonly Call[] {
+  callersOf(definition: Node): readonly CallNode[] {
     return this.#callers.get(definition) ?? [];
   }
 
   /** The calls, such as `filter`, that get this function as a callback. */
-  takersOf(definition: Node): readonly Call[] {
+  takersOf(definition: Node): readonly CallNode[] {
     const takers = this.#calls.filter((call) => call.arguments.some((each) => this.trailOf(each).includes(definition)));
     return takers.filter((call) => this.calledBy(call).length === 0);
   }
@@ -205,11 +205,11 @@ function keyOf(node: Node): string {
   return "computed" in node && node.computed ? "" : nameIn(key);
 }
 
-function calleeOf({ callee }: Call): Node {
+function calleeOf({ callee }: CallNode): Node {
   return isMember(callee) && nameIn(callee) === "call" ? callee.object : callee;
 }
 
-export function argumentsOf(call: Call): readonly Node[] {
+export function argumentsOf(call: CallNode): readonly Node[] {
   return calleeOf(call) === call.callee ? call.arguments : call.arguments.slice(1);
 }
 
