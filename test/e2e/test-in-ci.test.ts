@@ -1,6 +1,6 @@
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { idOf } from "@bft/testing/folder/known";
+import { idOf } from "@bft/testing/folder/ids";
 import { expect } from "chai";
 import { Checkout, singleReplica, tendermintWith } from "../support/checkout.js";
 import { finished, Lab } from "../support/lab.js";

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import type { TestVerdict } from "@bft/testing/report/verdict";
+import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
 import { finished, Lab, until } from "../support/lab.js";
 import { inProject } from "../support/project.js";
@@ -29,7 +29,7 @@ describe("bft test @long", function () {
 
   const inFolder = (...parts: readonly string[]) => join(lab.dir, "bft-test", ...parts);
 
-  async function verdictOf(code: number, ...args: readonly string[]): Promise<TestVerdict> {
+  async function verdictOf(code: number, ...args: readonly string[]): Promise<VerdictJson> {
     const result = await finished(lab.spawn("test", ...args, "--json"));
     expect(result.code, result.stdout + result.stderr).to.equal(code);
     return JSON.parse(result.stdout);

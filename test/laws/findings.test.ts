@@ -4,15 +4,15 @@ import { join } from "node:path";
 import { range } from "@bft/core";
 import { Random } from "@bft/lies";
 import { drawPlan, isSteered, type Plan, parseTranscript, shrinkSteps, simulate, writeTranscript } from "@bft/sim";
-import { prepareFolder } from "@bft/testing/folder/files";
 import { edited, type Recipe } from "@bft/testing/mutants/mutant";
 import { originalOf } from "@bft/testing/mutants/original";
 import { runThreads } from "@bft/testing/runner/threads";
 import { identified, type SimulatedFinding } from "@bft/testing/simulated/finding";
-import { type HuntOrder, startHunt } from "@bft/testing/simulated/searches";
+import type { ThreadOrder } from "@bft/testing/simulated/searches";
+import { startCampaign } from "@bft/testing/simulated/searches";
+import { shrunk } from "@bft/testing/simulated/shrink";
 import { expect } from "chai";
-import { shrunk } from "../../packages/cli/src/sim/shrinking.js";
-import { Findings } from "../../packages/cli/src/test/findings.js";
+import { GivenFindings, testIn } from "../../packages/testing/test/subjects/support.js";
 import { inProject } from "../support/project.js";
 
 const SEED = Number(process.env["FAST_CHECK_SEED"] ?? 1);
@@ -61,19 +61,16 @@ describe("what is saved can be played, and a repair passes", () => {
   }
 
   /** Saves a finding as `bft test` does, and replays it on the copy and on the original. */
-  async function expectLawful(sighting: SimulatedFinding, original: string, shrinkingMs: number): Promise<void> {
-    const { id, plan } = sighting;
+  async function expectLawful(finding: SimulatedFinding, original: string, shrinkingMs: number): Promise<void> {
+    const { id, plan } = finding;
     const folder = mkdtempSync(join(dir, "test-"));
-    prepareFolder(folder);
-    const findings = new Findings(folder, plan.protocol, []);
-    findings.add(sighting);
-    if (shrinkingMs > 0) await findings.shrink(work(shrinkingMs), never);
-    const text = findings.finish(new Map(), false)[0]?.transcript ?? "";
-    const [same, repaired] = [new Findings(folder, plan.protocol, []), new Findings(folder, original, [])];
-    for (const each of [same, repaired]) await each.replayKept(never, () => undefined);
-    const ids = same.entries.map((entry) => entry.id);
+    const saved = await testIn(folder, new GivenFindings(plan.protocol, [finding], shrinkingMs));
+    const text = saved.findings[0]?.text ?? "";
+    const same = await testIn(folder, new GivenFindings(plan.protocol));
+    const repaired = await testIn(folder, new GivenFindings(original));
+    const ids = same.findings.map((each) => each.id);
     expect(ids, `played again: ${same.replays[0]?.reason}\n${text}`).to.deep.equal([id]);
-    expect(repaired.replays[0]?.outcome, `repaired: ${repaired.entries[0]?.what}\n${text}`).to.be.oneOf(["passed", "stale"]);
+    expect(repaired.replays[0]?.outcome, `repaired: ${repaired.findings[0]?.what}\n${text}`).to.be.oneOf(["passed", "stale"]);
   }
 
   /** Returns the copy's first finding, if there is one soon. */
@@ -86,14 +83,13 @@ describe("what is saved can be played, and a repair passes", () => {
     const original = await template(name);
     const protocol = join(dir, `${name}-${mutant.id}.ts`);
     writeFileSync(protocol, edited(original.source, edit));
-    const order: HuntOrder = {
-      kind: "test",
-      pins: { protocol, f: 1 },
+    const order: ThreadOrder = {
+      goal: "all findings",
+      fixed: { protocol, f: 1 },
       options: { seed, bound: null, mayGrow: true },
-      stale: [],
     };
     const { first, failures } = await runThreads(
-      { start: startHunt, orders: [order] },
+      { start: startCampaign, orders: [order] },
       { budget: work(1_500), until: "first-finding" },
     );
     expect(failures).to.deep.equal([]);

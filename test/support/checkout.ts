@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { namesIn } from "@bft/modules";
-import type { TestVerdict } from "@bft/testing/report/verdict";
+import type { VerdictJson } from "@bft/testing/report/json";
 import { expect } from "chai";
 import { plainEnvironment } from "./environment.js";
 import { finished } from "./lab.js";
@@ -48,7 +48,7 @@ export class Checkout {
     return result;
   }
 
-  async test(code: number, ...args: readonly string[]): Promise<TestVerdict> {
+  async test(code: number, ...args: readonly string[]): Promise<VerdictJson> {
     return JSON.parse((await this.run(code, "test", ...args, "--json")).stdout);
   }
 

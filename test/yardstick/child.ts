@@ -11,6 +11,8 @@ import type { Pins } from "@bft/sim";
 import type { Program } from "@bft/sim/program";
 import { compileLess } from "@bft/testing/base/compiler";
 import { stopwatch } from "@bft/testing/runner/clock";
+import * as ownLoop from "@bft/testing/runner/loop";
+import * as ownSearches from "@bft/testing/simulated/searches";
 import { FLAWS } from "../../packages/cli/src/flaws/catalogue.js";
 import type { Simulator } from "../mutants/modules.js";
 import { type Case, FLAWED, type Flawed, moduleOf, PROGRAMS } from "./cases.js";
@@ -22,40 +24,35 @@ function load<Module>(file: string): Promise<Module> {
   return import(pathToFileURL(join(contender.checkout, file)).href);
 }
 
-/** Releases before 0.9.0 have no runner, and step their search in a plain loop. */
-const RUNNER = "packages/runner/dist/index.js";
-const runner = existsSync(join(contender.checkout, RUNNER))
-  ? await load<typeof import("@bft/testing/runner/loop")>(RUNNER)
-  : null;
+/** Up to release 0.9.0, a checkout has no package `testing`. Its search then runs in the code of this checkout. */
+const TESTING = "packages/testing/dist";
+const hasTesting = existsSync(join(contender.checkout, TESTING));
+const { SearchLoop } = hasTesting ? await load<typeof ownLoop>(`${TESTING}/runner/loop.js`) : ownLoop;
+const { campaignOf, explorationOf, USUAL_BOUND } = hasTesting
+  ? await load<typeof ownSearches>(`${TESTING}/simulated/searches.js`)
+  : ownSearches;
 
 /**
- * As `bft test --jobs 1` does it, or `bft sim explore --jobs 1`. With a budget of processor time, the searches share
- * their time in the same way on a busy machine.
+ * Runs the search of `bft test --jobs 1`, or of `bft sim explore --jobs 1`, with the classes of this simulator.
+ * With a budget of CPU time, the searches share their time in the same way on a busy machine.
  */
 function search(simulator: Simulator, pins: Pins, limits: Partial<SearchOptions>): Result {
   const usedMs = stopwatch("cpu");
-  const loop = runner && new runner.SearchLoop({ unit: "cpu", ms: limitMs });
-  const options = { seed, bound: { views: 2, timeouts: 2 }, withoutIdeas: contender.without, ...limits };
   let result: Result = { ms: limitMs, found: null };
   const isOver = () => result.found !== null || usedMs() >= limitMs;
 
-  function onFinding({ violation: { checker }, by }: Finding & Partial<Pick<Found, "by">>): void {
+  function onFound({ violation: { checker }, by }: Finding & Partial<Pick<Found, "by">>): void {
     if (isOver()) return;
     if (untilHarm && isLead(checker)) result = { leadMs: usedMs(), ...result };
     else result = { ...result, ms: usedMs(), found: `${checker}, ${by}` };
   }
 
-  const subjectPins = { f: 1, ...pins };
-  const now = loop?.now ?? usedMs;
-  const running = explores
-    ? new simulator.HarmSearch(subjectPins, options, now)
-    : new simulator.Campaign(subjectPins, { ...options, leads: [] }, [], now);
-  function step(): void {
-    const harm = running.step(onFinding);
-    if (harm) onFinding(harm);
-  }
-  if (loop === null) while (!isOver()) step();
-  else Array.from(loop.slices({ step, isOver, progress: () => running.survey }));
+  const loop = new SearchLoop({ unit: "cpu", ms: limitMs });
+  const thread = { ...loop, onFound, onLead: onFound };
+  const order = { fixed: { f: 1, ...pins }, options: { seed, bound: USUAL_BOUND, withoutIdeas: contender.without, ...limits } };
+  const { step, progress } = explores ? explorationOf(order, thread, simulator) : campaignOf(order, thread, simulator);
+  // A miss counts as the limit, so paused stalls get no overtime.
+  Array.from(loop.slices<unknown>({ step, progress, isOver }));
   return result;
 }
 
@@ -101,8 +98,8 @@ function searchFlawed(): Promise<Result> {
 }
 
 // V8 gets the flags that the checkout's own command gives it.
-if (readFileSync(join(contender.checkout, "packages/cli/src/explore/searching.ts"), "utf8").includes("compileLess()"))
-  compileLess();
+const command = join(contender.checkout, "packages/cli/src/explore/searching.ts");
+if (hasTesting || readFileSync(command, "utf8").includes("compileLess()")) compileLess();
 const searches: Partial<Record<Case["kind"], () => Promise<Result>>> = {
   published: searchPublished,
   programs: searchProgram,

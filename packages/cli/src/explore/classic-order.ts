@@ -1,21 +1,11 @@
 import { asMisuse, misuse } from "@bft/cluster/base/errors";
 import { listed, range } from "@bft/core";
-import { type Classic, type ClassicSize, promisesOf, timingOf } from "@bft/core/classics";
+import { type ClassicSize, promisesOf, timingOf } from "@bft/core/classics";
 import { classicNamed, protocolNamed } from "@bft/core/protocols";
+import type { SingleShotOptions } from "@bft/testing/single-shot/options";
 import { checkersLeftOut } from "../sim/flags.js";
 import { pinsOf, pinTextsOf } from "../sim/subject.js";
 import { CLASSIC_REPLICAS_MAX, type ClusterFlags } from "./flags.js";
-
-/** A classic, and what the user wants searched of it. */
-export interface ClassicOrder extends ClassicSize {
-  readonly protocol: string;
-  readonly classic: Classic;
-  readonly mostLiars: number;
-  readonly phases: number | undefined;
-  /** The promises that the user leaves out. */
-  readonly without: readonly string[];
-  readonly isSizeChosen: boolean;
-}
 
 const NO_VIEWS = "it has no views";
 const UNSUITED = {
@@ -29,7 +19,7 @@ const UNSUITED = {
 type Flags = Partial<ClusterFlags> & Readonly<{ views?: number | undefined; timeouts?: number | undefined }>;
 
 /** Loads the protocol. Null unless it is a classic. @throws CliError if the flags don't suit it */
-export async function classicOrderOf(flags: Flags): Promise<ClassicOrder | null> {
+export async function classicOrderOf(flags: Flags): Promise<SingleShotOptions | null> {
   const { protocol, f } = await pinsOf(pinTextsOf({ protocol: flags.protocol, f: flags.f }));
   const classic = protocol === undefined ? null : asMisuse(() => classicNamed(protocol));
   const { phases, liars, replicas } = flags;

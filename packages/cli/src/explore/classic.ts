@@ -1,47 +1,36 @@
 import { shellWord } from "@bft/modules";
-import type { Finding } from "@bft/search";
-import { cpuTimeMs } from "@bft/testing/base/cpu-time";
+import type { FirstAttack } from "@bft/testing/explore/single-shot";
+import { exploreSingleShot } from "@bft/testing/explore/single-shot";
 import type { SearchBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
+import type { SingleShotOptions } from "@bft/testing/single-shot/options";
+import { tooFewText, untestedText } from "@bft/testing/single-shot/properties";
+import type { AttackListener } from "@bft/testing/single-shot/search";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
+import { ProgressLine } from "../sim/lines.js";
 import { ResultsFolder } from "../sim/results.js";
-import { attackLines, nothingFoundLines, tooFewText, untestedText } from "./classic-lines.js";
-import type { ClassicOrder } from "./classic-order.js";
-import { type ClassicHunt, type ClassicSearched, huntClassic } from "./classic-search.js";
+import { attackLines, nothingFoundLines } from "./classic-lines.js";
 import { nextSteps } from "./lines.js";
 import { saveUnconfirmedIn, unconfirmedTexts } from "./unconfirmed.js";
 
-/** A search that has ended at its first finding. */
-export interface FirstAttack extends ClassicSearched {
-  readonly found: Finding | null;
-  readonly interrupted: boolean;
-  readonly elapsedMs: number;
-  readonly processorMs: number;
-}
-
-export async function firstAttack(order: ClassicOrder, hunt: Omit<ClassicHunt, "onFinding">): Promise<FirstAttack> {
-  const began = { atMs: performance.now(), processorMs: cpuTimeMs() };
-  const findings: Finding[] = [];
-  const stopped = () => findings.length > 0 || hunt.stopped();
-  const searched = await huntClassic(order, { ...hunt, stopped, onFinding: (finding) => findings.push(finding) });
-  return {
-    ...searched,
-    found: findings[0] ?? null,
-    interrupted: findings.length === 0 && !searched.coverage.isComplete && hunt.stopped(),
-    elapsedMs: Math.round(performance.now() - began.atMs),
-    processorMs: Math.round(cpuTimeMs() - began.processorMs),
-  };
+/** Searches until the first finding, and shows the progress. */
+export function firstAttack(
+  order: SingleShotOptions,
+  listener: Omit<AttackListener, "onFinding" | "onProgress">,
+): Promise<FirstAttack> {
+  const line = new ProgressLine(true);
+  return exploreSingleShot(order, { ...listener, onProgress: (text) => line.update(text) }).finally(() => line.clear());
 }
 
 /** The fields in JSON. */
-export function attackFields(order: ClassicOrder, result: FirstAttack, transcript: string | null) {
+export function attackFields(order: SingleShotOptions, result: FirstAttack, transcript: string | null) {
   const { found, coverage, unconfirmed: _, ...times } = result;
   const classic = { replicas: order.replicas, faults: order.faults, ...coverage };
   return { complete: exitCodeOf(order, result) === 0, violation: found?.violation ?? null, transcript, classic, ...times };
 }
 
-export function exitCodeOf(order: ClassicOrder, { found, interrupted, coverage, unconfirmed }: FirstAttack): number {
+export function exitCodeOf(order: SingleShotOptions, { found, interrupted, coverage, unconfirmed }: FirstAttack): number {
   if (found !== null) return 1;
   if (interrupted) return 130;
   return coverage.isComplete && unconfirmed.length === 0 && untestedText(order, coverage) === null ? 0 : 2;
@@ -51,7 +40,7 @@ type Flags = Readonly<{ budget: SearchBudget; seed: number; out: string }>;
 
 /** `bft sim explore` for a classic. Returns the exit code. */
 export async function exploreClassic(
-  order: ClassicOrder,
+  order: SingleShotOptions,
   { budget, seed, out }: Flags,
   { output, signals }: Pick<Context, "output" | "signals">,
 ): Promise<number> {

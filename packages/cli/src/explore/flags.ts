@@ -2,6 +2,7 @@ import { misuse } from "@bft/cluster/base/errors";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { USUAL_PHASES } from "@bft/search/classics";
 import { faultsOf } from "@bft/sim/perf";
+import type { SearchedCluster } from "@bft/testing/simulated/searches";
 import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Interfaces } from "@oclif/core";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
@@ -58,7 +59,8 @@ export async function searchedCluster(flags: ClusterFlags): Promise<{ readonly t
 }
 
 /** The same, in the form that `bft test` gives to its threads. */
-export async function testedCluster(flags: ClusterFlags) {
+export async function testedCluster(flags: ClusterFlags): Promise<SearchedCluster> {
   const { texts, mayGrow } = await searchedCluster(flags);
-  return { texts: { f: "1", ...texts }, faults: { liars: flags.liars, crashes: flags.crashes, mayGrow } };
+  const typed = { f: "1", ...texts };
+  return { fixed: await pinsOf(typed), typed, faults: { liars: flags.liars, crashes: flags.crashes, mayGrow } };
 }

@@ -2,34 +2,17 @@ import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { listed, truthy } from "@bft/core";
 import { shellWord } from "@bft/modules";
 import { harmOf, invariantIn } from "@bft/observe";
-import { type Finding, FREEDOMS, type Harmful, type Progress, type SearchOptions, type Survey } from "@bft/search";
+import { type Finding, FREEDOMS, type Harmful, type Progress, type Survey } from "@bft/search";
 import { invariantsOf, type Plan } from "@bft/sim";
+import type { Exploration } from "@bft/testing/explore/protocol";
 import { effortOf, type Shortfall, shortfallOf, shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
-import type { NeverRan } from "@bft/testing/report/never-ran";
 import { flagOf } from "@bft/testing/runner/budget-text";
-import type { SearchBudget } from "@bft/testing/runner/clock";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { isProgram, programNamed } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
 import { gapsIn, liesText, notTestedLines } from "../sim/program-lines.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 import { neverRanText } from "./never-ran-text.js";
-
-/** What a search has done. `plan` is its smallest cluster. */
-export interface Searched {
-  readonly survey: Survey;
-  readonly plan: Plan;
-  readonly options: SearchOptions;
-  readonly unit?: SearchBudget["unit"];
-  /** Null unless the protocol is a user's file. */
-  readonly neverRan: NeverRan | null;
-  /** Everything within the bound has been tried. */
-  readonly isComplete: boolean;
-  readonly isInterrupted: boolean;
-  readonly elapsedMs: number;
-  /** Of all threads together. */
-  readonly processorMs: number;
-}
 
 /** @param latest null once the complete search has ended */
 export function progressText(
@@ -52,7 +35,7 @@ export function cycleOf({ violation: { witness } }: Finding): Readonly<{ from: n
   return witness?.kind === "loop" && witness.views > 0 ? { from: witness.from, to: witness.from + witness.views } : null;
 }
 
-function timeText({ elapsedMs, processorMs }: Pick<Searched, "elapsedMs" | "processorMs">): string {
+function timeText({ elapsedMs, processorMs }: Pick<Exploration, "elapsedMs" | "processorMs">): string {
   return `${timeSpan(elapsedMs)} on the clock, ${timeSpan(processorMs)} of processor time`;
 }
 
@@ -62,7 +45,7 @@ export function harmFields(found: Harmful | null) {
 }
 
 /** How long the search has taken. If it has only a lead, this says why it has ended. */
-export function foundText(searched: Searched, { violation, lead }: Harmful): string {
+export function foundText(searched: Exploration, { violation, lead }: Harmful): string {
   if (lead?.checker !== violation.checker) return `found after ${timeText(searched)}`;
   const next =
     searched.options.aloneMs === undefined ? `raise ${flagOf(searched.unit)}` : "search without --views and --timeouts";
@@ -82,8 +65,8 @@ export function nextSteps(plan: Plan, file: string): readonly string[] {
 }
 
 /** The verdict of a search that has found nothing: how much it has tried, how deep, and what to try next. */
-export function closingLines(searched: Searched, width = outputWidth(120)): readonly Line[] {
-  const { survey, neverRan, isComplete, isInterrupted } = searched;
+export function closingLines(searched: Exploration, width = outputWidth(120)): readonly Line[] {
+  const { statistics, neverRan, isComplete, isInterrupted } = searched;
   const shortfall = hasSearched(searched) ? shortfallIn(searched) : null;
   const tried = triedTexts(searched);
   const program = programNamed(searched.plan.protocol);
@@ -104,7 +87,7 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
     ...(invariants.length === 0 || tried.length === 0
       ? []
       : row("invariants", `${listed(invariants)}: checked in samples, but not in each state of the complete search`)),
-    ...(survey.program === undefined ? [] : row("lies", liesText(survey.program))),
+    ...(statistics.program === undefined ? [] : row("lies", liesText(statistics.program))),
     ...(neverRan === null || tried.length === 0
       ? []
       : row("never ran", neverRanText(neverRan), neverRan.messages.length > 0 ? "warn" : "plain")),
@@ -114,18 +97,18 @@ export function closingLines(searched: Searched, width = outputWidth(120)): read
 }
 
 /** If the user has asked only for a bound, and that is done, samples don't matter. */
-export function shortfallIn({ survey, options, isComplete }: Searched): Shortfall | null {
-  const { hiddenState } = survey.complete;
-  return (isComplete || hiddenState !== undefined) && options.aloneMs !== undefined ? null : shortfallOf(effortOf(survey));
+export function shortfallIn({ statistics, options, isComplete }: Exploration): Shortfall | null {
+  const { hiddenState } = statistics.complete;
+  return (isComplete || hiddenState !== undefined) && options.aloneMs !== undefined ? null : shortfallOf(effortOf(statistics));
 }
 
-export function hasSearched(searched: Searched): boolean {
+export function hasSearched(searched: Exploration): boolean {
   return triedTexts(searched).length > 0;
 }
 
 function triedTexts({
-  survey: { complete, viewByView, randomRuns, randomPlans, crashRuns, slowRuns, program },
-}: Searched): readonly string[] {
+  statistics: { complete, viewByView, randomRuns, randomPlans, crashRuns, slowRuns, program },
+}: Exploration): readonly string[] {
   const from = complete.continued.deadEnds + complete.continued.others;
   return truthy([
     viewByView !== null &&
@@ -147,7 +130,7 @@ function orList(items: readonly number[]): string {
   return items.length < 2 ? items.join() : `${items.slice(0, -1).join(", ")} or ${items.at(-1)}`;
 }
 
-function depthText({ survey: { complete, viewByView, whyNotComplete }, options, plan }: Searched): string {
+function depthText({ statistics: { complete, viewByView, whyNotComplete }, options, plan }: Exploration): string {
   const { views, states, decided, liars } = complete;
   const { timeouts = views } = options.bound ?? {};
   const timers =
@@ -162,11 +145,14 @@ function depthText({ survey: { complete, viewByView, whyNotComplete }, options, 
   ]).join("; ");
 }
 
-function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
-  const { survey, options, isComplete } = searched;
+function nextTexts(searched: Exploration, hasTried: boolean): readonly string[] {
+  const { statistics, options, isComplete } = searched;
   const program = programNamed(searched.plan.protocol);
-  if (program !== null && survey.program !== undefined) {
-    const gaps = [...gapsIn(program, survey.program), ...(searched.plan.without ?? []).map((name) => `what ${name} would find`)];
+  if (program !== null && statistics.program !== undefined) {
+    const gaps = [
+      ...gapsIn(program, statistics.program),
+      ...(searched.plan.without ?? []).map((name) => `what ${name} would find`),
+    ];
     const unused = notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]);
     return truthy([
       `a larger ${flagOf(searched.unit)} or another --seed samples more`,
@@ -180,25 +166,25 @@ function nextTexts(searched: Searched, hasTried: boolean): readonly string[] {
   const longer = `a larger ${flagOf(searched.unit)} samples more, and can finish the complete search of ${counted(views, "view")}`;
   const more = options.aloneMs === undefined ? `a larger ${flagOf(searched.unit)}` : "a search without --views and --timeouts";
   const forProof =
-    survey.complete.hiddenState === undefined
-      ? `there is no complete search, because ${survey.whyNotComplete}`
+    statistics.complete.hiddenState === undefined
+      ? `there is no complete search, because ${statistics.whyNotComplete}`
       : "for a proof, assign all that changes to fields of remember()";
-  const isEmpty = survey.complete.views === views && survey.complete.states === 0;
+  const isEmpty = statistics.complete.views === views && statistics.complete.states === 0;
   return truthy([
     isEmpty && `the replicas are beyond ${counted(views, "view")} after their first step, so raise --views or omit it`,
-    survey.whyNotComplete !== null && `${more} samples more; ${forProof}`,
-    !isEmpty && survey.whyNotComplete === null && (isComplete ? deeper : longer),
+    statistics.whyNotComplete !== null && `${more} samples more; ${forProof}`,
+    !isEmpty && statistics.whyNotComplete === null && (isComplete ? deeper : longer),
     unseen.length > 0 && `not tried here: ${unseen.join(", ")}`,
   ]);
 }
 
-function unseenTexts(searched: Searched): readonly string[] {
-  const { viewByView, randomRuns } = searched.survey;
+function unseenTexts(searched: Exploration): readonly string[] {
+  const { viewByView, randomRuns } = searched.statistics;
   const isSampled = randomRuns > 0 || (viewByView?.views ?? 0) > 0;
   const { without: leftOut = [] } = searched.plan;
   return truthy([
     leftOut.length > 0 && `what ${listed(leftOut)} would find`,
-    searched.survey.excusedWaits > 0 && EXCUSED_WAIT,
+    searched.statistics.excusedWaits > 0 && EXCUSED_WAIT,
     hasUnknownPaths(searched.plan) && UNKNOWN_PATHS,
     !isSampled && "later views",
     ...notTriedIn(searched).map(({ fault }) => FREEDOMS[fault]),

@@ -8,10 +8,11 @@ import { planOfAttack, simulate } from "@bft/sim";
 import { mistakeFields, templateOf, type UsualMistake } from "@bft/testing/mutants/usual-mistakes";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
+import type { SingleShotOptions } from "@bft/testing/single-shot/options";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { attackFields, exitCodeOf, firstAttack } from "../explore/classic.js";
 import { attackLines, nothingFoundLines } from "../explore/classic-lines.js";
-import { type ClassicOrder, classicOrderOf } from "../explore/classic-order.js";
+import { classicOrderOf } from "../explore/classic-order.js";
 import { ResultsFolder } from "../sim/results.js";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { pairLines } from "../terminal/rounds.js";
@@ -65,19 +66,19 @@ export async function teachMistake(mistake: UsualMistake, order: LessonOrder, ou
   return exitCodeOf(repaired, result);
 }
 
-async function orderFor(protocol: string, leftOut: string[]): Promise<ClassicOrder> {
+async function orderFor(protocol: string, leftOut: string[]): Promise<SingleShotOptions> {
   const order = await classicOrderOf({ protocol, without: leftOut });
   invariant(order !== null, `${protocol} is a classic`);
   return order;
 }
 
-function simulated({ protocol, without: leftOut }: ClassicOrder, attack: Attack): Finding | null {
+function simulated({ protocol, without: leftOut }: SingleShotOptions, attack: Attack): Finding | null {
   const plan = { ...planOfAttack(protocol, attack), without: leftOut };
   const { violation } = simulate(plan);
   return violation && { plan, violation };
 }
 
-function shownOf({ classic }: ClassicOrder, found: Finding, attack: Attack | undefined) {
+function shownOf({ classic }: SingleShotOptions, found: Finding, attack: Attack | undefined) {
   const run = simulate(found.plan).instance;
   invariant(run !== undefined, "the plan of a classic runs an instance");
   return { classic, found, run, lookalike: attack === undefined ? null : lookalikeOf(classic, attack) };

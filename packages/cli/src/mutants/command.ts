@@ -4,16 +4,19 @@ import { type Shard, shardOf } from "@bft/testing/base/shard";
 import { resultsIn } from "@bft/testing/mutants/files";
 import { edited } from "@bft/testing/mutants/mutant";
 import { chosenIn, type OriginalFile, originalOf } from "@bft/testing/mutants/original";
-import { forgetReport, saveReport } from "@bft/testing/report/merge";
+import { runMutants } from "@bft/testing/mutants/run";
+import { forgetReport, saveReport } from "@bft/testing/report/shard-files";
 import type { Interfaces } from "@oclif/core";
 import type { Context } from "../command-line/command.js";
 import { numberFlag, switchFlag, textFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, writeRows } from "../command-line/output.js";
 import { budgetIn, jobsIn } from "../explore/budget.js";
 import { clusterFlags, testedCluster } from "../explore/flags.js";
+import { inLocale } from "../terminal/rows.js";
+import { ProgressTicker } from "../testing/progress.js";
 import { type Audience, announceMutants } from "./announce.js";
-import { listLines } from "./lines.js";
-import { runMutants } from "./run.js";
+import { listLines, openingText } from "./lines.js";
+import { progressText } from "./progress.js";
 
 const dependsOn = ["mutants"];
 
@@ -49,18 +52,25 @@ export async function testMutants(protocol: string, folder: string, flags: Flags
     output.warn(...original.warnings);
     const chosen = chosenIn(original, flags.only);
     const cluster = await testedCluster({ ...flags, protocol });
-    const order = {
+    const budget = budgetIn(flags);
+    const unit = budget?.unit ?? "clock";
+    const jobs = jobsIn(flags);
+    using progress = new ProgressTicker();
+    const report = await runMutants({
       original,
       chosen,
       folder,
-      ...cluster,
-      budget: budgetIn(flags),
-      jobs: jobsIn(flags),
+      cluster,
+      budget,
+      jobs,
       seed,
       shard,
       flags: flagsToKeep(flags),
-    };
-    const report = await runMutants(order, context);
+      release: context.version,
+      stopped: context.signals().stopped,
+      onSchedule: (count, schedule) => output.note(openingText(protocol, count, jobs, schedule, unit)),
+      onProgress: (latest) => progress.show(() => inLocale(progressText(latest(), unit))),
+    });
     if (shard !== null && !report.isInterrupted) saveReport(resultsIn(folder), shard, report);
     return { report, seeds: [report.seed], missing: [] };
   });

@@ -211,15 +211,6 @@ export function statsLine(stats: SimulationStats, isOfProgram = false, knowsView
   return [span(parts.join(", "), "dim")];
 }
 
-export function sizeText({ actions, replicas, liars, twins, clients }: Plan): string {
-  return listed([
-    counted(actions.length, "action"),
-    counted(replicas, "replica"),
-    counted(liars.length + twins.length, "liar"),
-    counted(clients, "client"),
-  ]);
-}
-
 export function optionLines(options: readonly OptionInfo[], columns: number): readonly Line[] {
   const width = Math.max(0, ...options.map(({ name }) => name.length));
   return options.flatMap(({ name, summary }) => paragraph(summary, columns, "plain", span(`${fit(name, width)}  `, "strong")));

@@ -1,11 +1,10 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
 import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/cluster/base/errors";
+import { verdictJson } from "@bft/testing/report/json";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { fileFlag } from "../command-line/flags.js";
 import { type Output, outputWidth, saveFile } from "../command-line/output.js";
-import type { Line } from "../terminal/line.js";
-import { lineText } from "../terminal/line.js";
 import { junitOf, junitOfError } from "./junit.js";
 import { verdictLines } from "./lines.js";
 
@@ -21,7 +20,7 @@ export async function announce(
   judge: () => Promise<TestVerdict>,
 ): Promise<number> {
   const verdict = await judging(subject, junit, judge);
-  output.answer(jsonOf(verdict), verdictLines(verdict, outputWidth(120)));
+  output.answer(verdictJson(verdict), verdictLines(verdict, outputWidth(120)));
   saveJunit(junit, junitOf(verdict, process.uptime()));
   return EXIT_CODES[verdict.outcome];
 }
@@ -42,12 +41,4 @@ export function judging<T>(subject: string, junit: string | undefined, judge: ()
     if (error instanceof CliError) throw error;
     throw Object.assign(new CliError("not-tested", `could not test: ${reasonOf(error)}`, 2), { stack: (error as Error).stack });
   });
-}
-
-function jsonOf({ isProgram: _, isInterrupted, ...verdict }: TestVerdict): object {
-  const findings = verdict.findings.map(({ transcript: _, keptText: _kept, formerIds: _former, story, ...entry }) => ({
-    ...entry,
-    story: (story as readonly Line[]).map(lineText),
-  }));
-  return { ...verdict, interrupted: isInterrupted, findings };
 }

@@ -2,6 +2,7 @@ import path from "node:path";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
 import { titleOf } from "@bft/testing/folder/places";
+import { hasTriedAnything } from "@bft/testing/report/coverage";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { xmlText } from "../picture/markup.js";
@@ -39,7 +40,7 @@ function resultOfSearch({ isInterrupted, obstacles, tried, tooShort, unit }: Tes
   if (isInterrupted) return { result: "error", message: "interrupted" };
   if (obstacles.length > 0) return { result: "error", message: obstacles.join("; ") };
   if (tooShort !== null) return { result: "skipped", message: `${TOO_SHORT}: ${shortfallText(tooShort, unit)}` };
-  return tried.views + tried.runs === 0 ? { result: "skipped", message: "nothing was searched" } : {};
+  return hasTriedAnything(tried) ? {} : { result: "skipped", message: "nothing was searched" };
 }
 
 export function junitOf(verdict: TestVerdict, seconds = 0): string {

@@ -1,16 +1,18 @@
 import path from "node:path";
-import { compact, counted, timeSpan } from "@bft/cluster/base/text";
-import { groupBy, isCustomModule, listed, truthy } from "@bft/core";
+import { counted, timeSpan } from "@bft/cluster/base/text";
+import { groupBy, listed, truthy } from "@bft/core";
+import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { shellWord } from "@bft/modules";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
 import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";
+import { hasTriedAnything, triedText } from "@bft/testing/report/coverage";
 import { shortfallText, TOO_SHORT } from "@bft/testing/report/effort";
-import type { Entry, Replay } from "@bft/testing/report/stored";
+import type { CounterexampleLines, ReplayResult, ReportedFinding } from "@bft/testing/report/report";
 import type { AbsentFinding, TestVerdict } from "@bft/testing/report/verdict";
 import { neverRanText } from "../explore/never-ran-text.js";
 import { unconfirmedTexts } from "../explore/unconfirmed.js";
-import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
+import { type Line, paragraph, span, styles, type Tone } from "../terminal/line.js";
 import { faultsText, loadText, notTriedTexts } from "./live-lines.js";
 
 const OUTCOMES: Readonly<Record<TestVerdict["outcome"], readonly [string, Tone]>> = {
@@ -20,13 +22,8 @@ const OUTCOMES: Readonly<Record<TestVerdict["outcome"], readonly [string, Tone]>
   interrupted: ["interrupted", "warn"],
 };
 
-export function signatureText({ symptom, title = symptom, needs }: Entry): string {
+export function signatureText({ symptom, title = symptom, needs }: ReportedFinding): string {
   return needs.length === 0 ? title : `${title}; needs ${listed(needs)}`;
-}
-
-export function triedText({ views, runs }: TestVerdict["tried"]): string {
-  const parts = truthy([views > 0 && `${compact(views)} views or rounds`, runs > 0 && counted(runs, "other run")]);
-  return parts.join(", ") || "nothing";
 }
 
 export function absentText({ state }: AbsentFinding): string {
@@ -34,15 +31,13 @@ export function absentText({ state }: AbsentFinding): string {
   return "no run has shown it, but no transcript shows that it is repaired";
 }
 
-/** The story of one finding, and how to see more. */
+/** The counterexample of one finding, and how to see more. */
 export function entryLines(
-  { protocol, isProgram, live, classic, folder, shards }: TestVerdict,
-  { id, story, what, file }: Entry,
+  { protocol, live, singleShot, folder, shards }: TestVerdict,
+  { id, counterexample, what, file }: ReportedFinding,
 ): readonly Line[] {
-  const subject =
-    isProgram || isCustomModule(protocol) ? `${shellWord(file)} --protocol ${shellWord(protocol)}` : shellWord(file);
-  // A job tells no story if it is ended, and neither does a shard that knows the finding.
-  const told = story.length > 0 ? (story as readonly Line[]) : what.split("\n").map((text) => [span(text)]);
+  // A job describes no finding if it is ended, and neither does a shard that knows the finding.
+  const told = counterexample.length > 0 ? withTones(counterexample) : what.split("\n").map((text) => [span(text)]);
   if (live !== undefined) {
     const logs = path.join(pathsIn(folder).logs, id) + (shards === null ? "" : ", where the shard has run");
     return [
@@ -51,15 +46,22 @@ export function entryLines(
       [span(`  play it    bft scenario run ${shellWord(file)}${live.scenarioFlags}`)],
     ];
   }
-  const play = classic === undefined ? [[span(`  play it    bft play ${subject}`)]] : [];
+  const subject = BUILT_IN_NAMES.includes(protocol) ? shellWord(file) : `${shellWord(file)} --protocol ${shellWord(protocol)}`;
+  const play = singleShot === undefined ? [[span(`  play it    bft play ${subject}`)]] : [];
   return [...told, ...play, [span(`  watch it   bft dashboard ${subject}`)], [span(`  replay it  bft sim replay ${subject}`)]];
 }
 
-/** The stories of the new findings, and last the summary, which is what people see of a log. */
+/** The report of a shard is a file, so it can have any tone. */
+function withTones(lines: CounterexampleLines): readonly Line[] {
+  const isTone = (tone: string): tone is Tone => Object.hasOwn(styles, tone);
+  return lines.map((line) => line.map(({ text, tone }) => span(text, isTone(tone) ? tone : "plain")));
+}
+
+/** The counterexamples of the new findings, and last the summary, which is what people see of a log. */
 export function verdictLines(verdict: TestVerdict, width: number): readonly Line[] {
   const fresh = verdict.findings.filter(({ known }) => known === null);
-  const stories = fresh.flatMap((entry) => [[span(`--- ${entry.id}`, "bad")], ...entryLines(verdict, entry), []]);
-  return [...stories, ...summaryLines(verdict, width)];
+  const counterexamples = fresh.flatMap((entry) => [[span(`--- ${entry.id}`, "bad")], ...entryLines(verdict, entry), []]);
+  return [...counterexamples, ...summaryLines(verdict, width)];
 }
 
 export function summaryLines(verdict: TestVerdict, width: number): readonly Line[] {
@@ -68,9 +70,9 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     truthy(texts).flatMap((text) => paragraph(text, width, tone, span(`  ${name.padEnd(12)}`, "dim")));
   const fresh = findings.filter(({ known }) => known === null).map(entryText);
   const known = findings.flatMap((entry) => (entry.known === null ? [] : `${entryText(entry)}: ${entry.known}`));
-  const replayRows = (word: string, textOf: (replay: Replay) => string, tone?: Tone) =>
+  const replayRows = (word: string, textOf: (replay: ReplayResult) => string, tone?: Tone) =>
     rows(word, replays.filter((each) => wordFor(each) === word).map(textOf), tone);
-  const hasSearched = tried.views + tried.runs > 0;
+  const hasSearched = hasTriedAnything(tried);
   const scope = shards === null ? "" : `, in ${shardsText(shards)}`;
   const mark = `repair each new finding, or write its id and a reason into ${pathsIn(verdict.folder).known}`;
   const related = findings.find(
@@ -82,8 +84,8 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   const tooShort = outcome === "failed" ? null : verdict.tooShort;
   const [word, tone] = OUTCOMES[outcome];
   const counts = span(`: ${counted(fresh.length, "new finding")}, ${known.length} known${scope}`);
-  // Users of a classic expect that every attack was tried.
-  const isSample = outcome === "passed" && verdict.classic?.isComplete === false;
+  // Users of a single-shot protocol expect that every attack was tried.
+  const isSample = outcome === "passed" && verdict.singleShot?.isComplete === false;
   const caveat = tooShort === null ? isSample && "not every attack was tried" : TOO_SHORT;
   return [
     caveat === false ? [span(word, tone), counts] : [span(word, "warn"), counts, span(`; ${caveat}`, "warn")],
@@ -92,18 +94,22 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
     ...absent.flatMap((each) => rows(each.state.replace("-", " "), [`${each.id} (${each.reason}): ${absentText(each)}`])),
     ...rows("problem", obstacles, "warn"),
     ...rows("note", verdict.notes),
-    ...rows("replayed", [replays.length > 0 && replaysText(replays, live ? "scenario" : "transcript")]),
+    ...rows("replayed", [replays.length > 0 && replaysText(replays, verdict.format)]),
     ...replayRows("not shown", ({ file, reason }) => `${file} ${reason}`, "warn"),
     ...replayRows("stale", ({ file, reason }) => `${file} no longer applies ${reason}`),
     ...replayRows("not judged", ({ file, reason }) => `${file}: ${uncheckedIn(reason)}`),
-    ...rows("holds", [listed(verdict.classic?.holds ?? [])], "good"),
+    ...rows("holds", [listed(verdict.singleShot?.holds ?? [])], "good"),
     ...rows("searched", hasSearched ? (coveredTexts(verdict, fresh.length > 0) ?? [searchedText(verdict)]) : ["nothing"]),
     ...(live && hasSearched ? [...rows("faults", [faultsText(live)]), ...rows("load", [loadText(live)])] : []),
     ...rows("too short", [tooShort !== null && shortfallText(tooShort, verdict.unit)], "warn"),
-    ...rows("unconfirmed", live ? unjudgedTexts(verdict) : unconfirmedTexts(tried.unconfirmed, verdict.unconfirmedRuns), "warn"),
-    ...rows("unexamined", [tried.unexamined > 0 && `${counted(tried.unexamined, "more run")} looked like these findings`]),
+    ...rows(
+      "unconfirmed",
+      live ? unjudgedTexts(verdict) : unconfirmedTexts(verdict.unconfirmed, verdict.unconfirmedRuns),
+      "warn",
+    ),
+    ...rows("unexamined", [verdict.unexamined > 0 && `${counted(verdict.unexamined, "more run")} looked like these findings`]),
     ...rows("never ran", [
-      neverRan !== null && (verdict.classic === undefined || neverRan.lines.length > 0) && neverRanText(neverRan),
+      neverRan !== null && (verdict.singleShot === undefined || neverRan.lines.length > 0) && neverRanText(neverRan),
     ]),
     ...rows("not tried", live && hasSearched ? notTriedTexts(notTried, live) : [hasSearched && notTried.join(", ")]),
     ...rows("not tested", notTested),
@@ -111,18 +117,18 @@ export function summaryLines(verdict: TestVerdict, width: number): readonly Line
   ];
 }
 
-/** Null unless the protocol is a classic. */
-function coveredTexts({ classic, processorMs, seeds }: TestVerdict, showsAttack: boolean): readonly string[] | null {
-  if (classic === undefined) return null;
-  const [first, ...details] = classic.covered;
-  const seed = seeds.length === 1 && !classic.isComplete ? `, with --seed ${seeds.join()}` : "";
+/** Null unless the protocol is a singleShot. */
+function coveredTexts({ singleShot, cpuMs, seeds }: TestVerdict, showsAttack: boolean): readonly string[] | null {
+  if (singleShot === undefined) return null;
+  const [first, ...details] = singleShot.covered;
+  const seed = seeds.length === 1 && !singleShot.isComplete ? `, with --seed ${seeds.join()}` : "";
   // The details would push the picture of the attack off a screen of 24 rows.
-  const isBrief = showsAttack && classic.isComplete;
-  return [`${first}, in ${timeSpan(processorMs)} of processor time${seed}`, ...(isBrief ? [] : details)];
+  const isBrief = showsAttack && singleShot.isComplete;
+  return [`${first}, in ${timeSpan(cpuMs)} of processor time${seed}`, ...(isBrief ? [] : details)];
 }
 
-function entryText(entry: Entry): string {
-  const seen = truthy([entry.transcript === null && "replayed", entry.runs > 0 && `found ${counted(entry.runs, "time")}`]);
+function entryText(entry: ReportedFinding): string {
+  const seen = truthy([entry.isReplayed && "replayed", entry.runs > 0 && `found ${counted(entry.runs, "time")}`]);
   return `${entry.id}: ${signatureText(entry)} (${seen.join(", ")})`;
 }
 
@@ -130,25 +136,25 @@ function shardsText({ done, of }: NonNullable<TestVerdict["shards"]>): string {
   return done.length === 1 ? `shard ${done[0]} of ${of}` : `${done.length} of ${counted(of, "shard")}`;
 }
 
-function wordFor({ outcome, reason }: Replay): string {
+function wordFor({ outcome, reason }: ReplayResult): string {
   return outcome === "stale" && uncheckedIn(reason) !== null ? "not judged" : outcome.replace("-", " ");
 }
 
-function replaysText(replays: readonly Replay[], noun: string): string {
+function replaysText(replays: readonly ReplayResult[], noun: string): string {
   const counts = [...groupBy(replays, wordFor)].map(([word, { length }]) => `${length} ${word}`);
   return `${counted(replays.length, noun)}: ${counts.join(", ")}`;
 }
 
-function unjudgedTexts({ tried, unconfirmedRuns }: TestVerdict): readonly string[] {
+function unjudgedTexts({ unconfirmed, unconfirmedRuns }: TestVerdict): readonly string[] {
   const files = unconfirmedRuns.map(({ file, suspicion }) => `${file} (${suspicion})`);
-  return tried.unconfirmed === 0 ? [] : [`${counted(tried.unconfirmed, "more episode")} got no verdict`, ...files];
+  return unconfirmed === 0 ? [] : [`${counted(unconfirmed, "more episode")} got no verdict`, ...files];
 }
 
-function searchedText({ tried, processorMs, live, seeds }: TestVerdict): string {
+function searchedText({ tried, cpuMs, live, seeds }: TestVerdict): string {
   const seed = seeds.length === 1 ? `, with --seed ${seeds.join()}` : "";
   if (live !== undefined) {
     const episodes = `${counted(live.episodes, "episode")} (${live.withDown} with replicas that stayed down)`;
-    return `${episodes} on ${counted(tried.runs, "cluster")}${seed}; that is a sample, and no proof`;
+    return `${episodes} on ${counted(tried.clusters ?? 0, "cluster")}${seed}; that is a sample, and no proof`;
   }
-  return `${triedText(tried)}, in ${timeSpan(processorMs)} of processor time${seed}; that is a sample, and no proof`;
+  return `${triedText(tried)}, in ${timeSpan(cpuMs)} of processor time${seed}; that is a sample, and no proof`;
 }

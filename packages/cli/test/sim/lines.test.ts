@@ -1,5 +1,6 @@
 import type { Violation } from "@bft/observe";
 import { drawPlan, PLAN_OPTIONS } from "@bft/sim";
+import { sizeText } from "@bft/testing/simulated/shrink";
 import { expect } from "chai";
 import {
   type HuntEnd,
@@ -8,7 +9,6 @@ import {
   optionLines,
   planLine,
   progressText,
-  sizeText,
   statsLine,
   verdictLine,
   violationLines,

@@ -3,7 +3,6 @@ import path from "node:path";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { sha256 } from "@bft/lies";
 import { comparableCode, orNull, portableCode } from "@bft/modules";
-import type { Report } from "../report/stored.js";
 import { namesFile, wordsIn } from "./places.js";
 
 const isFile = (word: string) => orNull(() => statSync(word).isFile()) === true;
@@ -36,7 +35,10 @@ function hashOfFile(file: string): string {
 }
 
 /** The hash to compare with that of a shard. Null unless all files that the shard had are here. */
-export function codeToCompare(protocol: string, { code, title }: Report["test"]): string | null {
+export function codeToCompare(
+  protocol: string,
+  { code, title }: Readonly<{ code: string | null; title?: string | undefined }>,
+): string | null {
   const here = title === undefined ? formerCodeOf(protocol) : codeOf(protocol);
   return here?.split(" ").length === code?.split(" ").length ? here : null;
 }

@@ -77,8 +77,11 @@ export function whyGitIgnores(folder: string): string | null {
   return null;
 }
 
+/** A run that looked wrong, but has no verdict: the name of its file, why it looked wrong, and the text of the file. */
+export type UnconfirmedFile = Readonly<{ file: string; suspicion: string; transcript: string }>;
+
 /** Of all tests together. The oldest ones are deleted. */
-const UNCONFIRMED_KEPT = 100;
+const UNCONFIRMED_FILES_MAX = 100;
 export const UNCONFIRMED_NAME = /^unconfirmed-[\da-f]{8}\.(txt|yaml)$/;
 
 export function saveUnconfirmed(folder: string, { file, transcript }: UnconfirmedFile): void {
@@ -87,12 +90,9 @@ export function saveUnconfirmed(folder: string, { file, transcript }: Unconfirme
   if (!isPresent(at(file))) writeWhole(at(file), transcript);
   const writtenAt = (name: string) => statSync(at(name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
   const others = namesIn(at(".")).filter((name) => UNCONFIRMED_NAME.test(name) && name !== file);
-  const oldest = others.sort((a, b) => writtenAt(b) - writtenAt(a)).slice(UNCONFIRMED_KEPT - 1);
+  const oldest = others.sort((a, b) => writtenAt(b) - writtenAt(a)).slice(UNCONFIRMED_FILES_MAX - 1);
   for (const name of oldest) {
     rmSync(at(name), { force: true });
     removeLogs(folder, path.parse(name).name);
   }
 }
-
-/** An unconfirmed run as a transcript, with a name for its file. */
-export type UnconfirmedFile = Readonly<{ file: string; suspicion: string; transcript: string }>;

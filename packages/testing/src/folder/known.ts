@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
-import { sha256 } from "@bft/lies";
 import { harmOf } from "@bft/observe";
 import { possibleNeeds } from "@bft/sim";
-import type { Entry } from "../report/stored.js";
 import { pathsIn, readBounded } from "./files.js";
+import type { FindingSignature } from "./ids.js";
+import { idOf } from "./ids.js";
 
 const BYTES_MAX = 1 << 20;
 const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt|\.yaml)?(?:[\s:,;#]+(.*))?$/is;
@@ -12,20 +12,16 @@ const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt|\.yaml)?(?:[\s:,;#]+(.*
 /** After the id of a stall, this also marks the stalls that differ only in the faults that they need. */
 export const ANY_FAULTS = "*";
 
-type Identity = Pick<Entry, "checker" | "symptom" | "needs">;
-
-export function idOf({ checker, symptom, needs }: Identity, word: string = harmOf(checker) ?? "rule"): string {
-  return `${word}-${sha256(JSON.stringify([checker, symptom, needs])).slice(0, 8)}`;
-}
+type Identified = FindingSignature & Readonly<{ id: string; formerIds: readonly string[] }>;
 
 /** All marks that would make this finding known. */
-export function marksOf(finding: Identity & Pick<Entry, "id" | "formerIds">): readonly string[] {
-  if (harmOf(finding.checker) !== "stall") return [finding.id, ...(finding.formerIds ?? [])];
+export function marksOf(finding: Identified): readonly string[] {
+  if (harmOf(finding.checker) !== "stall") return [finding.id, ...finding.formerIds];
   return [finding.id, ...possibleNeeds().map((needs) => idOf({ ...finding, needs }) + ANY_FAULTS)];
 }
 
 /** Null if the finding is new. */
-export function whyKnown(finding: Identity & Pick<Entry, "id" | "formerIds">, known: ReadonlyMap<string, string>): string | null {
+export function whyKnown(finding: Identified, known: ReadonlyMap<string, string>): string | null {
   return marksOf(finding).flatMap((mark) => known.get(mark) ?? [])[0] ?? null;
 }
 

@@ -10,7 +10,7 @@ import { range } from "@bft/core";
 import { createNodes } from "@bft/nodes";
 import { createCluster } from "@bft/replica";
 import { isAboutToStop } from "../base/signals.js";
-import { idOf } from "../folder/known.js";
+import { idOf } from "../folder/ids.js";
 import { serviceToReplicate } from "../user-code/differences.js";
 import { DATA_BYTES_MAX, type ReplicaData, readData } from "./data.js";
 import { readLog } from "./logs.js";
@@ -22,7 +22,7 @@ const STARTS_MAX = 2;
 /** What is kept of a run that did not hold. `logs` has the output of each replica. */
 type Traces = Readonly<{ what: string; steps: readonly Step[]; logs: readonly string[] }>;
 
-/** A run that has broken a promise. */
+/** A run that has shown a violation. */
 export interface FailedRun extends Traces {
   readonly kind: "violated";
   readonly id: string;
@@ -58,16 +58,16 @@ export type ClusterLauncher = (
 
 /** Starts a cluster, lets `play` use it, and leaves nothing of it. @throws if `signal` is aborted */
 export async function runOnce(
-  subject: ClusterSetup,
+  setup: ClusterSetup,
   launch: ClusterLauncher,
   signal: AbortSignal,
   play: (rig: ClusterRig) => Promise<unknown>,
 ): Promise<LiveRun> {
   const beganMs = performance.now();
-  const temporary = await start(subject, launch, signal);
+  const temporary = await start(setup, launch, signal);
   const { cluster } = temporary;
-  const load = new Load(cluster, subject.load);
-  const player = new Player(cluster, load, { startMs: performance.now() - beganMs, withinMs: subject.withinMs }, signal);
+  const load = new Load(cluster, setup.load);
+  const player = new Player(cluster, load, { startMs: performance.now() - beganMs, withinMs: setup.withinMs }, signal);
   // This makes the present step fail soon. It can still start a process, so the cluster is closed only after it.
   const interrupt = () => void killAll(cluster).catch(() => undefined);
   signal.addEventListener("abort", interrupt);

@@ -31,13 +31,13 @@ export function scenarioText({ system, size }: ClusterSetup, name: string, about
 /** Reads a saved scenario, which then ends with a check. @throws Error with the reason why `bft test` cannot play it */
 export function readScenario(
   text: string,
-  subject: ClusterSetup,
+  setup: ClusterSetup,
 ): Readonly<{ name: string; about: string; size: LiveSize; steps: readonly Step[] }> {
-  const { system } = subject;
+  const { system } = setup;
   const parsed = parseScenario(text, null, "node" in system ? loadSystem(system.node) : undefined);
   if (!parsed.ok) throw new Error(`line ${parsed.problems[0]?.line}: ${parsed.problems[0]?.message}`);
   const { scenario } = parsed;
-  const steps = (scenario.plays[0]?.steps ?? []).map((step) => stepOf(step, subject));
+  const steps = (scenario.plays[0]?.steps ?? []).map((step) => stepOf(step, setup));
   if (!steps.some((step) => step.kind === "load" && step.seed !== null)) throw new Error('it has no step such as "load: 1"');
   const { stakes } = scenario;
   const faults = stakes === undefined || "node" in system ? scenario.faults : faultyStakeFor(system.protocol, stakes);

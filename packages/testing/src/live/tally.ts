@@ -1,35 +1,35 @@
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { filesNamed } from "@bft/cluster/running/power-failure";
 import { objectOf } from "@bft/core";
-import { addedUp, type LiveCounts, NOTHING_COVERED } from "../report/live-coverage.js";
+import { addedUp, type LiveCounts } from "../report/live-coverage.js";
 import type { ClusterRig } from "./one-run.js";
 
 const SPARED_NAMED_MAX = 8;
 
 /** What the runs of a search have done, including those that are going on. */
 export class FaultTally {
-  runs = 0;
+  clusters = 0;
   /** Why a fault was not drawn, or was refused. */
   readonly reasons = new Map<FaultName, string>();
   readonly #spared = new Set<string>();
   readonly #active = new Set<ClusterRig>();
-  #ended = NOTHING_COVERED;
+  #ended = addedUp([]);
 
   async during(rig: ClusterRig, play: () => Promise<void>): Promise<void> {
-    this.runs += 1;
+    this.clusters += 1;
     this.#active.add(rig);
     try {
       await play();
     } finally {
       this.#active.delete(rig);
-      this.#ended = addedUp([this.#ended, coveredBy(rig)]);
+      this.#ended = addedUp([this.#ended, countsOfRig(rig)]);
       for (const [name, why] of rig.player.refusals) this.reasons.set(name, why);
       for (const file of rig.player.spared) this.#spared.add(file);
     }
   }
 
-  get covered(): LiveCounts {
-    return addedUp([this.#ended, ...[...this.#active].map(coveredBy)]);
+  get counts(): LiveCounts {
+    return addedUp([this.#ended, ...[...this.#active].map(countsOfRig)]);
   }
 
   /** What the faults have left out, although they were caused. */
@@ -40,12 +40,12 @@ export class FaultTally {
   }
 
   get notTried(): readonly FaultName[] {
-    const { faults } = this.covered;
+    const { faults } = this.counts;
     return FAULT_NAMES.filter((name) => !faults[name]);
   }
 }
 
-function coveredBy({ player, load }: ClusterRig): LiveCounts {
+function countsOfRig({ player, load }: ClusterRig): LiveCounts {
   const faults = objectOf(FAULT_NAMES, (name) => player.caused.filter((each) => each === name).length);
   const { judged, discardedBytes } = player;
   return { ...judged, discardedBytes, requests: load.served, failedRequests: load.failed, queries: load.queries, faults };

@@ -1,14 +1,14 @@
 import { getOrCreate } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type SearchOptions, viewSearchFor, Walks } from "@bft/search";
+import { viewSearchFor, Walks } from "@bft/search";
 import type { Pins } from "@bft/sim";
 import { stopwatch } from "../runner/clock.js";
+import type { FaultLimits } from "../simulated/searches.js";
 import type { Mutant } from "./mutant.js";
 
 /** The work that a comparison takes if it sees no difference. */
 const WORK_MS = 1_500;
 
-type Faults = Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
 type Method = "views" | "steps";
 
 /**
@@ -16,32 +16,32 @@ type Method = "views" | "steps";
  * until some replica accepts, remembers or sends something else. From then on, the runs take other amounts of work.
  */
 export class MutantComparison {
-  readonly #pins: Pins & { protocol: string };
-  readonly #faults: Faults;
+  readonly #fixed: Pins & { protocol: string };
+  readonly #faults: FaultLimits;
   readonly #ofOriginal = new Map<Method, readonly number[]>();
 
-  /** @param pins those of the unchanged file */
-  constructor(pins: Pins & { protocol: string }, { liars, crashes, mayGrow }: Faults) {
-    this.#pins = pins;
+  /** @param fixed those of the unchanged file */
+  constructor(fixed: Pins & { protocol: string }, { liars, crashes, mayGrow }: FaultLimits) {
+    this.#fixed = fixed;
     this.#faults = { liars, crashes, mayGrow };
   }
 
-  differs(copy: string, kind: Mutant["kind"]): boolean {
+  differs(mutant: string, kind: Mutant["kind"]): boolean {
     // The search view by view looks into the memory, so a forgotten field would always change its course.
-    const method = kind === "memory" || protocolNamed(copy).hasSecretViews === true ? "steps" : "views";
-    const expected = getOrCreate(this.#ofOriginal, method, () => [...this.#course(this.#pins.protocol, method)]);
-    const actual = this.#course(copy, method);
+    const method = kind === "memory" || protocolNamed(mutant).hasSecretViews === true ? "steps" : "views";
+    const expected = getOrCreate(this.#ofOriginal, method, () => [...this.#course(this.#fixed.protocol, method)]);
+    const actual = this.#course(mutant, method);
     return expected.some((workMs) => actual.next().value !== workMs);
   }
 
   /** The work so far, after each try. */
   *#course(protocol: string, method: Method): Generator<number> {
-    const pins = { ...this.#pins, protocol };
+    const fixed = { ...this.#fixed, protocol };
     const { liars = Number(protocolNamed(protocol).toleratesLies) } = this.#faults;
     // These liars run the changed code in states that no correct replica can have.
     const withoutIdeas = ["false-memory", "corrupt-twins"] as const;
     const search =
-      method === "steps" ? new Walks(pins, liars, 1) : viewSearchFor(pins, { ...this.#faults, seed: 1, withoutIdeas });
+      method === "steps" ? new Walks(fixed, liars, 1) : viewSearchFor(fixed, { ...this.#faults, seed: 1, withoutIdeas });
     const workMs = stopwatch("work");
     while (workMs() < WORK_MS) {
       search.next();

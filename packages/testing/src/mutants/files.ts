@@ -4,7 +4,8 @@ import { CliError, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
 import { refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";
-import { parseSaved, readSaved, savedFilesIn } from "../folder/saved.js";
+import { readSaved, savedFilesIn } from "../folder/saved.js";
+import { parseSaved } from "../simulated/transcripts.js";
 import type { MutationReport } from "./report.js";
 import type { BaselineFinding } from "./trial.js";
 
@@ -32,7 +33,7 @@ export function prepareResults(folder: string): void {
 /** The saved findings are part of the test, so they can catch a mutant. @throws CliError if one is damaged */
 export function savedRunsIn(folder: string, protocol: string, without: readonly string[]): readonly Plan[] {
   const { findings } = pathsIn(folder);
-  return savedFilesIn(folder).transcripts.map((file) => {
+  return savedFilesIn(folder, "transcript").own.map((file) => {
     try {
       return parseSaved(readSaved(folder, file), protocol, without).transcript.plan;
     } catch (error) {

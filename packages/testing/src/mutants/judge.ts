@@ -11,13 +11,14 @@ import {
   type SimulationReport,
   simulate,
 } from "@bft/sim";
-import { ANY_FAULTS, idOf } from "../folder/known.js";
+import { idOf } from "../folder/ids.js";
+import { ANY_FAULTS } from "../folder/known.js";
 import { identified } from "../simulated/finding.js";
 import type { MutantFate } from "./report.js";
 
 /**
  * Whether a known finding might be behind this one. The faults that it needs don't count, because a mutant can reach the
- * same bug with other faults. And a known harm can break any invariant on its way.
+ * same bug with other faults. And a known violation can break any invariant on its way.
  */
 export function mightBeKnown(failure: Finding, known: ReadonlySet<string>): boolean {
   const { checker } = failure.violation;
@@ -39,8 +40,8 @@ export function sameFailureOf(protocol: string, failure: Finding): Finding | nul
 /** Only the transcript of a livelock tells whether another protocol leaves its script, and so deserves more time. */
 function runWith(protocol: string, { plan, violation }: Finding): SimulationReport {
   if (!outlastsFaults(plan)) return simulate({ ...changeablePlan(plan, violation), protocol });
-  const kept = keptTranscript("", plan, violation);
-  return replayOf({ ...kept, plan: { ...kept.plan, protocol } }).report;
+  const transcript = keptTranscript("", plan, violation);
+  return replayOf({ ...transcript, plan: { ...transcript.plan, protocol } }).report;
 }
 
 /**

@@ -11,27 +11,31 @@ import type { BaselineFinding, TrialOrder } from "./trial.js";
 
 /** A mutant or the unchanged file, with what its searches have shown so far. */
 export interface MutantCandidate {
-  readonly copy: TrialOrder["copy"];
+  readonly mutant: TrialOrder["mutant"];
   fate: MutantFate;
 }
 
 /** What all searches have in common. */
-export interface PassSettings extends Pick<TrialOrder, "original" | "pins" | "options" | "known"> {
+export interface PassSettings extends Pick<TrialOrder, "original" | "fixed" | "options" | "known"> {
   /** The runs of the user's saved findings. */
-  readonly kept: readonly Plan[];
+  readonly saved: readonly Plan[];
   readonly jobs: number;
   readonly schedule: MutationSchedule;
   readonly unit: SearchBudget["unit"];
 }
 
-/** Searches the unchanged file, then each mutant briefly, and then the survivors for the rest of the time. */
+/**
+ * Shares the budget among the mutants. Most of them fall within seconds, and the few that survive are the ones that the
+ * user wants to know about. So the first pass searches the unchanged file, the next ones search each mutant briefly,
+ * and the survivors get all the time that is left, the least searched one first.
+ */
 export class MutationPasses {
-  readonly baseline: MutantCandidate = { copy: null, fate: UNTESTED };
+  readonly baseline: MutantCandidate = { mutant: null, fate: UNTESTED };
   /** By id. The first one ends all searches, because it could catch any mutant. */
-  readonly flaws = new Map<string, BaselineFinding>();
+  readonly baselineFindings = new Map<string, BaselineFinding>();
   /** 0 is the pass of the unchanged file. */
   number = 0;
-  readonly #setting: PassSettings;
+  readonly #settings: PassSettings;
   readonly #stopped: () => boolean;
   readonly #jobs: readonly TrialProcess[];
   /** The saved runs, and then those that have caught a mutant. One attack often suits several mistakes. */
@@ -43,35 +47,35 @@ export class MutationPasses {
   #waitedMs = 0;
   #workMs = 0;
 
-  constructor(setting: PassSettings, stopped: () => boolean) {
-    this.#setting = setting;
-    this.#stopped = () => stopped() || this.flaws.size > 0;
-    this.#jobs = range(setting.jobs).map(() => new TrialProcess());
-    this.#plans = [...setting.kept];
+  constructor(settings: PassSettings, stopped: () => boolean) {
+    this.#settings = settings;
+    this.#stopped = () => stopped() || this.baselineFindings.size > 0;
+    this.#jobs = range(settings.jobs).map(() => new TrialProcess());
+    this.#plans = [...settings.saved];
   }
 
   /** In the unit of the budget. */
   get usedMs(): number {
-    return this.#setting.unit === "work" ? this.#workMs : this.#elapsedMs() - this.#waitedMs;
+    return this.#settings.unit === "work" ? this.#workMs : this.#elapsedMs() - this.#waitedMs;
   }
 
   get leftMs(): number {
-    return this.#setting.schedule.budgetMs - this.usedMs;
+    return this.#settings.schedule.budgetMs - this.usedMs;
   }
 
   /** @throws CliError if the unchanged file can't be searched */
-  run(copies: readonly MutantCandidate[]): Promise<void> {
-    return this.#allPasses(copies).finally(() => Promise.all(this.#jobs.map((job) => job.close())));
+  run(mutants: readonly MutantCandidate[]): Promise<void> {
+    return this.#allPasses(mutants).finally(() => Promise.all(this.#jobs.map((job) => job.close())));
   }
 
-  async #allPasses(copies: readonly MutantCandidate[]): Promise<void> {
-    const { jobs, schedule, original } = this.#setting;
+  async #allPasses(mutants: readonly MutantCandidate[]): Promise<void> {
+    const { jobs, schedule, original } = this.#settings;
     await this.#pass(fillingJobs([this.baseline], jobs), () => schedule.baselineMs);
     const { fate } = this.baseline;
     if (!isOpen(fate)) throw new CliError("module-failed", `${original.name} fails without any change: ${fate.reason}`, 2);
-    for (const ms of schedule.briefPassesMs) await this.#pass(copies, () => (this.number === 1 || this.leftMs > ms ? ms : null));
+    for (const ms of schedule.briefPassesMs) await this.#pass(mutants, () => (this.number === 1 || this.leftMs > ms ? ms : null));
     const timeFor = (waiting: number) => laterPassMs(this.leftMs, waiting, jobs);
-    const survivors = () => copies.filter((each) => isOpen(each.fate));
+    const survivors = () => mutants.filter((each) => isOpen(each.fate));
     while (survivors().length > 0 && timeFor(1) !== null && !this.#stopped()) {
       const leastFirst = survivors().sort((a, b) => a.fate.searched.views - b.fate.searched.views);
       await this.#pass(fillingJobs(leastFirst, jobs), timeFor);
@@ -97,16 +101,16 @@ export class MutationPasses {
 
   /** @param repeat 0 for the first search of this candidate in this pass */
   async #try(job: TrialProcess, candidate: MutantCandidate, ms: number, repeat: number): Promise<void> {
-    const { jobs, schedule, unit, options, original, pins, known } = this.#setting;
-    const { copy, fate: before } = candidate;
+    const { jobs, schedule, unit, options, original, fixed, known } = this.#settings;
+    const { mutant, fate: before } = candidate;
     // The exhaustive search would do the same in each job.
     const bound = repeat === 0 ? USUAL_BOUND : null;
     const order: TrialOrder = {
       original,
-      copy,
-      pins,
+      mutant,
+      fixed,
       known,
-      options: { ...options, bound, seed: seedFor(options.seed, `${copy?.id} ${this.number} ${repeat}`) },
+      options: { ...options, bound, seed: seedFor(options.seed, `${mutant?.id} ${this.number} ${repeat}`) },
       plans: this.#plans.slice(this.#plansTried.get(candidate)),
       isFirst: before.state === "untested",
       compares: this.number > schedule.briefPassesMs.length && repeat === 0 && before.actsDifferently === undefined,
@@ -116,7 +120,7 @@ export class MutationPasses {
     const tookMs = stopwatch("clock");
     const { fate, isSpoiled } = await job.try(order, {
       isWanted: () => this.#isWanted(candidate),
-      onFlaw: (flaw) => this.flaws.set(flaw.id, flaw),
+      onBaselineFinding: (finding) => this.baselineFindings.set(finding.id, finding),
       onCatch: (plan) => this.#plans.push(plan),
     });
     candidate.fate = combined(candidate.fate, fate);

@@ -21,7 +21,7 @@ const STOP_SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"];
 /** Who follows the search of a mutant. */
 export interface TrialListener {
   isWanted(): boolean;
-  onFlaw(flaw: BaselineFinding): void;
+  onBaselineFinding(finding: BaselineFinding): void;
   onCatch(plan: Plan): void;
 }
 
@@ -61,7 +61,7 @@ function startProcess(): ChildProcess {
   return child;
 }
 
-function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCatch }: TrialListener): Promise<Tried> {
+function follow(child: ChildProcess, order: TrialOrder, { isWanted, onBaselineFinding, onCatch }: TrialListener): Promise<Tried> {
   const usedMs = stopwatch("clock");
   let fate = UNTESTED;
   let heardMs = 0;
@@ -86,7 +86,7 @@ function follow(child: ChildProcess, order: TrialOrder, { isWanted, onFlaw, onCa
 
     function onMessage(message: TrialMessage | SupervisorMessage): void {
       heardMs = usedMs();
-      if (message.kind === "flaw") onFlaw(message.flaw);
+      if (message.kind === "baseline finding") onBaselineFinding(message.finding);
       else if (message.kind === "catch") onCatch(message.plan);
       else if (message.kind === "finished") end(fate, message.isSpoiled);
       else if (message.kind === "fate") {

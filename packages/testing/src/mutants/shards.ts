@@ -2,7 +2,7 @@ import { CliError } from "@bft/cluster/base/errors";
 import { distinct } from "@bft/core";
 import { codeOf } from "../folder/code-hash.js";
 import { matchShards } from "../report/matching.js";
-import { reportsIn } from "../report/merge.js";
+import { reportsIn } from "../report/shard-files.js";
 import { resultsIn } from "./files.js";
 import { combined, MUTATION_REPORT, type MutationReport, totalOf, UNTESTED } from "./report.js";
 import type { GatheredMutants } from "./verdict.js";

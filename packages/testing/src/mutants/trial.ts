@@ -5,7 +5,8 @@ import { type SearchBudget, stopwatch } from "../runner/clock.js";
 import { type SearchThread, UNFINISHED_STALL } from "../runner/loop.js";
 import { runSearch } from "../runner/search.js";
 import { identified } from "../simulated/finding.js";
-import { type HuntNews, huntOf, triedIn } from "../simulated/searches.js";
+import type { CampaignProgress } from "../simulated/searches.js";
+import { campaignOf, countsOf } from "../simulated/searches.js";
 import { allowBundle, allowService, loadUserCode } from "../user-code/custom-code.js";
 import { MutantComparison } from "./comparison.js";
 import { faultlessPlans } from "./faultless.js";
@@ -20,8 +21,8 @@ export type BuiltProtocol = Readonly<{ name: string; bundle: Bundle }>;
 export interface TrialOrder {
   readonly original: BuiltProtocol;
   /** Null for the search of the unchanged file. */
-  readonly copy: (BuiltProtocol & Pick<Mutant, "id" | "kind">) | null;
-  readonly pins: Pins;
+  readonly mutant: (BuiltProtocol & Pick<Mutant, "id" | "kind">) | null;
+  readonly fixed: Pins;
   readonly options: SearchOptions;
   readonly known: ReadonlySet<string>;
   /** The runs of saved findings, and those that have caught other mutants, unless an earlier search has had them. */
@@ -40,7 +41,7 @@ export type BaselineFinding = Readonly<{ id: string; what: string; transcript: s
 /** What that process says. Each fate replaces the one before. */
 export type TrialMessage = Readonly<
   | { kind: "fate"; fate: MutantFate }
-  | { kind: "flaw"; flaw: BaselineFinding }
+  | { kind: "baseline finding"; finding: BaselineFinding }
   | { kind: "catch"; plan: Plan }
   | { kind: "finished"; isSpoiled: boolean }
 >;
@@ -51,15 +52,21 @@ const SEARCH_MS_MIN = 1_000;
 /** All trials of a process are about one file. */
 let comparison: MutantComparison | undefined;
 
-/** One search of one mutant, until its first finding that counts. */
+/**
+ * One search of one mutant, until its first finding that counts. The cheap runs come first: those without any fault,
+ * and those that have caught other mutants. Then follows the search of `bft test`.
+ *
+ * A finding says something about the mutant only if the unchanged file passes the same run. If that fails too, the
+ * user has a real bug, which could catch any mutant. Unless that bug is known, it ends the whole test.
+ */
 export class MutantTrial {
   readonly #order: TrialOrder;
   readonly #tell: (progress: TrialMessage) => void;
   readonly #processorMs = stopwatch("cpu");
   readonly #workMs = stopwatch("work");
-  #progress: readonly HuntNews[] = [];
+  #threads: readonly CampaignProgress[] = [];
   #ending: Omit<MutantFate, "searched"> | null = null;
-  #hasFlaw = false;
+  #hasBaselineFinding = false;
   #isReached = false;
   #differs: boolean | undefined;
   #excused = 0;
@@ -75,7 +82,8 @@ export class MutantTrial {
   }
 
   get fate(): MutantFate {
-    const { views, runs, unconfirmed } = triedIn(this.#progress);
+    const { tried, unconfirmed } = countsOf(this.#threads);
+    const { views, runs } = tried;
     const processorMs = Math.round(this.#processorMs());
     const work = this.#order.budget.unit === "work" && { workMs: Math.round(this.#workMs()) };
     const searched = { views, runs, unconfirmed, excused: this.#excused, unfinished: this.#unfinished, processorMs, ...work };
@@ -85,28 +93,32 @@ export class MutantTrial {
   }
 
   get #isOver(): boolean {
-    return this.#ending !== null || this.#hasFlaw;
+    return this.#ending !== null || this.#hasBaselineFinding;
   }
 
   /** @throws RangeError if the mutant can't be loaded */
   async run(): Promise<void> {
-    const { original, copy, options, plans, isFirst, compares, budget } = this.#order;
+    const { original, mutant, options, plans, isFirst, compares, budget } = this.#order;
     const usedMs = stopwatch(budget.unit);
-    const { name: protocol, bundle } = copy ?? original;
+    const { name: protocol, bundle } = mutant ?? original;
     allowBundle(protocol, bundle);
     allowBundle(original.name, original.bundle);
-    await loadUserCode(this.#order.pins);
-    const pins = { ...this.#order.pins, protocol };
-    for (const plan of isFirst ? faultlessPlans(pins) : []) this.#simulate(plan, false);
+    await loadUserCode(this.#order.fixed);
+    const fixed = { ...this.#order.fixed, protocol };
+    for (const plan of isFirst ? faultlessPlans(fixed) : []) this.#simulate(plan, false);
     for (const plan of plans) {
       await allowService(plan.service);
       this.#simulate({ ...plan, protocol }, true);
     }
-    comparison ??= new MutantComparison({ ...pins, protocol: original.name }, options);
-    if (compares && copy !== null && !this.#isOver) this.#differs = comparison.differs(protocol, copy.kind);
+    comparison ??= new MutantComparison({ ...fixed, protocol: original.name }, options);
+    if (compares && mutant !== null && !this.#isOver) this.#differs = comparison.differs(protocol, mutant.kind);
     // On a busy machine, a short search can end before its first run.
-    for (let ms = Math.max(SEARCH_MS_MIN, budget.ms - usedMs()); !this.#hasFlaw && this.fate.state === "untested"; ms *= 2)
-      await this.#search(pins, { ...budget, ms });
+    for (
+      let ms = Math.max(SEARCH_MS_MIN, budget.ms - usedMs());
+      !this.#hasBaselineFinding && this.fate.state === "untested";
+      ms *= 2
+    )
+      await this.#search(fixed, { ...budget, ms });
   }
 
   #simulate(plan: Plan, hasFaults: boolean): void {
@@ -114,8 +126,8 @@ export class MutantTrial {
     if (violation !== null) this.#judge({ plan, violation }, hasFaults);
   }
 
-  async #search(pins: Pins, budget: SearchBudget): Promise<void> {
-    const start = (options: SearchOptions, thread: SearchThread<Finding>) => huntOf(pins, options, [], thread);
+  async #search(fixed: Pins, budget: SearchBudget): Promise<void> {
+    const start = (options: SearchOptions, thread: SearchThread<Finding>) => campaignOf({ fixed, options }, thread);
     const { progress } = await runSearch(start, [this.#order.options], {
       budget,
       until: "budget",
@@ -129,29 +141,29 @@ export class MutantTrial {
         if (suspicion === UNFINISHED_STALL) this.#unfinished += 1;
       },
       onProgress: (latest) => {
-        this.#progress = latest;
+        this.#threads = latest;
         this.#tell({ kind: "fate", fate: this.fate });
       },
     });
-    this.#progress = progress;
+    this.#threads = progress;
   }
 
   #judge(failure: Finding, hasFaults: boolean): void {
     if (this.#isOver) return;
-    const { original, copy, known } = this.#order;
-    const shared = copy === null ? failure : sameFailureOf(original.name, failure);
+    const { original, mutant, known } = this.#order;
+    const shared = mutant === null ? failure : sameFailureOf(original.name, failure);
     // If only the mutant fails without a fault, that is its own doing, whatever it looks like.
     const isKnown = (hasFaults || shared !== null) && mightBeKnown(shared ?? failure, known);
     if (isKnown) this.#excused += 1;
     else if (shared === null) this.#ending = endingOf(failure.violation, hasFaults);
     else {
-      this.#hasFlaw = true;
-      this.#tell({ kind: "flaw", flaw: flawOf(shared) });
+      this.#hasBaselineFinding = true;
+      this.#tell({ kind: "baseline finding", finding: baselineFindingOf(shared) });
     }
   }
 }
 
-function flawOf(failure: Finding): BaselineFinding {
+function baselineFindingOf(failure: Finding): BaselineFinding {
   const { id, plan, violation } = identified(failure);
   const { what } = violation;
   return { id, what, transcript: writeTranscript({ ...keptTranscript(what, plan, violation), trace: null }) };

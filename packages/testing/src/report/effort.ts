@@ -28,10 +28,10 @@ export function wholeRunsIn({ randomRuns, randomPlans, crashRuns, slowRuns }: Su
   return randomRuns + randomPlans + crashRuns + slowRuns;
 }
 
-export function effortOf(survey: Survey): SearchEffort {
-  const { program, viewByView } = survey;
+export function effortOf(statistics: Survey): SearchEffort {
+  const { program, viewByView } = statistics;
   if (program === undefined && viewByView !== null) return { unit: "views", count: viewByView.views };
-  return { unit: "runs", count: (program?.runs ?? 0) + wholeRunsIn(survey) };
+  return { unit: "runs", count: (program?.runs ?? 0) + wholeRunsIn(statistics) };
 }
 
 export function shortfallOf(effort: SearchEffort): Shortfall | null {

@@ -1,30 +1,30 @@
 import { distinct, objectOf, sum } from "@bft/core";
-import { natural } from "@bft/modules";
-import * as v from "valibot";
 
-const COUNTS = ["episodes", "withDown", "requests", "failedRequests", "queries"] as const;
-const COVERED = v.object({
-  ...v.entriesFromList(COUNTS, natural),
-  /** By all power failures. Reports of 0.8.0 lack it. */
-  discardedBytes: v.optional(natural, 0),
-  faults: v.record(v.string(), natural),
-});
+/** What has happened to real processes. */
+export interface LiveCounts {
+  /** Only those that have a verdict. */
+  readonly episodes: number;
+  /** The episodes at whose end some replicas have stayed down. */
+  readonly withDown: number;
+  readonly requests: number;
+  readonly failedRequests: number;
+  readonly queries: number;
+  /** By all power failures. */
+  readonly discardedBytes: number;
+  /** How often each fault was caused. */
+  readonly faults: Readonly<Record<string, number>>;
+}
 
-export const LIVE = v.object({
-  ...COVERED.entries,
-  /** By fault, why it was not drawn, or was refused. */
-  whyNot: v.record(v.string(), v.string()),
-  /** What `bft scenario run` needs to play a finding. */
-  scenarioFlags: v.string(),
-});
-
-/** What has happened to real processes. `episodes` counts those that have a verdict. */
-export type LiveCounts = v.InferOutput<typeof COVERED>;
 /** The part of a report that only a test on real processes has. */
-export type LiveCoverage = v.InferOutput<typeof LIVE>;
+export interface LiveCoverage extends LiveCounts {
+  /** By fault, why it was not drawn, or was refused. */
+  readonly whyNot: Readonly<Record<string, string>>;
+  /** What `bft scenario run` needs to play a finding. */
+  readonly scenarioFlags: string;
+}
 
 export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
-  const total = (name: (typeof COUNTS)[number]) => sum(parts, (part) => part[name]);
+  const total = (name: Exclude<keyof LiveCounts, "faults">) => sum(parts, (part) => part[name]);
   const names = distinct(parts.flatMap(({ faults }) => Object.keys(faults)));
   return {
     episodes: total("episodes"),
@@ -32,9 +32,13 @@ export function addedUp(parts: readonly LiveCounts[]): LiveCounts {
     requests: total("requests"),
     failedRequests: total("failedRequests"),
     queries: total("queries"),
-    discardedBytes: sum(parts, (part) => part.discardedBytes),
+    discardedBytes: total("discardedBytes"),
     faults: objectOf(names, (name) => sum(parts, ({ faults }) => faults[name] ?? 0)),
   };
 }
 
-export const NOTHING_COVERED = addedUp([]);
+export function combinedLive(parts: readonly LiveCoverage[]): LiveCoverage | undefined {
+  const [first] = parts;
+  const whyNot = Object.fromEntries(parts.flatMap((part) => Object.entries(part.whyNot)));
+  return first && { ...first, ...addedUp(parts), whyNot };
+}

@@ -1,43 +1,31 @@
-import { rmSync } from "node:fs";
 import path from "node:path";
-import { CliError, writingTo } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/cluster/base/errors";
 import { groupBy, listed, truthy, without } from "@bft/core";
-import { isPresent, namesIn, orNull, readJson, refuseUnlessOwn } from "@bft/modules";
-import type { GenericSchema } from "valibot";
-import type { Shard } from "../base/shard.js";
+import { isPresent, orNull } from "@bft/modules";
 import { codeToCompare } from "../folder/code-hash.js";
-import { OTHER_FOLDER, pathsIn, readBounded, saveUnconfirmed, writeWhole } from "../folder/files.js";
+import { pathsIn, saveUnconfirmed, writeWhole } from "../folder/files.js";
 import { fileBeside } from "../folder/places.js";
-import { fileNameFor, readSaved, savedFilesIn } from "../folder/saved.js";
+import { fileNameFor, formatOf, readSaved, savedFilesIn } from "../folder/saved.js";
+import type { ReportedFinding, TestReport } from "./report.js";
+import { reportsIn } from "./shard-files.js";
 import { isOfSameProtocol, sortReports } from "./sorting.js";
-import { type Entry, REPORT, type Report } from "./stored.js";
-import { entriesOf, type GatheredReports, unconfirmedIn } from "./verdict.js";
-
-const REPORT_BYTES_MAX = 256 << 20;
-const OWN_REPORT = /^\{"(?:test":\{"|protocol":")|^$/;
-
-const fileOf = (folder: string, { index, of }: Shard) => path.join(pathsIn(folder).shards, `${index}-of-${of}.json`);
-
-/** A shard calls this first. If it is killed, its report of an earlier day must not count. */
-export function forgetReport(folder: string, shard: Shard): void {
-  refuseUnlessOwn(fileOf(folder, shard), OWN_REPORT, OTHER_FOLDER);
-  writingTo(folder, "--folder", () => rmSync(fileOf(folder, shard), { force: true }));
-}
-
-export function saveReport(folder: string, shard: Shard, report: object): void {
-  writeWhole(fileOf(folder, shard), `${JSON.stringify(report)}\n`);
-}
+import { fromStored, STORED_REPORT } from "./stored.js";
+import { findingsOf, type GatheredReports, unconfirmedIn } from "./verdict.js";
 
 /**
- * Reads the reports, and saves their transcripts in the first folder.
- * The newest report on this code says which test is meant.
+ * Reads the reports of shards, and saves their findings in the first folder.
+ *
+ * The folders can hold reports of earlier days and of other flags. So the newest report on the present code says which
+ * test is meant, and only the reports of that test count towards a pass. A finding is never dropped, though: it is
+ * saved and named even if its report stands for no shard.
  * @param typed the protocol, if the user has named it
  * @throws CliError if there is no report, or if the code has changed since
  */
 export function gather(folders: readonly [string, ...string[]], warn: (text: string) => void, typed?: string): GatheredReports {
   const [folder] = folders;
   const once = [...groupBy(folders, (each) => path.resolve(each)).values()].map(([first]) => first);
-  const all = once.flatMap((each) => reportsIn(each, warn, REPORT)).sort((a, b) => b.endedAt - a.endedAt);
+  const stored = once.flatMap((each) => reportsIn(each, warn, STORED_REPORT));
+  const all = stored.map(fromStored).sort((a, b) => b.endedAt - a.endedAt);
   const [newest] = all;
   if (newest === undefined)
     throw new CliError("no-shards", `no shard has left a report in ${folders.join(", ")}; first run bft test with --shard`, 2);
@@ -57,12 +45,12 @@ export function gather(folders: readonly [string, ...string[]], warn: (text: str
   }
   for (const run of unconfirmedIn(belonging)) saveUnconfirmed(folder, run);
 
-  const asSeenHere = (report: Report): Report => ({
+  const asSeenHere = (report: TestReport): TestReport => ({
     ...report,
     test: { ...report.test, protocol },
     // The shard is missing, but nobody has interrupted the merge.
     isInterrupted: false,
-    findings: report.findings.map((entry) => ({ ...entry, file: files.get(entry.id) ?? entry.file })),
+    findings: report.findings.map((finding) => ({ ...finding, file: files.get(finding.id) ?? finding.file })),
   });
   const [first = model, ...others] = belonging.map(asSeenHere);
   const onlyOfStrays = without(idsIn(strays), ...idsIn(belonging));
@@ -78,55 +66,38 @@ export function gather(folders: readonly [string, ...string[]], warn: (text: str
   return { reports: [first, ...others], missing, strays: strays.map(asSeenHere), notes };
 }
 
-function idsIn(reports: readonly Report[]): readonly string[] {
-  return entriesOf(reports).map(({ id }) => id);
+function idsIn(reports: readonly TestReport[]): readonly string[] {
+  return findingsOf(reports).map(({ id }) => id);
 }
 
 /** The path in a report is that of its shard, which can have begun in another folder. */
-function protocolIn(folder: string, { protocol, title, code }: Report["test"]): string {
+function protocolIn(folder: string, { protocol, title, code }: TestReport["test"]): string {
   const beside = fileBeside(folder);
   return beside !== null && code !== null && path.basename(beside) === title ? beside : protocol;
 }
 
-export function reportsIn<T extends Pick<Report, "shard">>(
-  folder: string,
-  warn: (text: string) => void,
-  schema: GenericSchema<unknown, T>,
-): readonly T[] {
-  const { shards } = pathsIn(folder);
-  const files = namesIn(shards).flatMap((name) => (name.endsWith(".json") ? path.join(shards, name) : []));
-  const read = (file: string) => {
-    const report = orNull(() => readJson(schema, readBounded(file, REPORT_BYTES_MAX)));
-    if (report?.shard) return report;
-    warn(`skipped ${file}, which is damaged, or of another release`);
-    return null;
-  };
-  return truthy(files.map(read));
-}
-
 /** Writes the transcripts that are not here yet, and changes no file. Returns the file of each id. */
-export function saveFindings(folder: string, reports: readonly Report[]): ReadonlyMap<string, string> {
+export function saveFindings(folder: string, reports: readonly TestReport[]): ReadonlyMap<string, string> {
   const all = groupBy(
     reports.flatMap(({ findings }) => findings),
     ({ id }) => id,
   );
-  return new Map(entriesOf(reports).map((entry) => [entry.id, saveFinding(folder, entry, all.get(entry.id) ?? [])]));
+  return new Map(findingsOf(reports).map((finding) => [finding.id, saveFinding(folder, finding, all.get(finding.id) ?? [])]));
 }
 
-/** @param same the entries of all shards for this finding */
-function saveFinding(folder: string, entry: Entry, same: readonly Entry[]): string {
-  const textOf = ({ transcript, keptText }: Entry) => transcript ?? keptText;
-  const text = textOf(entry);
+/** @param same what each shard has reported under this id */
+function saveFinding(folder: string, finding: ReportedFinding, same: readonly ReportedFinding[]): string {
+  const { text } = finding;
   // A report must not name a file elsewhere.
-  if (text === undefined || entry.file.split(/[\\/]/).includes("..")) return entry.file;
-  const scripts = truthy(same.map(textOf)).map(scriptIn);
+  if (text === undefined || finding.file.split(/[\\/]/).includes("..")) return finding.file;
+  const scripts = truthy(same.map((each) => each.text)).map(scriptIn);
   const at = (name: string) => path.join(pathsIn(folder).findings, name);
   const hasIt = (name: string) => scripts.includes(scriptIn(orNull(() => readSaved(folder, name)) ?? ""));
+  const format = formatOf(folder, finding.file) ?? "transcript";
   // The user can have renamed the file since an earlier merge.
-  const { transcripts, scenarios } = savedFilesIn(folder);
-  const present = [entry.file, ...transcripts, ...scenarios].find(hasIt);
+  const present = [finding.file, ...savedFilesIn(folder, format).own].find(hasIt);
   if (present !== undefined) return present;
-  const name = fileNameFor(entry.id, (each) => !isPresent(at(each)), entry.live ? ".yaml" : ".txt");
+  const name = fileNameFor(finding.id, format, (each) => !isPresent(at(each)));
   writeWhole(at(name), text);
   return name;
 }

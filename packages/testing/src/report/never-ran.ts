@@ -1,3 +1,4 @@
+import path from "node:path";
 import { ascending, groupBy, range, runsOf } from "@bft/core";
 import type { UnusedCode } from "../user-code/simulated-module.js";
 
@@ -19,4 +20,10 @@ export function neverRanIn([first, ...others]: readonly [UnusedCode, ...UnusedCo
     return runs.map((run) => ({ file, from: run[0], to: run[0] + run.length - 1 }));
   });
   return { messages, lines };
+}
+
+/** A report can be merged in another checkout, so its files are relative to the protocol's folder. */
+export function relativeToProtocol(protocol: string, { stretches, ...rest }: UnusedCode): UnusedCode {
+  const folder = path.dirname(protocol);
+  return { ...rest, stretches: stretches.map((each) => ({ ...each, file: path.relative(folder, each.file) })) };
 }

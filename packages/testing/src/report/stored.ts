@@ -2,41 +2,38 @@ import { natural } from "@bft/modules";
 import * as v from "valibot";
 import { SHARDS_MAX } from "../base/shard.js";
 import { UNCONFIRMED_NAME } from "../folder/files.js";
-import { LIVE } from "./live-coverage.js";
+import type { TestCoverage } from "./coverage.js";
+import type { ReportedFinding, TestReport } from "./report.js";
+
+// The file of a shard has had the same fields since release 0.7.0, which knew only protocols with a log. Other subjects
+// use those fields for their own counts, and add a section such as `live`. Only this file knows that: the rest of the
+// program works with a `TestReport`.
 
 const list = <Item extends v.GenericSchema>(item: Item) => v.pipe(v.array(item), v.readonly());
 const text = v.string();
 const shardNumber = v.pipe(natural, v.minValue(1), v.maxValue(SHARDS_MAX));
 
-const ENTRY = v.object({
+const FINDING = v.object({
   id: v.pipe(text, v.regex(/^[\w-]{1,100}$/)),
-  /** The ids of its saved transcripts in earlier releases. */
   formerIds: v.optional(list(text)),
   checker: text,
   harm: v.nullable(text),
   symptom: text,
-  /** What people read in place of the symptom. Reports of release 0.7.0 have none. */
   title: v.optional(text),
   needs: list(text),
   what: text,
-  /** The invariants that its runs break on their way. */
   leads: list(text),
-  /** How many runs of the search have ended like this. */
   runs: natural,
-  /** Within the folder of findings. */
   file: text,
-  /** Null if the file was there before. */
+  /** Null if the file was there before. Its content is then in `keptText`. */
   transcript: v.nullable(text),
-  /** The text of a file that was there before. The checkout of the merge might not have that file. */
   keptText: v.optional(text),
-  /** On real processes: where the replicas part, and how often the scenario has shown the finding again. */
   live: v.optional(v.object({ height: v.nullable(natural), repeated: natural, shownAgain: natural })),
   story: list(list(v.object({ text, tone: text }))),
 });
 
 const REPLAY = v.object({
   file: text,
-  /** A scenario on real processes never passes: if the finding is `not-shown`, that can be luck. */
   outcome: v.picklist(["passed", "not-shown", "failed", "stale", "unreadable"]),
   reason: v.nullable(text),
 });
@@ -48,7 +45,6 @@ const boundedStretch = v.pipe(
   v.check(({ line, lastLine }) => lastLine >= line && lastLine - line < STRETCH_LINES_MAX),
 );
 
-/** The `Coverage` of a single-shot protocol's search, with its size and its sentences. */
 const CLASSIC = v.object({
   ...v.entriesFromList(["replicas", "faults", "liars", "openings", "openingsDone", "states", "choices", "samples"], natural),
   isComplete: v.boolean(),
@@ -57,14 +53,21 @@ const CLASSIC = v.object({
   obstacle: v.nullable(text),
   /** Missing in the reports of release 0.8.0. */
   untested: v.optional(list(text)),
-  /** The promises that no attack breaks. Empty unless the search is complete. */
   holds: list(text),
   covered: list(text),
 });
 
+const LIVE = v.object({
+  ...v.entriesFromList(["episodes", "withDown", "requests", "failedRequests", "queries"], natural),
+  /** Missing in the reports of release 0.8.0. */
+  discardedBytes: v.optional(natural, 0),
+  faults: v.record(text, natural),
+  whyNot: v.record(text, text),
+  scenarioFlags: text,
+});
+
 /** The optional fields are missing in the reports of release 0.7.0. */
-export const REPORT = v.object({
-  /** Shards belong together only if all but `protocol` is the same. `seed` is null if each has drawn its own. */
+export const STORED_REPORT = v.object({
   test: v.object({
     protocol: text,
     title: v.optional(text),
@@ -80,31 +83,110 @@ export const REPORT = v.object({
   seed: natural,
   endedAt: natural,
   processorMs: natural,
-  /** Also true in a report that a shard saves while it works. */
   isInterrupted: v.boolean(),
   replays: list(REPLAY),
-  findings: list(ENTRY),
+  findings: list(FINDING),
   tried: v.object({ views: natural, runs: natural, unconfirmed: natural, unexamined: natural }),
   effort: v.optional(v.object({ unit: v.picklist(["views", "runs", "attacks", "episodes"]), count: natural })),
   unconfirmedRuns: v.optional(
     list(v.object({ file: v.pipe(text, v.regex(UNCONFIRMED_NAME)), suspicion: text, transcript: text })),
   ),
-  /** The files among the findings that are no transcripts. */
   notReplayed: v.optional(list(text)),
   classic: v.optional(CLASSIC),
   notes: v.optional(list(text)),
   notTried: list(text),
   notTested: list(text),
-  /** Of each thread. The files are relative to the protocol's folder. */
   unused: list(v.object({ messages: list(text), stretches: list(boundedStretch), hasExecuted: v.optional(v.boolean()) })),
-  /** Why this is no whole test. */
   obstacles: list(text),
   live: v.optional(LIVE),
 });
 
-/** All findings with one signature, and one of their runs. */
-export type Entry = v.InferOutput<typeof ENTRY>;
-/** The outcome of a saved transcript. */
-export type Replay = v.InferOutput<typeof REPLAY>;
-/** What one process has seen. A merge needs nothing else, not even the protocol. */
-export type Report = v.InferOutput<typeof REPORT>;
+/** A report as it is in the file of a shard. */
+export type StoredReport = v.InferOutput<typeof STORED_REPORT>;
+
+type StoredFinding = StoredReport["findings"][number];
+
+export function toStored(report: TestReport): StoredReport {
+  const { coverage } = report;
+  return {
+    test: report.test,
+    shard: report.shard,
+    isProgram: report.hashVariesWithBuild,
+    seed: report.seed,
+    notReplayed: report.notReplayed,
+    isInterrupted: report.isInterrupted,
+    replays: report.replays,
+    findings: report.findings.map(storedFinding),
+    tried: storedCounts(coverage),
+    effort: coverage.effort,
+    unconfirmedRuns: report.unconfirmedRuns,
+    notes: coverage.notes,
+    notTried: coverage.notTried,
+    notTested: coverage.notTested,
+    unused: coverage.unusedCode,
+    obstacles: coverage.obstacles,
+    endedAt: report.endedAt,
+    processorMs: report.cpuMs,
+    classic: coverage.singleShot,
+    live: coverage.live,
+  };
+}
+
+function storedFinding({ isReplayed, text, counterexample, ...finding }: ReportedFinding): StoredFinding {
+  const content = isReplayed ? { transcript: null, keptText: text } : { transcript: text ?? null };
+  return { ...finding, ...content, story: counterexample };
+}
+
+/** The field `tried`, which the JSON of a verdict has too. */
+export function storedCounts(coverage: Pick<TestCoverage, "tried" | "unconfirmed" | "unexamined">): StoredReport["tried"] {
+  const { views = 0, states = 0, runs = 0, samples = 0, clusters = 0 } = coverage.tried;
+  const { unconfirmed, unexamined } = coverage;
+  return { views: views + states, runs: runs + samples + clusters, unconfirmed, unexamined };
+}
+
+export function fromStored(stored: StoredReport): TestReport {
+  return {
+    test: stored.test,
+    shard: stored.shard,
+    format: stored.live === undefined ? "transcript" : "scenario",
+    hashVariesWithBuild: stored.isProgram,
+    seed: stored.seed,
+    endedAt: stored.endedAt,
+    cpuMs: stored.processorMs,
+    isInterrupted: stored.isInterrupted,
+    replays: stored.replays,
+    notReplayed: stored.notReplayed ?? [],
+    findings: stored.findings.map(findingIn),
+    unconfirmedRuns: stored.unconfirmedRuns ?? [],
+    coverage: coverageIn(stored),
+  };
+}
+
+function findingIn({ transcript, keptText, story, formerIds = [], ...finding }: StoredFinding): ReportedFinding {
+  return { ...finding, formerIds, isReplayed: transcript === null, text: transcript ?? keptText, counterexample: story };
+}
+
+function coverageIn(stored: StoredReport): TestCoverage {
+  const { effort, notTried, notTested, obstacles, notes = [], classic, live } = stored;
+  const { views, runs, unconfirmed, unexamined } = stored.tried;
+  const common = {
+    effort,
+    unconfirmed,
+    unexamined,
+    notTried,
+    notTested,
+    obstacles,
+    notes,
+    unusedCode: stored.unused,
+    hasFailed: false,
+  };
+  if (live !== undefined) return { ...common, tried: { clusters: runs }, live, hasFailed: obstacles.length > 0 };
+  if (classic === undefined) return { ...common, tried: { views, runs } };
+
+  const tried = { states: views, samples: runs };
+  const { untested } = classic;
+  if (untested !== undefined) return { ...common, tried, singleShot: { ...classic, untested } };
+  // Release 0.8.0 said that a property holds even if no run had put it to the test.
+  const doubt = `bft ${stored.test.release} has not checked whether any run tests the promises; to see which hold, run the shards again`;
+  return { ...common, tried, singleShot: { ...classic, untested: [], holds: [] }, notes: [...notes, doubt] };
+}

@@ -16,11 +16,14 @@ export function deadlineFor({ unit, ms }: SearchBudget): number {
   return unit === "clock" ? ms : ms + GRACE_MS;
 }
 
+/** The options of the runner. A command must also say whether a signal has come. */
+export type SearchRunOptions<Found, Progress> = RunnerOptions<Found, Progress> & { stopped(): boolean };
+
 /** The runner, as all commands use it. @throws the first error of a thread */
 export async function runSearch<Order, Found, Progress>(
   start: SearchFactory<Order, Found, Progress>,
   orders: readonly Order[],
-  options: RunnerOptions<Found, Progress> & { stopped(): boolean },
+  options: SearchRunOptions<Found, Progress>,
 ): Promise<RunnerOutcome<Found, Progress>> {
   compileLess();
   function onProgress(progress: readonly Progress[], usedMs: number): void {

@@ -1,26 +1,42 @@
-import { harmOf } from "@bft/observe";
-import type { Finding, Route } from "@bft/search";
-import { changeablePlan, type Plan, type Signature, signatureOf } from "@bft/sim";
-import { idOf } from "../folder/known.js";
+import { harmOf, isLead, riskOf } from "@bft/observe";
+import type { Finding } from "@bft/search";
+import { changeablePlan, type Signature, signatureOf } from "@bft/sim";
+import { idOf } from "../folder/ids.js";
+import { placesShortener } from "../folder/places.js";
+import type { TestFinding } from "../pipeline/subject.js";
 import { latestCrashIn, renewPrograms } from "../user-code/custom-code.js";
 
-/** A finding with its signature. */
-export type SimulatedFinding = Signature & Readonly<{ id: string; plan: Plan; route: Route | undefined }>;
+/** A finding of the simulator, with its id. It is plain data, so a worker can send it. */
+export interface SimulatedFinding extends TestFinding, Finding {
+  /** Only for a crash: its symptoms in earlier releases. */
+  readonly formerSymptoms?: readonly string[] | undefined;
+}
 
-export function identified({ plan: found, violation, route }: Pick<Finding, "plan" | "violation" | "route">): SimulatedFinding {
-  if (found.inputs !== undefined) return sightingOfAttack(found, violation);
+/** Gives a run of a protocol with a log its id. This repeats the run, once more for each kind of fault in it. */
+export function identified({ plan: found, violation, route }: Finding): SimulatedFinding {
   // If somebody has killed the processes of a program, its crash must not repeat.
   if (harmOf(violation.checker) === "crash") renewPrograms();
   const plan = changeablePlan(found, violation);
   const signature = signatureOf(plan, violation, latestCrashIn);
-  return { ...signature, id: idOf({ ...signature, checker: violation.checker }), plan, route };
+  return simulatedFinding({ plan, violation, route }, signature);
 }
 
-/** Each size of a single-shot protocol has its own findings, so that a known attack on three replicas hides none on four. */
-function sightingOfAttack(plan: Plan, violation: Finding["violation"]): SimulatedFinding {
+/** @param word begins the id. By default, it is the kind of violation, such as "fork" */
+export function simulatedFinding(run: Finding, signature: Omit<Signature, "violation">, word?: string): SimulatedFinding {
+  const { plan, violation } = run;
   const { checker } = violation;
-  const { symptom: ending } = signatureOf(plan, violation, latestCrashIn);
-  const signature = { symptom: `${ending} with ${plan.replicas} replicas and f = ${plan.faults}`, needs: [] };
-  const id = idOf({ ...signature, checker }, checker === "broke" ? "crash" : checker);
-  return { ...signature, violation, id, plan, route: undefined };
+  const { symptom, title = symptom, needs, formerSymptoms } = signature;
+  return {
+    ...run,
+    id: idOf({ checker, symptom, needs }, word),
+    checker,
+    symptom,
+    title,
+    needs,
+    formerSymptoms,
+    what: placesShortener(plan.protocol)(violation.what),
+    // To get past an invariant, the search has left out its checker.
+    leads: isLead(checker) ? [] : (plan.without ?? []).filter(isLead),
+    isPreliminary: riskOf(checker) !== null,
+  };
 }

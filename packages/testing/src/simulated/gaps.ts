@@ -6,6 +6,8 @@ import type { Plan } from "@bft/sim";
 import type { ProgramProtocol } from "@bft/sim/program";
 import { TWIN } from "@bft/sim/program";
 
+// What a search in the simulator has left out. `bft test`, `bft sim explore` and `bft sim run` use the same words.
+
 export const EXCUSED_WAIT = "whether answers come in time (bounded-wait doesn't allow for long timers or ticks)";
 
 export const UNKNOWN_PATHS = `whether each execution has enough votes (the file has several paths, and no "decides")`;
@@ -31,8 +33,8 @@ export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
 
 export const UNLISTED = 'whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
 
-/** The freedoms of the adversary that no run has used. `why` is set if the search view by view can't draw one. */
-export function notTriedIn({ survey: { used, freedoms }, plan }: Readonly<{ survey: Survey; plan: Plan }>) {
+/** The parts of the fault model that no run has used. `why` is set if the search view by view can't draw one. */
+export function notTriedIn({ statistics: { used, freedoms }, plan }: Readonly<{ statistics: Survey; plan: Plan }>) {
   const goesWithoutSaying: Freedom[] = used.includes("liars")
     ? []
     : ["liars-together", "postponed-timers", "hurried-views", "reused-values"];

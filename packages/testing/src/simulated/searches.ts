@@ -1,63 +1,154 @@
 import { asMisuse } from "@bft/cluster/base/errors";
 import { sum } from "@bft/core";
 import { harmOf } from "@bft/observe";
-import { Campaign, type Finding, merged, type Route, type SearchOptions, type Survey } from "@bft/search";
+import {
+  Campaign,
+  type Finding,
+  type Found,
+  type Harmful,
+  HarmSearch,
+  merged,
+  type Progress,
+  type Route,
+  type SearchOptions,
+  type Survey,
+} from "@bft/search";
 import type { Pins, Plan } from "@bft/sim";
 import { wholeRunsIn } from "../report/effort.js";
-import type { Report } from "../report/stored.js";
 import type { SearchThread, SteppedSearch } from "../runner/loop.js";
 import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
-import { identified, type SimulatedFinding } from "./finding.js";
+import type { SimulatedFinding } from "./finding.js";
+import { identified } from "./finding.js";
+
+// The search of one thread, for a protocol with a log or an engine. `bft test`, each mutant, `bft sim explore` and the
+// search's benchmark all make theirs here, so the benchmark measures what users get.
+
+/** The bound of the exhaustive search, unless the user chooses one. */
+export const USUAL_BOUND = { views: 2, timeouts: 2 };
+
+/** How many replicas may be faulty, and whether the search may also try larger clusters. */
+export type FaultLimits = Pick<SearchOptions, "liars" | "crashes" | "mayGrow">;
+
+/** The cluster that the user wants searched. */
+export interface SearchedCluster {
+  /** The options that all runs have, such as the protocol and f. */
+  readonly fixed: Pins;
+  /** The same options as the user has typed them. Shards compare these. */
+  readonly typed: Readonly<Record<string, string>>;
+  readonly faults: FaultLimits;
+}
 
 /** A saved finding whose script no longer applies. */
 export type StaleFinding = Readonly<{ plan: Plan; route: Route | undefined }>;
 
-/** What one thread of `bft test` is told. */
-export type HuntOrder = Readonly<{ kind: "test"; pins: Pins; options: SearchOptions; stale: readonly StaleFinding[] }>;
-
-/** What one thread has done so far. */
-export type HuntNews = Readonly<{ survey: Survey; unused: UnusedCode | null; skipped: number }>;
-
-export async function startHunt(
-  { pins, options, stale }: HuntOrder,
-  thread: SearchThread<SimulatedFinding>,
-): Promise<SteppedSearch<HuntNews>> {
-  await loadUserCode(pins);
-  return huntOf(pins, options, stale, { ...thread, onFound: (finding) => thread.onFound(identified(finding)) });
+/** What one thread is told, as plain data. */
+export interface ThreadOrder {
+  readonly goal: "all findings" | "first violation";
+  readonly fixed: Pins;
+  readonly options: SearchOptions;
+  /** A search for all findings also looks near these. */
+  readonly stale?: readonly StaleFinding[];
 }
 
+/** What one thread has done so far. */
+export interface ThreadProgress {
+  readonly statistics: Survey;
+  /** Null unless the protocol is a user's file. */
+  readonly unusedCode: UnusedCode | null;
+}
+
+/** The same for a search for all findings. It counts the runs that it has not examined, as they looked like others. */
+export type CampaignProgress = ThreadProgress & { readonly unexamined: number };
+
+/** The same for a search for the first violation. */
+export interface ExplorationProgress extends ThreadProgress {
+  /** The first run that has only broken an invariant. */
+  readonly lead: Found | null;
+  /** What the exhaustive search is doing. Null once it has tried everything within its bound. */
+  readonly exhaustive: Readonly<Progress> | null;
+  readonly isOver: boolean;
+}
+
+/** The benchmark passes the classes of another checkout, or of a simulator with a planted bug. */
+const OWN_CLASSES = { Campaign, HarmSearch };
+
+/** Invalid options can show at any step. */
+const refusingMisuse = <T>(act: () => T) => asMisuse(act, "the search: ");
+
 /** The search of `bft test`, which goes on after each finding. */
-export function huntOf(
-  pins: Pins,
-  options: SearchOptions,
-  stale: readonly StaleFinding[],
+export function campaignOf(
+  { fixed, options, stale = [] }: Omit<ThreadOrder, "goal">,
   thread: SearchThread<Finding>,
-): SteppedSearch<HuntNews> {
-  const all = { ...options, leads: stale.flatMap(({ route }) => route ?? []), onUnconfirmed: thread.onUnconfirmed };
+  classes = OWN_CLASSES,
+): SteppedSearch<CampaignProgress> {
+  const { onUnconfirmed, now } = thread;
+  const leads = stale.flatMap(({ route }) => route ?? []);
   const plans = stale.map(({ plan }) => plan);
-  const campaign = asMisuse(() => new Campaign(pins, all, plans, thread.now), "the search: ");
+  const campaign = refusingMisuse(() => new classes.Campaign(fixed, { ...options, leads, onUnconfirmed }, plans, now));
   let hasFoundStall = false;
   function onFinding(finding: Finding): void {
     hasFoundStall ||= harmOf(finding.violation.checker) === "stall";
     thread.onFound(finding);
   }
   return {
-    step: () => asMisuse(() => campaign.step(onFinding), "the search: "),
-    progress: () => ({ survey: campaign.survey, unused: unusedIn(pins.protocol), skipped: campaign.repeats.skipped }),
+    step: () => refusingMisuse(() => campaign.step(onFinding)),
+    progress: () => ({ statistics: campaign.survey, unusedCode: unusedIn(fixed.protocol), unexamined: campaign.repeats.skipped }),
+    // After one stall, the paused runs are probably more of the same, and not worth any overtime.
     stalling: () => (hasFoundStall ? [] : campaign.stalling),
   };
 }
 
-export const USUAL_BOUND = { views: 2, timeouts: 2 };
-
-export function triedIn(progress: readonly HuntNews[]): Report["tried"] {
-  const survey = merged(progress.map((each) => each.survey));
-  const { viewByView, complete } = survey;
+/** The search of `bft sim explore`. After a broken invariant, it goes on until users would see a violation. */
+export function explorationOf(
+  { fixed, options }: Omit<ThreadOrder, "goal">,
+  thread: SearchThread<Harmful> & { onLead?(lead: Found): void },
+  classes = OWN_CLASSES,
+): SteppedSearch<ExplorationProgress> {
+  const { onUnconfirmed, onLead, now } = thread;
+  const search = refusingMisuse(() => new classes.HarmSearch(fixed, { ...options, onUnconfirmed }, now));
   return {
-    views: viewByView?.views ?? 0,
-    runs: wholeRunsIn(survey),
-    unexamined: sum(progress, ({ skipped }) => skipped),
+    step() {
+      const found = refusingMisuse(() => search.step(onLead));
+      if (found !== null) thread.onFound(found);
+    },
+    progress() {
+      const { first, lead, isOver } = search;
+      const exhaustive = first.isComplete ? null : first.latest;
+      return { statistics: first.survey, unusedCode: unusedIn(fixed.protocol), lead, exhaustive, isOver };
+    },
+    isOver: () => search.isOver,
+    stalling: () => search.stalling,
+  };
+}
+
+/** Each thread gives its own findings their ids, because that takes several runs. */
+export async function startCampaign(order: ThreadOrder, thread: SearchThread<SimulatedFinding>) {
+  await loadUserCode(order.fixed);
+  return campaignOf(order, { ...thread, onFound: (finding) => thread.onFound(identified(finding)) });
+}
+
+export async function startExploration(order: ThreadOrder, thread: SearchThread<Harmful>) {
+  await loadUserCode(order.fixed);
+  return explorationOf(order, thread);
+}
+
+/** Workers have one program for both goals. */
+export function startInWorker(order: ThreadOrder, thread: SearchThread<unknown>): Promise<SteppedSearch<unknown>> {
+  return order.goal === "all findings" ? startCampaign(order, thread) : startExploration(order, thread);
+}
+
+/** Of all threads together. */
+export function statisticsOf(threads: readonly ThreadProgress[]): Survey {
+  return merged(threads.map(({ statistics }) => statistics));
+}
+
+export function countsOf(threads: readonly CampaignProgress[]) {
+  const statistics = statisticsOf(threads);
+  const { viewByView, complete } = statistics;
+  return {
+    tried: { views: viewByView?.views ?? 0, runs: wholeRunsIn(statistics) },
     unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
+    unexamined: sum(threads, ({ unexamined }) => unexamined),
   };
 }

@@ -1,8 +1,45 @@
+import path from "node:path";
+import { distinct, truthy } from "@bft/core";
 import { sha256 } from "@bft/lies";
-import type { Finding } from "@bft/search";
-import { keptTranscript, writeTranscript } from "@bft/sim";
+import { natural, readJson } from "@bft/modules";
+import { harmOf } from "@bft/observe";
+import type { Finding, Route } from "@bft/search";
+import type { Transcript } from "@bft/sim";
+import { keptTranscript, parseTranscript, withoutDetails, withoutUsualDeadline, writeTranscript } from "@bft/sim";
+import * as v from "valibot";
 import type { UnconfirmedFile } from "../folder/files.js";
+import { idOf } from "../folder/ids.js";
+import { SYMPTOM_MARK } from "../folder/saved.js";
 import type { UnconfirmedRun } from "../runner/loop.js";
+import type { SimulatedFinding } from "./finding.js";
+
+/** A comment in a transcript. */
+const ROUTE_MARK = "# route of the search: ";
+const MOVES_MAX = 1_000;
+const MOVE = v.object({
+  seed: natural,
+  swarm: natural,
+  rates: natural,
+  seeksLivelock: v.boolean(),
+  from: natural,
+});
+const ROUTE = v.object({ variant: v.string(), moves: v.pipe(v.array(MOVE), v.maxLength(MOVES_MAX)) });
+
+/** The file of a finding of `bft test`. It has no trace, because it is for version control. This repeats the run. */
+export function savedTranscriptOf({ plan, violation, what, symptom, route }: SimulatedFinding, protocol: string): string {
+  const transcript = keptTranscript(what, plan, violation);
+  return truthy([
+    writeTranscript({ ...transcript, plan: { ...transcript.plan, protocol }, trace: null }),
+    harmOf(violation.checker) === "crash" && `${SYMPTOM_MARK}${symptom}\n`,
+    route !== undefined && `${ROUTE_MARK}${JSON.stringify(route)}\n`,
+  ]).join("");
+}
+
+/** The tries by which the search has come to this transcript. Unlike its script, they also suit a changed protocol. */
+export function routeIn(transcript: string): Route | undefined {
+  const line = transcript.split("\n").find((each) => each.startsWith(ROUTE_MARK)) ?? "";
+  return readJson(ROUTE, line.slice(ROUTE_MARK.length)) ?? undefined;
+}
 
 export function unconfirmedFile({ plan, suspicion }: UnconfirmedRun): UnconfirmedFile {
   const purpose = `unconfirmed: this run looked wrong (${suspicion}), but the simulator has seen no violation in it`;
@@ -10,6 +47,52 @@ export function unconfirmedFile({ plan, suspicion }: UnconfirmedRun): Unconfirme
   return { file: `unconfirmed-${sha256(transcript).slice(0, 8)}.txt`, suspicion, transcript };
 }
 
+/** The file of a finding of `bft sim explore`, with its trace. This repeats the run. */
 export function transcriptOf({ plan, violation }: Finding): string {
   return writeTranscript(keptTranscript(violation.what, plan, violation));
+}
+
+/** A saved transcript as a run of this protocol, without these checkers. @throws Error if it is damaged */
+export function parseSaved(
+  text: string,
+  protocol: string,
+  leftOut: readonly string[],
+): Readonly<{ transcript: Transcript; scriptLines: readonly number[] }> {
+  // The protocol can have another path by now. And a program that only a transcript names must never run.
+  const parsed = parseTranscript(text.replace(/^protocol:.*/m, () => `protocol: ${protocol}`));
+  if (!parsed.ok) throw new Error(parsed.error);
+  const { scriptLines } = parsed;
+  const transcript = withoutUsualDeadline(parsed.transcript);
+  const without = distinct([...(transcript.plan.without ?? []), ...leftOut]);
+  return { transcript: { ...transcript, plan: { ...transcript.plan, protocol, without } }, scriptLines };
+}
+
+/**
+ * The ids that release 0.7.0 can have given the crash in a saved transcript. They lack the function, so they must not
+ * apply to a crash that was saved later.
+ */
+export function formerIdsOf(
+  { violation, needs, formerSymptoms }: SimulatedFinding,
+  file: string,
+  transcript: string,
+): readonly string[] {
+  if (formerSymptoms === undefined || transcript.includes(SYMPTOM_MARK)) return [];
+  const [purpose = ""] = /^purpose:.*/m.exec(transcript) ?? [];
+  if (crashesElsewhere(purpose, violation.what)) return [];
+  const computed = formerSymptoms.map((symptom) => idOf({ checker: violation.checker, symptom, needs }));
+  // Such an id could also depend on the machine. The file has it as its name, and still describes the same error.
+  const errors = formerSymptoms.map((symptom) => symptom.replace(/( \S+,| \(\S+)? \S+:N(:N\))?$/, ""));
+  const isSameError = errors.some((error) => withoutDetails(purpose).includes(error));
+  const named = isSameError ? /^crash-[\da-f]{8}/.exec(path.basename(file)) : null;
+  return distinct([...computed, ...(named ?? [])]);
+}
+
+/** A new bug can end an old run with the same error. An edit changes the line or the column of a crash, rarely both. */
+function crashesElsewhere(before: string, now: string): boolean {
+  const differs = (pattern: RegExp) => {
+    const [a, b] = [before, now].map((text) => [...text.matchAll(pattern)].at(-1)?.[1]);
+    return a !== undefined && b !== undefined && a !== b;
+  };
+  const isOtherPythonFunction = differs(/, line \d+, in (\w+)/g);
+  return isOtherPythonFunction || (differs(/\.[cm]?[jt]s:(\d+):\d+\)/g) && differs(/\.[cm]?[jt]s:\d+:(\d+)\)/g));
 }

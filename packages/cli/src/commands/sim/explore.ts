@@ -101,13 +101,13 @@ export default command({
       ...summary,
       unconfirmedRuns,
       tooShort,
-      ...(hasPhases && { program: { ...phaseFields(program), ...result.survey.program } }),
+      ...(hasPhases && { program: { ...phaseFields(program), ...result.statistics.program } }),
       ...(program && notTestedField(program)),
       transcript: file,
     });
     output.lines(file === null ? result.closing : findingLines(result, shellWord(file), !output.json, flags.all));
     output.lines(unconfirmedTexts(summary.unconfirmed, unconfirmedRuns).map((text) => [span(`unconfirmed: ${text}`, "warn")]));
-    output.warn(result.survey.program?.different ?? null);
+    output.warn(result.statistics.program?.different ?? null);
     if (found !== null) return 1;
     if (result.isInterrupted) return 130;
     if (flags["fail-if-short"] && tooShort !== null) return 2;
@@ -116,8 +116,8 @@ export default command({
   },
 });
 
-function summaryOf({ survey, plan, neverRan, found, isComplete, isInterrupted, elapsedMs, processorMs }: SearchResult) {
-  const { complete, randomRuns, randomPlans, crashRuns, used, viewByView: sampled } = survey;
+function summaryOf({ statistics, plan, neverRan, found, isComplete, isInterrupted, elapsedMs, processorMs }: SearchResult) {
+  const { complete, randomRuns, randomPlans, crashRuns, used, viewByView: sampled } = statistics;
   return {
     complete: isComplete,
     interrupted: isInterrupted,
@@ -127,7 +127,7 @@ function summaryOf({ survey, plan, neverRan, found, isComplete, isInterrupted, e
     randomPlans,
     crashRuns,
     faultsUsed: used,
-    notTried: notTriedIn({ survey, plan }),
+    notTried: notTriedIn({ statistics, plan }),
     neverRan,
     viewByView: sampled && { views: sampled.views, deepest: sampled.deepest, sizes: sampled.sizes },
     elapsedMs,

@@ -2,13 +2,13 @@ import { CliError, misuse } from "@bft/cluster/base/errors";
 import { counted } from "@bft/cluster/base/text";
 import { shellWord } from "@bft/modules";
 import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
+import { shrunk, sizeText } from "@bft/testing/simulated/shrink";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { command } from "../../command-line/command.js";
 import { numberFlag } from "../../command-line/flags.js";
 import { outFlag, pinFlags, seedFlag, transcriptArg } from "../../sim/flags.js";
-import { sizeText, verdictLine } from "../../sim/lines.js";
+import { ProgressLine, verdictLine } from "../../sim/lines.js";
 import { ResultsFolder } from "../../sim/results.js";
-import { shrunk } from "../../sim/shrinking.js";
 import { storyAndVerdict, storyFor } from "../../sim/story.js";
 import { explaining, subjectOf } from "../../sim/subject.js";
 
@@ -53,7 +53,12 @@ export default command({
     output.note(`${name}: `, ...verdictLine(violation));
     const runsMax = flags.runs ?? (isProgram(whole.protocol) && violation.checker === "liveness" ? RUNS.slow : RUNS.usual);
     const start = changeablePlan(whole, violation);
-    const { plan, runs, minimal, interrupted } = await shrunk(start, violation, runsMax, caught).finally(caught.dispose);
+    const progress = new ProgressLine();
+    const listener = { stopped: caught.stopped, onProgress: (text: () => string) => progress.update(text) };
+    const { plan, runs, minimal, interrupted } = await shrunk(start, violation, runsMax, listener).finally(() => {
+      progress.clear();
+      caught.dispose();
+    });
     const last = simulate(plan).violation ?? violation;
     const { trace, ...kept } = keptTranscript(`${last.what} (shrunk from ${name})`, plan, last);
     const { violated } = kept;

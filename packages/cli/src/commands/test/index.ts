@@ -1,25 +1,20 @@
 import { misuse } from "@bft/cluster/base/errors";
-import { sizeWarning } from "@bft/cluster/classic/size";
-import { knownIn } from "@bft/testing/folder/known";
 import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
-import { forgetReport, saveReport } from "@bft/testing/report/merge";
-import type { Report } from "@bft/testing/report/stored";
-import { verdictOf } from "@bft/testing/report/verdict";
+import { folderOfSystem, nameOfSystem } from "@bft/testing/live/system";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { command } from "../../command-line/command.js";
 import { durationFlag, numberFlag, optionalArg, switchFlag, textFlag } from "../../command-line/flags.js";
 import { shardFlag } from "../../experiment/shard.js";
 import { budgetIn, jobsIn, workFlag } from "../../explore/budget.js";
-import { classicOrderOf } from "../../explore/classic-order.js";
-import { clusterFlags, failIfShortFlag, testedCluster } from "../../explore/flags.js";
+import { clusterFlags, failIfShortFlag } from "../../explore/flags.js";
 import { mutantFlags, testMutants } from "../../mutants/command.js";
-import { testClassic } from "../../test/classic.js";
-import { runTest } from "../../test/run.js";
-import { announce, junitFlag } from "../../testing/announce.js";
+import { junitFlag } from "../../testing/announce.js";
 import { liveFlags, refuseFlags, systemFlags, systemIn } from "../../testing/live-flags.js";
-import { testLive } from "../../testing/live-options.js";
+import { testAndAnnounce } from "../../testing/run.js";
+import { realSubject, simulatedSubject } from "../../testing/subjects.js";
 
 const BUDGET_MS = 60_000;
+const LIVE_BUDGET_MS = 300_000;
 
 export default command({
   summary: "search a protocol, an engine or real nodes for bugs, and keep each finding",
@@ -76,30 +71,23 @@ export default command({
   },
   run(context) {
     const { args, flags, output } = context;
+    const isReplayOnly = flags["replay-only"];
     const system = systemIn(flags, args.protocol);
-    if (system !== null)
+    if (system !== null) {
       refuseFlags(flags, ["work"], "is for the simulator, because real processes never repeat a run; use --budget");
-    if (system !== null) return testLive(system, flags, context);
+      const folder = nearby(flags.folder ?? folderOfSystem(system));
+      const budget = clockBudget(isReplayOnly ? 0 : (flags.budget ?? LIVE_BUDGET_MS));
+      const load = () => realSubject(system, flags);
+      return testAndAnnounce({ name: nameOfSystem(system), folder, budget, jobs: flags.jobs ?? 1, load }, flags, context);
+    }
+
     if (args.protocol === undefined) throw misuse("name what to test, as in: bft test ./mine.ts, or: bft test --node cometbft");
     refuseFlags(flags, Object.keys(liveFlags), "needs real processes; add --live, or use --node");
     const protocol = protocolFromHere(args.protocol);
     const folder = nearby(flags.folder ?? folderFor(args.protocol));
     if (flags.mutants) return testMutants(protocol, folder, flags, context);
-    const { seed = null, shard = null } = flags;
-    const budget = flags["replay-only"] ? clockBudget(0) : (budgetIn(flags) ?? clockBudget(BUDGET_MS));
-    return announce(protocol, flags.junit, output, async () => {
-      if (shard !== null) forgetReport(folder, shard);
-      const known = knownIn(folder);
-      const save = shard === null ? undefined : (report: Report) => saveReport(folder, shard, report);
-      const order = { protocol, folder, budget, jobs: jobsIn(flags), seed, shard, known };
-      const classic = await classicOrderOf({ ...flags, protocol });
-      if (budget.ms > 0) output.warn(classic && sizeWarning(classic.classic, classic, "search"));
-      const report =
-        classic === null
-          ? await runTest({ ...order, ...(await testedCluster({ ...flags, protocol })) }, context, save)
-          : await testClassic(classic, order, context, save);
-      save?.(report);
-      return verdictOf({ reports: [report], missing: [] }, known, folder, flags["fail-if-short"]);
-    });
+    const budget = isReplayOnly ? clockBudget(0) : (budgetIn(flags) ?? clockBudget(BUDGET_MS));
+    const load = () => simulatedSubject({ ...flags, protocol }, budget.ms > 0, output);
+    return testAndAnnounce({ name: protocol, folder, budget, jobs: jobsIn(flags), load }, flags, context);
   },
 });

@@ -5,24 +5,24 @@ import { withinBudget } from "@bft/modules/supervised";
 import type { Finding } from "@bft/search";
 import { type ClassicResult, ClassicSearch, type Coverage } from "@bft/search/classics";
 import { countWork, planOfAttack, simulate } from "@bft/sim";
-import type { SearchEffort } from "@bft/testing/report/effort";
-import type { SearchBudget } from "@bft/testing/runner/clock";
-import type { SteppedSearch, UnconfirmedRun } from "@bft/testing/runner/loop";
-import { deadlineFor, runSearch } from "@bft/testing/runner/search";
-import { ProgressLine } from "../sim/lines.js";
-import type { ClassicOrder } from "./classic-order.js";
+import type { SearchEffort } from "../report/effort.js";
+import type { SearchBudget } from "../runner/clock.js";
+import type { SteppedSearch, UnconfirmedRun } from "../runner/loop.js";
+import { deadlineFor, runSearch } from "../runner/search.js";
+import type { SingleShotOptions } from "./options.js";
 
 /** How long to search, and who follows. */
-export interface ClassicHunt {
+export interface AttackListener {
   readonly budget: SearchBudget;
   readonly seed: number;
   stopped(): boolean;
   /** Gets each finding as soon as the simulator has confirmed it. */
   onFinding(finding: Finding): void;
+  onProgress(text: () => string): void;
 }
 
-/** What a search of a classic has tried. While a run is `unconfirmed`, there is no verdict. */
-export interface ClassicSearched {
+/** What a search of a single-shot protocol has tried. While a run is `unconfirmed`, there is no verdict. */
+export interface SingleShotResult {
   readonly coverage: Coverage;
   readonly unconfirmed: readonly UnconfirmedRun[];
 }
@@ -32,21 +32,24 @@ export const UNCONFIRMED_ATTACK = "the simulator has not confirmed an attack tha
 /** Looking for new findings costs as much as several steps. */
 const STEPS_AT_ONCE = 100;
 
-/** Searches in this thread, until all is tried or the time is up. @throws CliError for a misuse of the interface */
-export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promise<ClassicSearched> {
-  const search = new ClassicSearch(order.classic, { ...order, seed: hunt.seed });
+/**
+ * Searches in this thread, until all is tried or the time is up. The search has an interpreter of its own, which is
+ * much faster than the simulator. So an attack is only a suspect until the simulator has seen the same violation.
+ * @throws CliError for a misuse of the interface
+ */
+export async function searchSingleShot(order: SingleShotOptions, listener: AttackListener): Promise<SingleShotResult> {
+  const search = new ClassicSearch(order.classic, { ...order, seed: listener.seed });
   const work = search.work();
-  const line = new ProgressLine(true);
   const unconfirmed: UnconfirmedRun[] = [];
   const seen = new Set<string>();
 
-  function confirmNews(): void {
+  function confirmSuspects(): void {
     for (const suspect of suspectsIn(search.result)) {
       if (seen.has(suspect.suspicion) || order.without.includes(suspect.checker)) continue;
       seen.add(suspect.suspicion);
       const plan = planOf(order.protocol, suspect);
       const { violation } = simulate(plan);
-      if (violation?.checker === suspect.checker) hunt.onFinding({ plan, violation });
+      if (violation?.checker === suspect.checker) listener.onFinding({ plan, violation });
       else unconfirmed.push({ plan, suspicion: suspect.suspicion });
     }
   }
@@ -58,26 +61,24 @@ export async function huntClassic(order: ClassicOrder, hunt: ClassicHunt): Promi
         countWork("step of a classic", order.replicas ** 2);
         isDone = work.next().done === true;
       }
-      if (!search.isShrinking) confirmNews();
+      if (!search.isShrinking) confirmSuspects();
     },
     progress: () => null,
-    isOver: () => isDone || hunt.stopped(),
+    isOver: () => isDone || listener.stopped(),
   };
 
   try {
-    const onProgress = () => line.update(() => progressText(search.result));
-    const options = { budget: hunt.budget, until: "budget", stopped: hunt.stopped, onProgress } as const;
-    await withinBudget(deadlineFor(hunt.budget), () => runSearch(() => stepped, [order], options));
-    confirmNews();
+    const onProgress = () => listener.onProgress(() => progressText(search.result));
+    const options = { budget: listener.budget, until: "budget", stopped: listener.stopped, onProgress } as const;
+    await withinBudget(deadlineFor(listener.budget), () => runSearch(() => stepped, [order], options));
+    confirmSuspects();
     return { coverage: search.result.coverage, unconfirmed };
   } catch (error) {
     throw isMisuse(error) ? misuse(`${order.protocol}: ${(error as Error).message.replace(/^TypeError: /, "")}`) : error;
-  } finally {
-    line.clear();
   }
 }
 
-/** An attack, and what the simulator must say about it. It reports only one promise, so `others` would hide that. */
+/** An attack, and what the simulator must say about it. It reports only one property, so `others` would hide that. */
 type Suspect = Readonly<{ attack: Attack; checker: string; others: readonly string[]; suspicion: string }>;
 
 function suspectsIn({ findings, crashes }: ClassicResult): readonly Suspect[] {
@@ -100,7 +101,7 @@ function progressText({ findings, crashes, coverage: { openings, openingsDone, s
   return `${openingsDone} of ${openings} choices of liars and inputs · ${counted(samples, "sample")} · ${found}`;
 }
 
-/** Undefined for a complete search, which is never too short. */
-export function effortOfClassic({ isComplete, samples }: Coverage): SearchEffort | undefined {
+/** Undefined for an exhaustive search, which is never too short. */
+export function singleShotEffort({ isComplete, samples }: Coverage): SearchEffort | undefined {
   return isComplete ? undefined : { unit: "attacks", count: samples };
 }

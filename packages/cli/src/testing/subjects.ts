@@ -1,0 +1,59 @@
+import { sizeWarning } from "@bft/cluster/classic/size";
+import { compileLess } from "@bft/testing/base/compiler";
+import type { ClusterLauncher } from "@bft/testing/live/one-run";
+import type { LiveSystem } from "@bft/testing/live/system";
+import type { TestSubject } from "@bft/testing/pipeline/subject";
+import { EngineSubject } from "@bft/testing/subjects/engine";
+import { ProtocolSubject } from "@bft/testing/subjects/protocol";
+import { RealClusterSubject } from "@bft/testing/subjects/real-cluster";
+import { SingleShotSubject } from "@bft/testing/subjects/single-shot";
+import { programNamed } from "@bft/testing/user-code/custom-code";
+import type { Output } from "../command-line/output.js";
+import { classicOrderOf } from "../explore/classic-order.js";
+import { violationLines } from "../explore/finding-lines.js";
+import type { ClusterFlags } from "../explore/flags.js";
+import { testedCluster } from "../explore/flags.js";
+import { running } from "../running/running.js";
+import { startTemporary } from "../running/temporary-cluster.js";
+import { phaseLines } from "../sim/program-lines.js";
+import type { LiveFlagValues } from "./live-options.js";
+import { liveOptionsOf } from "./live-options.js";
+
+// The only place that chooses a kind of subject. From here on, the pipeline of `@bft/testing` treats all of them alike.
+
+/**
+ * Loads a protocol or a program for the simulator.
+ * @param willSearch false if the test only replays
+ * @throws CliError if the flags don't suit it
+ */
+export async function simulatedSubject(
+  flags: ClusterFlags & { protocol: string },
+  willSearch: boolean,
+  output: Output,
+): Promise<TestSubject> {
+  const { protocol } = flags;
+  const singleShot = await classicOrderOf(flags);
+  if (singleShot !== null) {
+    if (willSearch) output.warn(sizeWarning(singleShot.classic, singleShot, "search"));
+    return new SingleShotSubject(singleShot, violationLines);
+  }
+
+  compileLess();
+  const cluster = await testedCluster(flags);
+  const program = programNamed(protocol);
+  if (program === null) return new ProtocolSubject(protocol, cluster, violationLines);
+
+  const engine = new EngineSubject(protocol, program, cluster, violationLines);
+  if (program.core.toleratesLies) output.lines(phaseLines(program));
+  return engine;
+}
+
+/** For `--node` and `--live`. @throws CliError if the flags don't suit the system */
+export async function realSubject(system: LiveSystem, flags: LiveFlagValues): Promise<TestSubject> {
+  return new RealClusterSubject(await liveOptionsOf(system, flags), launch);
+}
+
+const launch: ClusterLauncher = async (create, keepsLogs, signal) => {
+  const { cluster, close } = await startTemporary(create, keepsLogs, signal);
+  return { cluster: running(cluster), close };
+};

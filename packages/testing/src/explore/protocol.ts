@@ -1,0 +1,117 @@
+import { CliError } from "@bft/cluster/base/errors";
+import { range, truthy } from "@bft/core";
+import { type Finding, type Harmful, planFor, type SearchOptions, type Survey } from "@bft/search";
+import { type Pins, type Plan, simulate } from "@bft/sim";
+import { cpuTimeMs } from "../base/cpu-time.js";
+import { isAboutToStop } from "../base/signals.js";
+import type { NeverRan } from "../report/never-ran.js";
+import { neverRanIn } from "../report/never-ran.js";
+import type { SearchBudget } from "../runner/clock.js";
+import { stopwatch } from "../runner/clock.js";
+import type { UnconfirmedRun } from "../runner/loop.js";
+import { runSearch, STUCK } from "../runner/search.js";
+import type { ExplorationProgress, FaultLimits, ThreadOrder } from "../simulated/searches.js";
+import { startExploration, statisticsOf, USUAL_BOUND } from "../simulated/searches.js";
+import { transcriptOf } from "../simulated/transcripts.js";
+import { programNamed, renewPrograms } from "../user-code/custom-code.js";
+
+/** With a bound: the share of the time for the exhaustive search. If that is not enough, the rest goes to samples. */
+const FOR_THE_BOUND = 0.7;
+/** The seeds of one command's threads are this far apart. */
+const SEEDS_APART = 1_009;
+
+/** What the user asks of `bft sim explore`. */
+export interface ExploreOptions {
+  /** The options that all runs have. Their protocol must be loaded. */
+  readonly fixed: Pins;
+  readonly faults: FaultLimits & Pick<SearchOptions, "withoutIdeas">;
+  readonly budget: SearchBudget;
+  readonly seed: number;
+  /** The number of threads. With one, the search stays in this thread. */
+  readonly jobs: number;
+  /** If set, the search ends once everything within this bound has been tried. */
+  readonly bound: SearchOptions["bound"];
+  stopped(): boolean;
+  onProgress(threads: readonly ExplorationProgress[]): void;
+}
+
+/** What a search for the first violation has done. */
+export interface Exploration {
+  /** Only a lead, if the search has ended before any violation. `transcript` is the text of its file. */
+  readonly found: (Harmful & { readonly transcript: string }) | null;
+  readonly unconfirmed: readonly UnconfirmedRun[];
+  readonly statistics: Survey;
+  /** The smallest cluster of the search. */
+  readonly plan: Plan;
+  /** Those of the first thread. */
+  readonly options: SearchOptions;
+  readonly unit: SearchBudget["unit"];
+  /** Null unless the protocol is a user's file. */
+  readonly neverRan: NeverRan | null;
+  /** Everything within the bound has been tried. */
+  readonly isComplete: boolean;
+  readonly isInterrupted: boolean;
+  readonly elapsedMs: number;
+  /** The CPU time of all threads together. */
+  readonly processorMs: number;
+}
+
+/**
+ * Searches a protocol with a log, or an engine, until its first violation. Only the first thread makes the exhaustive
+ * search, and the others sample. If the user wants only a bound, there is nothing for further threads to do.
+ * @throws CliError if the options are invalid
+ */
+export async function exploreProtocol(order: ExploreOptions): Promise<Exploration> {
+  const { fixed, faults, budget, seed, jobs, bound, stopped, onProgress } = order;
+  const elapsedMs = stopwatch("clock");
+  const earlierMs = cpuTimeMs();
+  const helpers = bound === null ? range(jobs - 1, 1) : [];
+  const aloneMs = bound === null ? undefined : FOR_THE_BOUND * budget.ms;
+  const options = { ...faults, seed, bound: bound ?? USUAL_BOUND, aloneMs, hasHelp: helpers.length > 0 };
+  const ofHelpers = helpers.map((thread) => ({ ...faults, seed: seed + thread * SEEDS_APART, bound: null }));
+  const orders = [options, ...ofHelpers].map((each): ThreadOrder => ({ goal: "first violation", fixed, options: each }));
+
+  const unconfirmed: UnconfirmedRun[] = [];
+  const onUnconfirmed = (run: UnconfirmedRun) => unconfirmed.push(run);
+  const outcome = await runSearch(startExploration, orders, {
+    budget,
+    until: "first-finding",
+    stopped,
+    onUnconfirmed,
+    onProgress,
+  });
+  const { progress: threads, first } = outcome;
+  const violation = first !== null && (await isCausedBySignal(first, stopped)) ? null : first;
+  const lead = leadIn(threads);
+  const found = violation ?? (lead && { ...lead, lead: lead.violation });
+  if (found === null && outcome.isStuck) throw new CliError("module-failed", STUCK, 2);
+
+  const [own, ...others] = threads;
+  return {
+    unconfirmed,
+    statistics: statisticsOf(threads),
+    plan: planFor(fixed, []),
+    options,
+    unit: budget.unit,
+    neverRan: own.unusedCode && neverRanIn([own.unusedCode, ...truthy(others.map(({ unusedCode }) => unusedCode))]),
+    // A protocol can leave the bound in its first step.
+    isComplete: own.exhaustive === null && own.statistics.complete.states > 0,
+    isInterrupted: violation === null && !own.isOver && stopped(),
+    elapsedMs: Math.round(elapsedMs()),
+    processorMs: Math.round(cpuTimeMs() - earlierMs),
+    // This repeats the run, which shall not count as the time of the search.
+    found: found && { ...found, transcript: transcriptOf(found) },
+  };
+}
+
+/** The first run of any thread that has only broken an invariant. */
+export function leadIn(threads: readonly ExplorationProgress[]): ExplorationProgress["lead"] {
+  return threads.find(({ lead }) => lead !== null)?.lead ?? null;
+}
+
+/** True if bft has been told to stop, and new processes of the program don't repeat this violation. */
+async function isCausedBySignal({ plan, violation }: Finding, stopped: () => boolean): Promise<boolean> {
+  if (programNamed(plan.protocol) === null || !(await isAboutToStop(stopped))) return false;
+  renewPrograms();
+  return simulate(plan).violation?.checker !== violation.checker;
+}

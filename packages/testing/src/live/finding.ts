@@ -1,0 +1,71 @@
+import { counted } from "@bft/cluster/base/text";
+import { sizeOf } from "@bft/cluster/loop/shrink";
+import { truthy } from "@bft/core";
+import { oneLine } from "@bft/nodes";
+import { SYMPTOM_MARK } from "../folder/saved.js";
+import type { TestFinding } from "../pipeline/subject.js";
+import type { CounterexampleLines } from "../report/report.js";
+import type { FailedRun } from "./one-run.js";
+import { scenarioText, stepLine } from "./scenario-file.js";
+import type { ClusterSetup } from "./system.js";
+
+const STEPS_SHOWN = 24;
+
+/** What was done with a finding since its first run. */
+export interface Examination {
+  /** The number of faults in the first run. */
+  readonly firstSize: number;
+  /** Whether shrinking has ended before each smaller plan was tried. */
+  readonly mightBeSmaller: boolean;
+  /** How often its scenario was played again, and how often that has shown it. */
+  readonly repeated: number;
+  readonly shownAgain: number;
+}
+
+/** A finding on real processes. It counts even if it never shows again, because its logs are the evidence. */
+export interface LiveFinding extends TestFinding {
+  readonly run: FailedRun;
+  readonly examination: Examination;
+}
+
+/** @param examined what is known beyond this one run */
+export function liveFinding(run: FailedRun, examined: Partial<Examination> = {}): LiveFinding {
+  const { id, checker, symptom, title, what, parting } = run;
+  const examination = { firstSize: sizeOf(run.plan), mightBeSmaller: false, repeated: 0, shownAgain: 0, ...examined };
+  const { repeated, shownAgain } = examination;
+  const live = { height: parting?.height ?? null, repeated, shownAgain };
+  const details = { live, counterexample: counterexampleOf(run, examination) };
+  // Which faults a run seems to need is partly luck, so they are no part of the id.
+  return { id, checker, symptom, title, what, needs: [], details, run, examination };
+}
+
+/** The file of a finding. */
+export function scenarioOf({ run }: LiveFinding, setup: ClusterSetup): string {
+  const about = truthy([run.what, run.parting && `The replicas part ${run.parting.text}`]).join(". ");
+  // The reader of scenarios counts open brackets, even in comments.
+  const mark = run.checker === "broke" ? `${SYMPTOM_MARK}${oneLine(run.symptom).replace(/[[{]/g, "(")}\n` : "";
+  return mark + scenarioText(setup, run.id, about, run.steps);
+}
+
+function counterexampleOf(run: FailedRun, examination: Examination): CounterexampleLines {
+  const { what, parting, steps } = run;
+  const { repeated, shownAgain } = examination;
+  const shrinking = shrinkingText(run, examination);
+  const hidden = steps.length - STEPS_SHOWN;
+  const rare = shownAgain === 0 ? "; timing varies, so read its logs" : "";
+  const again = repeated === 0 ? "not yet" : `it showed again in ${shownAgain} of ${counted(repeated, "run")}${rare}`;
+  const rows = truthy([
+    hidden > 0 && `    (${counted(hidden, "earlier step")})`,
+    ...steps.slice(-STEPS_SHOWN).map((step) => `    ${stepLine(step)}`),
+    parting && `  they part  ${parting.text}`,
+    shrinking && `  shrunk     ${shrinking}`,
+    `  repeated   ${again}`,
+  ]);
+  return [[{ text: what, tone: "bad" }], ...rows.map((text) => [{ text, tone: "plain" }])];
+}
+
+function shrinkingText(run: FailedRun, { firstSize, mightBeSmaller }: Examination): string | null {
+  const size = sizeOf(run.plan);
+  const done = size < firstSize ? `from ${counted(firstSize, "fault")} to ${size}` : null;
+  return mightBeSmaller && size > 1 ? `${done ?? "not at all"}; shrinking did not finish, so fewer faults might be enough` : done;
+}

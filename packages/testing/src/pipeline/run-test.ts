@@ -1,0 +1,172 @@
+import { setImmediate } from "node:timers/promises";
+import { whyUnreadable } from "@bft/cluster/base/errors";
+import { withinBudget } from "@bft/modules/supervised";
+import { seedFor } from "@bft/search";
+import { cpuTimeMs } from "../base/cpu-time.js";
+import type { Shard } from "../base/shard.js";
+import { codeOf } from "../folder/code-hash.js";
+import { prepareFolder, whyGitIgnores } from "../folder/files.js";
+import { knownIn } from "../folder/known.js";
+import { readSaved, savedFilesIn } from "../folder/saved.js";
+import { NO_COVERAGE } from "../report/coverage.js";
+import { budgetFields, drawSeed } from "../report/matching.js";
+import type { TestReport } from "../report/report.js";
+import { forgetReport, saveReport } from "../report/shard-files.js";
+import { toStored } from "../report/stored.js";
+import type { TestVerdict } from "../report/verdict.js";
+import { verdictOf } from "../report/verdict.js";
+import type { SearchBudget } from "../runner/clock.js";
+import { GRACE_MS } from "../runner/search.js";
+import { FindingStore } from "./findings.js";
+import type { FindingSink, TestContext, TestFinding, TestSubject } from "./subject.js";
+
+/** The folder of a subject, and the reason for each mark in its known.txt. */
+export type TestFolder = Readonly<{ path: string; known: ReadonlyMap<string, string> }>;
+
+/** What the user asks of `bft test`, whatever the subject is. */
+export interface TestOptions {
+  readonly folder: TestFolder;
+  /** With 0 ms, the test only replays. */
+  readonly budget: SearchBudget;
+  readonly jobs: number;
+  /** Null for a new one. */
+  readonly seed: number | null;
+  readonly shard: Shard | null;
+  readonly failsIfShort: boolean;
+  /** The version of `bft`. */
+  readonly release: string;
+  /** A person who has pressed Ctrl+C waits for the counterexamples. A CI service kills its job a few seconds later. */
+  readonly isInteractive: boolean;
+  readonly signal: AbortSignal;
+  onWarning(text: string): void;
+  onProgress(text: () => string): void;
+}
+
+/**
+ * Call this before you load the subject. If loading fails or the process is killed, a merge must not count the report
+ * that this shard has left on an earlier day.
+ * @throws CliError if known.txt is damaged
+ */
+export function openFolder(path: string, shard: Shard | null): TestFolder {
+  if (shard !== null) forgetReport(path, shard);
+  return { path, known: knownIn(path) };
+}
+
+/**
+ * The pipeline of `bft test`. The process can be killed at any time, so nothing waits for the end: the store saves each
+ * finding at once, and a shard then saves its report, too. A signal skips what is left of the first three steps.
+ */
+export async function runTest<F extends TestFinding>(subject: TestSubject<F>, options: TestOptions): Promise<TestVerdict> {
+  const { folder, budget, shard, signal } = options;
+  const head = beginReport(subject, options);
+  const findings = new FindingStore(subject, folder.path, folder.known, () => {
+    if (shard !== null) saveReport(folder.path, shard, toStored(reportOf(head, subject, findings, true)));
+  });
+  const context = contextOf(options, head.seed, findings);
+
+  // 1. Replay. Saved findings are regression tests, so they run whatever the budget is.
+  await withinBudget(GRACE_MS, () => replaySaved(subject, findings, context));
+
+  // 2. Search and group. The subject adds each run that fails to the store, which keeps one run for each id.
+  if (budget.ms > 0 && !signal.aborted) await subject.search(context);
+  const isInterrupted = signal.aborted;
+
+  // 3. Shrink what the search has found. A file that was there before never changes.
+  await subject.shrink?.(findings.searched, context);
+
+  // 4. Save the best run of each finding, and describe those that the user doesn't know yet.
+  await withinBudget(GRACE_MS, async () => {
+    findings.saveAll();
+    const isHurried = signal.aborted && !options.isInteractive;
+    findings.describeNew((finding) => {
+      context.onProgress(() => `describing ${finding.id}`);
+      return subject.describe?.(finding, isHurried);
+    });
+  });
+
+  // 5. Report. One test gets its verdict in the same way as the merged reports of many shards.
+  const report = reportOf(head, subject, findings, isInterrupted);
+  if (shard !== null) saveReport(folder.path, shard, toStored(report));
+  return verdictOf({ reports: [report], missing: [] }, folder.known, folder.path, options.failsIfShort);
+}
+
+async function replaySaved<F extends TestFinding>(
+  subject: TestSubject<F>,
+  findings: FindingStore<F>,
+  context: TestContext<F>,
+): Promise<void> {
+  const { folder, signal } = context;
+  const replay = async (file: string) => {
+    const text = readSaved(folder, file);
+    const result = await subject.replay(file, text, context);
+    return result && { ...result, text };
+  };
+  for (const file of savedFilesIn(folder, subject.format).own) {
+    if (signal.aborted) return;
+    context.onProgress(() => `replaying ${file}`);
+    const result = await replay(file).catch(unreadable);
+    if (result !== null) findings.addReplay(file, result);
+    // Node.js handles signals, and cleans up the programs that have ended, only between two tasks.
+    await setImmediate();
+  }
+}
+
+/** One damaged file must not hide the findings in the others. It only prevents a pass. */
+function unreadable(error: unknown) {
+  return { outcome: "unreadable", reason: whyUnreadable(error), text: "" } as const;
+}
+
+function contextOf<F>(options: TestOptions, seed: number, findings: FindingSink<F>): TestContext<F> {
+  const { folder, budget, jobs, shard, signal, onProgress } = options;
+  const shardIndex = shard?.index ?? 1;
+  return {
+    folder: folder.path,
+    budget,
+    jobs,
+    shardIndex,
+    signal,
+    findings,
+    seedFor: (...part) => seedFor(seed, [shardIndex, ...part].join(" ")),
+    onProgress,
+  };
+}
+
+/** The part of a report that is known at the start. */
+type ReportHead = Pick<TestReport, "test" | "shard" | "format" | "hashVariesWithBuild" | "seed" | "notReplayed">;
+
+/** Also prepares the folder. */
+function beginReport(subject: TestSubject, { folder, budget, seed, shard, release, onWarning }: TestOptions): ReportHead {
+  const { name, title, options, format, hashVariesWithBuild = false } = subject;
+  const code = codeOf(name);
+  prepareFolder(folder.path);
+  const warning = whyGitIgnores(folder.path);
+  if (warning !== null) onWarning(warning);
+  return {
+    test: { protocol: name, title, ...budgetFields(budget), code, release, options: JSON.stringify(options), seed },
+    shard,
+    format,
+    hashVariesWithBuild,
+    seed: seed ?? drawSeed(),
+    notReplayed: savedFilesIn(folder.path, format).others,
+  };
+}
+
+function reportOf<F extends TestFinding>(
+  head: ReportHead,
+  subject: TestSubject<F>,
+  store: FindingStore<F>,
+  isInterrupted: boolean,
+): TestReport {
+  const { replays, reported: findings, unconfirmedRuns } = store;
+  const coverage = { ...NO_COVERAGE, ...subject.coverage(findings, isInterrupted) };
+  return {
+    ...head,
+    endedAt: Date.now(),
+    cpuMs: Math.round(cpuTimeMs()),
+    isInterrupted,
+    replays,
+    findings,
+    unconfirmedRuns,
+    coverage: { ...coverage, unconfirmed: Math.max(coverage.unconfirmed, unconfirmedRuns.length) },
+  };
+}

@@ -1,0 +1,113 @@
+import type { UnconfirmedFile } from "../folder/files.js";
+import type { FindingSignature } from "../folder/ids.js";
+import type { SavedFormat } from "../folder/saved.js";
+import type { TestCoverage } from "../report/coverage.js";
+import type { CounterexampleLines, ReplayResult, ReportedFinding } from "../report/report.js";
+import type { SearchBudget } from "../runner/clock.js";
+
+/**
+ * Something that `bft test` can test. The pipeline (run-test.ts) knows a subject only through this interface, and calls
+ * its methods in the order in which they stand here. An object serves one test, so it can remember what it has done.
+ *
+ * Each kind has a file in ../subjects, and cli/src/testing/subjects.ts chooses one from the flags.
+ * `F` is the subject's own form of a finding, which also holds the run.
+ */
+export interface TestSubject<F extends TestFinding = TestFinding> {
+  /** As the user names it: a file, a command or a built-in name. Shards compare the hashes of the files in it. */
+  readonly name: string;
+  /** The same name in every folder, such as `mine.ts`. */
+  readonly title: string;
+  /** All options that change the search. Shards belong together only if these give the same JSON. */
+  readonly options: object;
+  readonly format: SavedFormat;
+  /** Set if two builds of the same source can have different hashes. */
+  readonly hashVariesWithBuild?: boolean;
+  /** Set if `serialize` is quick. Otherwise, a file gets only the first run, and in the end the best one. */
+  readonly savesEachImprovement?: boolean;
+
+  /** Plays a saved finding. Null if the file shall not count. @throws Error if the text is damaged */
+  replay(file: string, text: string, context: TestContext<F>): Promise<SubjectReplay<F> | null>;
+
+  /** Searches for `context.budget`, and passes each run that fails to `context.findings.add`. */
+  search(context: TestContext<F>): Promise<void>;
+
+  /** Of two runs with the same id, the one that shall stand for both. */
+  simpler(present: F, found: F): F;
+
+  /** Looks for simpler runs of the search's findings, and passes each to `context.findings.replace`. */
+  shrink?(groups: readonly FindingGroup<F>[], context: TestContext<F>): Promise<void>;
+
+  /** The text of the finding's file, which `replay` gets in later tests. */
+  serialize(finding: F, folder: string): string;
+
+  /** Saves further evidence, just before the finding's file is written, and after a replay that has failed. */
+  saveLogs?(finding: F, folder: string): void;
+
+  /** The counterexample of a finding that is not known. If `isHurried`, the process has only seconds left. */
+  describe?(finding: F, isHurried: boolean): CounterexampleLines;
+
+  /** What the subject has tried so far. A shard also asks in the middle of the test, which counts as interrupted. */
+  coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): Partial<TestCoverage>;
+}
+
+/** One run that has failed, as far as the pipeline must know it. */
+export interface TestFinding extends FindingSignature {
+  /** From `idOf`. */
+  readonly id: string;
+  /** What people read in place of the symptom. */
+  readonly title: string;
+  /** The violation, with its replicas and numbers. It names no path of this computer. */
+  readonly what: string;
+  /** The ids that earlier releases have given this finding. They still mark it in known.txt. */
+  readonly formerIds?: readonly string[];
+  /** The invariants that the run breaks on its way to this violation. */
+  readonly leads?: readonly string[];
+  /** Set if the run only breaks an invariant, and the search goes on to the violation that might follow. */
+  readonly isPreliminary?: boolean;
+  /** What the report shall say, if the subject knows that without `describe`. */
+  readonly details?: Pick<ReportedFinding, "counterexample" | "live">;
+}
+
+/** How a saved finding has ended this time. There is a `finding` if it has failed. */
+export type SubjectReplay<F> = Omit<ReplayResult, "file"> & { readonly finding?: F };
+
+/** All runs with one id. The fields always have their latest values. */
+export interface FindingGroup<F> {
+  /** The run that stands for all. */
+  readonly finding: F;
+  /** How often the search has found it. */
+  readonly runs: number;
+  /** Whether known.txt marks it. */
+  readonly isKnown: boolean;
+}
+
+/** What a subject can do with the store of findings (findings.ts). */
+export interface FindingSink<F> {
+  /** Counts the run for its id. If that id is new, the run is saved before this returns. */
+  add(finding: F): void;
+  /** Lets this run stand for all with its id. */
+  replace(finding: F): void;
+  has(id: string): boolean;
+  /** Saves a run that has no verdict. Returns false instead if enough of those are saved. */
+  addUnconfirmed(run: UnconfirmedFile): boolean;
+  /** Such as "1 new, 2 known". */
+  countsText(): string;
+}
+
+/** What the pipeline offers to a subject. */
+export interface TestContext<F> {
+  readonly folder: string;
+  /** For the search. Replays and shrinking come on top. */
+  readonly budget: SearchBudget;
+  /** How many threads or clusters may search at a time. */
+  readonly jobs: number;
+  /** From 1. A test without shards is the first one. */
+  readonly shardIndex: number;
+  /** Aborted when the user wants the test to end. Each method must then return soon, and not throw. */
+  readonly signal: AbortSignal;
+  readonly findings: FindingSink<F>;
+  /** A seed for one part of the search, such as a thread. It follows from `--seed`, and differs between shards. */
+  seedFor(...part: readonly number[]): number;
+  /** Says what the subject is doing. The screen calls `text` whenever it wants a new line. */
+  onProgress(text: () => string): void;
+}

@@ -1,0 +1,84 @@
+import { compact, counted } from "@bft/cluster/base/text";
+import { distinct, sum, truthy } from "@bft/core";
+import type { UnusedCode } from "../user-code/simulated-module.js";
+import type { SearchEffort } from "./effort.js";
+import { combinedLive, type LiveCoverage } from "./live-coverage.js";
+import { combinedSingleShot, type SingleShotCoverage } from "./single-shot-coverage.js";
+
+/** A protocol with a log gets views and whole runs, and a single-shot protocol states and samples. */
+const UNITS = ["views", "runs", "states", "samples", "clusters"] as const;
+
+/** How many of each a search has tried. A missing unit means none. */
+export type TriedCounts = Readonly<Partial<Record<(typeof UNITS)[number], number>>>;
+
+/** What a search has tried, and what it has left out. A pass is worth no more than this. */
+export interface TestCoverage {
+  readonly tried: TriedCounts;
+  /** The count that decides whether the search was too short. Missing if it can't have been. */
+  readonly effort?: SearchEffort | undefined;
+  /** How many runs have looked wrong, but have got no verdict. */
+  readonly unconfirmed: number;
+  /** How many runs have looked like a finding that was already there, and were therefore not examined. */
+  readonly unexamined: number;
+  /** The faults that no run has had. More time can change that. */
+  readonly notTried: readonly string[];
+  /** What this search can't test, however long it runs. */
+  readonly notTested: readonly string[];
+  /** Of each thread. The files are relative to the protocol's folder. */
+  readonly unusedCode: readonly UnusedCode[];
+  /** Why this is no whole test. Any obstacle prevents a pass. */
+  readonly obstacles: readonly string[];
+  /** True if an error has got in the way of the search. That error then explains why nothing was tried. */
+  readonly hasFailed: boolean;
+  /** What the reader should know, although it changes no outcome. */
+  readonly notes?: readonly string[] | undefined;
+  readonly singleShot?: SingleShotCoverage | undefined;
+  readonly live?: LiveCoverage | undefined;
+}
+
+export const NO_COVERAGE: TestCoverage = {
+  tried: {},
+  unconfirmed: 0,
+  unexamined: 0,
+  notTried: [],
+  notTested: [],
+  unusedCode: [],
+  obstacles: [],
+  hasFailed: false,
+};
+
+export function hasTriedAnything(tried: TriedCounts): boolean {
+  return Object.values(tried).some((count) => count > 0);
+}
+
+export function triedText({ views = 0, runs = 0 }: TriedCounts): string {
+  const parts = truthy([views > 0 && `${compact(views)} views or rounds`, runs > 0 && counted(runs, "other run")]);
+  return parts.join(", ") || "nothing";
+}
+
+/** What several shards have covered together. */
+export function combinedCoverage(parts: readonly TestCoverage[]): TestCoverage {
+  const singleShot = combinedSingleShot(truthy(parts.map((part) => part.singleShot)));
+  const untried = parts[0]?.notTried ?? [];
+  return {
+    tried: Object.fromEntries(UNITS.map((unit) => [unit, sum(parts, ({ tried }) => tried[unit] ?? 0)])),
+    // Once one shard has tried everything, the samples of the others don't matter.
+    effort: singleShot?.isComplete ? undefined : combinedEffort(truthy(parts.map(({ effort }) => effort))),
+    unconfirmed: sum(parts, ({ unconfirmed }) => unconfirmed),
+    unexamined: sum(parts, ({ unexamined }) => unexamined),
+    notTried: untried.filter((fault) => parts.every(({ notTried }) => notTried.includes(fault))),
+    notTested: distinct(parts.flatMap(({ notTested }) => notTested)),
+    unusedCode: parts.flatMap(({ unusedCode }) => unusedCode),
+    obstacles: distinct(parts.flatMap(({ obstacles }) => obstacles)),
+    hasFailed: parts.some(({ hasFailed }) => hasFailed),
+    notes: distinct(parts.flatMap(({ notes = [] }) => notes)),
+    singleShot,
+    live: combinedLive(truthy(parts.map(({ live }) => live))),
+  };
+}
+
+/** Shards that are each too short can be enough together. */
+function combinedEffort(efforts: readonly SearchEffort[]): SearchEffort | undefined {
+  const [first] = efforts;
+  return first && { unit: first.unit, count: sum(efforts, ({ count }) => count) };
+}

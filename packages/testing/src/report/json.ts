@@ -1,0 +1,41 @@
+import type { CounterexampleLines } from "./report.js";
+import { storedCounts } from "./stored.js";
+import type { TestVerdict } from "./verdict.js";
+
+/** What `bft test --json` prints. Programs rely on these names, so they must not change. */
+export type VerdictJson = ReturnType<typeof verdictJson>;
+
+export function verdictJson(verdict: TestVerdict) {
+  return {
+    outcome: verdict.outcome,
+    protocol: verdict.protocol,
+    folder: verdict.folder,
+    seeds: verdict.seeds,
+    unit: verdict.unit,
+    shards: verdict.shards,
+    findings: verdict.findings.map(findingJson),
+    absent: verdict.absent,
+    replays: verdict.replays,
+    tried: storedCounts(verdict),
+    notTried: verdict.notTried,
+    notTested: verdict.notTested,
+    classic: verdict.singleShot,
+    neverRan: verdict.neverRan,
+    tooShort: verdict.tooShort,
+    unconfirmedRuns: verdict.unconfirmedRuns,
+    notes: verdict.notes,
+    obstacles: verdict.obstacles,
+    processorMs: verdict.cpuMs,
+    live: verdict.live,
+    interrupted: verdict.isInterrupted,
+  };
+}
+
+function findingJson(finding: TestVerdict["findings"][number]) {
+  const { isReplayed: _isReplayed, text: _text, formerIds: _formerIds, counterexample, ...shown } = finding;
+  return { ...shown, story: plainText(counterexample) };
+}
+
+function plainText(lines: CounterexampleLines): readonly string[] {
+  return lines.map((line) => line.map(({ text }) => text).join(""));
+}

@@ -1,0 +1,77 @@
+import type { Shard } from "../base/shard.js";
+import type { UnconfirmedFile } from "../folder/files.js";
+import type { FindingSignature } from "../folder/ids.js";
+import type { SavedFormat } from "../folder/saved.js";
+import type { TestCoverage } from "./coverage.js";
+
+/** A counterexample for people, line by line. A `tone` such as "bad" lets the screen choose a colour. */
+export type CounterexampleLines = readonly (readonly Readonly<{ text: string; tone: string }>[])[];
+
+/** All runs with one id, and the one that stands for them. */
+export interface ReportedFinding extends FindingSignature {
+  readonly id: string;
+  /** The ids that earlier releases have given its saved files. */
+  readonly formerIds: readonly string[];
+  /** The violation that users see, such as "fork". Null if the run only breaks an invariant or a limit. */
+  readonly harm: string | null;
+  /** What people read in place of the symptom. Reports of release 0.7.0 have none. */
+  readonly title?: string | undefined;
+  readonly what: string;
+  /** The invariants that its runs break on their way. */
+  readonly leads: readonly string[];
+  /** How many runs of the search have ended like this. */
+  readonly runs: number;
+  /** Within the folder of findings. */
+  readonly file: string;
+  /** Whether the file was there before the test. */
+  readonly isReplayed: boolean;
+  /** The content of the file, because the checkout of a merge might not have it. Release 0.7.0 can lack it. */
+  readonly text: string | undefined;
+  /** Empty if nobody has needed it, or if there was no time for it. */
+  readonly counterexample: CounterexampleLines;
+  /** On real processes: where the replicas part, and how often the scenario has shown the finding again. */
+  readonly live?: Readonly<{ height: number | null; repeated: number; shownAgain: number }> | undefined;
+}
+
+/** What has become of a saved finding. */
+export interface ReplayResult {
+  readonly file: string;
+  /** A scenario on real processes never passes: if the finding is `not-shown`, that can be luck. */
+  readonly outcome: "passed" | "not-shown" | "failed" | "stale" | "unreadable";
+  readonly reason: string | null;
+}
+
+/** Which test a report is about. Shards belong together only if all but `protocol` is the same. */
+export interface TestIdentity {
+  readonly protocol: string;
+  /** What the protocol is called in every folder. Reports of release 0.7.0 have none. */
+  readonly title?: string | undefined;
+  readonly budgetMs?: number | undefined;
+  readonly workMs?: number | undefined;
+  /** A hash of the user's files. Null if there are none. */
+  readonly code: string | null;
+  readonly release: string;
+  readonly options: string;
+  /** Null if each shard has drawn its own. */
+  readonly seed: number | null;
+}
+
+/** What one process has seen. A verdict needs nothing else, not even the protocol. */
+export interface TestReport {
+  readonly test: TestIdentity;
+  readonly shard: Shard | null;
+  readonly format: SavedFormat;
+  /** Whether two builds of the same source can differ in `test.code`, as those of an engine do. */
+  readonly hashVariesWithBuild: boolean;
+  readonly seed: number;
+  readonly endedAt: number;
+  readonly cpuMs: number;
+  /** Also true in a report that a shard saves while it works. */
+  readonly isInterrupted: boolean;
+  readonly replays: readonly ReplayResult[];
+  /** The files among the findings that have another format. */
+  readonly notReplayed: readonly string[];
+  readonly findings: readonly ReportedFinding[];
+  readonly unconfirmedRuns: readonly UnconfirmedFile[];
+  readonly coverage: TestCoverage;
+}

@@ -1,0 +1,41 @@
+import { rmSync } from "node:fs";
+import path from "node:path";
+import { writingTo } from "@bft/cluster/base/errors";
+import { truthy } from "@bft/core";
+import { namesIn, orNull, readJson, refuseUnlessOwn } from "@bft/modules";
+import type { GenericSchema } from "valibot";
+import type { Shard } from "../base/shard.js";
+import { OTHER_FOLDER, pathsIn, readBounded, writeWhole } from "../folder/files.js";
+
+const REPORT_BYTES_MAX = 256 << 20;
+
+const OWN_REPORT = /^\{"(?:test":\{"|protocol":")|^$/;
+
+const fileOf = (folder: string, { index, of }: Shard) => path.join(pathsIn(folder).shards, `${index}-of-${of}.json`);
+
+/** A shard calls this first. If it is killed, its report of an earlier day must not count. */
+export function forgetReport(folder: string, shard: Shard): void {
+  refuseUnlessOwn(fileOf(folder, shard), OWN_REPORT, OTHER_FOLDER);
+  writingTo(folder, "--folder", () => rmSync(fileOf(folder, shard), { force: true }));
+}
+
+export function saveReport(folder: string, shard: Shard, report: object): void {
+  writeWhole(fileOf(folder, shard), `${JSON.stringify(report)}\n`);
+}
+
+/** Reads the reports that shards have left in a folder, and warns of each file that is none. */
+export function reportsIn<T extends { readonly shard: Shard | null }>(
+  folder: string,
+  warn: (text: string) => void,
+  schema: GenericSchema<unknown, T>,
+): readonly T[] {
+  const { shards } = pathsIn(folder);
+  const files = namesIn(shards).flatMap((name) => (name.endsWith(".json") ? path.join(shards, name) : []));
+  const read = (file: string) => {
+    const report = orNull(() => readJson(schema, readBounded(file, REPORT_BYTES_MAX)));
+    if (report?.shard) return report;
+    warn(`skipped ${file}, which is damaged, or of another release`);
+    return null;
+  };
+  return truthy(files.map(read));
+}

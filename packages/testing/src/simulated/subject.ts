@@ -1,0 +1,88 @@
+import type { Finding } from "@bft/search";
+import { hasRandomNetwork, type Plan } from "@bft/sim";
+import { nameInTranscript, placesShortener, titleOf } from "../folder/places.js";
+import type { SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import type { TestCoverage } from "../report/coverage.js";
+import type { CounterexampleLines, ReportedFinding } from "../report/report.js";
+import type { UnconfirmedRun } from "../runner/loop.js";
+import { allowService } from "../user-code/custom-code.js";
+import type { SimulatedFinding } from "./finding.js";
+import { outcomeOf, replayed } from "./replay.js";
+import type { StaleFinding } from "./searches.js";
+import { formerIdsOf, parseSaved, routeIn, savedTranscriptOf, unconfirmedFile } from "./transcripts.js";
+
+/** Explains a run to people. The command line supplies this, because it depends on the screen. */
+export type CounterexampleWriter = (finding: Finding) => CounterexampleLines;
+
+/** What all subjects in the simulator have in common: their findings are transcripts, which replay exactly. */
+export abstract class SimulatedSubject implements TestSubject<SimulatedFinding> {
+  readonly name: string;
+  readonly title: string;
+  readonly format = "transcript";
+  abstract readonly options: object;
+  /** The saved findings whose scripts no longer apply. The bug can still be near them. */
+  readonly stale: StaleFinding[] = [];
+  readonly #leftOut: readonly string[];
+  readonly #writeCounterexample: CounterexampleWriter;
+
+  /** @param leftOut the checkers that the user leaves out */
+  constructor(protocol: string, leftOut: readonly string[], writeCounterexample: CounterexampleWriter) {
+    this.name = protocol;
+    this.title = titleOf(protocol);
+    this.#leftOut = leftOut;
+    this.#writeCounterexample = writeCounterexample;
+  }
+
+  abstract search(context: TestContext<SimulatedFinding>): Promise<void>;
+  abstract coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): Partial<TestCoverage>;
+
+  /** Gives the violation of a replay its id. Null if that run shall not count. */
+  protected abstract identify(run: Finding, context: TestContext<SimulatedFinding>): Promise<SimulatedFinding | null>;
+
+  /** Whether a saved file says nothing about this test, and is therefore not replayed. */
+  protected skips(_file: string, _plan: Plan): boolean {
+    return false;
+  }
+
+  async replay(
+    file: string,
+    text: string,
+    context: TestContext<SimulatedFinding>,
+  ): Promise<SubjectReplay<SimulatedFinding> | null> {
+    const { transcript, scriptLines } = parseSaved(text, this.name, this.#leftOut);
+    if (this.skips(file, transcript.plan)) return null;
+    await allowService(transcript.plan.service);
+    const replay = replayed("its run", transcript, scriptLines);
+    const { stale } = replay;
+    const { plan, violation } = replay.report;
+    const finding = violation === null ? undefined : await this.identify({ plan, violation }, context);
+    if (finding === null) return null;
+
+    if (stale !== null) this.stale.push({ plan: transcript.plan, route: routeIn(text) });
+    const result = { outcome: outcomeOf(replay), reason: stale && `from line ${stale.line} on: ${stale.reason}` };
+    return finding === undefined ? result : { ...result, finding: { ...finding, formerIds: formerIdsOf(finding, file, text) } };
+  }
+
+  simpler(present: SimulatedFinding, found: SimulatedFinding): SimulatedFinding {
+    return sizeOf(found.plan) < sizeOf(present.plan) ? found : present;
+  }
+
+  serialize(finding: SimulatedFinding, folder: string): string {
+    return savedTranscriptOf(finding, nameInTranscript(this.name, folder));
+  }
+
+  describe(finding: SimulatedFinding, _isHurried: boolean): CounterexampleLines {
+    const shortened = placesShortener(this.name);
+    return this.#writeCounterexample(finding).map((line) => line.map((part) => ({ ...part, text: shortened(part.text) })));
+  }
+
+  protected addUnconfirmed({ plan, suspicion }: UnconfirmedRun, { folder, findings }: TestContext<SimulatedFinding>): void {
+    const protocol = nameInTranscript(this.name, folder);
+    findings.addUnconfirmed(unconfirmedFile({ plan: { ...plan, protocol }, suspicion }));
+  }
+}
+
+/** A script with random faults is short, but explains little. */
+function sizeOf(plan: Plan): number {
+  return hasRandomNetwork(plan) ? Number.POSITIVE_INFINITY : plan.replicas * plan.actions.length;
+}

@@ -1,0 +1,75 @@
+import { truthy } from "@bft/core";
+import { harmOf } from "@bft/observe";
+import { DOES_NOT_REPEAT } from "@bft/sim";
+import type { ProgramProtocol } from "@bft/sim/program";
+import { isAboutToStop } from "../base/signals.js";
+import type { FindingGroup, TestContext } from "../pipeline/subject.js";
+import type { TestCoverage } from "../report/coverage.js";
+import type { ReportedFinding } from "../report/report.js";
+import type { SimulatedFinding } from "../simulated/finding.js";
+import { identified } from "../simulated/finding.js";
+import { limitsOf, UNLISTED, unusedLiesIn } from "../simulated/gaps.js";
+import type { SearchedCluster } from "../simulated/searches.js";
+import { statisticsOf } from "../simulated/searches.js";
+import type { CounterexampleWriter } from "../simulated/subject.js";
+import { renewPrograms } from "../user-code/custom-code.js";
+import { ProtocolSubject } from "./protocol.js";
+
+const UNREPEATED_CRASH =
+  "the program has crashed, but not when its run was repeated; something has killed it, or it doesn't always do the same";
+
+type Context = TestContext<SimulatedFinding>;
+
+/**
+ * An engine, or any other program that answers the simulator in lines of JSON. It gets the search of a protocol.
+ *
+ * But its replicas are processes, which others can end: the kernel when memory is short, or a CI service that signals
+ * the whole job at its time limit. That looks like a crash of the engine. So a crash counts only if it repeats.
+ */
+export class EngineSubject extends ProtocolSubject {
+  readonly hashVariesWithBuild = true;
+  readonly #program: ProgramProtocol;
+  #unrepeatedCrashes = 0;
+
+  constructor(name: string, program: ProgramProtocol, cluster: SearchedCluster, writeCounterexample: CounterexampleWriter) {
+    super(name, cluster, writeCounterexample);
+    this.#program = program;
+  }
+
+  protected override async confirmed(finding: SimulatedFinding, context: Context): Promise<SimulatedFinding | null> {
+    if (context.findings.has(finding.id)) return finding;
+    if (await isAboutToStop(() => context.signal.aborted)) {
+      // The same signal might have ended the processes that have confirmed this run.
+      renewPrograms();
+      const again = identified(finding);
+      return again.symptom === DOES_NOT_REPEAT ? null : again;
+    }
+    const isUnrepeatedCrash = finding.symptom === DOES_NOT_REPEAT && harmOf(finding.checker) === "crash";
+    if (!isUnrepeatedCrash) return finding;
+    this.#unrepeatedCrashes += 1;
+    this.addUnconfirmed({ plan: finding.plan, suspicion: finding.what.replace(/\s+/g, " ") }, context);
+    return null;
+  }
+
+  override async shrink(groups: readonly FindingGroup<SimulatedFinding>[], context: Context): Promise<void> {
+    await super.shrink(groups, context);
+    // The runs for the files come next, and a signal might have ended the processes that wait for them.
+    renewPrograms();
+  }
+
+  override coverage(findings: readonly ReportedFinding[], isInterrupted: boolean): TestCoverage {
+    const coverage = super.coverage(findings, isInterrupted);
+    const program = this.#program;
+    const tested = statisticsOf(this.threads).program;
+    const unusedLies = tested === undefined ? [] : unusedLiesIn(program, tested);
+    const irregularity = this.#unrepeatedCrashes > 0 ? UNREPEATED_CRASH : tested?.different;
+    return {
+      ...coverage,
+      unconfirmed: coverage.unconfirmed + this.#unrepeatedCrashes,
+      notTried: [...coverage.notTried, ...unusedLies.map((name) => `the lie ${name}`)],
+      notTested: [...coverage.notTested, ...limitsOf(program), ...(program.declared?.notTested ?? [UNLISTED])],
+      // After a signal, the program is not to blame for acting differently.
+      obstacles: truthy([!isInterrupted && irregularity, ...coverage.obstacles]),
+    };
+  }
+}

@@ -1,0 +1,226 @@
+import { reasonOf } from "@bft/cluster/base/errors";
+import { counted, timeSpan } from "@bft/cluster/base/text";
+import { drawPlan } from "@bft/cluster/loop/draw";
+import { drawLongPlan, livesOn } from "@bft/cluster/loop/lifetime";
+import { sizeOf } from "@bft/cluster/loop/shrink";
+import type { Plan, Step } from "@bft/cluster/loop/steps";
+import { clamp, range, truthy } from "@bft/core";
+import { sha256 } from "@bft/lies";
+import { isAboutToStop } from "../base/signals.js";
+import type { LiveOptions } from "../live/choices.js";
+import { choicesFor } from "../live/choices.js";
+import type { Examiner } from "../live/examine.js";
+import { examine } from "../live/examine.js";
+import type { LiveFinding } from "../live/finding.js";
+import { liveFinding, scenarioOf } from "../live/finding.js";
+import type { FormerCrash } from "../live/former-ids.js";
+import { formerCrashIn, isSameCrash } from "../live/former-ids.js";
+import { saveLogs } from "../live/logs.js";
+import type { ClusterLauncher, FailedRun, LiveRun, UnjudgedRun } from "../live/one-run.js";
+import { runOnce } from "../live/one-run.js";
+import { readScenario, scenarioText } from "../live/scenario-file.js";
+import type { LiveSize } from "../live/system.js";
+import { nameOfSystem, notTestedIn, scenarioFlagsOf } from "../live/system.js";
+import { FaultTally, whyNoTest } from "../live/tally.js";
+import type { FindingGroup, SubjectReplay, TestContext, TestSubject } from "../pipeline/subject.js";
+import type { TestCoverage } from "../report/coverage.js";
+import { stopwatch } from "../runner/clock.js";
+
+/** The time for shrinking and repeating, as a share of the budget. Each attempt needs a new cluster. */
+const EXAMINING = { share: 0.5, msMin: 60_000, msMax: 600_000 };
+const REPLAYS_MAX = 3;
+
+type Context = TestContext<LiveFinding>;
+
+/**
+ * Real processes: unchanged nodes, or bft's own replicas. Each run starts a new cluster, and causes random faults under
+ * load (docs/adr/0160-live-test.md). Timing varies, so a saved scenario that runs clean has not passed.
+ *
+ * A cluster can fail to start at any time, for example because the disk is full. Such an error becomes an obstacle: it
+ * ends the replays and the search, and prevents a pass, but the findings so far are still reported.
+ */
+export class RealClusterSubject implements TestSubject<LiveFinding> {
+  readonly name: string;
+  readonly title: string;
+  readonly options: object;
+  readonly format = "scenario";
+  readonly hashVariesWithBuild = true;
+  readonly savesEachImprovement = true;
+  readonly #live: LiveOptions;
+  readonly #launch: ClusterLauncher;
+  readonly #tally = new FaultTally();
+  readonly #formerCrashes: FormerCrash[] = [];
+  readonly #obstacles: string[] = [];
+  /** It prevents a pass, but the search goes on. */
+  #downReason: string | null = null;
+  #unjudged = 0;
+
+  constructor(live: LiveOptions, launch: ClusterLauncher) {
+    const { setup, faults, requested } = live;
+    this.name = nameOfSystem(setup.system);
+    this.title = this.name;
+    this.options = { ...setup, system: undefined, faults, requested };
+    this.#live = live;
+    this.#launch = launch;
+  }
+
+  async replay(file: string, text: string, context: Context): Promise<SubjectReplay<LiveFinding> | null> {
+    if (this.#obstacles.length > 0) return null;
+    const scenario = readScenario(text, this.#live.setup);
+    this.#formerCrashes.push(...truthy([formerCrashIn(context.folder, file, { ...scenario, text })]));
+    return this.#guarded(context, () => this.#playSaved(file, scenario.size, scenario.steps, context));
+  }
+
+  async #playSaved(file: string, size: LiveSize, steps: readonly Step[], context: Context): Promise<SubjectReplay<LiveFinding>> {
+    const doubts: string[] = [];
+    for (const attempt of range(REPLAYS_MAX, 1)) {
+      context.onProgress(() => `replaying ${file}, run ${attempt} of at most ${REPLAYS_MAX}`);
+      let refusal: string | undefined;
+      const run = await runOnce({ ...this.#live.setup, size }, this.#launch, context.signal, async ({ player }) => {
+        await player.play(steps);
+        [refusal] = player.refusals.values();
+      });
+      if (run.kind === "violated") {
+        const finding = liveFinding(run, { repeated: attempt, shownAgain: 1 });
+        return { outcome: "failed", reason: null, finding: this.#withFormerIds(finding, file) };
+      }
+      if (run.kind === "unknown") this.#noteIfDown(run);
+      doubts.push(...truthy([run.kind === "unknown" ? run.what : refusal]));
+    }
+    const judged = REPLAYS_MAX - doubts.length;
+    if (judged === 0) return { outcome: "stale", reason: `here: ${doubts[0]}` };
+    const reason = `did not show in ${counted(judged, "run")}; timing varies, so the bug can still be there`;
+    return { outcome: "not-shown", reason };
+  }
+
+  async search(context: Context): Promise<void> {
+    if (this.#obstacles.length > 0) return;
+    const { budget, jobs, shardIndex, signal, findings } = context;
+    const usedMs = stopwatch("clock");
+    const isOver = () => usedMs() >= budget.ms || this.#obstacles.length > 0;
+    context.onProgress(() => {
+      const { episodes, requests } = this.#tally.counts;
+      const time = `${timeSpan(usedMs())} of ${timeSpan(budget.ms)}`;
+      const done = `${counted(episodes, "episode")}, ${counted(requests, "request")}`;
+      return truthy([time, findings.countsText(), done, isOver() && "finishing the last episode"]).join(" · ");
+    });
+    const work = async (job: number) => {
+      // On a busy machine, a small budget can be over before the first run has begun.
+      for (let count = 0; count === 0 || !isOver(); count++) {
+        const spent = count === 0 ? 0 : usedMs() / budget.ms;
+        const draw = livesOn({ job, shard: shardIndex, spent }) ? drawLongPlan : drawPlan;
+        await this.#searchOnce(context.seedFor(job, count), draw, isOver, context);
+      }
+    };
+    await Promise.all(range(jobs).map((job) => this.#guarded(context, () => work(job))));
+    if (this.#obstacles.length > 0 || signal.aborted) return;
+    this.#obstacles.push(...truthy([whyNoTest(this.#tally.counts, this.#unjudged)]));
+  }
+
+  async #searchOnce(seed: number, draw: typeof drawLongPlan, isOver: () => boolean, context: Context): Promise<void> {
+    const tally = this.#tally;
+    const run = await runOnce(this.#live.setup, this.#launch, context.signal, (rig) => {
+      const plan = draw(seed, choicesFor(rig.cluster, this.#live, tally.reasons), tally.notTried);
+      return tally.during(rig, () => rig.player.playPlan(plan, isOver));
+    });
+    if (run.kind === "violated") this.#add(run, context);
+    if (tally.counts.requests === 0) {
+      const advice = "give bft requests that your application accepts, with --load (docs/test-nodes.md)";
+      throw new Error(run.kind === "unknown" ? `${run.what}; ${advice}` : "no request got through");
+    }
+    if (run.kind !== "unknown") return;
+    this.#addUnjudged(run, context);
+    this.#noteIfDown(run);
+  }
+
+  /** Once a scenario was repeated, the counts belong to it, and so it stays. */
+  simpler(present: LiveFinding, found: LiveFinding): LiveFinding {
+    const isSimpler = present.examination.repeated === 0 && sizeOf(found.run.plan) < sizeOf(present.run.plan);
+    return isSimpler ? liveFinding(found.run, present.examination) : present;
+  }
+
+  /** This takes minutes, so known findings are left out. The others share the time, the most frequent one first. */
+  async shrink(groups: readonly FindingGroup<LiveFinding>[], context: Context): Promise<void> {
+    const waiting = groups.filter(({ isKnown }) => !isKnown).sort((a, b) => b.runs - a.runs);
+    const allMs = clamp(EXAMINING.share * context.budget.ms, EXAMINING.msMin, EXAMINING.msMax);
+    const usedMs = stopwatch("clock");
+    const examiner: Examiner = {
+      play: (plan, doing, limit) => this.#play(plan, doing, limit, context),
+      onChange: (finding) => context.findings.replace(finding),
+      onOther: (run) => this.#add(run, context),
+    };
+    await this.#guarded(context, async () => {
+      for (const [index, group] of waiting.entries()) {
+        const shareMs = (allMs - usedMs()) / (waiting.length - index);
+        await examine(group.finding, shareMs, examiner);
+      }
+    });
+  }
+
+  async #play(plan: Plan, doing: string, limit: AbortSignal | null, context: Context): Promise<LiveRun | null> {
+    context.onProgress(() => doing);
+    const signal = AbortSignal.any(truthy([context.signal, limit]));
+    try {
+      return await runOnce(this.#live.setup, this.#launch, signal, ({ player }) => player.playPlan(plan));
+    } catch (error) {
+      if (limit?.aborted) return null;
+      throw error;
+    }
+  }
+
+  serialize(finding: LiveFinding): string {
+    return scenarioOf(finding, this.#live.setup);
+  }
+
+  saveLogs({ run }: LiveFinding, folder: string): void {
+    saveLogs(folder, run.id, run.logs, run.data);
+  }
+
+  coverage(): Partial<TestCoverage> {
+    const { setup } = this.#live;
+    const { counts, clusters, notTried, notTested, reasons } = this.#tally;
+    const obstacles = truthy([...this.#obstacles, this.#downReason]);
+    return {
+      tried: { clusters },
+      effort: counts.episodes === 0 ? undefined : { unit: "episodes", count: counts.episodes },
+      unconfirmed: this.#unjudged,
+      notTried,
+      notTested: [...notTested, ...notTestedIn(setup.system)],
+      obstacles,
+      hasFailed: obstacles.length > 0,
+      live: { ...counts, whyNot: Object.fromEntries(reasons), scenarioFlags: scenarioFlagsOf(setup) },
+    };
+  }
+
+  /** Null if `work` has failed. That is no obstacle after a signal, which also ends the clusters. */
+  async #guarded<T>({ signal }: Context, work: () => Promise<T>): Promise<T | null> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(await isAboutToStop(() => signal.aborted))) this.#obstacles.push(reasonOf(error));
+      return null;
+    }
+  }
+
+  #add(run: FailedRun, context: Context): void {
+    context.findings.add(this.#withFormerIds(liveFinding(run), null));
+  }
+
+  /** @param replayed the file that the run has played, if any */
+  #withFormerIds(finding: LiveFinding, replayed: string | null): LiveFinding {
+    const same = this.#formerCrashes.filter((former) => isSameCrash(former, finding.run, replayed));
+    return { ...finding, formerIds: same.map(({ id }) => id) };
+  }
+
+  #addUnjudged({ what, steps, logs }: UnjudgedRun, { folder, findings }: Context): void {
+    const transcript = scenarioText(this.#live.setup, "unconfirmed", what, steps);
+    const name = `unconfirmed-${sha256(transcript).slice(0, 8)}`;
+    this.#unjudged += 1;
+    const isSaved = findings.addUnconfirmed({ file: `${name}.yaml`, suspicion: what, transcript });
+    if (isSaved) saveLogs(folder, name, logs);
+  }
+
+  #noteIfDown({ stayedDown, what }: UnjudgedRun): void {
+    if (stayedDown !== undefined) this.#downReason ??= `replica ${stayedDown} stayed down after a repair (${what})`;
+  }
+}

@@ -1,0 +1,113 @@
+import { listed, truthy, without } from "@bft/core";
+import { replicasFor } from "@bft/core/classics";
+import type { Finding } from "@bft/search";
+import { coverageSentences } from "@bft/search/classics";
+import { type Plan, signatureOf } from "@bft/sim";
+import type { TestContext } from "../pipeline/subject.js";
+import type { TestCoverage } from "../report/coverage.js";
+import { relativeToProtocol } from "../report/never-ran.js";
+import type { ReportedFinding } from "../report/report.js";
+import type { SimulatedFinding } from "../simulated/finding.js";
+import { simulatedFinding } from "../simulated/finding.js";
+import type { CounterexampleWriter } from "../simulated/subject.js";
+import { SimulatedSubject } from "../simulated/subject.js";
+import type { SingleShotOptions } from "../single-shot/options.js";
+import { checkedProperties, notTestedOf, tooFewText, untestedText } from "../single-shot/properties.js";
+import type { SingleShotResult } from "../single-shot/search.js";
+import { searchSingleShot, singleShotEffort, UNCONFIRMED_ATTACK } from "../single-shot/search.js";
+import { latestCrashIn, unusedIn } from "../user-code/custom-code.js";
+
+/**
+ * A protocol that decides once, such as phase king. One thread tries every attack, or samples if there are too many.
+ * That search shrinks its attacks itself.
+ */
+export class SingleShotSubject extends SimulatedSubject {
+  readonly options: object;
+  readonly #order: SingleShotOptions;
+  /** The saved files that are about another size of the cluster. */
+  readonly #skipped: string[] = [];
+  #searched: SingleShotResult | null = null;
+
+  constructor(order: SingleShotOptions, writeCounterexample: CounterexampleWriter) {
+    super(order.protocol, order.without, writeCounterexample);
+    const { classic: _rules, protocol: _name, ...options } = order;
+    this.options = options;
+    this.#order = order;
+  }
+
+  protected override skips(file: string, plan: Plan): boolean {
+    const isSkipped = !belongsTo(this.#order, plan);
+    if (isSkipped) this.#skipped.push(file);
+    return isSkipped;
+  }
+
+  protected async identify(run: Finding): Promise<SimulatedFinding> {
+    return identifiedAttack(run);
+  }
+
+  async search(context: TestContext<SimulatedFinding>): Promise<void> {
+    const { budget, signal, findings, onProgress } = context;
+    const searched = await searchSingleShot(this.#order, {
+      budget,
+      seed: context.seedFor(),
+      stopped: () => signal.aborted,
+      onFinding: (found) => findings.add(identifiedAttack(found)),
+      onProgress,
+    });
+    for (const run of searched.unconfirmed) this.addUnconfirmed(run, context);
+    this.#searched = searched;
+  }
+
+  coverage(findings: readonly ReportedFinding[]): Partial<TestCoverage> {
+    const skipped = this.#skipped;
+    const notes = truthy([
+      tooFewText(this.#order),
+      skipped.length > 0 && `not replayed, because of another size of the cluster: ${listed(skipped)}`,
+    ]);
+    if (this.#searched === null) return { notes };
+    const broken = findings.map(({ checker }) => checker);
+    return { notes, ...coverageOf(this.#order, this.#searched, broken) };
+  }
+}
+
+/**
+ * Suppose that a student breaks phase king with three replicas, and then tests it with four. The saved attack still
+ * works, but says nothing about four. A test without a chosen size replays all that the protocol must withstand.
+ */
+function belongsTo({ classic, replicas, faults, mostLiars, isSizeChosen }: SingleShotOptions, plan: Plan): boolean {
+  if (isSizeChosen) return plan.replicas === replicas && plan.faults === faults && plan.liars.length <= mostLiars;
+  return plan.replicas >= replicasFor(classic, plan.faults);
+}
+
+/** Each size of the cluster has its own findings, so that a known attack on three replicas hides none on four. */
+function identifiedAttack({ plan, violation }: Finding): SimulatedFinding {
+  const { checker } = violation;
+  const { symptom: ending } = signatureOf(plan, violation, latestCrashIn);
+  const symptom = `${ending} with ${plan.replicas} replicas and f = ${plan.faults}`;
+  return simulatedFinding({ plan, violation }, { symptom, needs: [] }, checker === "broke" ? "crash" : checker);
+}
+
+/** @param broken the checkers of all findings */
+function coverageOf(
+  order: SingleShotOptions,
+  { coverage, unconfirmed }: SingleShotResult,
+  broken: readonly string[],
+): Partial<TestCoverage> {
+  const { classic, protocol, replicas, faults, mostLiars } = order;
+  // The search doesn't follow a run beyond an error of the rules.
+  const hasCrashed = broken.includes("broke");
+  const isProof = coverage.isComplete && unconfirmed.length === 0 && !hasCrashed;
+  const holds = isProof ? without(checkedProperties(order, coverage), ...broken) : [];
+  const untested = hasCrashed ? null : untestedText(order, coverage, broken.includes("termination"));
+  const unusedCode = unusedIn(protocol);
+  return {
+    tried: { states: coverage.states, samples: coverage.samples },
+    effort: singleShotEffort(coverage),
+    unconfirmed: unconfirmed.length,
+    // A finding, such as a replica that never outputs, is a verdict.
+    obstacles: truthy([unconfirmed.length > 0 && UNCONFIRMED_ATTACK, broken.length === 0 && untested]),
+    notTested: truthy([broken.length > 0 && untested, ...notTestedOf(order, coverage)]),
+    unusedCode: unusedCode === null ? [] : [relativeToProtocol(protocol, unusedCode)],
+    singleShot: { replicas, faults, ...coverage, liars: mostLiars, holds, covered: coverageSentences(classic, order, coverage) },
+  };
+}
