@@ -158,9 +158,6 @@ importers:
       react-fast-compare:
         specifier: 3.2.4
         version: 3.2.4
-      valibot:
-        specifier: 1.5.0
-        version: 1.5.0(typescript@7.0.2)
       vega:
         specifier: 6.4.0
         version: 6.4.0

@@ -46,7 +46,7 @@ export function strykerReportOf({ protocol, source, mutants, test }: MutationRep
 }
 
 /** One file that works offline. @param viewer the script of the package mutation-testing-elements */
-export function pageOf(json: string, viewer: string): string {
+function pageOf(json: string, viewer: string): string {
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">

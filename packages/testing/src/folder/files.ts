@@ -71,8 +71,8 @@ export function whyGitIgnores(folder: string): string | null {
   for (const [, source, line, pattern = "", file] of (stdout ?? "").matchAll(/(.*?)\0(\d+)\0(.*?)\0(.*?)\0/g)) {
     if (pattern.startsWith("!")) continue;
     const ignored = path.join(folder, file === known ? known : findings);
-    const repair = pattern === path.basename(folder) ? ` to "/${pattern}"` : "";
-    return `warning: git ignores ${ignored}, so your CI won't get it; change "${pattern}" in line ${line} of ${source}${repair}`;
+    const fix = pattern === path.basename(folder) ? ` to "/${pattern}"` : "";
+    return `warning: git ignores ${ignored}, so your CI won't get it; change "${pattern}" in line ${line} of ${source}${fix}`;
   }
   return null;
 }

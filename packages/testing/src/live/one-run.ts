@@ -47,7 +47,7 @@ export type LiveRun = Readonly<{ kind: "holds" }> | UnjudgedRun | FailedRun;
 export type ClusterRig = Readonly<{ cluster: RunningCluster; load: Load; player: Player }>;
 
 /**
- * Creates a cluster in a temporary folder, and starts it. `close` kills it, and deletes that folder unless `keep` is set.
+ * Creates a cluster in a temporary folder, and starts it. `close` kills it, and can keep the folder.
  * With `keepsLogs`, a cluster that cannot start keeps its folder, because the error names its logs.
  */
 export type ClusterLauncher = (

@@ -15,8 +15,8 @@ const FAULTLESS: Pins = {
 const SEEDS = [1, 2];
 
 /** Runs in which nobody lies or stops, and each message arrives in time. */
-export function faultlessPlans(pins: Pins): readonly Plan[] {
-  const plans = SEEDS.map((seed) => drawPlan(seed, { ...FAULTLESS, ...pins }));
+export function faultlessPlans(fixed: Pins): readonly Plan[] {
+  const plans = SEEDS.map((seed) => drawPlan(seed, { ...FAULTLESS, ...fixed }));
   // Even a calm plan can end with only a quorum of the replicas.
   return plans.map((plan) => ({ ...plan, heal: { ...plan.heal, core: range(plan.replicas), deaf: [] } }));
 }

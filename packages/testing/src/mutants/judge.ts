@@ -17,8 +17,8 @@ import { identified } from "../simulated/finding.js";
 import type { MutantFate } from "./report.js";
 
 /**
- * Whether a known finding might be behind this one. The faults that it needs don't count, because a mutant can reach the
- * same bug with other faults. And a known violation can break any invariant on its way.
+ * Whether a known finding might be behind this one. The faults that it needs don't count, because a mutant can reach
+ * the same bug with other faults. And a known violation can break any invariant on its way.
  */
 export function mightBeKnown(failure: Finding, known: ReadonlySet<string>): boolean {
   const { checker } = failure.violation;
@@ -45,8 +45,8 @@ function runWith(protocol: string, { plan, violation }: Finding): SimulationRepo
 }
 
 /**
- * The run in a form that is fair to other mutants, or null. The time limit of a livelock suits only its own mutant, and a
- * lie in bytes can contain votes that another mutant never casts.
+ * The run in a form that is fair to other mutants, or null. The time limit of a livelock suits only its own mutant,
+ * and a lie in bytes can contain votes that another mutant never casts.
  */
 export function planToShare({ plan, violation }: Finding): Plan | null {
   const worded = outlastsFaults(plan) ? null : changeablePlan(plan, violation);

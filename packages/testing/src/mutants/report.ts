@@ -22,7 +22,7 @@ const SEARCHED = v.object({
 const RESULT = v.object({
   ...MUTANT.entries,
   state: v.picklist(STATES),
-  /** For a finding: its harm, or else its checker. */
+  /** For a finding: the violation that users see, or else its checker. */
   by: v.nullable(v.string()),
   reason: v.nullable(v.string()),
   /** Whether a short comparison with the unchanged file has seen a difference. Missing without a comparison. */

@@ -17,8 +17,8 @@ export type MutationSchedule = Readonly<
   Record<"budgetMs" | "expectedMs" | "baselineMs", number> & { briefPassesMs: readonly number[] }
 >;
 
-export function scheduleFor(copies: number, jobs: number, givenMs: number | null): MutationSchedule {
-  const turns = Math.max(1, Math.ceil(copies / jobs));
+export function scheduleFor(mutants: number, jobs: number, givenMs: number | null): MutationSchedule {
+  const turns = Math.max(1, Math.ceil(mutants / jobs));
   const budgetMs = givenMs ?? Math.ceil((turns * USUAL_SHARE_MS) / MINUTE_MS) * MINUTE_MS;
   const shareMs = budgetMs / (turns + 1);
   const leastMs = Math.min(shareMs, LATER_MS_MIN);
@@ -37,6 +37,6 @@ export function laterPassMs(leftMs: number, waiting: number, jobs: number): numb
 }
 
 /** Repeats some mutants, so that no job is idle in the last turn. Each search has its own seed. */
-export function fillingJobs<T>(copies: readonly T[], jobs: number): readonly T[] {
-  return Array.from({ length: Math.ceil(copies.length / jobs) * jobs }, (_, index) => copies[index % copies.length] as T);
+export function fillingJobs<T>(mutants: readonly T[], jobs: number): readonly T[] {
+  return Array.from({ length: Math.ceil(mutants.length / jobs) * jobs }, (_, index) => mutants[index % mutants.length] as T);
 }

@@ -8,7 +8,7 @@ export interface SortedReports {
   readonly missing: readonly MissingShard[];
   /** Reports that stand for no shard, but whose findings count. */
   readonly strays: readonly TestReport[];
-  /** Reports on other code. What they have found might be repaired. */
+  /** Reports on other code. What they have found might be fixed. */
   readonly outdated: readonly TestReport[];
 }
 

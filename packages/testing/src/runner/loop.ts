@@ -49,7 +49,16 @@ const SLICE_MS = 50;
 /** A stall needs a long run. A correct protocol seldom has a run that looks like one, so it seldom pays for this. */
 const OVERTIME = { share: 0.25, msMin: 10_000, msMax: 60_000 };
 
-/** The one loop that steps every search. */
+/**
+ * The one loop that steps every search, in each thread.
+ *
+ * A search is synchronous, so the loop cuts it into slices. Between two slices, the thread passes on its findings and
+ * sees signals. The time on the clock only decides where a slice without findings ends, and that changes no step. So a
+ * budget of work gives the same steps on every machine.
+ *
+ * When the budget is used up, some runs can be paused that look like a stall. To drop them would lose findings, so the
+ * loop gives them some overtime. Only those runs count, or a protocol that often looks stuck would never end.
+ */
 export class SearchLoop<Found> implements SearchThread<Found> {
   readonly #budget: SearchBudget;
   readonly #found: Found[] = [];
@@ -68,7 +77,7 @@ export class SearchLoop<Found> implements SearchThread<Found> {
   };
 
   /** @param lateMs how much of the budget is already over */
-  *slices<News>(search: SteppedSearch<News>, lateMs = 0): Generator<SearchSlice<Found, News>> {
+  *slices<Progress>(search: SteppedSearch<Progress>, lateMs = 0): Generator<SearchSlice<Found, Progress>> {
     this.#elapsedMs = stopwatch(this.#budget.unit);
     const steps = this.#steps(search, this.#budget.ms - lateMs);
     for (let isLast = false; !isLast; ) {

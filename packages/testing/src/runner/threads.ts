@@ -41,7 +41,12 @@ const POLL_MS = 20;
 /** On a busy machine, one stall takes minutes. */
 const SILENCE_MS = 240_000;
 
-/** Searches in all threads, and prints nothing. @throws whatever `start` throws in this thread */
+/**
+ * Searches in all threads. This thread searches too, and reads the slices of the workers between its own. So all
+ * listeners run here, one after the other, and only this thread writes files. It then waits for the workers, unless
+ * they have been silent for so long that they must be stuck in a user's code.
+ * @throws whatever `start` throws in this thread
+ */
 export async function runThreads<Order, Found, Progress>(
   { start, orders, workerFile = "" }: ThreadedSearch<Order, Found, Progress>,
   options: RunnerOptions<Found, Progress>,

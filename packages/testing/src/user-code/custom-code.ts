@@ -49,7 +49,7 @@ export function latestCrashIn(name: string): Crash | null {
   return modules.get(name)?.latestCrash ?? null;
 }
 
-/** Lets a counterexample quote the lines of a protocol. Undefined unless `name` is a user's module with certificates. */
+/** Lets a counterexample quote the lines of a protocol. Undefined unless it is a user's, with certificates. */
 export function tracerFor(name: string): Tracer | undefined {
   const module = isCustomModule(name) && protocolNamed(name).plain !== undefined ? modules.get(name) : undefined;
   return module && ((run) => module.whileSliced((slicer) => run(() => slicer.calls.splice(0))));

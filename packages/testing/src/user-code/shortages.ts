@@ -13,7 +13,7 @@ type Heard = Pick<Shortage, "fields" | "seat"> & Readonly<{ found: ReadonlyMap<n
 /** A count comes from `heard` through at most so many statements. */
 const DEPTH_MAX = 3;
 
-/** Finds the calls of `certificate`, `certificates` and `heard` that come up short. The counterexample of a dead end says so. */
+/** Finds the calls of `certificate`, `certificates` and `heard` that come up short, which explain a dead end. */
 export class Shortages {
   readonly #heard = new WeakMap<Evaluation, Heard[]>();
   readonly #running: () => Evaluation | undefined;

@@ -38,7 +38,13 @@ export interface UnusedCode {
 /** The module in a form whose variables can be read. */
 type ExposedModule = OutsideState & Readonly<{ code: string; module: UserModule }>;
 
-/** A user's protocol or lie in the simulator. Each replica gets a new copy at each start. */
+/**
+ * A user's protocol or lie in the simulator.
+ *
+ * Real replicas are processes, which share no variable and lose theirs in a crash. Simulated ones share a thread, so
+ * each gets a new copy of the module at each start; otherwise a shared variable could hide a fork. The code is also
+ * instrumented: it counts its steps for the `CallWatch`, and marks each stretch that has run, for the row "never ran".
+ */
 export class SimulatedModule {
   /** The default export of a copy that no replica runs. */
   readonly declared: unknown;

@@ -20,7 +20,11 @@ type Running = Omit<Evaluation, "value" | "inputs" | "writers" | "fields" | "tes
 const CODE_MAX = 200;
 const LINES_MAX = 6;
 
-/** Notes what each statement of a protocol uses while it runs. A counterexample finds the lines behind a step in these notes. */
+/**
+ * Notes what each statement of a protocol uses while it runs: the variables that it reads, the conditions that guard
+ * it, and the statements that have written its fields of the memory. Following these notes backwards from a step gives
+ * a dynamic slice, and those are the lines that a counterexample quotes.
+ */
 export class Slicer {
   readonly calls: RuleCall[] = [];
   readonly #statements: readonly Statement[];
@@ -219,7 +223,7 @@ export class Slicer {
   }
 }
 
-/** The line at `index`, with the lines into which its expression goes on. The counterexample has already told what is sent. */
+/** The line at `index`, with the lines into which its expression goes on. What is sent is told elsewhere. */
 export function codeAt(lines: readonly string[], index: number): string {
   const rest = lines.slice(index, index + LINES_MAX).map((line) => line.trim());
   const isLast = (line: string, i: number) => {

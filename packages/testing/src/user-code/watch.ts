@@ -15,7 +15,13 @@ const MEMORY_EVERY_MS = 20;
 const GAP_MS_MAX = 500;
 const CALLS_PER_BEAT = 4_096;
 
-/** Ends the command if one call into a user's module takes too much time or memory, and names the line. */
+/**
+ * Ends the command if one call into a user's module takes too much time or memory, and names the line.
+ *
+ * Nothing can interrupt a loop in the same thread, so the instrumented code calls `check` every few steps. A limit in
+ * time can't be replayed, which is why this ends the command and reports no finding. Code that blocks outside the
+ * module never calls `check`; the supervisor ends that.
+ */
 export class CallWatch {
   /** The steps until the next `check`. For speed, the instrumented code counts them down itself. */
   fuel = STEPS_PER_CHECK;

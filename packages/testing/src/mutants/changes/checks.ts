@@ -66,7 +66,7 @@ function removalsIn(roles: CodeRoles, atoms: Atoms, reader: FlowReader): readonl
   const starts = values.syntax.nodes.filter(
     (node) => node.type === "Program" || isFunction(node) || isFormula(node) || isHandedOn(node),
   );
-  const flows = new Map(starts.filter((node) => !isAside(node, roles)).map((node) => [node, reader.courseOf(node)]));
+  const flows = new Map(starts.filter((node) => !isAside(node, roles)).map((node) => [node, reader.flowOf(node)]));
   return [...flows].flatMap(([node, flow]) => {
     const takers = isFunction(node) ? values.takersOf(node).filter((call) => !values.calls(call, "every", "some")) : [];
     const isCalledFromOutside = takers.length > 0 || (isFunction(node) && roles.isAccepts(node));

@@ -31,7 +31,10 @@ export function messagesIn(roles: CodeRoles): readonly (Weakening | UnchangedCod
   ];
 }
 
-/** One mutant for a helper that sends all messages would say nothing. @param alsoAt the calls to which this one leads */
+/**
+ * One mutant for a helper that sends all messages would say nothing.
+ * @param alsoAt the calls to which this one leads
+ */
 function omissionsOf(node: CallNode, roles: CodeRoles, alsoAt: readonly Node[]): readonly Weakening[] {
   const { values } = roles;
   const { syntax } = values;

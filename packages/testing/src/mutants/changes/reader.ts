@@ -30,7 +30,7 @@ export class FlowReader {
   }
 
   /** For the program, a function or an expression. */
-  courseOf(node: Node): ControlFlow {
+  flowOf(node: Node): ControlFlow {
     if (isFunction(node) || node.type === "Program") return this.#body(node);
     return this.#roles.isBoolean(node) ? this.#truth(node) : this.#value(node, null);
   }

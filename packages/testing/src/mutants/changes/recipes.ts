@@ -17,7 +17,16 @@ import { reachedFrom, ValueFlow } from "./values.js";
 /** All mutants of a file, in the order of their lines; what has none; and what is wrong with its skip comments. */
 export type Recipes = Readonly<{ recipes: readonly Recipe[]; notChanged: readonly string[]; warnings: readonly string[] }>;
 
-/** @param source without a byte order mark. @throws SyntaxError */
+/**
+ * Finds the places where a protocol can be weakened, without running it.
+ *
+ * JavaScript has no types, so three analyses guess what the code means: where its values come from (`ValueFlow`), what
+ * its parts are for (`CodeRoles`), and which numbers are sizes of the cluster (`ClusterSizes`). Each finder then lists
+ * the changes of its kind, and also the code that it can't change, so that the user hears of that gap.
+ *
+ * @param source without a byte order mark
+ * @throws SyntaxError
+ */
 export function recipesFor(source: string, traits: Readonly<{ isTypeScript: boolean; hasStakes: boolean }>): Recipes {
   const syntax = new Syntax(source, traits.isTypeScript);
   const values = new ValueFlow(syntax);

@@ -1,0 +1,171 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { expect } from "chai";
+import { idOf } from "../../src/folder/ids.js";
+import type { FindingGroup, SubjectReplay, TestContext, TestFinding, TestSubject } from "../../src/pipeline/subject.js";
+import { verdictJson } from "../../src/report/json.js";
+import { gather } from "../../src/report/merge.js";
+import { verdictOf } from "../../src/report/verdict.js";
+import { testIn } from "../subjects/support.js";
+
+type ToyFinding = TestFinding & { readonly input: number };
+
+const SIGNATURE = { checker: "agreement", symptom: "the input is too large", needs: [] };
+const ID = idOf(SIGNATURE);
+
+/** A whole kind of subject. A run is a number, and it forks if that is above the limit. The search tries a fixed list. */
+class Toy implements TestSubject<ToyFinding> {
+  readonly name = "toy";
+  readonly title = "toy";
+  readonly options = {};
+  readonly format = "transcript";
+  /** Lets a test look at the folder, or disturb it, after each run of the search. */
+  afterRun = (_input: number): void => undefined;
+  readonly #limit: number;
+  #runs = 0;
+
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  #run(input: number): ToyFinding | null {
+    return input > this.#limit ? { ...SIGNATURE, id: ID, title: "too large", what: `${input} is too large`, input } : null;
+  }
+
+  async replay(_file: string, text: string): Promise<SubjectReplay<ToyFinding>> {
+    if (!/^\d+\n$/.test(text)) throw new Error("it is no number");
+    const finding = this.#run(Number(text));
+    return finding === null ? { outcome: "passed", reason: null } : { outcome: "failed", reason: null, finding };
+  }
+
+  async search({ findings, signal }: TestContext<ToyFinding>): Promise<void> {
+    for (const input of [3, 90, 40, 70]) {
+      if (signal.aborted) return;
+      const finding = this.#run(input);
+      this.#runs += 1;
+      if (finding !== null) findings.add(finding);
+      this.afterRun(input);
+    }
+  }
+
+  simpler(present: ToyFinding, found: ToyFinding): ToyFinding {
+    return found.input < present.input ? found : present;
+  }
+
+  async shrink(groups: readonly FindingGroup<ToyFinding>[], { findings, signal }: TestContext<ToyFinding>): Promise<void> {
+    for (const group of groups)
+      while (!signal.aborted) {
+        const smaller = this.#run(group.finding.input - 1);
+        if (smaller === null) break;
+        findings.replace(smaller);
+      }
+  }
+
+  serialize({ input }: ToyFinding): string {
+    return `${input}\n`;
+  }
+
+  describe({ input }: ToyFinding) {
+    return [[{ text: `try ${input}`, tone: "bad" }]];
+  }
+
+  coverage() {
+    return { tried: { runs: this.#runs }, notTested: ["fractions"] };
+  }
+}
+
+describe("the pipeline of bft test, with a toy as its subject", () => {
+  const REPLAY_ONLY = { budget: { unit: "clock", ms: 0 } } as const;
+  let folder: string;
+  let file: string;
+  beforeEach(() => {
+    folder = mkdtempSync(path.join(tmpdir(), "bft-toy-"));
+    file = path.join(folder, "findings", `${ID}.txt`);
+  });
+  afterEach(() => rmSync(folder, { recursive: true }));
+
+  const saved = () => (existsSync(file) ? readFileSync(file, "utf8") : null);
+  const merged = () => verdictOf(gather([folder], expect.fail), new Map(), folder);
+
+  it("groups the runs that fail, and saves and describes the shrunk one", async () => {
+    const { outcome, findings, tried, notTested } = verdictJson(await testIn(folder, new Toy(10)));
+    expect({ outcome, runs: tried.runs, notTested }).to.deep.equal({ outcome: "failed", runs: 4, notTested: ["fractions"] });
+    expect(findings).to.have.length(1);
+    expect(findings[0]).to.deep.include({ id: ID, harm: "fork", file, runs: 3, what: "11 is too large", story: ["try 11"] });
+    expect(saved()).to.equal("11\n");
+  });
+
+  it("saves the first run at once, and each simpler one only if the subject asks for that", async () => {
+    async function textsDuringSearch(toy: Toy): Promise<readonly (string | null)[]> {
+      const texts: (string | null)[] = [];
+      toy.afterRun = () => void texts.push(saved());
+      await testIn(folder, toy);
+      rmSync(file);
+      return texts;
+    }
+    expect(await textsDuringSearch(new Toy(10))).to.deep.equal([null, "90\n", "90\n", "90\n"]);
+    const eager = Object.assign(new Toy(10), { savesEachImprovement: true });
+    expect(await textsDuringSearch(eager)).to.deep.equal([null, "90\n", "40\n", "40\n"]);
+  });
+
+  it("replays a saved finding, never changes its file, and passes after a fix", async () => {
+    await testIn(folder, new Toy(50));
+    const again = await testIn(folder, new Toy(10));
+    expect(again.findings[0]).to.include({ isReplayed: true, runs: 3 });
+    expect(saved()).to.equal("51\n");
+    const fixed = await testIn(folder, new Toy(100), REPLAY_ONLY);
+    expect(fixed).to.deep.include({ outcome: "passed", replays: [{ file, outcome: "passed", reason: null }] });
+  });
+
+  it("takes another name if the file with its id has passed", async () => {
+    await testIn(folder, new Toy(10));
+    await testIn(folder, new Toy(50));
+    expect(readdirSync(path.dirname(file)).sort()).to.deep.equal([`${ID}-2.txt`, `${ID}.txt`]);
+    expect(saved()).to.equal("11\n");
+  });
+
+  it("leaves a file alone that somebody has changed during the search", async () => {
+    const toy = new Toy(10);
+    toy.afterRun = (input) => void (input === 90 && writeFileSync(file, "55\n"));
+    await testIn(folder, toy);
+    expect(saved()).to.equal("55\n");
+  });
+
+  it("passes with a known finding, and doesn't describe it", async () => {
+    writeFileSync(path.join(folder, "known.txt"), `${ID} later\n`);
+    const { outcome, findings } = await testIn(folder, new Toy(10));
+    expect([outcome, findings[0]?.known, findings[0]?.counterexample]).to.deep.equal(["passed", "later", []]);
+  });
+
+  it("doesn't pass if a saved file is damaged", async () => {
+    await testIn(folder, new Toy(10));
+    writeFileSync(file, "eleven");
+    const { outcome, obstacles } = await testIn(folder, new Toy(100));
+    expect([outcome, obstacles]).to.deep.equal(["incomplete", [`${file} cannot be replayed: it is no number`]]);
+  });
+
+  it("still saves and reports its findings after a signal", async () => {
+    const stopping = new AbortController();
+    const toy = new Toy(10);
+    toy.afterRun = (input) => void (input === 40 && stopping.abort());
+    expect(await testIn(folder, toy, { signal: stopping.signal })).to.include({ outcome: "failed", isInterrupted: true });
+    expect(saved()).to.equal("40\n");
+  });
+
+  it("gives the merge of a single shard the verdict of that shard", async () => {
+    const own = await testIn(folder, new Toy(10), { shard: { index: 1, of: 1 } });
+    expect(JSON.parse(JSON.stringify(verdictJson(merged())))).to.deep.equal(JSON.parse(JSON.stringify(verdictJson(own))));
+  });
+
+  it("leaves the report of an unfinished shard as soon as it has a finding", async () => {
+    const toy = new Toy(10);
+    toy.afterRun = (input) => {
+      if (input === 90) throw new Error("killed");
+    };
+    const error = await testIn(folder, toy, { shard: { index: 1, of: 1 } }).catch(String);
+    expect(error).to.equal("Error: killed");
+    expect(merged().outcome).to.equal("failed");
+    expect(merged().shards?.missing).to.deep.equal([{ shard: 1, why: "not finished" }]);
+  });
+});
