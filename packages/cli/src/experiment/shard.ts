@@ -1,6 +1,5 @@
 import { misuse } from "@bft/cluster/base/errors";
-import type { Shard } from "@bft/testing/base/shard";
-import { SHARDS_MAX } from "@bft/testing/base/shard";
+import { SHARDS_MAX, type Shard } from "@bft/testing/base/shard";
 import { Flags } from "@oclif/core";
 
 export const shardFlag = Flags.custom<Shard>({

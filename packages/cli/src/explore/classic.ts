@@ -1,11 +1,10 @@
 import { shellWord } from "@bft/modules";
-import type { FirstAttack } from "@bft/testing/explore/single-shot";
-import { exploreSingleShot } from "@bft/testing/explore/single-shot";
+import { exploreSingleShot, type FirstAttack } from "@bft/testing/explore/single-shot";
 import type { SearchBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";
 import type { SingleShotOptions } from "@bft/testing/single-shot/options";
 import { tooFewText, untestedText } from "@bft/testing/single-shot/properties";
-import type { AttackListener } from "@bft/testing/single-shot/search";
+import type { SearchControl } from "@bft/testing/single-shot/search";
 import type { Context } from "../command-line/command.js";
 import { outputWidth } from "../command-line/output.js";
 import { ProgressLine } from "../sim/lines.js";
@@ -17,10 +16,10 @@ import { saveUnconfirmedIn, unconfirmedTexts } from "./unconfirmed.js";
 /** Searches until the first finding, and shows the progress. */
 export function firstAttack(
   order: SingleShotOptions,
-  listener: Omit<AttackListener, "onFinding" | "onProgress">,
+  control: Omit<SearchControl, "onFinding" | "onProgress">,
 ): Promise<FirstAttack> {
   const line = new ProgressLine(true);
-  return exploreSingleShot(order, { ...listener, onProgress: (text) => line.update(text) }).finally(() => line.clear());
+  return exploreSingleShot(order, { ...control, onProgress: (text) => line.update(text) }).finally(() => line.clear());
 }
 
 /** The fields in JSON. */

@@ -1,10 +1,8 @@
 import type { SearchOptions } from "@bft/search";
 import { compileLess } from "@bft/testing/base/compiler";
-import type { Exploration } from "@bft/testing/explore/protocol";
-import { exploreProtocol, leadIn } from "@bft/testing/explore/protocol";
+import { type Exploration, exploreProtocol, leadIn } from "@bft/testing/explore/protocol";
 import type { SearchBudget } from "@bft/testing/runner/clock";
-import type { ExplorationProgress } from "@bft/testing/simulated/searches";
-import { statisticsOf } from "@bft/testing/simulated/searches";
+import { type ExplorationProgress, statisticsOf } from "@bft/testing/simulated/searches";
 import { type PinTexts, pinsOf } from "../sim/subject.js";
 import type { Line } from "../terminal/line.js";
 import { closingLines, progressText } from "./lines.js";

@@ -1,7 +1,6 @@
 import { printable } from "@bft/cluster/base/text";
 import { uncheckedIn } from "@bft/sim";
-import type { StaleScript, TranscriptReplay } from "@bft/testing/simulated/replay";
-import { outcomeOf } from "@bft/testing/simulated/replay";
+import { outcomeOf, type StaleScript, type TranscriptReplay } from "@bft/testing/simulated/replay";
 import { type Line, span } from "../terminal/line.js";
 
 export const STALE_HINT = "a repair can end like this, but so can a change that leaves the bug in; only a new search tells which";

@@ -1,6 +1,5 @@
 import type { Shard } from "@bft/testing/base/shard";
-import type { TestOptions } from "@bft/testing/pipeline/run-test";
-import { openFolder, runTest } from "@bft/testing/pipeline/run-test";
+import { openFolder, runTest, type TestOptions } from "@bft/testing/pipeline/run-test";
 import type { TestSubject } from "@bft/testing/pipeline/subject";
 import type { Context } from "../command-line/command.js";
 import { announce } from "./announce.js";

@@ -11,13 +11,11 @@ import { programNamed } from "@bft/testing/user-code/custom-code";
 import type { Output } from "../command-line/output.js";
 import { classicOrderOf } from "../explore/classic-order.js";
 import { violationLines } from "../explore/finding-lines.js";
-import type { ClusterFlags } from "../explore/flags.js";
-import { testedCluster } from "../explore/flags.js";
+import { type ClusterFlags, testedCluster } from "../explore/flags.js";
 import { running } from "../running/running.js";
 import { startTemporary } from "../running/temporary-cluster.js";
 import { phaseLines } from "../sim/program-lines.js";
-import type { LiveFlagValues } from "./live-options.js";
-import { liveOptionsOf } from "./live-options.js";
+import { type LiveFlagValues, liveOptionsOf } from "./live-options.js";
 
 // The only place that chooses a kind of subject. From here on, the pipeline of `@bft/testing` treats all of them alike.
 

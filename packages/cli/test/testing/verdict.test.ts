@@ -1,7 +1,6 @@
 import { idOf } from "@bft/testing/folder/ids";
 import type { ReplayResult } from "@bft/testing/report/report";
-import type { StoredReport } from "@bft/testing/report/stored";
-import { fromStored } from "@bft/testing/report/stored";
+import { fromStored, type StoredReport } from "@bft/testing/report/stored";
 import { verdictOf } from "@bft/testing/report/verdict";
 import { expect } from "chai";
 import { CLEAN, ID, NOTHING, STALL, type StoredFinding } from "../../../testing/test/report/examples.js";

@@ -4,14 +4,18 @@ import { type Finding, type Harmful, planFor, type SearchOptions, type Survey } 
 import { type Pins, type Plan, simulate } from "@bft/sim";
 import { cpuTimeMs } from "../base/cpu-time.js";
 import { isAboutToStop } from "../base/signals.js";
-import type { NeverRan } from "../report/never-ran.js";
-import { neverRanIn } from "../report/never-ran.js";
-import type { SearchBudget } from "../runner/clock.js";
-import { stopwatch } from "../runner/clock.js";
+import { type NeverRan, neverRanIn } from "../report/never-ran.js";
+import { type SearchBudget, stopwatch } from "../runner/clock.js";
 import type { UnconfirmedRun } from "../runner/loop.js";
 import { runSearch, STUCK } from "../runner/search.js";
-import type { ExplorationProgress, FaultLimits, ThreadOrder } from "../simulated/searches.js";
-import { startExploration, statisticsOf, USUAL_BOUND } from "../simulated/searches.js";
+import {
+  type ExplorationProgress,
+  type FaultLimits,
+  startExploration,
+  statisticsOf,
+  type ThreadOrder,
+  USUAL_BOUND,
+} from "../simulated/searches.js";
 import { transcriptOf } from "../simulated/transcripts.js";
 import { programNamed, renewPrograms } from "../user-code/custom-code.js";
 

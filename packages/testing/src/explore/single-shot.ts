@@ -1,8 +1,7 @@
 import type { Finding } from "@bft/search";
 import { cpuTimeMs } from "../base/cpu-time.js";
 import type { SingleShotOptions } from "../single-shot/options.js";
-import type { AttackListener, SingleShotResult } from "../single-shot/search.js";
-import { searchSingleShot } from "../single-shot/search.js";
+import { type SearchControl, type SingleShotResult, searchSingleShot } from "../single-shot/search.js";
 
 /** A search that has ended at its first finding. */
 export interface FirstAttack extends SingleShotResult {
@@ -15,16 +14,16 @@ export interface FirstAttack extends SingleShotResult {
 /** Searches a single-shot protocol as `bft test` does, but only until its first finding. */
 export async function exploreSingleShot(
   order: SingleShotOptions,
-  listener: Omit<AttackListener, "onFinding">,
+  control: Omit<SearchControl, "onFinding">,
 ): Promise<FirstAttack> {
   const began = { atMs: performance.now(), processorMs: cpuTimeMs() };
   const findings: Finding[] = [];
-  const stopped = () => findings.length > 0 || listener.stopped();
-  const searched = await searchSingleShot(order, { ...listener, stopped, onFinding: (finding) => findings.push(finding) });
+  const stopped = () => findings.length > 0 || control.stopped();
+  const searched = await searchSingleShot(order, { ...control, stopped, onFinding: (finding) => findings.push(finding) });
   return {
     ...searched,
     found: findings[0] ?? null,
-    interrupted: findings.length === 0 && !searched.coverage.isComplete && listener.stopped(),
+    interrupted: findings.length === 0 && !searched.coverage.isComplete && control.stopped(),
     elapsedMs: Math.round(performance.now() - began.atMs),
     processorMs: Math.round(cpuTimeMs() - began.processorMs),
   };

@@ -3,8 +3,7 @@ import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
 import { harmOf } from "@bft/observe";
 import { possibleNeeds } from "@bft/sim";
 import { pathsIn, readBounded } from "./files.js";
-import type { FindingSignature } from "./ids.js";
-import { idOf } from "./ids.js";
+import { type FindingSignature, idOf } from "./ids.js";
 
 const BYTES_MAX = 1 << 20;
 const LINE = /^([a-z][a-z-]{0,40}-[\da-f]{8}\*?)(?:\.txt|\.yaml)?(?:[\s:,;#]+(.*))?$/is;

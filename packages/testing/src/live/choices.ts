@@ -3,8 +3,7 @@ import type { Choices } from "@bft/cluster/loop/draw";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { whyUnwanted } from "./on-request.js";
-import type { ClusterSetup } from "./system.js";
-import { liesOf } from "./system.js";
+import { type ClusterSetup, liesOf } from "./system.js";
 
 /** What the user asks of a test on real processes. */
 export interface LiveOptions {

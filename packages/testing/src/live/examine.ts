@@ -1,7 +1,6 @@
 import { smallerPlans } from "@bft/cluster/loop/shrink";
 import type { Plan } from "@bft/cluster/loop/steps";
-import type { Examination, LiveFinding } from "./finding.js";
-import { liveFinding } from "./finding.js";
+import { type Examination, type LiveFinding, liveFinding } from "./finding.js";
 import type { FailedRun, LiveRun } from "./one-run.js";
 
 const REPETITIONS = 3;

@@ -12,8 +12,7 @@ import { edited, type Recipe, withProbe } from "./mutant.js";
 import type { OriginalFile } from "./original.js";
 import { type MutantCandidate, MutationPasses } from "./passes.js";
 import { type MutantFate, type MutationReport, UNTESTED } from "./report.js";
-import type { MutationSchedule } from "./schedule.js";
-import { scheduleFor } from "./schedule.js";
+import { type MutationSchedule, scheduleFor } from "./schedule.js";
 
 /** What the user asks of `bft test --mutants`. */
 export interface MutantsOrder extends Pick<MutationReport, "flags"> {
@@ -68,19 +67,8 @@ export async function runMutants(order: MutantsOrder): Promise<MutationReport> {
   const seed = order.seed ?? drawSeed();
   // Each shard searches the unchanged file, and must not repeat the runs of the others.
   const ownSeed = shard === null ? seed : seedFor(seed, `shard ${shard.index}`);
-  const passes = new MutationPasses(
-    {
-      original,
-      fixed,
-      options: { ...faults, seed: ownSeed, bound: null },
-      known,
-      saved,
-      jobs,
-      schedule,
-      unit,
-    },
-    stopped,
-  );
+  const settings = { original, fixed, options: { ...faults, seed: ownSeed, bound: null }, known, saved, jobs, schedule, unit };
+  const passes = new MutationPasses(settings, stopped);
   // All are built now, because the user might edit an imported file during the search.
   const mutants = await Promise.all(own.map((recipe) => candidateFor(recipe, order.original)));
   order.onProgress(() => ({

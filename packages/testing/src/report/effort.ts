@@ -1,5 +1,4 @@
 import { exact } from "@bft/cluster/base/text";
-import type { Survey } from "@bft/search";
 import { flagOf } from "../runner/budget-text.js";
 import type { SearchBudget } from "../runner/clock.js";
 
@@ -12,7 +11,7 @@ const EFFORT_MIN = {
   views: 1_000,
   /** For programs, and for protocols that don't tell their views. go-ibft gets about 200, and has many lies to try. */
   runs: 50,
-  /** For a single-shot protocol whose search is not complete. A subtle mistake needs several lies that fit together. */
+  /** For a single-shot protocol whose search is not exhaustive. A subtle mistake needs several lies that fit. */
   attacks: 1_000,
   /** On real processes, this takes a few minutes. With fewer, several kinds of faults are usually not even drawn. */
   episodes: 10,
@@ -23,16 +22,6 @@ export type SearchEffort = Readonly<{ unit: keyof typeof EFFORT_MIN; count: numb
 
 /** A search that was too short. */
 export type Shortfall = SearchEffort & { readonly needed: number };
-
-export function wholeRunsIn({ randomRuns, randomPlans, crashRuns, slowRuns }: Survey): number {
-  return randomRuns + randomPlans + crashRuns + slowRuns;
-}
-
-export function effortOf(statistics: Survey): SearchEffort {
-  const { program, viewByView } = statistics;
-  if (program === undefined && viewByView !== null) return { unit: "views", count: viewByView.views };
-  return { unit: "runs", count: (program?.runs ?? 0) + wholeRunsIn(statistics) };
-}
 
 export function shortfallOf(effort: SearchEffort): Shortfall | null {
   const needed = EFFORT_MIN[effort.unit];

@@ -8,7 +8,7 @@ import type { Shard } from "../base/shard.js";
 import { OTHER_FOLDER, pathsIn, readBounded, writeWhole } from "../folder/files.js";
 
 const REPORT_BYTES_MAX = 256 << 20;
-
+/** How the report of a test begins, and that of its mutants. */
 const OWN_REPORT = /^\{"(?:test":\{"|protocol":")|^$/;
 
 const fileOf = (folder: string, { index, of }: Shard) => path.join(pathsIn(folder).shards, `${index}-of-${of}.json`);

@@ -1,14 +1,12 @@
 import path from "node:path";
 import { distinct, groupBy, runsOf, sum, truthy } from "@bft/core";
 import { uncheckedIn } from "@bft/sim";
-import type { UnconfirmedFile } from "../folder/files.js";
-import { pathsIn } from "../folder/files.js";
+import { pathsIn, type UnconfirmedFile } from "../folder/files.js";
 import { ANY_FAULTS, marksOf, whyKnown } from "../folder/known.js";
 import { ENDINGS } from "../folder/saved.js";
 import { UNCONFIRMED_MAX } from "../runner/loop.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
-import type { TestCoverage } from "./coverage.js";
-import { combinedCoverage, hasTriedAnything } from "./coverage.js";
+import { combinedCoverage, hasTriedAnything, type TestCoverage } from "./coverage.js";
 import { type Shortfall, shortfallOf, TOO_SHORT } from "./effort.js";
 import type { MissingShard } from "./matching.js";
 import { type NeverRan, neverRanIn } from "./never-ran.js";

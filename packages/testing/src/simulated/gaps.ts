@@ -1,10 +1,8 @@
 import { quorumsIn, thresholdsOf, truthy, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import type { Freedom, ProgramSurvey, Survey } from "@bft/search";
-import { FREEDOMS } from "@bft/search";
+import { FREEDOMS, type Freedom, type ProgramSurvey, type Survey } from "@bft/search";
 import type { Plan } from "@bft/sim";
-import type { ProgramProtocol } from "@bft/sim/program";
-import { TWIN } from "@bft/sim/program";
+import { type ProgramProtocol, TWIN } from "@bft/sim/program";
 
 // What a search in the simulator has left out. `bft test`, `bft sim explore` and `bft sim run` use the same words.
 

@@ -1,6 +1,5 @@
 import { asMisuse } from "@bft/cluster/base/errors";
-import type { SimulationReport, Transcript } from "@bft/sim";
-import { replayOf } from "@bft/sim";
+import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
 
 /** The line of its file from which a script no longer applies. */
 export type StaleScript = Readonly<{ line: number; reason: string }>;

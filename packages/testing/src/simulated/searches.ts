@@ -14,12 +14,11 @@ import {
   type Survey,
 } from "@bft/search";
 import type { Pins, Plan } from "@bft/sim";
-import { wholeRunsIn } from "../report/effort.js";
+import type { SearchEffort } from "../report/effort.js";
 import type { SearchThread, SteppedSearch } from "../runner/loop.js";
 import { loadUserCode, unusedIn } from "../user-code/custom-code.js";
 import type { UnusedCode } from "../user-code/simulated-module.js";
-import type { SimulatedFinding } from "./finding.js";
-import { identified } from "./finding.js";
+import { identified, type SimulatedFinding } from "./finding.js";
 
 // The search of one thread, for a protocol with a log or an engine. `bft test`, each mutant, `bft sim explore` and the
 // search's benchmark all make theirs here, so the benchmark measures what users get.
@@ -143,6 +142,7 @@ export function statisticsOf(threads: readonly ThreadProgress[]): Survey {
   return merged(threads.map(({ statistics }) => statistics));
 }
 
+/** What all threads of a campaign have tried, for its report. */
 export function countsOf(threads: readonly CampaignProgress[]) {
   const statistics = statisticsOf(threads);
   const { viewByView, complete } = statistics;
@@ -151,4 +151,14 @@ export function countsOf(threads: readonly CampaignProgress[]) {
     unconfirmed: complete.unconfirmed + (viewByView?.unconfirmed ?? 0),
     unexamined: sum(threads, ({ unexamined }) => unexamined),
   };
+}
+
+function wholeRunsIn({ randomRuns, randomPlans, crashRuns, slowRuns }: Survey): number {
+  return randomRuns + randomPlans + crashRuns + slowRuns;
+}
+
+export function effortOf(statistics: Survey): SearchEffort {
+  const { program, viewByView } = statistics;
+  if (program === undefined && viewByView !== null) return { unit: "views", count: viewByView.views };
+  return { unit: "runs", count: (program?.runs ?? 0) + wholeRunsIn(statistics) };
 }

@@ -5,8 +5,7 @@ import { orNull } from "@bft/modules";
 import type { Violation } from "@bft/observe";
 import { type Plan, PROBES, shrinkSteps, simulate, simulateVariation, symptomOf } from "@bft/sim";
 import { latestCrashIn } from "../user-code/custom-code.js";
-import type { SimulatedFinding } from "./finding.js";
-import { identified } from "./finding.js";
+import { identified, type SimulatedFinding } from "./finding.js";
 
 /** The smallest plan that shrinking has reached. */
 export interface ShrunkPlan {

@@ -4,8 +4,14 @@ import { sha256 } from "@bft/lies";
 import { natural, readJson } from "@bft/modules";
 import { harmOf } from "@bft/observe";
 import type { Finding, Route } from "@bft/search";
-import type { Transcript } from "@bft/sim";
-import { keptTranscript, parseTranscript, withoutDetails, withoutUsualDeadline, writeTranscript } from "@bft/sim";
+import {
+  keptTranscript,
+  parseTranscript,
+  type Transcript,
+  withoutDetails,
+  withoutUsualDeadline,
+  writeTranscript,
+} from "@bft/sim";
 import * as v from "valibot";
 import type { UnconfirmedFile } from "../folder/files.js";
 import { idOf } from "../folder/ids.js";

@@ -1,8 +1,7 @@
 import { counted } from "@bft/cluster/base/text";
 import { listed, without } from "@bft/core";
 import { promisesOf, replicasFor } from "@bft/core/classics";
-import type { Coverage } from "@bft/search/classics";
-import { gapsOf } from "@bft/search/classics";
+import { type Coverage, gapsOf } from "@bft/search/classics";
 import { shortfallOf } from "../report/effort.js";
 import type { SingleShotOptions } from "./options.js";
 import { singleShotEffort } from "./search.js";

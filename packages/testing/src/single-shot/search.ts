@@ -12,7 +12,7 @@ import { deadlineFor, runSearch } from "../runner/search.js";
 import type { SingleShotOptions } from "./options.js";
 
 /** How long to search, and who follows. */
-export interface AttackListener {
+export interface SearchControl {
   readonly budget: SearchBudget;
   readonly seed: number;
   stopped(): boolean;
@@ -37,8 +37,8 @@ const STEPS_AT_ONCE = 100;
  * much faster than the simulator. So an attack is only a suspect until the simulator has seen the same violation.
  * @throws CliError for a misuse of the interface
  */
-export async function searchSingleShot(order: SingleShotOptions, listener: AttackListener): Promise<SingleShotResult> {
-  const search = new ClassicSearch(order.classic, { ...order, seed: listener.seed });
+export async function searchSingleShot(order: SingleShotOptions, control: SearchControl): Promise<SingleShotResult> {
+  const search = new ClassicSearch(order.classic, { ...order, seed: control.seed });
   const work = search.work();
   const unconfirmed: UnconfirmedRun[] = [];
   const seen = new Set<string>();
@@ -49,7 +49,7 @@ export async function searchSingleShot(order: SingleShotOptions, listener: Attac
       seen.add(suspect.suspicion);
       const plan = planOf(order.protocol, suspect);
       const { violation } = simulate(plan);
-      if (violation?.checker === suspect.checker) listener.onFinding({ plan, violation });
+      if (violation?.checker === suspect.checker) control.onFinding({ plan, violation });
       else unconfirmed.push({ plan, suspicion: suspect.suspicion });
     }
   }
@@ -64,13 +64,13 @@ export async function searchSingleShot(order: SingleShotOptions, listener: Attac
       if (!search.isShrinking) confirmSuspects();
     },
     progress: () => null,
-    isOver: () => isDone || listener.stopped(),
+    isOver: () => isDone || control.stopped(),
   };
 
   try {
-    const onProgress = () => listener.onProgress(() => progressText(search.result));
-    const options = { budget: listener.budget, until: "budget", stopped: listener.stopped, onProgress } as const;
-    await withinBudget(deadlineFor(listener.budget), () => runSearch(() => stepped, [order], options));
+    const onProgress = () => control.onProgress(() => progressText(search.result));
+    const options = { budget: control.budget, until: "budget", stopped: control.stopped, onProgress } as const;
+    await withinBudget(deadlineFor(control.budget), () => runSearch(() => stepped, [order], options));
     confirmSuspects();
     return { coverage: search.result.coverage, unconfirmed };
   } catch (error) {

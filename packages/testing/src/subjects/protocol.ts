@@ -6,23 +6,26 @@ import { type Finding, FREEDOMS, planFor, SLOW_RUNS } from "@bft/search";
 import type { Plan } from "@bft/sim";
 import { isAboutToStop } from "../base/signals.js";
 import type { FindingGroup, TestContext } from "../pipeline/subject.js";
-import type { TestCoverage } from "../report/coverage.js";
-import { NO_COVERAGE, triedText } from "../report/coverage.js";
-import { effortOf } from "../report/effort.js";
+import { NO_COVERAGE, type TestCoverage, triedText } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { CounterexampleLines, ReportedFinding } from "../report/report.js";
 import { usedText } from "../runner/budget-text.js";
 import { stopwatch } from "../runner/clock.js";
-import type { SearchRunOptions } from "../runner/search.js";
-import { GRACE_MS, runSearch, STUCK } from "../runner/search.js";
-import type { SimulatedFinding } from "../simulated/finding.js";
-import { identified } from "../simulated/finding.js";
+import { GRACE_MS, runSearch, type SearchRunOptions, STUCK } from "../runner/search.js";
+import { identified, type SimulatedFinding } from "../simulated/finding.js";
 import { EXCUSED_WAIT, hasUnknownPaths, notTriedIn, UNKNOWN_PATHS } from "../simulated/gaps.js";
-import type { CampaignProgress, SearchedCluster, ThreadOrder } from "../simulated/searches.js";
-import { countsOf, startCampaign, statisticsOf, USUAL_BOUND } from "../simulated/searches.js";
+import {
+  type CampaignProgress,
+  countsOf,
+  effortOf,
+  type SearchedCluster,
+  startCampaign,
+  statisticsOf,
+  type ThreadOrder,
+  USUAL_BOUND,
+} from "../simulated/searches.js";
 import { shrunkFinding } from "../simulated/shrink.js";
-import type { CounterexampleWriter } from "../simulated/subject.js";
-import { SimulatedSubject } from "../simulated/subject.js";
+import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.js";
 
 /** The time for shrinking, as a share of the budget. All findings get equal parts of it. */
 const SHRINKING = { share: 0.25, msMax: 60_000 };

@@ -7,14 +7,11 @@ import type { TestContext } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";
 import type { ReportedFinding } from "../report/report.js";
-import type { SimulatedFinding } from "../simulated/finding.js";
-import { simulatedFinding } from "../simulated/finding.js";
-import type { CounterexampleWriter } from "../simulated/subject.js";
-import { SimulatedSubject } from "../simulated/subject.js";
+import { type SimulatedFinding, simulatedFinding } from "../simulated/finding.js";
+import { type CounterexampleWriter, SimulatedSubject } from "../simulated/subject.js";
 import type { SingleShotOptions } from "../single-shot/options.js";
 import { checkedProperties, notTestedOf, tooFewText, untestedText } from "../single-shot/properties.js";
-import type { SingleShotResult } from "../single-shot/search.js";
-import { searchSingleShot, singleShotEffort, UNCONFIRMED_ATTACK } from "../single-shot/search.js";
+import { type SingleShotResult, searchSingleShot, singleShotEffort, UNCONFIRMED_ATTACK } from "../single-shot/search.js";
 import { latestCrashIn, unusedIn } from "../user-code/custom-code.js";
 
 /**

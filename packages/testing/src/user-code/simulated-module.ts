@@ -1,7 +1,6 @@
 import { reasonOf } from "@bft/cluster/base/errors";
 import { mapFields } from "@bft/core";
-import type { Snapshot } from "@bft/core/classics";
-import { type Classic, isClassic } from "@bft/core/classics";
+import { type Classic, isClassic, type Snapshot } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
 import {
   BuiltIns,

@@ -6,8 +6,7 @@ import { knownIn } from "../../src/folder/known.js";
 import { explains } from "../../src/pipeline/findings.js";
 import { gather, saveFindings } from "../../src/report/merge.js";
 import { saveReport } from "../../src/report/shard-files.js";
-import type { StoredReport } from "../../src/report/stored.js";
-import { fromStored } from "../../src/report/stored.js";
+import { fromStored, type StoredReport } from "../../src/report/stored.js";
 import { verdictOf } from "../../src/report/verdict.js";
 import { CLEAN, ID, STALL } from "./examples.js";
 

@@ -4,8 +4,7 @@ import path from "node:path";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import { expect } from "chai";
-import type { SimulatedFinding } from "../../src/simulated/finding.js";
-import { identified } from "../../src/simulated/finding.js";
+import { identified, type SimulatedFinding } from "../../src/simulated/finding.js";
 import { campaignOf } from "../../src/simulated/searches.js";
 import { GivenFindings, testIn } from "./support.js";
 
