@@ -57,7 +57,7 @@ describe("the npm package @long", () => {
 
   it("contains no source maps or tests", () => {
     const files = readdirSync(join(dir, "node_modules", "bft-cli"), { recursive: true }).map(String);
-    const ofTestCommand = /bundle\/commands\/test(\/(index|merge)\.js)?$|^docs\/.*\.md$/;
+    const ofTestCommand = /bundle\/commands\/test(\/(index|merge)\.js)?$|^docs\/.*\.md$|^packages\/testing(\/README\.md)?$/;
     expect(files.filter((file) => /\.map$|test/.test(file) && !ofTestCommand.test(file))).to.deep.equal([]);
   });
 
