@@ -21,7 +21,7 @@ export const OTHER_FOLDER = "choose another folder with --folder";
 export function prepareFolder(folder: string): void {
   const templates = {
     [pathsIn(folder).known]: "# Findings that don't fail bft test. Each line has the id of one, and then the reason.\n",
-    [path.join(folder, ".gitignore")]: "/shards/*-of-*.json\n*.new-????????????????\n",
+    [path.join(folder, ".gitignore")]: "/shards/[0-9]*-of-*.json\n*.new-????????????????\n",
   };
   for (const [file, text] of Object.entries(templates)) if (!isPresent(file)) writeWhole(file, text);
 }
@@ -35,10 +35,19 @@ export function ignoreIfOwn(folder: string, ownNames: RegExp): boolean {
   return isOwn;
 }
 
+const IGNORED_LOGS = "/replica-*\n/.gitignore\n";
+
+/** Lets git ignore the logs and the data of one run, but no file that the user puts beside them. */
+export function ignoreLogs(logs: string): void {
+  const file = path.join(logs, ".gitignore");
+  if (!isPresent(file)) writeWhole(file, IGNORED_LOGS);
+}
+
 /** Deletes the logs and the data that a run on real processes has left under this name. */
 export function removeLogs(folder: string, name: string): void {
   const logs = path.join(pathsIn(folder).logs, name);
   const own = namesIn(logs).filter((each) => /^replica-\d+(?:\.log|-left-out\.txt)?$/.test(each));
+  if (orNull(() => readBounded(path.join(logs, ".gitignore"), IGNORED_LOGS.length)) === IGNORED_LOGS) own.push(".gitignore");
   for (const each of own) rmSync(path.join(logs, each), { recursive: true, force: true });
   orNull(() => rmdirSync(logs));
 }

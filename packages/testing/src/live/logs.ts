@@ -2,7 +2,7 @@ import { readSync } from "node:fs";
 import path from "node:path";
 import { writingTo } from "@bft/cluster/base/errors";
 import { openFile, sizeOfFile } from "@bft/modules";
-import { ignoreIfOwn, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
+import { ignoreIfOwn, ignoreLogs, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
 import { type ReplicaData, writeData } from "./data.js";
 
 const BYTES_MAX = 8 << 20;
@@ -22,7 +22,7 @@ export function saveLogs(folder: string, name: string, logs: readonly string[], 
   const at = (...names: string[]) => path.join(pathsIn(folder).logs, ...names);
   removeLogs(folder, name);
   // The data of nodes include their secret keys.
-  if (!ignoreIfOwn(at(), /-[\da-f]{8}$/)) ignoreIfOwn(at(name), /^replica-/);
+  if (!ignoreIfOwn(at(), /-[\da-f]{8}$/)) ignoreLogs(at(name));
   for (const [id, text] of logs.entries()) writeWhole(at(name, `replica-${id}.log`), text);
   for (const [id, each] of data.entries()) writingTo(at(name), "--folder", () => writeData(at(name, `replica-${id}`), each));
 }
