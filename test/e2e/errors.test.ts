@@ -22,6 +22,12 @@ describe("bft error messages", () => {
   });
   after(() => lab.close());
 
+  it("don't come from piped text, such as the lines that a script loops over", async () => {
+    const { code, stderr } = await lab.feed("next line\n", "explain");
+    expect(stderr).not.to.contain("next line");
+    expect(code, stderr).to.equal((await lab.run("explain")).code);
+  });
+
   const cases: readonly (readonly [title: string, args: readonly string[], says: RegExp])[] = [
     ["a replica that does not exist", ["kill", "7"], /replica 7 does not exist; this cluster has replicas 0 to 3/],
     ["a folder without a cluster", ["submit", "set x 1", "--dir", "nowhere"], /no cluster in nowhere.*bft up/],

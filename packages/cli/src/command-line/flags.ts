@@ -105,8 +105,9 @@ export function requiredArg(description: string) {
   return Args.string({ required: true, description });
 }
 
+/** By default, oclif takes whatever is piped into a command for a missing argument. */
 export function optionalArg(description: string) {
-  return Args.string({ description });
+  return Args.string({ description, ignoreStdin: true });
 }
 
 export function listArg(description: string) {
