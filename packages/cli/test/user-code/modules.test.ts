@@ -85,7 +85,7 @@ describe("A user's module", () => {
     it("also in the page of bft play", () => {
       const file = written({ "mine.js": answering("#!/bin/node\nlet n = 0; globalThis.m = 0;", "++n + ++m") });
       allowCustomModules();
-      const [, script = ""] = /<script>(\{\nconst loader.*?)<\/script>/s.exec(labPage(file, undefined)) ?? [];
+      const script = JSON.parse(/id="code">(.*?)<\/script>/s.exec(labPage(file, undefined))?.[1] ?? "");
       const copy: () => CustomProtocol = runInNewContext(`${script}; bftModules.protocols[bftModules.first]`);
       const [first, second] = [started(copy()), started(copy())];
       expect([first(), first(), second()]).to.deep.equal([2, 4, 2]);
