@@ -77,6 +77,12 @@ importers:
         specifier: 5.1.0
         version: 5.1.0(bare-buffer@3.7.1)(bare-events@2.9.2)(bare-url@2.5.8)
 
+  packages/basics:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+
   packages/cli:
     dependencies:
       esbuild:
@@ -86,12 +92,18 @@ importers:
       '@alcalzone/ansi-tokenize':
         specifier: 0.3.2
         version: 0.3.2
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/cluster':
         specifier: workspace:*
         version: link:../cluster
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/counterexamples':
+        specifier: workspace:*
+        version: link:../counterexamples
       '@bft/gateway':
         specifier: workspace:*
         version: link:../gateway
@@ -171,12 +183,15 @@ importers:
 
   packages/cluster:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
-      '@bft/lies':
+      '@bft/counterexamples':
         specifier: workspace:*
-        version: link:../lies
+        version: link:../counterexamples
       '@bft/modules':
         specifier: workspace:*
         version: link:../modules
@@ -192,9 +207,6 @@ importers:
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
-      '@bft/sim':
-        specifier: workspace:*
-        version: link:../sim
       fast-string-width:
         specifier: 3.0.2
         version: 3.0.2
@@ -205,8 +217,26 @@ importers:
         specifier: 1.6.9
         version: 1.6.9
 
+  packages/counterexamples:
+    dependencies:
+      '@bft/core':
+        specifier: workspace:*
+        version: link:../core
+      '@bft/lies':
+        specifier: workspace:*
+        version: link:../lies
+      '@bft/observe':
+        specifier: workspace:*
+        version: link:../observe
+      '@bft/sim':
+        specifier: workspace:*
+        version: link:../sim
+
   packages/gateway:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -222,15 +252,12 @@ importers:
 
   packages/grader:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
-      '@bft/lies':
-        specifier: workspace:*
-        version: link:../lies
-      '@bft/modules':
-        specifier: workspace:*
-        version: link:../modules
       '@bft/observe':
         specifier: workspace:*
         version: link:../observe
@@ -243,6 +270,9 @@ importers:
 
   packages/lies:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -255,6 +285,9 @@ importers:
 
   packages/modules:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -300,6 +333,9 @@ importers:
 
   packages/nodes:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -312,24 +348,30 @@ importers:
       '@bft/replica':
         specifier: workspace:*
         version: link:../replica
-      '@bft/sim':
-        specifier: workspace:*
-        version: link:../sim
       valibot:
         specifier: 1.5.0
         version: 1.5.0(typescript@7.0.2)
 
   packages/observe:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
 
   packages/play:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/counterexamples':
+        specifier: workspace:*
+        version: link:../counterexamples
       '@bft/lies':
         specifier: workspace:*
         version: link:../lies
@@ -358,6 +400,9 @@ importers:
 
   packages/replica:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -379,6 +424,9 @@ importers:
 
   packages/search:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -394,6 +442,9 @@ importers:
 
   packages/sim:
     dependencies:
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/core':
         specifier: workspace:*
         version: link:../core
@@ -418,12 +469,18 @@ importers:
       '@babel/types':
         specifier: 7.29.20
         version: 7.29.20
+      '@bft/basics':
+        specifier: workspace:*
+        version: link:../basics
       '@bft/cluster':
         specifier: workspace:*
         version: link:../cluster
       '@bft/core':
         specifier: workspace:*
         version: link:../core
+      '@bft/counterexamples':
+        specifier: workspace:*
+        version: link:../counterexamples
       '@bft/grader':
         specifier: workspace:*
         version: link:../grader

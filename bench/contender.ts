@@ -1,6 +1,6 @@
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
-import { orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
 import type { Servers } from "./servers.js";
 
 /** A closed loop: each answer is followed by the next call. */

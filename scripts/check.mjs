@@ -44,7 +44,18 @@ const checks = {
   "unused code": () => runTool("knip/bin/knip.js", ["--no-progress", "--no-config-hints", "--cache"], { capture: true }),
   "the width of comments": async () => checkComments(),
   "the order of folders": async () => {
-    const wrong = ["core", "modules", "replica", "nodes", "observe", "sim", "cluster", "testing", "cli"].flatMap(wrongImports);
+    const wrong = [
+      "core",
+      "modules",
+      "replica",
+      "nodes",
+      "observe",
+      "sim",
+      "counterexamples",
+      "cluster",
+      "testing",
+      "cli",
+    ].flatMap(wrongImports);
     return { code: wrong.length, output: wrong.join("\n") };
   },
   "the address of the repository": async () => {

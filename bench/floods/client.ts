@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { ClusterClient, DEFAULT_LIMITS } from "@bft/replica";
 import { requestOf } from "./requests.js";
 

@@ -21,6 +21,7 @@ export function isMain(url) {
 
 export const packageNames = [
   "core",
+  "basics",
   "net",
   "modules",
   "replica",
@@ -28,6 +29,7 @@ export const packageNames = [
   "observe",
   "lies",
   "sim",
+  "counterexamples",
   "search",
   "cluster",
   "play",

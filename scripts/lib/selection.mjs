@@ -27,6 +27,7 @@ const QUICKEST = [
   "packages/observe/",
   "packages/lies/",
   "packages/sim/",
+  "packages/counterexamples/",
   "packages/search/",
 ];
 

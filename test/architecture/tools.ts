@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { inProject } from "../support/project.js";
 
-const packages = ["core", "net", "modules", "replica", "nodes", "observe", "lies", "sim", "cluster", "testing", "cli"];
+const packages = ["core", "basics", "net", "modules", "replica", "nodes", "observe", "lies", "sim", "cluster", "testing", "cli"];
 
 /** Source files by their path in the project. */
 export type Sources = ReadonlyMap<string, string>;

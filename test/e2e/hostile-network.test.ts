@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { ClusterClient, loadCluster } from "@bft/replica";
 import { expect } from "chai";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { chownSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
 import { createNodes, nodesIn } from "@bft/nodes";
 import { ClusterPaths, loadCluster, processesOf } from "@bft/replica";
 import { expect } from "chai";

@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
-import { Random } from "@bft/lies";
 import { drawPlan, isSteered, type Plan, parseTranscript, shrinkSteps, simulate, writeTranscript } from "@bft/sim";
 import { edited, type Recipe } from "@bft/testing/mutants/mutant";
 import { originalOf } from "@bft/testing/mutants/original";

@@ -1,11 +1,11 @@
 import { fileURLToPath } from "node:url";
+import { type Fault, parseFault } from "@bft/basics/faults";
 import type { AnyCluster } from "@bft/cluster/folder/cluster";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { createNodes } from "@bft/nodes";
 import { createCluster, DEFAULT_TIMEOUTS } from "@bft/replica";
-import { type Fault, parseFault } from "@bft/sim/faults";
 import { expect } from "chai";
 import { running } from "../../packages/cli/src/running/running.js";
 import { startTemporary, type TemporaryCluster } from "../../packages/cli/src/running/temporary-cluster.js";

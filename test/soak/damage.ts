@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { Random } from "@bft/lies";
+import { Random } from "@bft/basics/random";
 
 export const DAMAGES = ["truncated", "emptied", "random bytes", "flipped bits", "missing"] as const;
 export type Damage = (typeof DAMAGES)[number];

@@ -2,6 +2,7 @@
 // disk stay flat. Four real machines run in this process, in virtual time and with cheap signatures. Nothing else keeps
 // any history, as the simulator's checkers would. Replica 3 is the liar.
 import { parseArgs } from "node:util";
+import { Random } from "@bft/basics/random";
 import {
   type Effect,
   type Input,
@@ -16,7 +17,7 @@ import {
   without,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { behaviourOf, Random } from "@bft/lies";
+import { behaviourOf } from "@bft/lies";
 import { DEFAULT_LIMITS } from "@bft/replica";
 import { requestOf } from "../../packages/core/test/support/forge.js";
 import { portsOf } from "../../packages/core/test/support/keys.js";

@@ -1,6 +1,7 @@
+import { Random } from "@bft/basics/random";
 import type { ProtocolName } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { behavioursOf, Random } from "@bft/lies";
+import { behavioursOf } from "@bft/lies";
 import { DAMAGES, type Damage } from "./damage.js";
 
 /** One action on the cluster: a bft command, or an action that has no command. */

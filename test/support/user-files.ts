@@ -1,6 +1,7 @@
 import { lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { isPresent, orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
+import { isPresent } from "@bft/modules";
 
 /** All that lies below a folder, but no folders. It follows no link. */
 export function filesIn(folder: string, within = ""): string[] {

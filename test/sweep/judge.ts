@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { reasonOf } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
 import type { CheckReport } from "../support/check-report.js";
 import type { Scene } from "./scene.js";
 import type { Step } from "./step.js";

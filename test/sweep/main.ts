@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { reasonOf } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
 import { KILLS, kindOf } from "./plan.js";
 import { nameOf, planLine, readLog, resultLine, type Series, seriesOf, type Trial } from "./queue.js";
 import { Rehearsal } from "./rehearsal.js";

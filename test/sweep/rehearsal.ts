@@ -1,4 +1,4 @@
-import { reasonOf } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
 import { problemsOf } from "./judge.js";
 import { type Change, changesIn, filesIn, kindOf, writePlan } from "./plan.js";
 import { Scene } from "./scene.js";

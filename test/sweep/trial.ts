@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { reasonOf } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
 import { problemsOf } from "./judge.js";
 import { type Change, changesIn, filesIn, type Kill, type Plan, writePlan } from "./plan.js";
 import { Scene } from "./scene.js";

@@ -1,5 +1,5 @@
 import { parentPort } from "node:worker_threads";
-import { reasonOf } from "@bft/cluster/base/errors";
+import { reasonOf } from "@bft/basics/cli-error";
 import { loadCluster } from "@bft/replica";
 import { chartLines } from "./chart/text.js";
 import { chartOf } from "./chart/trace.js";

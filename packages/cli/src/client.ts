@@ -3,8 +3,8 @@
 
 import { resolve } from "node:path";
 import { inspect } from "node:util";
+import { ClusterError as ReplicaError } from "@bft/basics/errors";
 import { isReconfiguration, NO_OPERATION } from "@bft/core";
-import { ClusterError as ReplicaError } from "@bft/modules";
 import { CallError, Calls, FolderClient, followExecuted, mightTakeEffect, ClusterClient as ReplicaClient } from "@bft/replica";
 
 /** Options for `connect`. */

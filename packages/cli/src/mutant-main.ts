@@ -1,5 +1,5 @@
 import { on } from "node:events";
-import { CliError, reasonOf } from "@bft/cluster/base/errors";
+import { CliError, reasonOf } from "@bft/basics/cli-error";
 import { acceptSupervisor } from "@bft/modules/supervised";
 import { compileLess } from "@bft/testing/base/compiler";
 import type { MutantFate } from "@bft/testing/mutants/report";

@@ -1,7 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { type DecodeError, type Digest, encodeWire, fromHex, type View, WIRE_LIMITS } from "@bft/core";
 import { type PbftMessage, pbftCodec } from "@bft/core/pbft";
 import { raftCodec } from "@bft/core/raft";
-import { Random } from "@bft/lies";
 import { expect } from "chai";
 import fc from "fast-check";
 import {

@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   contentDigest,
   decodeNode,
@@ -13,7 +14,6 @@ import {
   treeOf,
   trieAppend,
 } from "@bft/core";
-import { Random } from "@bft/lies";
 import { expect } from "chai";
 import fc from "fast-check";
 import { ports } from "./support/forge.js";

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import type { AddressInfo, Server } from "node:net";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 
 export async function listen(server: Server, port: number, host: string, flag: string): Promise<number> {
   try {

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { CallQueue, type OperationResult, sum, utf8Length } from "@bft/core";
-import { ClusterError, reasonOf } from "@bft/modules";
 import {
   type ClusterClient,
   type ClusterConfig,

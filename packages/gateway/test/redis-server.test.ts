@@ -3,7 +3,7 @@ import { connect, type Socket } from "node:net";
 import { setImmediate } from "node:timers/promises";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
 import fc from "fast-check";
 import { matcher } from "../src/redis/glob.js";

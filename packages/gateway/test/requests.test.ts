@@ -1,4 +1,4 @@
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { type ClusterConfig, ReplacedError } from "@bft/replica";
 import { expect } from "chai";
 import { expiryOf } from "../src/expiry.js";

@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
+import { shellWord } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { shellWord } from "@bft/modules";
 import { type Program, ProgramError } from "@bft/sim/program";
 import { filesOf } from "./limits.js";
 

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { closeSync, constants, openSync, readSync, writeFileSync, writeSync } from "node:fs";
 import path from "node:path";
-import { ignoring } from "@bft/modules";
+import { ignoring } from "@bft/basics/errors";
 
 /** Starting `mkfifo` is slow, so one call makes as many pipes as all earlier calls, within these bounds. */
 const MADE_AT_ONCE = { min: 64, max: 512 };

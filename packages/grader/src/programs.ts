@@ -4,8 +4,8 @@ import { appendFileSync, closeSync, mkdtempSync, readFileSync, readSync, rmSync,
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { Worker } from "node:worker_threads";
+import { orNull } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { orNull } from "@bft/modules";
 import {
   FIRST_LINE,
   HangError,

@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { orNull, shellWord } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { orNull, shellWord } from "@bft/modules";
 import { expect } from "chai";
 import { until } from "../../../test/support/lab.js";
 import { inProject } from "../../../test/support/project.js";

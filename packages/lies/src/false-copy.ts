@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { MerkleStore, type ReplicaConfig, type SavedState, type SeqNum, type Snapshot } from "@bft/core";
-import type { Random } from "./base/random.js";
 
 /** A liar changes the service's data (`s/`), or less often the client table (`c/`). */
 const FALSIFIED = ["s/", "s/", "c/"];

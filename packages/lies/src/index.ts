@@ -1,6 +1,5 @@
 export { sha256 } from "#sha256";
 export { asReceived, type MacRule, signAs, simPorts } from "./base/keys.js";
-export { Random } from "./base/random.js";
 export {
   CLIENT_BEHAVIOURS,
   CLIENT_DELAYS,

@@ -1,3 +1,4 @@
+import type { Random } from "@bft/basics/random";
 import {
   type Effect,
   type Input,
@@ -18,7 +19,6 @@ import {
   without,
 } from "@bft/core";
 import { signAs } from "./base/keys.js";
-import type { Random } from "./base/random.js";
 
 export type Effects<M extends MessageBase = MessageBase> = readonly Effect<M>[];
 type Ids = readonly ReplicaId[];

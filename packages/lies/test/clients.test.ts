@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   Client,
   type ClientEffect,
@@ -10,7 +11,6 @@ import {
   type SignedOf,
 } from "@bft/core";
 import { type PbftMessage, pbftCodec, type Request } from "@bft/core/pbft";
-import { Random } from "@bft/lies";
 import { expect } from "chai";
 import fc from "fast-check";
 import { type Envelope, TestCluster } from "../../core/test/support/cluster.js";

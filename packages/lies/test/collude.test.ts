@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { EMPTY_DIGEST } from "@bft/core";
-import { Random } from "@bft/lies";
 import { expect } from "chai";
 import type { TestCluster } from "../../core/test/support/cluster.js";
 import { clusterWith, digestsOf, executedDigests, ofKind, watched } from "./support.js";

@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { type Digest, MerkleStore, rootDigest, type SeqNum } from "@bft/core";
 import { expect } from "chai";
-import { Random } from "../src/base/random.js";
 import { sha256 } from "../src/base/sha256.js";
 import { falseCopy } from "../src/false-copy.js";
 

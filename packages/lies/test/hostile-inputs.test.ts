@@ -1,8 +1,9 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { Random } from "@bft/basics/random";
 import { clientPrincipal, type Principal, type ReplicaConfig, replicaPrincipal, SERVICES, type Service } from "@bft/core";
 import { type PbftMessage, type PbftSigned, pbftCodec, pbftReplica } from "@bft/core/pbft";
-import { behavioursOf, Random } from "@bft/lies";
+import { behavioursOf } from "@bft/lies";
 import { expect } from "chai";
 import fc from "fast-check";
 import { TestCluster } from "../../core/test/support/cluster.js";

@@ -1,8 +1,8 @@
+import { Random } from "@bft/basics/random";
 import { replicaPrincipal } from "@bft/core";
 import type { Claimed, ClaimedCertificate, Commit, PbftMessage } from "@bft/core/pbft";
 import { expect } from "chai";
 import { portsOf } from "../../core/test/support/keys.js";
-import { Random } from "../src/base/random.js";
 import { misplaced } from "../src/pbft/misplaced-votes.js";
 import { cutOff, liarIn, type ReceivedCluster, served, survivesAnything } from "./received.js";
 import { executedDigests, ofKind, refusals } from "./support.js";

@@ -1,6 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { type ReplicaConfig, type ReplicaId, replicaPrincipal, SERVICES, type Service } from "@bft/core";
 import type { PbftMessage, PbftSigned } from "@bft/core/pbft";
-import { behaviourOf, type LiarContext, Random } from "@bft/lies";
+import { behaviourOf, type LiarContext } from "@bft/lies";
 import { type Envelope, TestCluster } from "../../core/test/support/cluster.js";
 import type { Behaviour, ClusterOptions } from "../../core/test/support/cluster-types.js";
 import { portsOf } from "../../core/test/support/keys.js";

@@ -1,18 +1,3 @@
-export {
-  ClusterError,
-  type ClusterErrorCode,
-  dirFlag,
-  ignoring,
-  isDiskFull,
-  lacksInodes,
-  orNull,
-  reasonOf,
-  refusalOf,
-  shellWord,
-  systemCode,
-  userNamed,
-  whyOthersOwn,
-} from "./errors.js";
 export { beginsLike, entryAt, headOf, isPresent, refuseUnlessOwn, takenError } from "./own-files.js";
 export {
   decodeText,

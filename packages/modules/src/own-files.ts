@@ -1,6 +1,6 @@
 // bft deletes and overwrites only what it has written itself. It recognises such a file by its beginning.
 import { type BigIntStats, lstatSync, readSync } from "node:fs";
-import { ClusterError, orNull } from "./errors.js";
+import { ClusterError, orNull } from "@bft/basics/errors";
 import { openFile } from "./text.js";
 
 const HEAD_BYTES = 4096;

@@ -14,9 +14,9 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { ignoring, orNull } from "@bft/basics/errors";
 import { ascending, jsonIn } from "@bft/core";
 import * as v from "valibot";
-import { ignoring, orNull } from "./errors.js";
 
 /** `message` names the line and the column of the mistake. */
 export class TextError extends Error {

@@ -1,9 +1,9 @@
 import { mkdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { refusalOf } from "@bft/basics/errors";
 import { expect } from "chai";
 import { Folders } from "../../replica/test/support/folders.js";
-import { refusalOf } from "../src/errors.js";
 
 describe("the explanation for a system error", () => {
   const folders = new Folders();

@@ -1,5 +1,5 @@
 import { runInNewContext } from "node:vm";
-import { systemCode } from "@bft/modules";
+import { systemCode } from "@bft/basics/errors";
 import { expect } from "chai";
 
 describe("the code of a system error", () => {

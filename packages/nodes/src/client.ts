@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterError, dirFlag, orNull, readJson, reasonOf, textIfThere } from "@bft/modules";
+import { ClusterError, dirFlag, orNull, reasonOf } from "@bft/basics/errors";
+import { readJson, textIfThere } from "@bft/modules";
 import { ClusterPaths, connected, lockHolder, readJsonLines, spawnDetached, writeJsonLine } from "@bft/replica";
 import * as v from "valibot";
 import { endGroup, killLeftovers } from "./process-groups.js";

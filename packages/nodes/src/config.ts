@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { ClusterError, orNull, shellWord } from "@bft/basics/errors";
 import { byzantineQuorums, isCustomModule, jsonIn, majorityQuorums, type QuorumSystem } from "@bft/core";
-import { ClusterError, entryAt, natural, orNull, shellWord } from "@bft/modules";
+import { entryAt, natural } from "@bft/modules";
 import { ClusterPaths, isOfNodes, VERSION_WITH_NODES } from "@bft/replica";
 import * as v from "valibot";
 import { problemOf } from "./answers.js";

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { faultyStake, range, type Staked, stakesField } from "@bft/core";
-import { ClusterError, makeFolder, reasonOf } from "@bft/modules";
+import { makeFolder } from "@bft/modules";
 import {
   ClusterPaths,
   freePorts,

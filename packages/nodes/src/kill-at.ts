@@ -1,9 +1,10 @@
 import { watch } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { stripVTControlCharacters } from "node:util";
+import { ClusterError, orNull } from "@bft/basics/errors";
+import { KILL_WITHIN_MS, type KillOptions, type KillPoint } from "@bft/basics/faults";
 import { distinct, truthy } from "@bft/core";
-import { ClusterError, orNull, sizeOfFile } from "@bft/modules";
-import { KILL_WITHIN_MS, type KillOptions, type KillPoint } from "@bft/sim/faults";
+import { sizeOfFile } from "@bft/modules";
 import { oneLine } from "./answers.js";
 import { LogReader } from "./log-reader.js";
 import { fileWrittenIn } from "./slow-disk.js";

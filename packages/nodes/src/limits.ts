@@ -1,4 +1,4 @@
-import { firstRefusal, type RestartOptions } from "@bft/sim/faults";
+import { firstRefusal, type RestartOptions } from "@bft/basics/faults";
 import type { Cluster, NodeSystem } from "./interface.js";
 import { whyNoPowerFailure } from "./power-self-test.js";
 import { whyNoSlowDisk } from "./slow-disk.js";

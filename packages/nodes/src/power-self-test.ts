@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reasonOf } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
 import { oneLine } from "./answers.js";
 import { beginTracking, discardUnsynced, diskOfNode, trackingWords } from "./tracked-disk.js";
 

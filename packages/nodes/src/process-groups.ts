@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { beginsLike, ClusterError, ignoring, namesIn, openFile, reasonOf, replaceFile } from "@bft/modules";
+import { ClusterError, ignoring, reasonOf } from "@bft/basics/errors";
+import { beginsLike, namesIn, openFile, replaceFile } from "@bft/modules";
 import { ClusterPaths, folderOf, isElsewhere, lockHolder, lookUpProcess } from "@bft/replica";
 import type { Command } from "./interface.js";
 

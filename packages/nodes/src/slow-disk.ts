@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { distinct, range } from "@bft/core";
-import { orNull } from "@bft/modules";
 import { oneLine } from "./answers.js";
 
 // strace delays a program's writes. It starts the program itself, because attaching to one would often need root.

@@ -16,7 +16,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { ClusterError, linkAt, namesIn, openFile, orNull, textIfThere } from "@bft/modules";
+import { ClusterError, orNull } from "@bft/basics/errors";
+import { linkAt, namesIn, openFile, textIfThere } from "@bft/modules";
 import { filesBelow, leadsOutOf, requireOwnFolder } from "./own-folder.js";
 import { callsIn } from "./power/calls.js";
 import { FOLLOWED_CALLS, type FollowedFile, follow } from "./power/follow.js";

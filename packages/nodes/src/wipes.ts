@@ -1,6 +1,6 @@
+import type { RestartOptions } from "@bft/basics/faults";
 import { ascending, type QuorumSystem, stakeOf } from "@bft/core";
 import { natural } from "@bft/modules";
-import type { RestartOptions } from "@bft/sim/faults";
 import * as v from "valibot";
 import type { NodeSystem } from "./interface.js";
 

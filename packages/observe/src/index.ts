@@ -1,5 +1,3 @@
-export { parseDuration } from "./base/duration.js";
-export { accept, type Parsed, refuse } from "./base/parsed.js";
 export {
   type Checker,
   type ClusterFacts,

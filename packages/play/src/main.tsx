@@ -1,6 +1,6 @@
 import { capital } from "@bft/core";
+import type { Counterexample } from "@bft/counterexamples";
 import type { Sheet } from "@bft/observe/picture";
-import type { Story } from "@bft/sim";
 import { render } from "preact";
 import { isBoardAt, openBoard } from "./board/loader.js";
 import { Lab } from "./lab.js";
@@ -25,7 +25,7 @@ if (drawn != null) {
   render(<RoundsPage sheet={JSON.parse(drawn) as Sheet} />, document.getElementById("app") as HTMLElement);
 } else if (told != null) {
   const lesson = JSON.parse(document.getElementById("lesson")?.textContent ?? "[]") as readonly string[];
-  render(<StoryPage story={JSON.parse(told) as Story} lesson={lesson} />, document.getElementById("app") as HTMLElement);
+  render(<StoryPage story={JSON.parse(told) as Counterexample} lesson={lesson} />, document.getElementById("app") as HTMLElement);
 } else if (recorded != null) {
   const recording = JSON.parse(recorded) as Recording;
   const playback = new Playback([runOf(recording)]);

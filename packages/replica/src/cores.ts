@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { posix } from "node:path";
-import { orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
 
 /** Gives the text of a file, or null. */
 type Read = (file: string) => string | null;

@@ -2,8 +2,8 @@ import { createHash, randomInt, timingSafeEqual } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, rmSync } from "node:fs";
 import { connect, createServer, isIPv4, isIPv6, type NetConnectOpts, type Server, type Socket } from "node:net";
+import { ClusterError, reasonOf, systemCode } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { ClusterError, reasonOf, systemCode } from "@bft/modules";
 
 export const LOOPBACK = "127.0.0.1";
 

@@ -1,4 +1,4 @@
-import { Random } from "@bft/lies";
+import { Random } from "@bft/basics/random";
 import type { Pins, Plan } from "@bft/sim";
 import type { Finding } from "./driver/finding.js";
 import { Repeats } from "./driver/repeats.js";

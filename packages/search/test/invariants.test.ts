@@ -1,8 +1,8 @@
-import type { ReplicaState } from "@bft/core";
-import { unknownFields } from "@bft/core";
+import { type ReplicaState, unknownFields } from "@bft/core";
 import { addProtocol, type CustomProtocol, protocolNamed } from "@bft/core/protocols";
+import { explainPlan } from "@bft/counterexamples";
 import { type Finding, type Harmful, HarmSearch, viewSearchFor } from "@bft/search";
-import { ask, at, keptTranscript, type Plan, parseTranscript, replayOf, simulate, storyOf, writeTranscript } from "@bft/sim";
+import { ask, at, keptTranscript, type Plan, parseTranscript, replayOf, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import pbft from "../../core/src/protocols/one-file/pbft.js";
 import type { StateOf, Table } from "../../core/src/runtime/one-file/declared.js";
@@ -107,6 +107,6 @@ describe("a user's invariant", () => {
     while (found === null && calls < 40_000) found = search.step();
     expect([search.lead?.violation.checker, found?.violation.checker]).to.deep.equal(["invariant:idle", "agreement"]);
     expect(found?.plan.without).to.include("invariant:idle");
-    expect(JSON.stringify(found && storyOf(found.plan)?.scenes)).to.match(/The invariant idle is broken\.[^"]* executed = 1/);
+    expect(JSON.stringify(found && explainPlan(found.plan)?.scenes)).to.match(/The invariant idle is broken\.[^"]* executed = 1/);
   });
 });

@@ -1,7 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { type MessageBase, range, type Signed } from "@bft/core";
 import type { ViewChange } from "@bft/core/pbft";
 import { PROTOCOL_NAMES } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { type Finding, planFor, viewSearchFor } from "@bft/search";
 import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";

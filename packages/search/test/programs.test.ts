@@ -1,6 +1,7 @@
+import { explainPlan } from "@bft/counterexamples";
 import { planOf, STAGES } from "@bft/grader";
 import { type Finding, type ProgramOptions, programSearchFor } from "@bft/search";
-import { type Pins, PROBES, parseTranscript, shrinkSteps, simulate, storyOf, writeTranscript } from "@bft/sim";
+import { type Pins, PROBES, parseTranscript, shrinkSteps, simulate, writeTranscript } from "@bft/sim";
 import { judge, type Program, type ProgramProtocol, worldOf } from "@bft/sim/program";
 import { expect } from "chai";
 import { SmallEngine } from "../../sim/test/program/small-engine.js";
@@ -103,7 +104,7 @@ describe("the search for programs @long", () => {
     const parsed = parseTranscript(writeTranscript({ purpose: "a fork", plan, violated: violation.checker, trace: null }));
     if (!parsed.ok) return expect.fail(parsed.error);
     expect(parsed.transcript.plan.actions).to.deep.equal(plan.actions);
-    expect(storyOf(parsed.transcript.plan)?.headline).to.match(/^A fork at height/);
+    expect(explainPlan(parsed.transcript.plan)?.headline).to.match(/^A fork at height/);
     const withVersion = (answer: string) => answer.replaceAll('"body":{', '"body":{"version":2,');
     protocolOf("mine", () => rewriting(withVersion, new SmallEngine({ mistake: "no lock" })));
     expect(simulate(parsed.transcript.plan).violation).to.deep.equal(violation);

@@ -1,8 +1,9 @@
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol } from "@bft/core/protocols";
+import { symptomOf } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
 import { type Finding, viewSearchFor } from "@bft/search";
-import { type Pins, parseTranscript, simulate, symptomOf, writeTranscript } from "@bft/sim";
+import { type Pins, parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import bullshark from "../../core/src/protocols/one-file/bullshark.js";
 import mysticeti from "../../core/src/protocols/one-file/mysticeti.js";

@@ -1,7 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { range, sum, type TraceEvent } from "@bft/core";
 import { FLAWED } from "@bft/core/flaws";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { type Finding, viewSearchFor } from "@bft/search";
 import { parseTranscript, simulate, writeTranscript } from "@bft/sim";
 import { expect } from "chai";

@@ -1,9 +1,12 @@
 export { finished, type Pausable } from "./base/pausable.js";
+export { timeText } from "./base/time-text.js";
+export { valueText } from "./base/value-text.js";
 export { countWork } from "./base/work.js";
-export { ask, at, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
+export { ask, at, cut, cutClient, HEAL_LINKS, kill, lie, powerCut, restart } from "./plan/actions.js";
+export { withBriefLimit } from "./plan/brief-limit.js";
 export { planOfAttack } from "./plan/classic.js";
-export { EVERY_TYPE } from "./plan/holds.js";
-export { type Move, type Occasion, RISING, type Rising, risingText } from "./plan/moves.js";
+export { EVERY_TYPE, type Place } from "./plan/holds.js";
+export { type Move, type Occasion, RISING, type Rising, risingText, type TimedLie, turnAt } from "./plan/moves.js";
 export * from "./plan/option-list.js";
 export {
   type Action,
@@ -15,6 +18,8 @@ export {
   outlastsFaults,
   PARTS,
   type Plan,
+  quietPlan,
+  type Telling,
   type UntimedAction,
   withoutDeadline,
 } from "./plan/plan.js";
@@ -22,6 +27,7 @@ export { addService, examplesOf, serviceOf } from "./plan/service.js";
 export { areLiarsToTry, sampleLiars, sampleWithin, unevenStakes } from "./plan/stakes.js";
 export { HASH, NAME, type Wording } from "./plan/wording.js";
 export { simProtocolNamed } from "./protocols/registry.js";
+export type { SimProtocol } from "./protocols/sim-protocol.js";
 export { drawPlan, twinsPlan, twinsScenarios } from "./random-plans/draw.js";
 export { canMix } from "./random-plans/mixed.js";
 export * from "./random-plans/options.js";
@@ -37,36 +43,35 @@ export {
   type SimulationStats,
   simulate,
   simulating,
+  type Watcher,
   whyDifferent,
 } from "./run/simulate.js";
-export { HORIZON_MS, viewsMaxOf } from "./run/stalls/limits.js";
+export { HORIZON_MS, limitsOf, viewsMaxOf } from "./run/stalls/limits.js";
+export { situationOf } from "./run/stalls/repetition.js";
+export { shortTimeoutText } from "./run/stalls/rulings.js";
 export { simulateVariation } from "./run/variations.js";
+export { isWithinFaults } from "./shrink/passes.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";
 export { PROBES, shrinkSteps } from "./shrink/shrink.js";
 export { type Attack, type AttackOptions, attackOf, type Culprit, culpritsOf } from "./slowdown/attack.js";
 export { measureSlowdown, type Slowdown, WAIT_MIN_MS } from "./slowdown/measure.js";
-export { accountFor } from "./story/account.js";
-export { certificatesIn } from "./story/certificates.js";
-export { type Crash, crashIn, crashSymptom, withoutDetails } from "./story/crash.js";
-export type { Evaluation, RuleCall, Shortage } from "./story/evaluations.js";
-export { Reader, type Saying } from "./story/reading.js";
-export { keyOf, Recording } from "./story/record.js";
-export { rowsOf } from "./story/rows.js";
-export { DOES_NOT_REPEAT, possibleNeeds, type Signature, signatureOf, symptomOf, withBriefLimit } from "./story/signature.js";
-export type * from "./story/story.js";
-export { STORY_SIZE, storyFrom, storyOf } from "./story/tell.js";
-export type { Tracer } from "./story/trace.js";
+export { writeUntimedAction } from "./transcript/actions.js";
 export { withoutUsualDeadline } from "./transcript/deadlines.js";
 export { formatterFor } from "./transcript/event.js";
 export { changeablePlan, keptTranscript } from "./transcript/keep.js";
 export { NO_COURSE, uncheckedIn } from "./transcript/misfit.js";
+export { writeMoves } from "./transcript/moves.js";
 export { replayOf } from "./transcript/replay.js";
+export { clipped, Unreadable } from "./transcript/text.js";
 export { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "./transcript/transcript.js";
+export { readWording, WORDING, writeWording } from "./transcript/wording.js";
 export type { Step } from "./world/environment.js";
 export { type Crossing, isGated } from "./world/gates.js";
 export { kindOf } from "./world/limits.js";
 export { recover } from "./world/recovery.js";
-export { Scheduler } from "./world/scheduler.js";
-export { batchText } from "./world/script/names.js";
+export { type RunningTimer, Scheduler } from "./world/scheduler.js";
+export { type Content, contentOf, type Fields, hash, isRecord, Votes } from "./world/script/content.js";
+export { batchText, leavesIn } from "./world/script/names.js";
+export { Overheard } from "./world/script/overheard.js";
 export { settingsOf } from "./world/sim-replica.js";
 export { type Flight, World } from "./world/world.js";

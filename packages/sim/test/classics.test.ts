@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import {
   type Attack,
@@ -15,7 +16,7 @@ import {
   timingOf,
 } from "@bft/core/classics";
 import { addClassic } from "@bft/core/protocols";
-import { behavioursOf, Random } from "@bft/lies";
+import { behavioursOf } from "@bft/lies";
 import { expect } from "chai";
 import { classicPlan, planOfAttack } from "../src/plan/classic.js";
 import { type Plan, quietPlan } from "../src/plan/plan.js";

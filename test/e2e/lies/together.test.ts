@@ -1,4 +1,4 @@
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { ClusterClient } from "@bft/replica";
 import { expect } from "chai";
 import { until } from "../../support/lab.js";

@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { type Classic, type ClassicMessage, type ClassicReplica, signaturesIn, type Value } from "@bft/core/classics";
-import { Random } from "@bft/lies";
 
 // Some of these words have a meaning in transcripts or in JSON.
 const VALUES = [

@@ -1,6 +1,7 @@
 import { runInThisContext } from "node:vm";
+import { Random } from "@bft/basics/random";
 import { getOrCreate, mapFields, range } from "@bft/core";
-import { Random, sha256 } from "@bft/lies";
+import { sha256 } from "@bft/lies";
 
 type Fields = Readonly<Record<string, unknown>>;
 type Rows = Readonly<Record<string, Readonly<Record<string, string>>>>;

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { groupBy } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { isFunction, nameIn, rangeOf, Syntax } from "@bft/testing/mutants/changes/syntax";
 
 type Node = Syntax["nodes"][number];

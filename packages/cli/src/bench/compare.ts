@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import { counted, exact } from "@bft/cluster/base/text";
 import { jsonIn, median } from "@bft/core";
 import type { Output } from "../command-line/output.js";

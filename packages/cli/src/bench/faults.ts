@@ -1,4 +1,6 @@
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
+import type { Fault } from "@bft/basics/faults";
 import { replicasNamed } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { after, NOTHING } from "@bft/cluster/loop/steps";
@@ -8,8 +10,6 @@ import { planPartition } from "@bft/cluster/running/links";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { refusalOfReplicas } from "@bft/cluster/running/replicas/limits";
 import type { Staked } from "@bft/core";
-import { ClusterError, dirFlag } from "@bft/modules";
-import type { Fault } from "@bft/sim/faults";
 import { parseTimedFault, type TimedFault, withIds } from "@bft/sim/perf";
 import { behaviourNamed } from "../faults/behaviours.js";
 import { whenPossible } from "../faults/when-possible.js";

@@ -1,10 +1,10 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { plural } from "@bft/cluster/base/text";
 import { type Cluster, clusterAt, clustersIn, crashedIn } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { listed, stakesField, type TraceEvent, truthy, viewName } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import type { Chart } from "@bft/observe/chart";
 import { ClusterTrace, type MergedHeader, readMerged, type TraceWindow, traceNow } from "@bft/replica";
 import { drawChart } from "./draw.js";

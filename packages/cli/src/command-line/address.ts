@@ -1,5 +1,5 @@
 import { isIPv4, isIPv6 } from "node:net";
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { isLoopback } from "@bft/replica";
 
 export interface Address {

@@ -1,8 +1,8 @@
-import { CliError, refuseIfUnrunnable } from "@bft/cluster/base/errors";
+import { CliError, refuseIfUnrunnable } from "@bft/basics/cli-error";
+import { ClusterError, refusalOf } from "@bft/basics/errors";
 import { type AnyCluster, type Cluster, refuseIfEnded } from "@bft/cluster/folder/cluster";
 import { followed } from "@bft/cluster/folder/followed-cluster";
 import { whyOutOfReach } from "@bft/cluster/running/stop";
-import { ClusterError, refusalOf } from "@bft/modules";
 import { KeyFileError } from "@bft/net";
 import { nodesIn } from "@bft/nodes";
 import { hasEnded, keepOperatorOutOfGit, loadCluster, refuseWithoutLog } from "@bft/replica";

@@ -1,10 +1,10 @@
 import { statSync } from "node:fs";
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { parseDuration } from "@bft/basics/duration";
+import { orNull, shellWord } from "@bft/basics/errors";
 import { isCustomModule, viewNamed } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
-import { orNull, shellWord } from "@bft/modules";
 import { NODE_NAMES } from "@bft/nodes";
-import { parseDuration } from "@bft/observe";
 import { CLIENTS_MAX, FAULTS_MAX } from "@bft/replica";
 import { Args, Flags, type Interfaces } from "@oclif/core";
 

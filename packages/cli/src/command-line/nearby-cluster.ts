@@ -1,8 +1,9 @@
 // People type commands in a subfolder of their project. bft then names the cluster above, but never acts on it unasked.
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
-import { beginsLike, dirFlag, orNull, shellWord } from "@bft/modules";
+import { beginsLike } from "@bft/modules";
 import { areNodesRunning } from "@bft/nodes";
 import { ClusterPaths, clusterExists, hasEnded, OPERATOR_FOLDER, processesOf, replicaProcess, replicasIn } from "@bft/replica";
 

@@ -1,5 +1,5 @@
 import { openSync, writeFileSync } from "node:fs";
-import { writingTo } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/basics/cli-error";
 import { printable } from "@bft/cluster/base/text";
 import { asTyped } from "../terminal/commands.js";
 import { folded, type Line, lineText, painter, type Span, span, wantsColour } from "../terminal/line.js";

@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 
 /** Word processors, chats and web pages put these lookalikes of ASCII signs into commands. */
 const DASH = "[\\u2010-\\u2015\\u2212\\ufe58\\ufe63\\uff0d]";

@@ -1,4 +1,4 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import { allowCode, clusterExists } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 

@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { compact } from "@bft/cluster/base/text";
 import { type Cluster, parseReplicaId, runningReplicas } from "@bft/cluster/folder/cluster";
 import { killAll, stopAll } from "@bft/cluster/running/stop";
-import { isPresent, shellWord } from "@bft/modules";
+import { isPresent } from "@bft/modules";
 import { addressText, type Backup, isSpread, openLifeline, takeBackup, takeBackupOf, writeBackup } from "@bft/replica";
 import { clusterCommand } from "../command-line/command.js";
 import { requiredArg, textFlag } from "../command-line/flags.js";

@@ -1,4 +1,5 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { dirFlag, shellWord } from "@bft/basics/errors";
 import { idsOf } from "@bft/cluster/base/text";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
@@ -7,7 +8,6 @@ import { liarsTurns } from "@bft/cluster/model/turns";
 import { truthy, without } from "@bft/core";
 import { classicNamed, DEFAULT_PROTOCOL, trustsLeader } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { dirFlag, shellWord } from "@bft/modules";
 import { clusterExists } from "@bft/replica";
 import { UNFIT } from "@bft/sim/program";
 import { allowCustomModules, allowProgram } from "@bft/testing/user-code/custom-code";

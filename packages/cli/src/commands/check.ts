@@ -1,7 +1,7 @@
+import { dirFlag } from "@bft/basics/errors";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
 import { isOfClassic } from "@bft/cluster/model/classic";
-import { dirFlag } from "@bft/modules";
 import { checkExitCode, checkLines, historyLines, nodesCheckLines } from "../check/lines.js";
 import { verdictLines } from "../check/verdict-lines.js";
 import { folderCommand } from "../command-line/command.js";

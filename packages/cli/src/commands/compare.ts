@@ -1,5 +1,5 @@
+import { shellWord } from "@bft/basics/errors";
 import { titleOf } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { command } from "../command-line/command.js";
 import { switchFlag, textFlag } from "../command-line/flags.js";

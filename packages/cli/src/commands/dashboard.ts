@@ -1,8 +1,8 @@
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { isNodes, parseReplicaId } from "@bft/cluster/folder/cluster";
 import { listed } from "@bft/core";
 import { classicNamed } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import { folderCommand } from "../command-line/command.js";
 import {
   choiceFlag,

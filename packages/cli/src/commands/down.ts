@@ -1,8 +1,8 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { replicasNamed } from "@bft/cluster/base/text";
 import { stopEverything } from "@bft/cluster/running/stop";
 import { truthy } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import { replicaHere, replicaProcess } from "@bft/replica";
 import { folderCommand } from "../command-line/command.js";
 import { running } from "../running/running.js";

@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
-import { misuse, writingTo } from "@bft/cluster/base/errors";
+import { misuse, writingTo } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { invariant } from "@bft/core";
-import { shellWord } from "@bft/modules";
 import { addressOfBoard, attackOn, RULE_LESSONS } from "@bft/play";
 import { usableCores } from "@bft/replica";
 import { changeablePlan } from "@bft/sim";

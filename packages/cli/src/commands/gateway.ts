@@ -1,5 +1,5 @@
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { clusterTime, healthOf, httpServer, listen, openapi, Requests, redisServer } from "@bft/gateway";
 import { addressText, ClusterClient, FolderClient, serviceInUse } from "@bft/replica";

@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { STAGES, STARTERS } from "@bft/grader";
 import { commandFor, directCommand } from "@bft/testing/user-code/program-command";
 import { command } from "../command-line/command.js";

@@ -1,8 +1,8 @@
 import path from "node:path";
+import { shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
 import { isCustomModule } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import { addressText, continuing, createHostFolders, isLoopback, OPERATOR_FOLDER, readBackup } from "@bft/replica";
 import { serviceToReplicate, warnOfDifferences } from "@bft/testing/user-code/differences";
 import { Flags } from "@oclif/core";

@@ -1,7 +1,7 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { killOptionsOf } from "@bft/basics/faults";
 import { prefixed } from "@bft/cluster/base/text";
 import { discardedText } from "@bft/cluster/running/power-failure";
-import { killOptionsOf } from "@bft/sim/faults";
 import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
 import { actingOn, howToUndo } from "../faults/acting-on.js";
 import { partText } from "../faults/part.js";

@@ -1,6 +1,6 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { directionsOf } from "@bft/cluster/running/links";
-import { dirFlag } from "@bft/modules";
 import { LINK_DELAY_MS_MAX } from "@bft/net";
 import { folderCommand } from "../command-line/command.js";
 import { durationFlag, requiredArg, shareFlag, switchFlag } from "../command-line/flags.js";

@@ -1,9 +1,10 @@
 import { writeFileSync } from "node:fs";
 import path from "node:path";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { distinct, listed } from "@bft/core";
 import { CLASSIC_NAMES } from "@bft/core/classics";
-import { isPresent, packageTypeIn, shellWord } from "@bft/modules";
+import { isPresent, packageTypeIn } from "@bft/modules";
 import { NODE_NAMES } from "@bft/nodes";
 import { RULE_LESSONS } from "@bft/play";
 import { MISTAKE_NAMES, templateOf } from "@bft/testing/mutants/usual-mistakes";

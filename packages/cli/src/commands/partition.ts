@@ -1,5 +1,5 @@
+import { dirFlag } from "@bft/basics/errors";
 import { planPartition } from "@bft/cluster/running/links";
-import { dirFlag } from "@bft/modules";
 import { listArg, switchFlag } from "../command-line/flags.js";
 import { concluded, partitionLines } from "../faults/link-faults.js";
 import { anyClusterCommand } from "../running/command.js";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { misuse, writingTo } from "@bft/cluster/base/errors";
+import { misuse, writingTo } from "@bft/basics/cli-error";
 import { type Cluster, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { refuseUnlessOwn } from "@bft/modules";
 import { TRAITOR_CHAPTER } from "@bft/play";

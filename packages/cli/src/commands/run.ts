@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, openSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { ClusterError, dirFlag, shellWord } from "@bft/basics/errors";
 import { parseReplicaId } from "@bft/cluster/folder/cluster";
-import { ClusterError, dirFlag, namesIn, shellWord } from "@bft/modules";
+import { namesIn } from "@bft/modules";
 import { ListenError } from "@bft/net";
 import {
   type ClusterConfig,

@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { refuseNewMembers } from "@bft/cluster/folder/stakes";
 import { protocolNamed } from "@bft/core/protocols";
 import { clusterCommand } from "../command-line/command.js";

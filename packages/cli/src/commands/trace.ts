@@ -1,8 +1,8 @@
+import { shellWord } from "@bft/basics/errors";
 import { beforeOf, beforeText, clusterAt } from "@bft/cluster/folder/cluster";
 import { collectFiles } from "@bft/cluster/folder/collect";
 import { isCustomModule } from "@bft/core";
 import { classicNamed, isProtocol } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import { loadOwnProtocol } from "@bft/testing/user-code/custom-code";
 import { type Selection, SLOTS_MAX } from "../chart/selection.js";
 import { chartFrom, clusterSource, fileSource } from "../chart/trace.js";

@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { stakesFrom } from "@bft/cluster/folder/stakes";
 import { CLASSIC_REPLICAS_MAX } from "@bft/core/classics";
 import { ROUND_MS_MAX } from "@bft/replica";

@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
-import { reasonOf } from "@bft/cluster/base/errors";
+import { reasonOf } from "@bft/basics/cli-error";
+import { ClusterError } from "@bft/basics/errors";
+import type { Fault } from "@bft/basics/faults";
 import { submitAndRemember } from "@bft/cluster/check/classic";
 import { verdictText } from "@bft/cluster/classic/words";
 import { type AnyCluster, isNodes } from "@bft/cluster/folder/cluster";
@@ -11,8 +13,6 @@ import type { FeedFact } from "@bft/cluster/model/model";
 import type { Tone } from "@bft/cluster/model/tone";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { classicNamed } from "@bft/core/protocols";
-import { ClusterError } from "@bft/modules";
-import type { Fault } from "@bft/sim/faults";
 import { bundled } from "../command-line/bundled.js";
 import { answerOf } from "../command-line/worker.js";
 import { faultsNow } from "../faults/warning.js";

@@ -1,8 +1,9 @@
 import { glyphs, printable } from "@bft/cluster/base/text";
 import { TICK_MS } from "@bft/cluster/look/watcher";
 import { viewName } from "@bft/core";
+import { accountFor, type Counterexample } from "@bft/counterexamples";
 import { type Account, type AccountStep, stepsOf } from "@bft/observe/account";
-import { accountFor, type Plan, type Story } from "@bft/sim";
+import type { Plan } from "@bft/sim";
 import { Box, useApp, useInput, useWindowSize } from "ink";
 import { useEffect, useState } from "react";
 import { svgScreen } from "../picture/svg-screen.js";
@@ -26,12 +27,12 @@ const PAGES = ["replay", "story", "votes"] as const;
 
 /** A finding on the screen. Without an account, there is only the page of the story. */
 export interface FindingState {
-  readonly story: Story;
+  readonly story: Counterexample;
   readonly replay: Replay;
   readonly page: (typeof PAGES)[number];
 }
 
-export function findingState(plan: Plan, story: Story, atMs: number): FindingState {
+export function findingState(plan: Plan, story: Counterexample, atMs: number): FindingState {
   const account = accountFor(plan, story);
   return { story, replay: { ...noReplay, account, sinceMs: atMs }, page: account === null ? "story" : "replay" };
 }
@@ -126,7 +127,7 @@ function panelLines(playing: Playing, account: Account, steps: readonly AccountS
 }
 
 /** The heading of the story's grid, and as much as fits of the rows up to the end of this view. */
-function gridUpTo({ grid }: Story, view: number, rows: number, columns: number): readonly Line[] {
+function gridUpTo({ grid }: Counterexample, view: number, rows: number, columns: number): readonly Line[] {
   const [heading = [], ...body] = gridLines(grid, columns);
   const end = grid.rows.findLastIndex((row) => row.view !== null && row.view <= view) + 1;
   const begin = Math.max(
@@ -160,7 +161,7 @@ function Player({ first }: { readonly first: FindingState }) {
   return <FindingScreen state={state} size={useWindowSize()} />;
 }
 
-export async function playFinding(plan: Plan, story: Story, until: Promise<unknown>): Promise<void> {
+export async function playFinding(plan: Plan, story: Counterexample, until: Promise<unknown>): Promise<void> {
   const state = findingState(plan, story, 0);
   const ink = renderScreen(<Player first={{ ...state, replay: { ...state.replay, sinceMs: Date.now() } }} />);
   try {
@@ -171,7 +172,7 @@ export async function playFinding(plan: Plan, story: Story, until: Promise<unkno
 }
 
 /** The end of the replay, as SVG. */
-export function findingPicture(name: string, plan: Plan, story: Story, size: Size): string {
+export function findingPicture(name: string, plan: Plan, story: Counterexample, size: Size): string {
   const state = findingState(plan, story, 0);
   const replay = { ...stepped(state.replay, Number.POSITIVE_INFINITY), isPaused: false };
   return svgScreen(name, size.columns, linesOf(<FindingScreen state={{ ...state, replay }} size={size} />, size.columns));

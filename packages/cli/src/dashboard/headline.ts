@@ -1,3 +1,4 @@
+import { dirFlag } from "@bft/basics/errors";
 import { counted, glyphs, replicasThat } from "@bft/cluster/base/text";
 import { heldBy } from "@bft/cluster/folder/stakes";
 import { absences, being } from "@bft/cluster/model/absence";
@@ -19,7 +20,6 @@ import { divergence } from "@bft/cluster/model/slots";
 import { type Verdict, verdictOf } from "@bft/cluster/model/verdict";
 import { capital, listed, mostMissing, sum, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import { missingStake } from "@bft/nodes";
 import { verdictTone } from "../status/report.js";
 import { asTyped } from "../terminal/commands.js";

@@ -1,9 +1,9 @@
+import type { Fault } from "@bft/basics/faults";
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
 import { isDag } from "@bft/cluster/model/dag";
 import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";
 import { observe } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
-import type { Fault } from "@bft/sim/faults";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { dagKey } from "./figure/dag.js";

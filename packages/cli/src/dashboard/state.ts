@@ -1,3 +1,4 @@
+import type { Fault } from "@bft/basics/faults";
 import type { AccountNews, ViewReason } from "@bft/cluster/account/live-accounts";
 import type { ClusterFacts, ClusterModel } from "@bft/cluster/model/model";
 import type { WatchAction } from "@bft/cluster/model/observe";
@@ -6,7 +7,6 @@ import { classicNamed } from "@bft/core/protocols";
 import type { BehaviourInfo } from "@bft/lies";
 import type { InstanceRun } from "@bft/observe";
 import type { Account } from "@bft/observe/account";
-import type { Fault } from "@bft/sim/faults";
 import type { Key } from "ink";
 import type { Line } from "../terminal/line.js";
 import { noReplay, type Replay } from "./figure/replay.js";

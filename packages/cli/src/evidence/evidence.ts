@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
+import { CliError, whyUnreadable } from "@bft/basics/cli-error";
 import { clockTime, counted, replicasNamed } from "@bft/cluster/base/text";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { refuseUnsigned, unsignedKinds } from "@bft/cluster/folder/unsigned";

@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { CliError, writingTo } from "@bft/cluster/base/errors";
+import { CliError, writingTo } from "@bft/basics/cli-error";
 import { mapFields } from "@bft/core";
 import { selectScheme, sha256 } from "@bft/net";
 import type { Costs } from "@bft/sim/perf";

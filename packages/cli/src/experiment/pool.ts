@@ -1,4 +1,4 @@
-import { CliError, reasonOf } from "@bft/cluster/base/errors";
+import { CliError, reasonOf } from "@bft/basics/cli-error";
 import { usableCores } from "@bft/replica";
 import { type Experiment, type Figures, type OperationsPlan, type Part, type Run, type Setting, settingOf } from "@bft/sim/perf";
 import { bundled } from "../command-line/bundled.js";

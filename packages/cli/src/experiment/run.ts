@@ -1,10 +1,10 @@
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { Random } from "@bft/basics/random";
 import { counted, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, sum } from "@bft/core";
-import { Random } from "@bft/lies";
 import { MODEL, type Part, partsOf, type Run, settingOf, sumOf } from "@bft/sim/perf";
 import { type Shard, shardOf } from "@bft/testing/base/shard";
 import type { Context } from "../command-line/command.js";

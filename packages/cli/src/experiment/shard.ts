@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { SHARDS_MAX, type Shard } from "@bft/testing/base/shard";
 import { Flags } from "@oclif/core";
 

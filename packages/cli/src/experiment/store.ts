@@ -1,11 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { CliError, misuse, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
+import { CliError, misuse, whyUnreadable, writingTo } from "@bft/basics/cli-error";
+import { orNull, shellWord } from "@bft/basics/errors";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { distinct, isCustomModule, isObject, objectOf } from "@bft/core";
-import { comparableCode, decodeText, namesIn, orNull, shellWord } from "@bft/modules";
+import { comparableCode, decodeText, namesIn } from "@bft/modules";
 import { sha256 } from "@bft/net";
-import { accept, type Parsed, refuse } from "@bft/observe";
 import {
   type Experiment,
   type Figures,

@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { usableCores } from "@bft/replica";
 import { MS_PER_UNIT } from "@bft/testing/runner/budget-text";
 import { clockBudget, type SearchBudget } from "@bft/testing/runner/clock";

@@ -1,4 +1,4 @@
-import { asMisuse, misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/basics/cli-error";
 import { listed, range } from "@bft/core";
 import { type ClassicSize, promisesOf, timingOf } from "@bft/core/classics";
 import { classicNamed, protocolNamed } from "@bft/core/protocols";

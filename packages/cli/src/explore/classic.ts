@@ -1,4 +1,4 @@
-import { shellWord } from "@bft/modules";
+import { shellWord } from "@bft/basics/errors";
 import { exploreSingleShot, type FirstAttack } from "@bft/testing/explore/single-shot";
 import type { SearchBudget } from "@bft/testing/runner/clock";
 import { transcriptOf } from "@bft/testing/simulated/transcripts";

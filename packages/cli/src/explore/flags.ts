@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import { USUAL_PHASES } from "@bft/search/classics";
 import { faultsOf } from "@bft/sim/perf";

@@ -1,6 +1,6 @@
+import { shellWord } from "@bft/basics/errors";
 import { compact, counted, timeSpan } from "@bft/cluster/base/text";
 import { listed, truthy } from "@bft/core";
-import { shellWord } from "@bft/modules";
 import { harmOf, invariantIn } from "@bft/observe";
 import { type Finding, FREEDOMS, type Harmful, type Progress, type Survey } from "@bft/search";
 import { invariantsOf, type Plan } from "@bft/sim";

@@ -1,6 +1,6 @@
+import { dirFlag } from "@bft/basics/errors";
+import type { Fault } from "@bft/basics/faults";
 import type { RunningCluster } from "@bft/cluster/running/interface";
-import { dirFlag } from "@bft/modules";
-import type { Fault } from "@bft/sim/faults";
 import type { Output } from "../command-line/output.js";
 import { type Meant, replicasIn } from "./roles.js";
 import { warnOfExcess } from "./warning.js";

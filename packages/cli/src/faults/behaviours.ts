@@ -1,10 +1,10 @@
-import { asMisuse, CliError } from "@bft/cluster/base/errors";
+import { asMisuse, CliError } from "@bft/basics/cli-error";
+import { dirFlag, shellWord } from "@bft/basics/errors";
 import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/model";
 import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
 import { type BehaviourInfo, behaviourOf, behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { dirFlag, shellWord } from "@bft/modules";
 import { allowCustomModules, isProgram } from "@bft/testing/user-code/custom-code";
 import { didYouMean } from "../command-line/other-words.js";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";

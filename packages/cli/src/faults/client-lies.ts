@@ -1,12 +1,13 @@
 import { randomInt } from "node:crypto";
 import { setTimeout } from "node:timers/promises";
+import { ClusterError } from "@bft/basics/errors";
+import { Random } from "@bft/basics/random";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { lookAt } from "@bft/cluster/look/look";
 import type { ClusterModel } from "@bft/cluster/model/model";
 import { type ClientEffect, type ClientInput, groupBy, range, type Staked, sameItems, stakeOf } from "@bft/core";
 import type { Reply } from "@bft/core/pbft";
-import { createClientBehaviour, Random, THIEF } from "@bft/lies";
-import { ClusterError } from "@bft/modules";
+import { createClientBehaviour, THIEF } from "@bft/lies";
 import { ClusterClient, rulesForClients } from "@bft/replica";
 
 const REQUESTS_AT_ONCE = 10;

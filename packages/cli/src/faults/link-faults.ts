@@ -1,9 +1,9 @@
+import { dirFlag } from "@bft/basics/errors";
 import { idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { faultWords } from "@bft/cluster/model/links";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import type { LinkChangeResult, Links, PartitionPlan } from "@bft/cluster/running/links";
 import { groupBy } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import type { LinkFault } from "@bft/net";
 import type { Output } from "../command-line/output.js";
 import { type Line, span } from "../terminal/line.js";

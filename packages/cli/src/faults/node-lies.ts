@@ -1,9 +1,9 @@
+import { dirFlag } from "@bft/basics/errors";
 import { fit, replicasNamed } from "@bft/cluster/base/text";
 import { faultWarnings } from "@bft/cluster/model/fault-count";
 import { twinnedIn } from "@bft/cluster/model/nodes";
 import type { RunningCluster } from "@bft/cluster/running/interface";
 import { NODE_LIES } from "@bft/cluster/running/nodes/limits";
-import { dirFlag } from "@bft/modules";
 import type { Output } from "../command-line/output.js";
 import { span } from "../terminal/line.js";
 import { honestLines } from "./behaviours.js";

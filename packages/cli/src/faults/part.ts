@@ -1,4 +1,4 @@
-import type { Part } from "@bft/sim/faults";
+import type { Part } from "@bft/basics/faults";
 
 /** The words that come before "replica 2" if a command has `--only`. */
 export function partText(only: Part | undefined): string {

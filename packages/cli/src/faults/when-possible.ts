@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Fault } from "@bft/basics/faults";
+import type { Parsed } from "@bft/basics/parsed";
 import { BRIEFLY_MS } from "@bft/cluster/look/look";
 import type { RunningCluster } from "@bft/cluster/running/interface";
-import type { Parsed } from "@bft/observe";
-import type { Fault } from "@bft/sim/faults";
 import { faultAt, type Selector } from "@bft/sim/perf";
 
 const POLL_MS = 50;

@@ -1,6 +1,6 @@
+import { shellWord } from "@bft/basics/errors";
 import { plural } from "@bft/cluster/base/text";
 import { distinct, invariant, listed } from "@bft/core";
-import { shellWord } from "@bft/modules";
 import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
 import type { Flaw } from "./catalogue.js";
 import { paragraphWith } from "./diagram/emphasis.js";

@@ -1,7 +1,7 @@
 import path from "node:path";
+import { shellWord } from "@bft/basics/errors";
 import { invariant, without } from "@bft/core";
 import { type Attack, CLASSICS, promisesOf } from "@bft/core/classics";
-import { shellWord } from "@bft/modules";
 import type { Finding } from "@bft/search";
 import { lookalikeOf } from "@bft/search/classics";
 import { planOfAttack, simulate } from "@bft/sim";

@@ -1,6 +1,6 @@
 import { invariant } from "@bft/core";
+import { Board, openingText } from "@bft/counterexamples/board";
 import { attackOn, type BoardLevel, openingOf, wholeOf } from "@bft/play";
-import { Board, openingText } from "@bft/sim/board";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import type { Output } from "../command-line/output.js";
 import { ResultsFolder } from "../sim/results.js";

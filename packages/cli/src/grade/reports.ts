@@ -1,5 +1,5 @@
 import { appendFileSync } from "node:fs";
-import { writingTo } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/basics/cli-error";
 import { sum } from "@bft/core";
 import { type TestResult, ungraded } from "@bft/grader";
 import { csvText } from "../terminal/table.js";

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
 
 /**

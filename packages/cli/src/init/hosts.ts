@@ -1,6 +1,6 @@
 import { isIPv6 } from "node:net";
-import { misuse } from "@bft/cluster/base/errors";
-import { shellWord } from "@bft/modules";
+import { misuse } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { addressText, isLoopback, OPERATOR_FOLDER, type ReplicaDriver } from "@bft/replica";
 import { type Address, addressOf } from "../command-line/address.js";
 import { IMAGE_FOLDER } from "./containers.js";

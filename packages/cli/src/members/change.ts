@@ -1,9 +1,9 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { counted, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
 import { type Cluster, newMembers, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { collectParts } from "@bft/cluster/folder/collect";
 import { refuseNewMembers } from "@bft/cluster/folder/stakes";
-import { ClusterError, dirFlag } from "@bft/modules";
 import {
   addressText,
   adoptInHostFolders,

@@ -1,6 +1,6 @@
 import { existsSync, renameSync } from "node:fs";
 import path from "node:path";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { range, toHex } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";

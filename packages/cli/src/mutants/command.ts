@@ -1,5 +1,5 @@
-import { misuse } from "@bft/cluster/base/errors";
-import { shellWord } from "@bft/modules";
+import { misuse } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { type Shard, shardOf } from "@bft/testing/base/shard";
 import { resultsIn } from "@bft/testing/mutants/files";
 import { edited } from "@bft/testing/mutants/mutant";

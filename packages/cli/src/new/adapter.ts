@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import { isPresent } from "@bft/modules";
 import { bundled } from "../command-line/bundled.js";
 import type { Output } from "../command-line/output.js";

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { listed } from "@bft/core";
 import { NODE_NAMES } from "@bft/nodes";
 import { bundled } from "../command-line/bundled.js";

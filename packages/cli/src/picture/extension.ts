@@ -1,4 +1,4 @@
-import { type CliError, misuse } from "@bft/cluster/base/errors";
+import { type CliError, misuse } from "@bft/basics/cli-error";
 
 /** `known` is a list such as `.svg or .png`. */
 export function unknownExtension(flag: string, file: string, known: string): CliError {

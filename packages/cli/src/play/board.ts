@@ -1,12 +1,13 @@
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { asMisuse, CliError, misuse, writingTo } from "@bft/cluster/base/errors";
+import { asMisuse, CliError, misuse, writingTo } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { isCustomModule, SERVICES } from "@bft/core";
 import { BUILT_IN_NAMES, protocolNamed } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
+import type { Counterexample } from "@bft/counterexamples";
+import { isSlowToJudge, violationName, whyNoBoard } from "@bft/counterexamples/board";
 import { addressOfBoard, BOARD_LEVELS, type OwnBoard, type Retrial } from "@bft/play";
-import { NO_COURSE, outlastsFaults, type Plan, type Story, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
-import { isSlowToJudge, violationName, whyNoBoard } from "@bft/sim/board";
+import { NO_COURSE, outlastsFaults, type Plan, type Transcript, uncheckedIn, writeTranscript } from "@bft/sim";
 import { replayed, type StaleScript } from "@bft/testing/simulated/replay";
 import { isProgram } from "@bft/testing/user-code/custom-code";
 import { bundled } from "../command-line/bundled.js";
@@ -114,7 +115,7 @@ function findingPage(finding: Omit<Extract<OwnBoard, { text: string }>, "text">,
 }
 
 /** Writes the board if it can show the run, and otherwise a page that plays the story. @throws CliError */
-export function writeFindingPage(file: string, plan: Plan, story: Story, lesson: readonly string[] = []): void {
+export function writeFindingPage(file: string, plan: Plan, story: Counterexample, lesson: readonly string[] = []): void {
   const page = whyNotPlayable(plan) === null ? findingPage({ name: story.title, story, lesson }, plan) : storyPage(story, lesson);
   writingTo(file, "--page", () => writeFileSync(file, page));
 }

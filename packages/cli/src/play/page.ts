@@ -1,18 +1,19 @@
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
-import { CliError, misuse, reasonOf, writingTo } from "@bft/cluster/base/errors";
+import { CliError, misuse, reasonOf, writingTo } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { verdictText } from "@bft/cluster/classic/words";
 import { refuseWebPage } from "@bft/cluster/folder/stakes";
 import { capital, isCustomModule } from "@bft/core";
 import type { Classic } from "@bft/core/classics";
 import { classicNamed, DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
+import type { Counterexample } from "@bft/counterexamples";
 import { behaviourOf } from "@bft/lies";
-import { builtModule, runnable, shellWord } from "@bft/modules";
+import { builtModule, runnable } from "@bft/modules";
 import type { InstanceRun, Violation } from "@bft/observe";
 import type { Chart } from "@bft/observe/chart";
 import { type DrawnRun, pictureOfPair, pictureOfRun, type SecondRun, type Sheet } from "@bft/observe/picture";
 import { addressOfLevel, factsOf, LEVELS, type OwnBoard, type Recording } from "@bft/play";
-import type { Story } from "@bft/sim";
 import { drawChart } from "../chart/draw.js";
 import type { ChartFacts, Replay } from "../chart/selection.js";
 import { bundled } from "../command-line/bundled.js";
@@ -34,7 +35,7 @@ export function chartPage(chart: Chart, violation: Violation | null = null): str
 }
 
 /** @param lesson the paragraphs about a published flaw */
-export function storyPage(story: Story, lesson: readonly string[] = []): string {
+export function storyPage(story: Counterexample, lesson: readonly string[] = []): string {
   return pageWithData("story", story).replace(APP, () => `${dataElement("lesson", lesson)}\n${APP}`);
 }
 

@@ -1,8 +1,8 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { counted, fit, missingText, printable, shorten } from "@bft/cluster/base/text";
 import { type Effect, type Input, type MachineStatus, type RequestName, requestText, type SlotStatus, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import { inputOf, markKind, type ReplayDivergence, type ReplayWish, recordedParts, replayReplica } from "@bft/replica";
 import { type Line, paragraph, span } from "../terminal/line.js";
 import { effectText, identityOf, inputText, kindsText, notDoneText, nothingRecorded } from "./replay.js";

@@ -1,9 +1,9 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { clockTime, counted, printable, timeSpan } from "@bft/cluster/base/text";
 import { isHere } from "@bft/cluster/folder/cluster";
 import { type Effect, type Input, replicaId, runsOf, sum, untimedEventText, viewName } from "@bft/core";
 import { protocolNamed, wordsOf } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import { type ReplayedLife, type ReplayedReplica, type ReplayWish, replayReplica, replicaProcess } from "@bft/replica";
 import { type Line, paragraph, span, type Tone } from "../terminal/line.js";
 

@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
+import { Random } from "@bft/basics/random";
 import type { Signed } from "@bft/core";
-import { behaviourOf, lieOf, Random, readLiesWith } from "@bft/lies";
+import { behaviourOf, lieOf, readLiesWith } from "@bft/lies";
 import { defaultExportOf } from "@bft/modules";
 import { ClusterPaths, type ReplicaProcessOptions, readCode } from "@bft/replica/process";
 

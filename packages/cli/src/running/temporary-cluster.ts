@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import type { AnyCluster, Cluster } from "@bft/cluster/folder/cluster";
 import { killAll } from "@bft/cluster/running/stop";
 import { type CreateClusterOptions, createCluster, openLifeline } from "@bft/replica";

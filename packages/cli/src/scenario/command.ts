@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import type { ProtocolName } from "@bft/core";
 import { faultyStakeFor } from "@bft/core/protocols";
 import { askNodes, createNodes, loadSystem } from "@bft/nodes";

@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
-import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/cluster/base/errors";
+import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/basics/cli-error";
 import { counted, printable } from "@bft/cluster/base/text";
 import { requireLog } from "@bft/core/protocols";
 import { decodeText } from "@bft/modules";

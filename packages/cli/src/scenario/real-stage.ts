@@ -1,10 +1,10 @@
 import { setTimeout } from "node:timers/promises";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { ClusterError } from "@bft/basics/errors";
 import { SETTLE_MS } from "@bft/cluster/check/check";
 import { judgeWholeRun } from "@bft/cluster/check/whole-run";
 import { makeFault } from "@bft/cluster/running/make-fault";
 import { type MachineStatus, sum } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { type MemberChange, type ReplicaStatus, traceNow } from "@bft/replica";
 import type { Answer, Stage } from "@bft/sim/scenario";
 import { withOtherMembers } from "../members/change.js";

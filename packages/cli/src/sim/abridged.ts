@@ -1,5 +1,5 @@
 import { distinct } from "@bft/core";
-import type { Beat, Story } from "@bft/sim";
+import type { Beat, Counterexample } from "@bft/counterexamples";
 
 /** The lines of code up to this rank matter more than the picture. */
 const NEAR_RANK = 4;
@@ -10,7 +10,7 @@ const NEAREST_RANK = 0;
  * The part of a story that `fits`. It always has the sentences about the cause, and the turn of a loop. Then come the
  * nearest lines of code, the lists of messages, the picture of the views that the cause refers to, and the rest.
  */
-export function abridged(story: Story, fits: (part: Story) => boolean): Story {
+export function abridged(story: Counterexample, fits: (part: Counterexample) => boolean): Counterexample {
   const { grid, scenes, keyViews, recap } = story;
   const quoted = scenes.flatMap(({ beats }) => beats.filter(({ quote }) => quote !== undefined));
   const rankOf = ({ quote }: Beat) => quote?.rank ?? 0;
@@ -21,7 +21,7 @@ export function abridged(story: Story, fits: (part: Story) => boolean): Story {
   const turn = grid.rows.filter((_, index) => story.loopRows.includes(index));
   const kept = new Set<object>(turn);
   const keptRows = () => grid.rows.filter((row) => kept.has(row));
-  const part = (): Story => ({
+  const part = (): Counterexample => ({
     ...story,
     grid: { ...grid, rows: keptRows() },
     loopRows: keptRows().flatMap((row, index) => (turn.includes(row) ? index : [])),

@@ -1,6 +1,6 @@
 import { fit, printable, widthOf } from "@bft/cluster/base/text";
 import { range, sum } from "@bft/core";
-import type { Grid, Tone, Words } from "@bft/sim";
+import type { Grid, Tone, Words } from "@bft/counterexamples";
 import { type Line, type Tone as LineTone, paragraph, type Span, span } from "../terminal/line.js";
 import { wrapped } from "../terminal/rows.js";
 

@@ -1,5 +1,5 @@
 import { EventEmitter, once } from "node:events";
-import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "@bft/cluster/base/errors";
+import { CliError, misuse, reasonOf, refuseIfUnrunnable } from "@bft/basics/cli-error";
 import { range } from "@bft/core";
 import type { SimulationReport, Steering } from "@bft/sim";
 import { compileLess } from "@bft/testing/base/compiler";

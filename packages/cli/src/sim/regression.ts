@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { orNull, shellWord } from "@bft/basics/errors";
 import { counted, printable } from "@bft/cluster/base/text";
 import { distinct, mapFields, truthy } from "@bft/core";
-import { orNull, shellWord } from "@bft/modules";
 import type { Plan, Transcript } from "@bft/sim";
 import { outcomeOf, replayed } from "@bft/testing/simulated/replay";
 import { programNamed } from "@bft/testing/user-code/custom-code";

@@ -1,6 +1,6 @@
 import { mkdirSync, renameSync, symlinkSync } from "node:fs";
 import path from "node:path";
-import { writingTo } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/basics/cli-error";
 import { isPresent, linkAt, unfinishedFor } from "@bft/modules";
 import { saveFile } from "../command-line/output.js";
 

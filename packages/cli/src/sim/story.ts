@@ -1,6 +1,16 @@
 import { fit, printable, shorten, timeSpan, widthOf } from "@bft/cluster/base/text";
+import {
+  type Beat,
+  type Counterexample,
+  explainPlan,
+  REPORT_SIZE,
+  type Recap,
+  type ReportSection,
+  rowsOf,
+  type Words,
+} from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
-import { type Beat, type Plan, type Recap, rowsOf, type Scene, STORY_SIZE, type Story, storyOf, type Words } from "@bft/sim";
+import type { Plan } from "@bft/sim";
 import { tracerFor } from "@bft/testing/user-code/custom-code";
 import { outputWidth } from "../command-line/output.js";
 import { type Line, lineText, lineWidth, paragraph, span } from "../terminal/line.js";
@@ -13,21 +23,21 @@ const COLUMNS_MIN = 30;
 const COLUMNS_USUAL = 100;
 
 /** Runs the plan. Null if it has no violation. */
-export function storyFor(plan: Plan): Story | null {
-  return storyOf(plan, tracerFor(plan.protocol));
+export function storyFor(plan: Plan): Counterexample | null {
+  return explainPlan(plan, tracerFor(plan.protocol));
 }
 
 export function storyWidth(): number {
-  return Math.max(COLUMNS_MIN, Math.min(outputWidth(COLUMNS_USUAL), STORY_SIZE.columns + 12));
+  return Math.max(COLUMNS_MIN, Math.min(outputWidth(COLUMNS_USUAL), REPORT_SIZE.columns + 12));
 }
 
 /** The text of a violation that stands above its story. The headline says the rest. */
-export function whatBeside(story: Story | null, { what }: Violation): string {
+export function whatBeside(story: Counterexample | null, { what }: Violation): string {
   return story === null ? what : story.needsVerdict ? story.verdict : "";
 }
 
 /** The checker's name, and what the headline leaves out. */
-export function storyVerdictLine(story: Story): Line {
+export function storyVerdictLine(story: Counterexample): Line {
   const { checker, at } = story.violation;
   const time = checker === "liveness" ? "" : ` at ${at < 10_000 ? `${Math.round(at)} ms` : timeSpan(at)}`;
   const what = story.needsVerdict ? `: ${printable(story.verdict.split("\n", 1)[0] ?? "")}` : "";
@@ -41,8 +51,8 @@ const STORY_LINES = 34;
 const TURN_LINES = { usual: 12, most: 50 };
 
 /** The headline, the cause with its lines of code, and as much of the picture as fits into the `usual` lines. */
-export function storyLines(whole: Story, width = storyWidth(), usual = STORY_LINES): readonly Line[] {
-  const linesOf = (part: Story) => [...headlineLines(part, width), ...bodyLines(part, width, false)];
+export function storyLines(whole: Counterexample, width = storyWidth(), usual = STORY_LINES): readonly Line[] {
+  const linesOf = (part: Counterexample) => [...headlineLines(part, width), ...bodyLines(part, width, false)];
   const turn = gridLines(whole.grid, width)
     .slice(1)
     .filter((_, index) => whole.loopRows.includes(index))
@@ -56,15 +66,19 @@ export function storyLines(whole: Story, width = storyWidth(), usual = STORY_LIN
 }
 
 /** Each view also gets its sentences, which say more than the picture. */
-function wholeStoryLines(story: Story, width = storyWidth()): readonly Line[] {
+function wholeStoryLines(story: Counterexample, width = storyWidth()): readonly Line[] {
   return [...headlineLines(story, width), ...bodyLines(story, width, true)];
 }
 
-export function headlineLines({ headline, harm }: Story, width: number): readonly Line[] {
+export function headlineLines({ headline, harm }: Counterexample, width: number): readonly Line[] {
   return sentenceLines([{ text: headline, tone: harm === null ? "fault" : "fatal" }], width);
 }
 
-export function bodyLines({ grid, scenes, recap, loopRows }: Story, width: number, tellsViews: boolean): readonly Line[] {
+export function bodyLines(
+  { grid, scenes, recap, loopRows }: Counterexample,
+  width: number,
+  tellsViews: boolean,
+): readonly Line[] {
   const isTold = ({ isDrawn }: Beat) => !isDrawn || loopRows.length === 0;
   const [opening, ...others] = scenes;
   const views = others.filter(({ kind }) => kind === "views");
@@ -86,14 +100,14 @@ export function bodyLines({ grid, scenes, recap, loopRows }: Story, width: numbe
 }
 
 /** The sentences that lead to the first cells of a loop stand above the heading. */
-function pictureLines(grid: Story["grid"], loopRows: readonly number[], width: number): readonly Line[] {
+function pictureLines(grid: Counterexample["grid"], loopRows: readonly number[], width: number): readonly Line[] {
   const [heading = [], ...rows] = gridLines(grid, width);
   const above = grid.rows.findIndex(({ label }, index) => label !== "" || !loopRows.includes(index));
   return rows.toSpliced(Math.max(0, above), 0, heading).flat();
 }
 
 /** The verdict follows only if it says more than the headline. */
-export function storyAndVerdict(story: Story, showsAll = false): readonly Line[] {
+export function storyAndVerdict(story: Counterexample, showsAll = false): readonly Line[] {
   const verdict = story.needsVerdict ? verdictRows(story) : [];
   return [...storyAbove(story, verdict.length, showsAll), ...verdict];
 }
@@ -102,17 +116,17 @@ export function storyAndVerdict(story: Story, showsAll = false): readonly Line[]
 const STORY_LINES_MIN = 12;
 
 /** Leaves room for so many `more` lines, and for the last output of a program that has crashed. */
-export function storyAbove(story: Story, more: number, showsAll: boolean): readonly Line[] {
+export function storyAbove(story: Counterexample, more: number, showsAll: boolean): readonly Line[] {
   const room = STORY_LINES - more - panicLines(story.violation).length;
   return showsAll ? wholeStoryLines(story) : storyLines(story, storyWidth(), Math.max(STORY_LINES_MIN, room));
 }
 
-function verdictRows(story: Story): readonly Line[] {
+function verdictRows(story: Counterexample): readonly Line[] {
   return paragraph(lineText(storyVerdictLine(story)), storyWidth());
 }
 
 /** The sentences about the cause, without the lines of code. */
-export function causeLines({ scenes }: Story, width: number): readonly Line[] {
+export function causeLines({ scenes }: Counterexample, width: number): readonly Line[] {
   const { beats = [] } = scenes.find(({ kind }) => kind === "cause") ?? {};
   return beats.flatMap((beat) => sentenceLines([beat], width));
 }
@@ -124,7 +138,7 @@ function sentenceLines(beats: readonly Words[], width: number): readonly Line[] 
   );
 }
 
-function viewLines(scenes: readonly Scene[], width: number): readonly Line[] {
+function viewLines(scenes: readonly ReportSection[], width: number): readonly Line[] {
   const indent = Math.max(0, ...scenes.map(({ label }) => widthOf(label))) + 2;
   return scenes.flatMap(({ label, beats }) =>
     sentenceLines(beats, width - indent).map((line, index) => [span(fit(index === 0 ? label : "", indent), "strong"), ...line]),

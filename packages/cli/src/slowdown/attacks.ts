@@ -1,4 +1,4 @@
-import { CliError, misuse, reasonOf } from "@bft/cluster/base/errors";
+import { CliError, misuse, reasonOf } from "@bft/basics/cli-error";
 import { type Attack, type AttackOptions, attackOf, type Slowdown } from "@bft/sim";
 import { compileLess } from "@bft/testing/base/compiler";
 import { bundled } from "../command-line/bundled.js";

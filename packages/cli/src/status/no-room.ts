@@ -1,5 +1,5 @@
 import { statfsSync } from "node:fs";
-import { orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
 import { whyNoThreads } from "@bft/replica";
 
 /** A replica that starts creates about this many files. */

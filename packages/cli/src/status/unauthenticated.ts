@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { fit } from "@bft/cluster/base/text";
 import type { ClusterConfig } from "@bft/replica";
 import type { Output } from "../command-line/output.js";

@@ -1,10 +1,10 @@
+import { dirFlag } from "@bft/basics/errors";
 import { replicasNamed } from "@bft/cluster/base/text";
 import { heldBy } from "@bft/cluster/folder/stakes";
 import { type ClusterModel, isHonest, lastExecutedBy, type Reporter } from "@bft/cluster/model/model";
 import type { Verdict } from "@bft/cluster/model/verdict";
 import { epochOf, without } from "@bft/core";
 import { usesRuntime } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import { type Line, span } from "../terminal/line.js";
 
 // What `bft status` says about a cluster that an earlier release has left behind.

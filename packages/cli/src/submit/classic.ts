@@ -1,11 +1,11 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { submitAndRemember } from "@bft/cluster/check/classic";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { BRIEFLY_MS, lookAt } from "@bft/cluster/look/look";
 import { hasFaultyLinks } from "@bft/cluster/model/classic";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import { type Classic, DEFAULT_ROUND_MS, noLogText } from "@bft/core/classics";
-import { dirFlag } from "@bft/modules";
 import type { InstanceRun } from "@bft/observe";
 import { type Output, outputWidth } from "../command-line/output.js";
 import { faultsNow } from "../faults/warning.js";

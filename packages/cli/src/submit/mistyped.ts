@@ -1,8 +1,8 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { exampleOperations, quoted, submitToTry } from "@bft/cluster/folder/examples";
 import { SERVICES } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import { serviceInUse } from "@bft/replica";
 import { OPERATIONS, ownWord, synonym } from "../command-line/other-words.js";
 import { refuseOddSpace, withoutOddQuotes } from "../command-line/pasted.js";

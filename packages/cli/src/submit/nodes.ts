@@ -1,8 +1,8 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
+import { ClusterError } from "@bft/basics/errors";
 import { printable, shorten, timeSpan } from "@bft/cluster/base/text";
 import { faultsText } from "@bft/cluster/model/fault-list";
 import { type NodeOutcome, submitToNode } from "@bft/cluster/running/nodes/submit";
-import { ClusterError } from "@bft/modules";
 import type { NodeCluster } from "@bft/nodes";
 import type { Output } from "../command-line/output.js";
 import { faultsNow, warnOfExcess } from "../faults/warning.js";

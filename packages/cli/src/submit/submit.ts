@@ -1,5 +1,5 @@
 import { addAbortSignal, type Readable } from "node:stream";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import { counted, prefixed, printable, replicasNamed, replicasThat, timeSpan } from "@bft/cluster/base/text";
 import { type Cluster, refuseIfStopped, runningReplicas } from "@bft/cluster/folder/cluster";
 import { stakeNote } from "@bft/cluster/folder/stakes";

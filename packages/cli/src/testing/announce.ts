@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import path from "node:path";
-import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/cluster/base/errors";
+import { CliError, reasonOf, refuseIfUnrunnable, writingTo } from "@bft/basics/cli-error";
 import { verdictJson } from "@bft/testing/report/json";
 import type { TestVerdict } from "@bft/testing/report/verdict";
 import { fileFlag } from "../command-line/flags.js";

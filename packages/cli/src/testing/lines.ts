@@ -1,8 +1,8 @@
 import path from "node:path";
+import { shellWord } from "@bft/basics/errors";
 import { counted, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, listed, truthy } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import { uncheckedIn } from "@bft/sim";
 import { pathsIn } from "@bft/testing/folder/files";
 import { ANY_FAULTS, marksOf } from "@bft/testing/folder/known";

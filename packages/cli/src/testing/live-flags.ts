@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { FAULT_NAMES } from "@bft/cluster/loop/rates";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
 import type { LiveSystem } from "@bft/testing/live/system";

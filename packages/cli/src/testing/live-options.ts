@@ -1,4 +1,4 @@
-import { asMisuse, misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/basics/cli-error";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { faultyStake, readStakes, without } from "@bft/core";
 import { faultyStakeFor, requireLog } from "@bft/core/protocols";

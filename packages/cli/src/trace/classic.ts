@@ -1,11 +1,11 @@
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { prefixed } from "@bft/cluster/base/text";
 import { readInstances } from "@bft/cluster/classic/follow";
 import type { Cluster } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
 import type { TraceEvent } from "@bft/core";
 import { type Classic, noLogText } from "@bft/core/classics";
-import { dirFlag } from "@bft/modules";
 import type { InstanceRun } from "@bft/observe";
 import { type Output, outputWidth, saveFile } from "../command-line/output.js";
 import { roundsPage } from "../play/page.js";

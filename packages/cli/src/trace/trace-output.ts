@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { extname } from "node:path";
-import { writingTo } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/basics/cli-error";
 import type { Chart } from "@bft/observe/chart";
 import { mergedHeaderLine } from "@bft/replica";
 import { chartMermaid } from "../chart/mermaid.js";

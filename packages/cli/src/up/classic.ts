@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
 

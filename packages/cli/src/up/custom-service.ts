@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from "node:fs";
 import path from "node:path";
+import { dirFlag, orNull, shellWord } from "@bft/basics/errors";
 import { fromHere } from "@bft/cluster/base/text";
 import { isCustomModule } from "@bft/core";
-import { builtModule, comparableCode, dirFlag, orNull, shellWord, splitOrigin } from "@bft/modules";
+import { builtModule, comparableCode, splitOrigin } from "@bft/modules";
 import { type ClusterConfig, ClusterPaths, changedSource, sourcesInUse } from "@bft/replica";
 
 export function sourceChanged(dir: string, { module }: ClusterConfig): string | null {

@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { dirFlag, shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
 import { distinct, listed } from "@bft/core";
-import { dirFlag, shellWord } from "@bft/modules";
 import { contentOf, foreignFilesIn, shownPath } from "@bft/replica";
 import { clusterNearby, foldersFrom } from "../command-line/nearby-cluster.js";
 

@@ -1,9 +1,9 @@
 import { existsSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag, orNull } from "@bft/basics/errors";
 import type { Cluster } from "@bft/cluster/folder/cluster";
-import { dirFlag, orNull } from "@bft/modules";
 import {
   ClusterPaths,
   dropLifeline,

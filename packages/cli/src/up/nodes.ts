@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { dirFlag, shellWord } from "@bft/basics/errors";
 import { isCustomModule } from "@bft/core";
-import { dirFlag, shellWord } from "@bft/modules";
 import {
   areNodesRunning,
   createNodes,

@@ -1,7 +1,8 @@
 import { once } from "node:events";
 import { existsSync, readdirSync } from "node:fs";
 import { dirname } from "node:path";
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { dirFlag, shellWord } from "@bft/basics/errors";
 import { counted, fromHere, idsOf, replicasNamed, timeSpan } from "@bft/cluster/base/text";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { type AnyCluster, isNodes, refuseIfEnded } from "@bft/cluster/folder/cluster";
@@ -12,7 +13,7 @@ import type { StartOutcome, StartReport } from "@bft/cluster/running/start";
 import { stopOwn } from "@bft/cluster/running/stop";
 import { adviceAbout, isCustomModule, isLogName, mostFaulty, stakesField, truthy, warningAbout, whyNoStakes } from "@bft/core";
 import { type CustomProtocol, classicNamed, DEFAULT_PROTOCOL, protocolNamed, titleOf } from "@bft/core/protocols";
-import { builtModule, defaultExportOf, dirFlag, shellWord } from "@bft/modules";
+import { builtModule, defaultExportOf } from "@bft/modules";
 import { nodesIn } from "@bft/nodes";
 import {
   type Backup,

@@ -1,6 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { clientId, clientPrincipal, range, type TraceEvent } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { behavioursOf, Random, simPorts } from "@bft/lies";
+import { behavioursOf, simPorts } from "@bft/lies";
 import { type Order, quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { killing, lying } from "./examples.js";
 

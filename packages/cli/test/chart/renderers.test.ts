@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import type { Chart } from "@bft/observe/chart";
 import { expect } from "chai";
 import { chartMermaid } from "../../src/chart/mermaid.js";

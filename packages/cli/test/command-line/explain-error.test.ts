@@ -1,4 +1,4 @@
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
 import { expect } from "chai";
 import { explainError } from "../../src/command-line/explain-error.js";
 

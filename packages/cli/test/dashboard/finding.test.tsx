@@ -1,4 +1,5 @@
-import { type Plan, type Story, storyOf } from "@bft/sim";
+import { type Counterexample, explainPlan } from "@bft/counterexamples";
+import type { Plan } from "@bft/sim";
 import { expect } from "chai";
 import { added, planOf } from "../../../sim/test/flaws/play.js";
 import { FORKS, type Proof, STALLS } from "../../../sim/test/flaws/proofs.js";
@@ -8,7 +9,7 @@ import { lineText, lineWidth } from "../../src/terminal/line.js";
 
 const SIZE = { columns: 80, rows: 30 };
 
-const opened = (plan: Plan) => findingState(plan, storyOf(plan) as Story, 0);
+const opened = (plan: Plan) => findingState(plan, explainPlan(plan) as Counterexample, 0);
 
 function textOf(state: FindingState): string {
   const lines = linesOf(<FindingScreen state={state} size={SIZE} />, SIZE.columns);

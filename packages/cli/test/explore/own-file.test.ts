@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import type { Plan, Story } from "@bft/sim";
+import type { Counterexample } from "@bft/counterexamples";
+import type { Plan } from "@bft/sim";
 import { neverRanIn } from "@bft/testing/report/never-ran";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { expect } from "chai";
@@ -66,7 +67,7 @@ describe("a search of a user's own file", () => {
   }
 
   const told = (plan: Plan | undefined) =>
-    storyLines(storyFor(plan as Plan) as Story, 200, Number.POSITIVE_INFINITY)
+    storyLines(storyFor(plan as Plan) as Counterexample, 200, Number.POSITIVE_INFINITY)
       .map(lineText)
       .join("\n");
 

@@ -1,6 +1,6 @@
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { Board, type BoardMove, type BoardRow, type Chip, openingText, type Picture } from "@bft/sim/board";
-import { movesIn } from "@bft/sim/board-moves";
+import { Board, type BoardMove, type BoardPicture, type BoardRow, type Chip, openingText } from "@bft/counterexamples/board";
+import { movesIn } from "@bft/counterexamples/board-moves";
 import { expect } from "chai";
 import { addTemplate } from "./levels.js";
 
@@ -8,16 +8,16 @@ async function freePlay(template: string): Promise<Board> {
   return new Board(openingText({ protocol: await addTemplate(template), liars: [], ms: 14_000, mustFinish: false }));
 }
 
-function pictureOf(protocol: string, script: readonly string[], end = "end of faults; clients are idle"): Picture {
+function pictureOf(protocol: string, script: readonly string[], end = "end of faults; clients are idle"): BoardPicture {
   const lines = [...script, 'client 0 submits "set x a"'].map((line) => `0 ms  ${line}`);
   return new Board([`protocol: ${protocol}`, "script:", ...lines, `20000 ms  ${end}`].join("\n")).play([]).picture;
 }
 
-function rowOf({ views }: Picture, view: number, label: string): BoardRow {
+function rowOf({ views }: BoardPicture, view: number, label: string): BoardRow {
   return views[view]?.rows.find((row) => row.label === label) ?? expect.fail(`view ${view} has no row ${label}`);
 }
 
-function chipOf(picture: Picture, label: string, from: number, to: number): Chip {
+function chipOf(picture: BoardPicture, label: string, from: number, to: number): Chip {
   return rowOf(picture, 0, label).cells[to]?.chips.find((chip) => chip.from === from) ?? expect.fail();
 }
 

@@ -1,12 +1,12 @@
+import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
-import { Random } from "@bft/lies";
+import type { Board, BoardPosition } from "@bft/counterexamples/board";
 import { attackOn, BOARD_LEVELS, RULE_LESSONS, wholeOf } from "@bft/play";
 import { parseTranscript, replayOf } from "@bft/sim";
-import type { Board, Position } from "@bft/sim/board";
 import { expect } from "chai";
 import { boardOf, randomMove } from "./levels.js";
 
-function savedVerdict(position: Position): string | null {
+function savedVerdict(position: BoardPosition): string | null {
   const parsed = parseTranscript(position.transcript());
   return parsed.ok ? (replayOf(parsed.transcript).report.violation?.checker ?? null) : expect.fail(parsed.error);
 }
@@ -31,7 +31,7 @@ describe("the levels of the board", () => {
     const level = BOARD_LEVELS.find(({ name }) => name === "trust-new-primary") ?? expect.fail();
     const broken = (await boardOf(level)).play(attackOn(level));
     const held = (await boardOf(level, wholeOf(level))).play(attackOn(level));
-    const chipIn = ({ picture }: Position) =>
+    const chipIn = ({ picture }: BoardPosition) =>
       picture.views[1]?.rows.find(({ message }) => message === "pre-prepare")?.cells[2]?.chips[0];
     expect([broken, held].map((each) => chipIn(each)?.fate)).to.deep.equal(["arrives", "unvoted"]);
     expect(broken.differenceTo(held)).to.deep.equal({ view: 1, replica: 2, message: "prepare", batch: "Bob" });

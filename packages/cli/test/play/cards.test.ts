@@ -1,5 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
-import { Random } from "@bft/lies";
+import { Board, type BoardMove, type BoardPosition, openingText, type PictureCell } from "@bft/counterexamples/board";
 import {
   attackOn,
   BOARD_LEVELS,
@@ -12,7 +13,6 @@ import {
   RULE_LESSONS,
   wholeOf,
 } from "@bft/play";
-import { Board, type BoardMove, type Cell, openingText, type Position } from "@bft/sim/board";
 import { expect } from "chai";
 import { keptRunOf } from "../../src/flaws/source.js";
 import { cellsIn, checkClaims, hasOwn, isFull } from "./claims.js";
@@ -21,7 +21,7 @@ import { addTemplate, boardOf, randomMove } from "./levels.js";
 const levelNamed = (name: string) => BOARD_LEVELS.find((level) => level.name === name) ?? expect.fail(name);
 const lose = (message: string, from: number, to: number): BoardMove => ({ kind: "lose", message, view: 0, seq: 1, from, to });
 
-function cellAt({ picture }: Position, view: number, label: string, replica: number): Cell {
+function cellAt({ picture }: BoardPosition, view: number, label: string, replica: number): PictureCell {
   const rows = picture.views.find((each) => each.view === view)?.rows;
   return rows?.find((row) => row.label === label)?.cells[replica] ?? expect.fail(`view ${view} has no row ${label}`);
 }
@@ -30,13 +30,13 @@ function countAt(...place: Parameters<typeof cellAt>): string {
   return countText(cellAt(...place).tally ?? expect.fail("this cell has no slots"));
 }
 
-async function attacked(name: string, hasRule = false): Promise<Position> {
+async function attacked(name: string, hasRule = false): Promise<BoardPosition> {
   const level = levelNamed(name);
   return (await boardOf(level, hasRule ? wholeOf(level) : name)).play(attackOn(level));
 }
 
 /** In PBFT, a replica commits once its prepares are full, and not before. Without `decided`, it executes likewise. */
-function checkSlotsAgainstPbft({ picture }: Position): void {
+function checkSlotsAgainstPbft({ picture }: BoardPosition): void {
   for (const { view, row, cell, replica, where } of cellsIn(picture)) {
     const cellOf = (message: string | null) => view.rows.find((each) => each.message === message)?.cells[replica];
     const [prepares, commits] = [cellOf("prepare"), cellOf("commit")];
@@ -181,7 +181,7 @@ describe("the cards of the board", () => {
       proposal("Bob", 1, 1),
     ]);
     const twice = (await boardOf(early)).play([proposal("Alice", 0, 0), proposal("Bob", 0, 0)]);
-    const reasonsIn = (cell: Cell) => cell.chips.flatMap(({ why }) => why ?? []);
+    const reasonsIn = (cell: PictureCell) => cell.chips.flatMap(({ why }) => why ?? []);
     expect(reasonsIn(cellAt(position, 0, "pre-prepare", 2))).to.deep.equal(["refused: replica 1 is not the primary"]);
     expect(reasonsIn(cellAt(position, 1, "pre-prepare", 2))).to.deep.equal(["gets no vote: it has no new-view"]);
     expect(reasonsIn(cellAt(twice, 0, "pre-prepare", 2)).join()).to.match(/^gets no vote: it has voted for (Alice|Bob)$/);

@@ -1,13 +1,13 @@
 import { distinct } from "@bft/core";
+import type { BoardPicture, BoardPosition, BoardRow, CellTally, PictureCell, ViewRows } from "@bft/counterexamples/board";
 import { countText, notesOf, wordsBeside } from "@bft/play";
-import type { BoardRow, Cell, Picture, Position, Tally, ViewRows } from "@bft/sim/board";
 import { expect } from "chai";
 
 // What the words on the board claim. Each claim compares a cell with other parts of the picture, or with the replica.
 
-export type Located = Readonly<{ view: ViewRows; row: BoardRow; cell: Cell; replica: number; where: string }>;
+export type Located = Readonly<{ view: ViewRows; row: BoardRow; cell: PictureCell; replica: number; where: string }>;
 
-export function cellsIn({ views, liars }: Picture): readonly Located[] {
+export function cellsIn({ views, liars }: BoardPicture): readonly Located[] {
   const rows = views.flatMap((view) => view.rows.map((row) => ({ view, row })));
   const cells = rows.flatMap(({ view, row }) =>
     row.cells.map((cell, replica) => ({ view, row, cell, replica, where: `${view.label}, ${row.label}, replica ${replica}` })),
@@ -15,16 +15,16 @@ export function cellsIn({ views, liars }: Picture): readonly Located[] {
   return cells.filter(({ replica }) => !liars.includes(replica));
 }
 
-export function isFull(tally: Tally | null | undefined): boolean {
+export function isFull(tally: CellTally | null | undefined): boolean {
   return tally?.goals.some(({ needs }) => tally.has >= needs) === true;
 }
 
-export function hasOwn(cell: Cell | undefined): boolean {
+export function hasOwn(cell: PictureCell | undefined): boolean {
   return cell?.chips.some(({ fate }) => fate === "own") === true;
 }
 
 /** The claims that hold for every protocol. */
-export function checkClaims(position: Position): void {
+export function checkClaims(position: BoardPosition): void {
   const { picture } = position;
   for (const located of cellsIn(picture)) {
     countIsThatOfTheSlots(located);
@@ -47,7 +47,7 @@ function countIsThatOfTheSlots({ cell: { tally, chips }, where }: Located): void
   expect(countText(tally), where).to.match(new RegExp(filled === needs ? ifFull : `^${filled} of \\d+ needed`));
 }
 
-function idleMessagesSayWhy(picture: Picture, { cell, row, replica, where }: Located): void {
+function idleMessagesSayWhy(picture: BoardPicture, { cell, row, replica, where }: Located): void {
   if (cell.isOver) return void expect(picture.endings[replica]?.executed, where).not.to.be.empty;
   const isSlips = row.role === "proposal" || row.role === "announcement";
   const words = [cell.tally === null ? wordsBeside(picture, cell, isSlips) : "", ...notesOf(picture, cell, isSlips)].join("\n");
@@ -57,7 +57,7 @@ function idleMessagesSayWhy(picture: Picture, { cell, row, replica, where }: Loc
 }
 
 /** A replica that has not restarted has heard every vote that fills a slot in this row or above it. */
-function waitsAgreeWithTheCardAbove(position: Position, { view, row, cell, replica, where }: Located): void {
+function waitsAgreeWithTheCardAbove(position: BoardPosition, { view, row, cell, replica, where }: Located): void {
   const incidents = position.picture.views.flatMap(({ interludes }) => interludes.flatMap((each) => each.incidents));
   if (incidents.some((each) => each.replica === replica && each.kind === "restart")) return;
   const { waits } = position.inspect(replica, cell.tick, view.view);
@@ -76,7 +76,7 @@ function waitsAgreeWithTheCardAbove(position: Position, { view, row, cell, repli
   }
 }
 
-function timeoutsStandAboveTheirMessages({ viewWord }: Picture, { interludes, rows, label }: ViewRows): void {
+function timeoutsStandAboveTheirMessages({ viewWord }: BoardPicture, { interludes, rows, label }: ViewRows): void {
   for (const { before, incidents } of interludes)
     for (const { kind, text, replica, timer } of incidents) {
       const below = rows[before];

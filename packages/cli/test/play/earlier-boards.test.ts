@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
+import { Board } from "@bft/counterexamples/board";
+import { movesIn } from "@bft/counterexamples/board-moves";
 import { BOARD_LEVELS } from "@bft/play";
-import { Board } from "@bft/sim/board";
-import { movesIn } from "@bft/sim/board-moves";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { addTemplate, boardOf } from "./levels.js";

@@ -1,4 +1,4 @@
-import { Board, openingText } from "@bft/sim/board";
+import { Board, openingText } from "@bft/counterexamples/board";
 import { expect } from "chai";
 import { keptRunOf } from "../../src/flaws/source.js";
 import { addTemplate } from "./levels.js";
@@ -8,7 +8,7 @@ describe("the board of a template", () => {
     it(`has each message that the story of ${name} points at`, async () => {
       const position = new Board(keptRunOf(name, await addTemplate(name))).play([]);
       const { views, liars } = position.picture;
-      const arrows = position.story()?.scenes.flatMap(({ beats }) => beats.flatMap((beat) => beat.arrows)) ?? [];
+      const arrows = position.report()?.scenes.flatMap(({ beats }) => beats.flatMap((beat) => beat.arrows)) ?? [];
       const missing = arrows.filter(({ view, kind, from, to }) => {
         const row = views.find((each) => each.view === view)?.rows.find(({ message }) => message === kind);
         return !liars.includes(to) && !row?.cells[to]?.chips.some((chip) => chip.from === from);

@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
+import type { Random } from "@bft/basics/random";
 import { addProtocol } from "@bft/core/protocols";
-import type { Random } from "@bft/lies";
+import { Board, type BoardMove, type BoardPosition, openingText } from "@bft/counterexamples/board";
 import { type BoardLevel, guideOf, openingOf } from "@bft/play";
-import { Board, type BoardMove, openingText, type Position } from "@bft/sim/board";
 import { bundled } from "../../src/command-line/bundled.js";
 
 /** Loads a protocol of `bft new protocol --like`, or its repair, and returns the name under which transcripts find it. */
@@ -21,7 +21,7 @@ export async function boardOf(level: BoardLevel, name: string = level.name): Pro
 }
 
 /** One of the moves that the page offers. */
-export function randomMove(position: Position, random: Random): BoardMove | null {
+export function randomMove(position: BoardPosition, random: Random): BoardMove | null {
   const { views, liars } = position.picture;
   const { view, rows } = random.pick(views);
   const { chips, tick, moment } = random.pick(random.pick(rows).cells);

@@ -1,4 +1,4 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import { type Outcome, parseScenario, type Scenario, SimStage, type Stage } from "@bft/sim/scenario";
 import { expect } from "chai";
 import type { Signals } from "../../src/command-line/signals.js";

@@ -1,11 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { type Plan, parseTranscript, type Story, type Tracer } from "@bft/sim";
+import type { Counterexample, Tracer } from "@bft/counterexamples";
+import { type Plan, parseTranscript } from "@bft/sim";
 import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { textsIn, told, trueStory } from "../../../sim/test/story/told.js";
+import { textsIn, told, trueStory } from "../../../counterexamples/test/report/told.js";
 import { sourceOf } from "../../src/flaws/source.js";
 import { storyLines } from "../../src/sim/story.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
@@ -103,7 +104,7 @@ describe("the story of a stall in a user's protocol", () => {
 
   const storyIn = (source: string, transcript: string) => trueStory(...runOf(source, transcript));
 
-  const lastRowOf = ({ grid }: Story) => grid.rows.at(-1)?.cells?.map((cell) => cell.map(({ text }) => text).join(", "));
+  const lastRowOf = ({ grid }: Counterexample) => grid.rows.at(-1)?.cells?.map((cell) => cell.map(({ text }) => text).join(", "));
 
   it("says what each replica waits for, who could send it, and which line keeps that one from sending it", () => {
     const story = storyIn(BALLOT, transcriptOf(HIDDEN));
@@ -163,7 +164,7 @@ describe("the story of a stall in a user's protocol", () => {
     it("says that a vote counts only towards the total, if a filter keeps it out of the certificate", () => {
       const filtered = source.replace('"votes", my.vote)', '"votes", my.vote, (_, from) => from !== 3)');
       // The events don't show a filter, so they would refute the count.
-      const { story } = told(...runOf(filtered, transcriptOf(ALL_FOR_A)));
+      const { report: story } = told(...runOf(filtered, transcriptOf(ALL_FOR_A)));
       expect(textsIn(story, "cause")[0]).to.equal(
         'Each of 1, 2 and 3 waits for vote in view 0: it has two of three for "set x a" (from 1 and 2) and three of four in all (from 1, 2 and 3); 3 has sent one, which counts only towards the total.',
       );
@@ -182,7 +183,7 @@ describe("the story of a stall in a user's protocol", () => {
   when 1 enters view 1, liar 0 tells 1, 2, 3: hint {view: 2}
 repeat:
   when 1 sends next in view 2+${step}k, liar 0 tells 1, 2, 3: hint {view: ${2 + step}+${step}k}`;
-    const sentencesOf = ({ grid, loopRows }: Story) =>
+    const sentencesOf = ({ grid, loopRows }: Counterexample) =>
       grid.rows.flatMap(({ label, text, cells }, index) => (loopRows.includes(index) && label && !cells ? text : []));
 
     it("names all receivers of a lie, although the answer of the first one begins the next turn", () => {
@@ -247,7 +248,7 @@ repeat:
   });
 
   describe("whose rounds go on @long", () => {
-    let story: Story;
+    let story: Counterexample;
     let transcript: string;
     before(() => {
       const kept = readFileSync(inProject("packages", "cli", "src", "flaws", "runs", "tendermint-draft.txt"), "utf8");

@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
-import { drawPlan, type Plan, type Story } from "@bft/sim";
+import type { Counterexample } from "@bft/counterexamples";
+import { drawPlan, type Plan } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { codeAt } from "@bft/testing/user-code/slicer";
 import { expect } from "chai";
@@ -45,7 +46,7 @@ const STUBBORN = `export default {
 
 describe("a story in the terminal", () => {
   let folder: string;
-  let story: Story;
+  let story: Counterexample;
   let calm: Plan;
   let forking: Plan;
   before(() => {
@@ -60,7 +61,7 @@ describe("a story in the terminal", () => {
     const network = { ...drawn.network, delayMsMin: 1, delayMsMax: 1, drop: 0, late: 0 };
     calm = { ...drawn, network };
     forking = { ...calm, actions: [cut, submit(0, "set x \u001b[2J"), submit(1, "set x b")] };
-    story = storyFor(forking) as Story;
+    story = storyFor(forking) as Counterexample;
   });
   after(() => rmSync(folder, { recursive: true }));
 
@@ -72,7 +73,7 @@ describe("a story in the terminal", () => {
     const protocol = path.join(folder, "twice.js");
     const earlier = "if (replica.isBusy && replica.executed === 0) replica.execute(null);";
     writeFileSync(protocol, HASTY.replace("const batch", `${earlier}\n$&`));
-    const lines = storyLines(storyFor({ ...forking, protocol }) as Story).map(lineText);
+    const lines = storyLines(storyFor({ ...forking, protocol }) as Counterexample).map(lineText);
     expect(lines.join("\n")).to.include("    9  if (batch !== null) …  → true").and.not.include("executed === 0");
   });
 
@@ -88,7 +89,7 @@ describe("a story in the terminal", () => {
       heal: { at: 1, core: [0, 1, 2, 3], withinMs: 1_000, clients: "idle" },
     });
     expect(
-      storyLines(stall as Story)
+      storyLines(stall as Counterexample)
         .map(lineText)
         .join("\n"),
     )
@@ -101,7 +102,7 @@ describe("a story in the terminal", () => {
     writeFileSync(protocol, STUBBORN.replace("if (my.hasSpoken) return;", ""));
     const actions = [{ at: 5, kind: "submit", client: 0, operations: ["set x a"], readOnly: false }] as const;
     const heal = { at: 1, core: [0, 1, 2, 3], withinMs: 1_000, clients: "idle" } as const;
-    const lines = storyLines(storyFor({ ...calm, protocol, clients: 1, actions, heal }) as Story).map(lineText);
+    const lines = storyLines(storyFor({ ...calm, protocol, clients: 1, actions, heal }) as Counterexample).map(lineText);
     expect(lines.join("\n")).to.include("has sent wait").and.not.include("isBusy");
   });
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { shellWord } from "@bft/modules";
+import { shellWord } from "@bft/basics/errors";
 import { drawPlan, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
 import { flagsToRepeat, type PinFlags, pinsOf, pinTextsOf, subjectOf } from "../../src/sim/subject.js";

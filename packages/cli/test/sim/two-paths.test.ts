@@ -1,14 +1,14 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
+import { type Counterexample, symptomOf } from "@bft/counterexamples";
+import { Board } from "@bft/counterexamples/board";
 import { outcomeOf, shownRound, stepsOf, tallyOf } from "@bft/observe/account";
-import { type Plan, parseTranscript, type Story } from "@bft/sim";
-import { Board } from "@bft/sim/board";
+import { type Plan, parseTranscript } from "@bft/sim";
 import { allowCustomModules, loadOwnProtocol, tracerFor } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { symptomOf } from "../../../sim/src/story/signature.js";
-import { textsIn, trueStory } from "../../../sim/test/story/told.js";
+import { textsIn, trueStory } from "../../../counterexamples/test/report/told.js";
 import { storyLines } from "../../src/sim/story.js";
 import { lineText } from "../../src/terminal/line.js";
 import { accountsAfter, killing } from "../account/examples.js";
@@ -95,8 +95,8 @@ describe("a protocol with two paths", () => {
   }
 
   const storyOf = (file: string, transcript: string) => trueStory(planOf(file, transcript), tracerFor(file));
-  const shortForm = (story: Story) => storyLines(story, 100).map(lineText).join(" ").replace(/ +/g, " ");
-  const cellsIn = ({ grid }: Story) => grid.rows.flatMap(({ cells }) => cells?.flat() ?? []).map(({ text }) => text);
+  const shortForm = (story: Counterexample) => storyLines(story, 100).map(lineText).join(" ").replace(/ +/g, " ");
+  const cellsIn = ({ grid }: Counterexample) => grid.rows.flatMap(({ cells }) => cells?.flat() ?? []).map(({ text }) => text);
 
   it("has a story that blames a second vote for nil in the deciding view, and quotes its line", () => {
     const story = storyOf(fileOf([SHORT_WAIT]), saved("short-wait"));

@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from "node:util";
+import { parseDuration } from "@bft/basics/duration";
 import { asciiOf, compact, timeSpan } from "@bft/cluster/base/text";
 import { nearest } from "@bft/core";
-import { parseDuration } from "@bft/observe";
 import { expect } from "chai";
 import { fitLine, lineText, painter, span, wantsColour } from "../../src/terminal/line.js";
 import { rowsFor, wantsAscii } from "../../src/terminal/rows.js";

@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { addProtocol } from "@bft/core/protocols";
+import { signatureOf } from "@bft/counterexamples";
 import { HarmSearch } from "@bft/search";
-import { keptTranscript, signatureOf } from "@bft/sim";
+import { keptTranscript } from "@bft/sim";
 import { identified } from "@bft/testing/simulated/finding";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";

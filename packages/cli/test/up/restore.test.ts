@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import type { Backup } from "@bft/replica";
 import { expect } from "chai";
 import { prepareCluster } from "../../src/up/up.js";

@@ -1,10 +1,10 @@
 import { createReadStream } from "node:fs";
 import { buffer } from "node:stream/consumers";
+import { CliError, misuse, whyUnreadable } from "@bft/basics/cli-error";
 import { SERVICES, type Service } from "@bft/core";
 import { decodeText, jsonProblem } from "@bft/modules";
 import { checkHistory, type History, type HistoryFile, parseHistory, valueText } from "@bft/observe";
 import { checkJepsen, formatOf, type JepsenVerdict } from "@bft/observe/jepsen";
-import { CliError, misuse, whyUnreadable } from "../base/errors.js";
 import { cut } from "../base/text.js";
 import { judged, lookedAt, NAME } from "./history.js";
 import { searchLimits } from "./limits.js";

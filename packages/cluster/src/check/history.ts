@@ -1,3 +1,4 @@
+import { reasonOf } from "@bft/basics/cli-error";
 import type { TraceEvent } from "@bft/core";
 import {
   type Beginning,
@@ -9,7 +10,6 @@ import {
   type LinearizabilityVerdict,
 } from "@bft/observe";
 import { type ClusterTrace, ENGINE, initialState, isSpread, serviceOf } from "@bft/replica";
-import { reasonOf } from "../base/errors.js";
 import { counted } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 import { searchLimits } from "./limits.js";

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
+import { whyUnwritable } from "@bft/basics/cli-error";
 import { groupBy } from "@bft/core";
 import { type KeptVerdict, keepVerdicts, keptVerdicts, type Lineage } from "@bft/replica";
-import { whyUnwritable } from "../base/errors.js";
 import { type CheckLine, doubted, line, wordFor } from "./report.js";
 
 // What was violated stays violated, although records roll over, and witnesses crash or begin to lie.

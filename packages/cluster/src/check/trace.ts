@@ -1,3 +1,4 @@
+import { reasonOf } from "@bft/basics/cli-error";
 import {
   distinct,
   getOrCreate,
@@ -16,7 +17,6 @@ import { protocolNamed, trustsLeader, usesRuntime } from "@bft/core/protocols";
 import { sha256 } from "@bft/net";
 import { Checks, type ClusterFacts, ExecutedOrder, type Violation } from "@bft/observe";
 import { type ClusterConfig, type ClusterTrace, isSpread, type MissingPart, type TraceSummary } from "@bft/replica";
-import { reasonOf } from "../base/errors.js";
 import { counted, idsOf, replicasNamed } from "../base/text.js";
 import { missingTexts } from "../folder/collect.js";
 import type { ClusterModel } from "../model/model.js";

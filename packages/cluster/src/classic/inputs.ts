@@ -1,6 +1,6 @@
+import { misuse } from "@bft/basics/cli-error";
 import { quoted, range, truthy } from "@bft/core";
 import { type Classic, hasInput, type Value } from "@bft/core/classics";
-import { misuse } from "../base/errors.js";
 import { cut } from "../base/text.js";
 import type { Cluster } from "../folder/cluster.js";
 import { submitToTry } from "../folder/examples.js";

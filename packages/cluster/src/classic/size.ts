@@ -1,8 +1,8 @@
 import { runInNewContext } from "node:vm";
+import { systemCode } from "@bft/basics/errors";
+import { Random } from "@bft/basics/random";
 import { getOrCreate, range } from "@bft/core";
 import { type Classic, type ClassicSize, hasInput, MAX_TOLD, play, timingOf } from "@bft/core/classics";
-import { Random } from "@bft/lies";
-import { systemCode } from "@bft/modules";
 import { exact } from "../base/text.js";
 
 // A classic doesn't declare what it costs. So a trial without liars counts its messages, and ends at the first limit.

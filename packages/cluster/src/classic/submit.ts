@@ -1,10 +1,10 @@
 import { setTimeout } from "node:timers/promises";
+import { CliError } from "@bft/basics/cli-error";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { truthy, without } from "@bft/core";
 import { type Classic, DEFAULT_ROUND_MS, type Value } from "@bft/core/classics";
-import { ClusterError, dirFlag } from "@bft/modules";
 import { correctIn, type InstanceRun } from "@bft/observe";
 import { AdminClient, newInstanceNumber, type ReplicaStatus, replicaProcess } from "@bft/replica";
-import { CliError } from "../base/errors.js";
 import { idsOf } from "../base/text.js";
 import { type Cluster, refuseIfStopped } from "../folder/cluster.js";
 import { followInstances, overdueMsOf } from "./follow.js";

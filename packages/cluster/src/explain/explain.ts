@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { ascending, type RequestName, requestText, type SlotStatus, stakeOf, truthy, without } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import { isSpread, type ReplicaStatus } from "@bft/replica";
-import { CliError } from "../base/errors.js";
 import { idsOf, missingText, printable } from "../base/text.js";
 import { type Cluster, clusterAt, clustersIn, refuseIfEnded, refuseIfStopped } from "../folder/cluster.js";
 import { collectFiles } from "../folder/collect.js";

@@ -1,5 +1,5 @@
+import { dirFlag } from "@bft/basics/errors";
 import { amountText, distinct, groupBy, listed } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import { idsOf, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy, stakeNote } from "../folder/stakes.js";
 import { absences, remedyFor, whyAbsent, whyNotVoting } from "../model/absence.js";

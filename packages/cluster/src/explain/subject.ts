@@ -1,5 +1,5 @@
+import { misuse } from "@bft/basics/cli-error";
 import type { RequestName } from "@bft/core";
-import { misuse } from "../base/errors.js";
 
 export type Subject = { readonly kind: "seq"; readonly seq: number } | ({ readonly kind: "request" } & RequestName);
 

@@ -1,9 +1,9 @@
+import { reasonOf } from "@bft/basics/cli-error";
 import { groupBy, type RequestName, readTraceEvent, type Statement, type TraceEvent } from "@bft/core";
 import { type Account, Ledger, type Rules } from "@bft/observe/account";
 import { ClusterTrace, type TraceWindow, traceNow } from "@bft/replica";
 import { rulesIn } from "../account/live-accounts.js";
 import { requestKey } from "../account/request-key.js";
-import { reasonOf } from "../base/errors.js";
 import { replicasNamed } from "../base/text.js";
 import { type Cluster, crashedIn } from "../folder/cluster.js";
 import { isAmong, type Subject } from "./subject.js";

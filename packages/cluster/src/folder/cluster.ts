@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { ascending, distinct } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import type { NodeCluster } from "@bft/nodes";
 import { accessTo, type ClusterConfig, ClusterPaths, hasEnded, loadCluster, replicaProcess } from "@bft/replica";
-import { CliError, misuse } from "../base/errors.js";
 import { idsOf } from "../base/text.js";
 
 export interface Cluster {

@@ -1,6 +1,6 @@
+import { dirFlag } from "@bft/basics/errors";
 import { hasInput } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import type { Turn } from "@bft/nodes";
 import { serviceInUse } from "@bft/replica";
 import type { Cluster } from "./cluster.js";

@@ -1,5 +1,5 @@
+import { misuse } from "@bft/basics/cli-error";
 import { type QuorumSystem, readStakes, type Staked, stakeIn, totalStake } from "@bft/core";
-import { misuse } from "../base/errors.js";
 
 type Bounds = Pick<QuorumSystem, "stakes" | "faults" | "crashes">;
 

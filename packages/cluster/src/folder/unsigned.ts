@@ -1,7 +1,7 @@
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
 import { isProtocol, protocolNamed } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import type { ClusterConfig } from "@bft/replica";
-import { CliError } from "../base/errors.js";
 import { plural } from "../base/text.js";
 
 /** Returns the messages that a cluster with MACs does not sign, such as `commits and replies`. */

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterError, reasonOf } from "@bft/modules";
+import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { askNodes, type NodeCluster, whyNodesStopped } from "@bft/nodes";
 import { AdminClient, accessTo, otherUserText, replicaProcess, UnreachableError, whyStopped } from "@bft/replica";
 import type { Cluster } from "../folder/cluster.js";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
-import { orNull } from "@bft/modules";
+import { reasonOf } from "@bft/basics/cli-error";
+import { orNull } from "@bft/basics/errors";
 import { type NodeCluster, type NodesView, nodesIn } from "@bft/nodes";
 import { ClusterPaths } from "@bft/replica";
-import { reasonOf } from "../base/errors.js";
 import { factsOfNodes } from "../model/model.js";
 import { stoppedView, unansweredView } from "../model/nodes.js";
 import type { WatchAction } from "../model/observe.js";

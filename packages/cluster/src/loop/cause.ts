@@ -1,5 +1,5 @@
+import { type Crash, crashIn } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
-import { type Crash, crashIn } from "@bft/sim";
 
 // The line by which a node has failed is often only an effect. Its cause is nearby in the node's log.
 // The patterns for CometBFT are here, because users have copies of its file that no release can change.

@@ -1,7 +1,7 @@
+import { type Fault, type Part, SOUND } from "@bft/basics/faults";
+import { Random } from "@bft/basics/random";
 import { ascending, fittingIn, groupBy, mostMissing, type QuorumSystem, range, sum, without } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { Turn } from "@bft/nodes";
-import { type Fault, type Part, SOUND } from "@bft/sim/faults";
 import { type FaultName, RATES, type Span, WEIGHTS } from "./rates.js";
 import type { AimedKill, Episode, Move, Plan, Step } from "./steps.js";
 

@@ -1,6 +1,6 @@
 import { clamp, sum, truthy } from "@bft/core";
+import type { Crash } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
-import type { Crash } from "@bft/sim";
 import { replicasNamed, replicasThat, timeSpan } from "../base/text.js";
 import { mightBeSlow } from "../check/nodes/liveness.js";
 import type { CheckLine } from "../check/report.js";

@@ -1,8 +1,8 @@
 import { setTimeout } from "node:timers/promises";
+import { reasonOf } from "@bft/basics/cli-error";
+import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { Turn } from "@bft/nodes";
-import { reasonOf } from "../base/errors.js";
 import type { RunningCluster } from "../running/interface.js";
 import { between, drawTurn } from "./draw.js";
 import { linesOf } from "./load-command.js";

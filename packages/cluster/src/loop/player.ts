@@ -1,7 +1,7 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterError } from "@bft/modules";
-import type { Fault, KillPoint } from "@bft/sim/faults";
-import { CliError } from "../base/errors.js";
+import { CliError } from "@bft/basics/cli-error";
+import { ClusterError } from "@bft/basics/errors";
+import type { Fault, KillPoint } from "@bft/basics/faults";
 import type { RunningCluster } from "../running/interface.js";
 import { pickPoint } from "./draw.js";
 import type { Ruling } from "./judge.js";

@@ -1,5 +1,5 @@
+import { type Fault, faultText, type Part } from "@bft/basics/faults";
 import { ascending, truthy, without } from "@bft/core";
-import { type Fault, faultText, type Part } from "@bft/sim/faults";
 import type { FaultName } from "./rates.js";
 
 /** A step of a scenario, as far as the loop uses them. A `seed` of null stops the load. */

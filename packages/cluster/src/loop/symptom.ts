@@ -1,5 +1,5 @@
+import { crashSymptom, withoutDetails } from "@bft/counterexamples";
 import { oneLine } from "@bft/nodes";
-import { crashSymptom, withoutDetails } from "@bft/sim";
 import { replicasThat } from "../base/text.js";
 import { titleOf } from "../check/rules.js";
 import { wrongHashIn } from "./cause.js";

@@ -1,5 +1,5 @@
+import { dirFlag } from "@bft/basics/errors";
 import { firstWith, groupBy, type Said } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import type { ReplayProgress } from "@bft/replica";
 import { exact, idsOf, printable, replicasNamed, replicasThat } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";

@@ -1,6 +1,6 @@
+import { dirFlag } from "@bft/basics/errors";
 import { listed, mostMissing, type Said, truthy, without } from "@bft/core";
 import { titleOf, trustsLeader } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import { counted, idsOf, replicasNamed } from "../base/text.js";
 import { heldBy } from "../folder/stakes.js";
 import { absences, being } from "./absence.js";

@@ -1,5 +1,5 @@
+import { dirFlag } from "@bft/basics/errors";
 import { listed, range, type Staked, stakeOf, stakesField, truthy, without } from "@bft/core";
-import { dirFlag } from "@bft/modules";
 import { forkText, mainGroup, missingStake, type NodesView, type NodeView } from "@bft/nodes";
 import { counted, idsOf, replicasThat, timeSpan } from "../base/text.js";
 import { stakeNote } from "../folder/stakes.js";

@@ -1,6 +1,6 @@
+import { dirFlag } from "@bft/basics/errors";
 import { listed, replicasDo, shareText, viewName, without } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
-import { dirFlag } from "@bft/modules";
 import { counted, idsOf, replicasNamed, timeSpan } from "../base/text.js";
 import { heldBy, stakeNote } from "../folder/stakes.js";
 import { absences, both, remedyFor, replayText } from "./absence.js";

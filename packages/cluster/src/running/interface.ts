@@ -1,8 +1,8 @@
+import type { Fault, KillPoint } from "@bft/basics/faults";
 import type { QuorumSystem } from "@bft/core";
 import type { Turn, TwinsOutcome } from "@bft/nodes";
 import type { Discarded } from "@bft/nodes/faults";
 import type { ClusterConfig, SubmitOutcome } from "@bft/replica";
-import type { Fault, KillPoint } from "@bft/sim/faults";
 import type { NodesReport } from "../check/nodes/check.js";
 import type { CheckReport } from "../check/report.js";
 import type { Members } from "../folder/cluster.js";

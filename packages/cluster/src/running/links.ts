@@ -1,7 +1,7 @@
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { allGroups, type Fault } from "@bft/basics/faults";
 import { ascending } from "@bft/core";
 import type { LinkChange } from "@bft/replica";
-import { allGroups, type Fault } from "@bft/sim/faults";
-import { CliError, misuse } from "../base/errors.js";
 import { idsOf } from "../base/text.js";
 import { groupOf, type Members, parseReplicaId } from "../folder/cluster.js";
 

@@ -1,5 +1,5 @@
-import type { Fault } from "@bft/sim/faults";
-import { CliError } from "../base/errors.js";
+import { CliError } from "@bft/basics/cli-error";
+import type { Fault } from "@bft/basics/faults";
 import { replicasNamed } from "../base/text.js";
 import type { RunningCluster } from "./interface.js";
 

@@ -1,6 +1,6 @@
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
+import type { KillOptions } from "@bft/basics/faults";
 import type { Discarded } from "@bft/nodes/faults";
-import type { KillOptions } from "@bft/sim/faults";
 import { counted } from "../base/text.js";
 import type { Killed } from "./interface.js";
 

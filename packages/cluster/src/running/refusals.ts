@@ -1,6 +1,6 @@
-import { dirFlag } from "@bft/modules";
-import type { Fault } from "@bft/sim/faults";
-import { CliError } from "../base/errors.js";
+import { CliError } from "@bft/basics/cli-error";
+import { dirFlag } from "@bft/basics/errors";
+import type { Fault } from "@bft/basics/faults";
 import { groupOf, type Members } from "../folder/cluster.js";
 
 /** The state of a process that exists. */

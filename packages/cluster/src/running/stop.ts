@@ -1,5 +1,5 @@
+import { dirFlag, ignoring, orNull, reasonOf, systemCode, userNamed } from "@bft/basics/errors";
 import { ascending, distinct, truthy } from "@bft/core";
-import { dirFlag, ignoring, orNull, reasonOf, systemCode, userNamed } from "@bft/modules";
 import { killNodes, stopNodes } from "@bft/nodes";
 import {
   type ClusterProcess,

@@ -1,7 +1,8 @@
+import { allGroups, type Fault, parseFault } from "@bft/basics/faults";
+import { Random } from "@bft/basics/random";
 import { protocolNamed } from "@bft/core/protocols";
-import { behavioursOf, Random } from "@bft/lies";
+import { behavioursOf } from "@bft/lies";
 import type { LinkFault } from "@bft/net";
-import { allGroups, type Fault, parseFault } from "@bft/sim/faults";
 import { quietPlan, SimulatedCluster } from "@bft/sim/interactive";
 import { expect } from "chai";
 import { newModel, observe } from "../../src/model/observe.js";

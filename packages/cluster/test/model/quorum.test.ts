@@ -1,4 +1,4 @@
-import { Random } from "@bft/lies";
+import { Random } from "@bft/basics/random";
 import { expect } from "chai";
 import { coreOf, quorumOutlook } from "../../src/model/quorum.js";
 import { verdictOf } from "../../src/model/verdict.js";

@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import type { SeqNum, View } from "@bft/core";
 import { claimOf, type Status } from "@bft/core/pbft";
-import { Random } from "@bft/lies";
 import { expect } from "chai";
 import { type Envelope, type PbftEffect, TestCluster } from "../support/cluster.js";
 import {

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
+import { reasonOf } from "@bft/basics/errors";
 import { lacksRoom, type MultiResults, type OperationResult } from "@bft/core";
-import { reasonOf } from "@bft/modules";
 import { canWrite } from "@bft/replica";
 import { GAVE_UP_MS, NotAnsweredError } from "../requests.js";
 import { type Ask, combined, repliesOf, replying, type Step } from "./command.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { byzantineReplicas, getOrCreate, range, without } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { EventOf } from "@bft/observe";
 import {
   ask,

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { type FieldType, getOrCreate, INTEGER_MAX, isObject, type MessageTable, range, withoutNull } from "@bft/core";
-import type { Random } from "../base/random.js";
 import type { Fields, Said } from "./said.js";
 
 /** What a liar has at hand. It can't invent a certificate, or a batch that clients have signed. */

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { ascending, groupBy, isObject, mapFields, mostFaulty, mostVoters, range, truthy } from "@bft/core";
-import type { Random } from "../base/random.js";
 import type { Liar } from "../lie.js";
 import { Certificate, certificatesIn, type Fields, fieldsWith, isHash, listsIn, type Said } from "./said.js";
 import type { Speaker } from "./speaker.js";

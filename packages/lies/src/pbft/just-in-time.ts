@@ -1,6 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate, LatestMap, type ReplicaId, requestText, type SeqNum, type Signed, type View } from "@bft/core";
 import { type Checkpoint, type Claimed, claimOf, makeBatch, type PrePrepare, type Request } from "@bft/core/pbft";
-import type { Random } from "../base/random.js";
 import { hasFired, startTimer } from "../lie.js";
 import { batchOf, type PbftBehaviour, type PbftEffects, type PbftInput, type PbftLiar, type PbftLie } from "./tools.js";
 

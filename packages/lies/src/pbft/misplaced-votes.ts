@@ -1,3 +1,4 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate, LatestMap, type MessageBase, type SeqNum, type Signed } from "@bft/core";
 import { claimsIn } from "@bft/core/evidence";
 import {
@@ -12,7 +13,6 @@ import {
   type ViewChange,
   type Vote,
 } from "@bft/core/pbft";
-import type { Random } from "../base/random.js";
 import { equivocate } from "./equivocate.js";
 import { batchOf, type PbftLie } from "./tools.js";
 

@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { ascending, isCustomModule, type Machine, type ProtocolName, type ReplicaId } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random } from "../base/random.js";
 import { classicLies, customClassicLie } from "../classic.js";
 import { LIES_OF_ANY } from "../common.js";
 import { customLie } from "../custom-lie.js";

@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   type ClientId,
   clientCodec,
@@ -20,7 +21,7 @@ import {
   type Timestamp,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { behaviourOf, behavioursOf, Random } from "@bft/lies";
+import { behaviourOf, behavioursOf } from "@bft/lies";
 import { expect } from "chai";
 import { portsOf } from "../../../core/test/support/keys.js";
 import { ANY_ORDER } from "../../../core/test/support/session.js";

@@ -3,10 +3,10 @@ import { dirname, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { inspect, types } from "node:util";
 import { Script } from "node:vm";
+import { orNull } from "@bft/basics/errors";
 import { isObject, mapFields } from "@bft/core";
 import { type Classic, isClassic } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { orNull } from "../errors.js";
 import { Places, type Position, splitOrigin } from "./origin.js";
 import type { Roots } from "./state/roots.js";
 

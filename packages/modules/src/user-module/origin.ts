@@ -1,6 +1,6 @@
 import { SourceMap, type SourceMapPayload } from "node:module";
+import { orNull } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { orNull } from "../errors.js";
 
 /** The part of a source map that says where code comes from. */
 export type Mappings = Pick<SourceMapPayload, "sources" | "mappings">;

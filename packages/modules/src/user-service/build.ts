@@ -2,6 +2,7 @@ import { readFileSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { basename, dirname, extname, relative, resolve } from "node:path";
 import { Script } from "node:vm";
+import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { sha256 } from "@bft/net";
 import {
   type AnyNode,
@@ -15,7 +16,6 @@ import {
 import { simple } from "acorn-walk";
 import { type BuildFailure, build as esbuild, type Plugin, stop } from "esbuild";
 import MagicString from "magic-string";
-import { ClusterError, reasonOf } from "../errors.js";
 import { TextError } from "../text.js";
 import { mightMissNames, requireUtf8File, sentenceOf } from "../user-module/build.js";
 import { isInLibrary, type Mappings, Places, withOrigin } from "../user-module/origin.js";

@@ -1,3 +1,4 @@
+import { orNull } from "@bft/basics/errors";
 import {
   ENGINE_ERROR,
   InvariantError,
@@ -14,7 +15,6 @@ import {
   StoreError,
   succeeded,
 } from "@bft/core";
-import { orNull } from "../errors.js";
 import { Places, splitOrigin } from "../user-module/origin.js";
 import { Meter } from "./meter.js";
 import { Realm, SCRIPT_NAME } from "./realm.js";

@@ -1,7 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are source code.
 
+import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
-import { ClusterError } from "../../src/errors.js";
 import { builtModule } from "../../src/user-module/build.js";
 import { build } from "../../src/user-service/build.js";
 import { UserService } from "../../src/user-service/user-service.js";

@@ -1,6 +1,7 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are source code.
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { ClusterError } from "@bft/basics/errors";
 import {
   buildUserService,
   ClusterPaths,
@@ -12,7 +13,6 @@ import {
   serviceOf,
 } from "@bft/replica";
 import { expect } from "chai";
-import { ClusterError } from "../../src/errors.js";
 import type { BuiltService } from "../../src/user-service/build.js";
 import { Folder } from "./support/folder.js";
 import { run } from "./support/service.js";

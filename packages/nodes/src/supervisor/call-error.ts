@@ -1,5 +1,5 @@
+import { reasonOf } from "@bft/basics/errors";
 import { isNatural } from "@bft/core";
-import { reasonOf } from "@bft/modules";
 import { oneLine } from "../answers.js";
 import type { ErrorDetails } from "../interface.js";
 

@@ -1,4 +1,4 @@
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import type { Turn } from "../interface.js";
 import type { NodeProcess } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";

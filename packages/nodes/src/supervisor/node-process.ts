@@ -1,9 +1,10 @@
 import { cp, lstat, rm } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
+import { reasonOf } from "@bft/basics/errors";
+import type { KillPoint, Part } from "@bft/basics/faults";
 import { without } from "@bft/core";
-import { reasonOf, sizeOfFile } from "@bft/modules";
+import { sizeOfFile } from "@bft/modules";
 import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken, withResolvers } from "@bft/replica";
-import type { KillPoint, Part } from "@bft/sim/faults";
 import { type Answers, oneLine } from "../answers.js";
 import type { Fact, History } from "../history.js";
 import type { Cluster, Command, Node, NodeSystem } from "../interface.js";

@@ -1,5 +1,5 @@
+import { reasonOf } from "@bft/basics/errors";
 import { getOrCreate } from "@bft/core";
-import { reasonOf } from "@bft/modules";
 import { withResolvers } from "@bft/replica";
 import * as v from "valibot";
 import { type Answers, answerSchemas, problemOf } from "../answers.js";

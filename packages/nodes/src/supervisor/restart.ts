@@ -1,5 +1,6 @@
-import { ClusterError, replaceFile } from "@bft/modules";
-import type { Part, RestartOptions } from "@bft/sim/faults";
+import { ClusterError } from "@bft/basics/errors";
+import type { Part, RestartOptions } from "@bft/basics/faults";
+import { replaceFile } from "@bft/modules";
 import { whyNoRestart } from "../limits.js";
 import { requireOwnFolder } from "../own-folder.js";
 import { likelyPaths, type SlowDisk } from "../slow-disk.js";

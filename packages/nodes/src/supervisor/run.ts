@@ -1,4 +1,4 @@
-import { reasonOf } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
 import {
   ClusterPaths,
   HeldFile,

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
+import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/basics/errors";
+import type { KillOptions, Part, RestartOptions } from "@bft/basics/faults";
 import { truthy } from "@bft/core";
-import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/modules";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
-import type { KillOptions, Part, RestartOptions } from "@bft/sim/faults";
 import type { Turn } from "../interface.js";
 import { killAt } from "../kill-at.js";
 import { examine } from "./examine.js";

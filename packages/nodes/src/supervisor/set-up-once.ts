@@ -1,7 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { reasonOf, replaceFile } from "@bft/modules";
+import { reasonOf } from "@bft/basics/errors";
+import { replaceFile } from "@bft/modules";
 import { ClusterPaths } from "@bft/replica";
 import type { NodeProcess, Owner } from "./node-process.js";
 

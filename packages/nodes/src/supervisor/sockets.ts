@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
-import { linkAt, namesIn, numbersIn, orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
+import { linkAt, namesIn, numbersIn } from "@bft/modules";
 
 // Which process has which TCP socket, according to proc(5). On other systems than Linux, all lists are empty.
 

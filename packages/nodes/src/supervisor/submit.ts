@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { type Answers, oneLine } from "../answers.js";
 import { digestOf } from "../history.js";
 import { CallError } from "./call-error.js";

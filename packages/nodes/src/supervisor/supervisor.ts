@@ -1,8 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { setTimeout } from "node:timers/promises";
+import { ClusterError } from "@bft/basics/errors";
 import { type QuorumSystem, range, stakeIn } from "@bft/core";
-import { ClusterError, readJson, textIfThere } from "@bft/modules";
+import { readJson, textIfThere } from "@bft/modules";
 import { ClusterPaths } from "@bft/replica";
 import { type NodeCluster, quorumsOfNodes } from "../config.js";
 import { evidenceText, type Fact, factSchema, forkText, History } from "../history.js";

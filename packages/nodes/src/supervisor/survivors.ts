@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import type { Part } from "@bft/sim/faults";
+import type { Part } from "@bft/basics/faults";
 import type { ProcessGroup } from "../process-groups.js";
 import type { SlowDisk } from "../slow-disk.js";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { ClusterError } from "@bft/basics/errors";
 import { distinct, type QuorumSystem, range, stakeOf, without } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import type { Fact } from "../history.js";
 import type { Node } from "../interface.js";
 import { whyNoTwins } from "../limits.js";

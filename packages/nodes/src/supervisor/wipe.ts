@@ -1,5 +1,5 @@
-import { ClusterError } from "@bft/modules";
-import type { RestartOptions } from "@bft/sim/faults";
+import { ClusterError } from "@bft/basics/errors";
+import type { RestartOptions } from "@bft/basics/faults";
 import { requireOwnFolder, requireWipeable } from "../own-folder.js";
 import { wipeFolder } from "../wipe-folder.js";
 import { CallError } from "./call-error.js";

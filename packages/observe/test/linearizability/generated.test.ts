@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { idempotencyOperation, multiText } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
 import fc from "fast-check";

@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import { expect } from "chai";
-import { Random } from "../../../lies/src/base/random.js";
 import { checkJepsen, formatOf } from "../../src/linearizability/jepsen/index.js";
 
 function checked(text: string, initial: string | null = null) {

@@ -1,4 +1,4 @@
-import { Random } from "@bft/lies";
+import { Random } from "@bft/basics/random";
 import type { History, HistoryOperation } from "@bft/observe";
 import { expect } from "chai";
 import { factsOf } from "../../src/linearizability/facts.js";

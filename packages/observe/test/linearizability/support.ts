@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { callOrdered, clientId, MerkleStore, type OperationResult, PrefixStore, SERVICES, type Service, seqNum } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { checkHistory, type History, type HistoryOperation, type LinearizabilityVerdict, STEPS_MAX } from "@bft/observe";
 
 /**

@@ -1,5 +1,5 @@
 import { jsonIn } from "@bft/core";
-import { type BoardMove, movesIn } from "@bft/sim/board-moves";
+import { type BoardMove, movesIn } from "@bft/counterexamples/board-moves";
 
 // The address of a board names a level, and can have moves. It never has code.
 

@@ -1,4 +1,4 @@
-import type { BoardMove } from "@bft/sim/board";
+import type { BoardMove } from "@bft/counterexamples/board";
 
 // The shortest attack that we know for each level, in the moves of the board.
 

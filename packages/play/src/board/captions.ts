@@ -1,5 +1,5 @@
 import { capital, groupBy, listed, replicasDo, truthy } from "@bft/core";
-import type { Cell, Difference, Picture } from "@bft/sim/board";
+import type { BoardPicture, PictureCell, RunDifference } from "@bft/counterexamples/board";
 import { nameInSentence } from "./cell-words.js";
 import type { Retrial } from "./own.js";
 
@@ -8,12 +8,12 @@ export type Caption = Readonly<{ tone: "plain" | "good" | "bad"; lead: string; t
 
 /** A picture, and how it has come about. */
 export interface Scene {
-  readonly picture: Picture;
+  readonly picture: BoardPicture;
   readonly moves: readonly unknown[];
   /** The moves are played with the rule. */
   readonly isWhole: boolean;
   readonly isSolution: boolean;
-  readonly difference: Difference | null;
+  readonly difference: RunDifference | null;
 }
 
 /** What the board is about. `headline` is that of the run's story. `had` names the violation without any moves. */
@@ -59,12 +59,12 @@ export function captionOf(scene: Scene, topic: Topic): Caption {
 }
 
 /** Null unless the batch is one person's request for the seat. */
-export function personIn({ batches }: Picture, batch: number): string | null {
+export function personIn({ batches }: BoardPicture, batch: number): string | null {
   return /^set seat (\w+)$/.exec(batches[batch]?.operations ?? "")?.[1] ?? null;
 }
 
 /** The correct replicas, by what each has executed. */
-function sidesOf({ endings, liars }: Picture) {
+function sidesOf({ endings, liars }: BoardPicture) {
   const correct = [...endings.entries()].filter(([id]) => !liars.includes(id));
   const executions = correct.flatMap(([id, { executed }]) => executed.map((batch) => ({ id, batch })));
   const sides = [...groupBy(executions, ({ batch }) => batch)].map(([batch, all]) => ({ batch, ids: all.map(({ id }) => id) }));
@@ -72,7 +72,7 @@ function sidesOf({ endings, liars }: Picture) {
 }
 
 function sideText(
-  picture: Picture,
+  picture: BoardPicture,
   { batch, ids }: Readonly<{ batch: number; ids: readonly number[] }>,
   seat = "the seat",
 ): string {
@@ -81,18 +81,18 @@ function sideText(
   return `${replicasDo(ids, "execute")} ${picture.batches[batch]?.operations}`;
 }
 
-function seatText(picture: Picture): string {
+function seatText(picture: BoardPicture): string {
   const { sides, idle } = sidesOf(picture);
   if (sides.length === 0) return `Nobody gets the seat${picture.verdict.isPending ? " yet" : ""}.`;
   const given = capital(listed(sides.map((side) => sideText(picture, side))));
   return idle.length === 0 ? `${given}.` : `${given}. ${capital(replicasDo(idle, "have", "has"))} not decided.`;
 }
 
-function verdictText({ verdict }: Picture, { headline }: Topic): string {
+function verdictText({ verdict }: BoardPicture, { headline }: Topic): string {
   return verdict.isDrawn ? verdict.text : (headline ?? verdict.text);
 }
 
-function forkText(picture: Picture): string {
+function forkText(picture: BoardPicture): string {
   // The fork can be at a later number than the board shows.
   if (!picture.verdict.isDrawn) return picture.verdict.text;
   const { sides } = sidesOf(picture);
@@ -102,9 +102,9 @@ function forkText(picture: Picture): string {
 }
 
 /** What the replica does in place of the step that the rule changes, or what in its card prevents that step. */
-function differenceText(picture: Picture, { view, replica, message, batch }: Difference): string {
+function differenceText(picture: BoardPicture, { view, replica, message, batch }: RunDifference): string {
   const rows = picture.views.find((each) => each.view === view)?.rows ?? [];
-  const cells = rows.map(({ label, cells }) => ({ label, cell: cells[replica] as Cell }));
+  const cells = rows.map(({ label, cells }) => ({ label, cell: cells[replica] as PictureCell }));
   const index = rows.findIndex((row) => row.message === message);
   const instead = stepIn(picture, replica, message, cells[index]?.cell);
   if (instead !== null) return `${instead}.`;
@@ -117,7 +117,7 @@ function differenceText(picture: Picture, { view, replica, message, batch }: Dif
 }
 
 /** Null if the replica neither sends nor executes anything in this cell. */
-function stepIn(picture: Picture, replica: number, message: string | null, cell: Cell | undefined): string | null {
+function stepIn(picture: BoardPicture, replica: number, message: string | null, cell: PictureCell | undefined): string | null {
   const [batch] = cell?.executed ?? [];
   if (batch !== undefined) return `${sideText(picture, { batch, ids: [replica] })} instead`;
   const own = cell?.chips.find(({ fate }) => fate === "own");
@@ -130,14 +130,14 @@ function stepIn(picture: Picture, replica: number, message: string | null, cell:
     : `replica ${replica} sends its ${message} for ${name} instead`;
 }
 
-function refusalIn(label: string, { chips }: Cell): string | null {
+function refusalIn(label: string, { chips }: PictureCell): string | null {
   const chip = chips.find(({ fate }) => fate === "refused" || fate === "unvoted");
   return chip === undefined
     ? null
     : `The ${label} message from replica ${chip.from} ${chip.fate === "refused" ? "is " : ""}${chip.why}.`;
 }
 
-function lackIn(label: string, { tally }: Cell): string | null {
+function lackIn(label: string, { tally }: PictureCell): string | null {
   const needs = tally?.goals[0]?.needs ?? 0;
   if (tally === null || tally.has >= needs) return null;
   return `It has ${tally.has} of the ${needs} votes that it needs in the ${label} phase.`;

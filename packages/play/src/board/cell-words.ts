@@ -1,15 +1,15 @@
 import { distinct, groupBy, idList, truthy } from "@bft/core";
-import type { Cell, Chip, Picture, Tally } from "@bft/sim/board";
+import type { BoardPicture, CellTally, Chip, PictureCell } from "@bft/counterexamples/board";
 
 // The words in a cell. With them, no colour or shape needs a legend.
 
 /** The number of slots: those of the largest certificate. */
-export function slotsOf({ goals }: Tally): number {
+export function slotsOf({ goals }: CellTally): number {
   return goals.at(-1)?.needs ?? 0;
 }
 
 /** For example `2 of 3 needed`, `3 of 3` once the slots are full, or `enough` if more votes lie beside them. */
-export function countText(tally: Tally): string {
+export function countText(tally: CellTally): string {
   const { has, goals, isStake } = tally;
   const next = goals.find(({ needs }) => has < needs);
   const unit = isStake ? "stake " : "";
@@ -20,8 +20,8 @@ export function countText(tally: Tally): string {
 
 /** What the votes are for, unless that is the one proposal which the replica has above them. */
 export function subjectText(
-  { batches }: Picture,
-  { batch, isNil, has }: Tally,
+  { batches }: BoardPicture,
+  { batch, isNil, has }: CellTally,
   proposed: readonly (number | null)[],
 ): string | null {
   if (isNil) return "nil";
@@ -30,7 +30,7 @@ export function subjectText(
 }
 
 /** The words beside messages that have no slots. `isSlips` if each message shows its batch by name. */
-export function wordsBeside(picture: Picture, { chips }: Cell, isSlips: boolean): string {
+export function wordsBeside(picture: BoardPicture, { chips }: PictureCell, isSlips: boolean): string {
   const [first] = chips;
   if (first === undefined) return "";
   if (!isToldBeside(chips, isSlips)) {
@@ -53,7 +53,7 @@ function isToldBeside(chips: readonly Chip[], isSlips: boolean): boolean {
 }
 
 /** The lines below a cell's messages. */
-export function notesOf(picture: Picture, cell: Cell, isSlips: boolean): readonly string[] {
+export function notesOf(picture: BoardPicture, cell: PictureCell, isSlips: boolean): readonly string[] {
   const { chips, tally, remark, isOver } = cell;
   if (isOver) return [];
   const carried = isSlips ? carriedIn(chips) : [];
@@ -76,7 +76,7 @@ function carriedIn(chips: readonly Chip[]): readonly string[] {
 }
 
 /** A circle has no room for a name. So it gets a note, unless the slots say what it is for. */
-function noteOn(picture: Picture, { tally, chips }: Cell, chip: Chip, isSlips: boolean, senders = 1): string {
+function noteOn(picture: BoardPicture, { tally, chips }: PictureCell, chip: Chip, isSlips: boolean, senders = 1): string {
   const { alias, why, fate, sentTo, isReport, batch } = chip;
   const isNamed = isSlips ? why === null || chips.length === 1 : fate === "lost" || (!isReport && tally?.batch === batch);
   const parts = truthy([
@@ -88,13 +88,13 @@ function noteOn(picture: Picture, { tally, chips }: Cell, chip: Chip, isSlips: b
   return distinct(parts).join(", ");
 }
 
-function contentOf({ batches }: Picture, { batch, isReport }: Chip, senders = 1): string | null {
+function contentOf({ batches }: BoardPicture, { batch, isReport }: Chip, senders = 1): string | null {
   const named = batches[batch ?? -1];
   if (named === undefined) return null;
   const reports = senders === 1 ? "reports" : "each reports";
   return `${isReport ? reports : "for"} ${nameInSentence(named)}`;
 }
 
-export function nameInSentence({ name, operations, isEmpty }: Picture["batches"][number]): string {
+export function nameInSentence({ name, operations, isEmpty }: BoardPicture["batches"][number]): string {
   return isEmpty ? operations : name;
 }

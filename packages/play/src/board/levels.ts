@@ -1,4 +1,4 @@
-import type { BoardMove, Guide, Opening } from "@bft/sim/board";
+import type { BoardMove, BoardOpening, Guide } from "@bft/counterexamples/board";
 import { ATTACKS } from "./attacks.js";
 
 /** With `timeout`, the player can also restart a replica. */
@@ -216,6 +216,6 @@ export function guideOf({ guide = {}, isPublished }: BoardLevel, hasRule: boolea
   return { ...guide, ...(hasRule && { thresholds: {} }), ...(!isPublished && { leaderWord: "primary" }) };
 }
 
-export function openingOf({ liars }: BoardLevel, protocol: string): Opening {
+export function openingOf({ liars }: BoardLevel, protocol: string): BoardOpening {
   return { protocol, liars, ms: FAULTS_MS, mustFinish: false };
 }

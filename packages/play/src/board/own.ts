@@ -1,9 +1,9 @@
-import type { Story } from "@bft/sim";
+import type { Counterexample } from "@bft/counterexamples";
 
 /** What `bft play` writes into a page for a transcript, or for a protocol without one. `like` names a template. */
 export type OwnBoard = Readonly<
   { name: string; lesson?: readonly string[] } & (
-    | { text: string; story: Story | null; retrial?: Retrial | undefined }
+    | { text: string; story: Counterexample | null; retrial?: Retrial | undefined }
     | { protocol: string; like?: string }
   )
 >;

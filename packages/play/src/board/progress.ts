@@ -1,5 +1,5 @@
 import { isObject, jsonIn } from "@bft/core";
-import { type BoardMove, movesIn } from "@bft/sim/board-moves";
+import { type BoardMove, movesIn } from "@bft/counterexamples/board-moves";
 
 /** The moves on a board. If they come from "Show me", then `isSolution` is true, and a fork is no win. */
 export type Attempt = Readonly<{ moves: readonly BoardMove[]; isSolution: boolean }>;

@@ -1,12 +1,20 @@
-import type { Story } from "@bft/sim";
-import type { BoardMove, Difference, Guide, Inspection, Judgement, Opening, Picture } from "@bft/sim/board";
+import type { Counterexample } from "@bft/counterexamples";
+import type {
+  BoardJudgement,
+  BoardMove,
+  BoardOpening,
+  BoardPicture,
+  CellInspection,
+  Guide,
+  RunDifference,
+} from "@bft/counterexamples/board";
 
 // What the page asks its worker, and what that answers.
 
 /** How a board begins: with a transcript, or with two requests. */
 export type Setup =
-  | Readonly<{ text: string; judgement?: Judgement | undefined }>
-  | (Opening & Readonly<{ guide?: Guide | undefined }>);
+  | Readonly<{ text: string; judgement?: BoardJudgement | undefined }>
+  | (BoardOpening & Readonly<{ guide?: Guide | undefined }>);
 
 /** A cell of the board. `message` is null in the row of executions. */
 export type Place = Readonly<{ view: number; message: string | null; label: string; replica: number }>;
@@ -19,13 +27,13 @@ export interface Question<Kind extends keyof Answers = keyof Answers> {
   readonly rival?: Setup | undefined;
   readonly place?: Place | null;
   /** That of these moves, if an earlier answer has given it. */
-  readonly judgement?: Judgement | undefined;
+  readonly judgement?: BoardJudgement | undefined;
 }
 
 export interface Answers {
-  readonly picture: Readonly<{ picture: Picture; difference: Difference | null; inspection: Inspection | null }>;
-  readonly judgement: Judgement | undefined;
-  readonly story: Story | null;
+  readonly picture: Readonly<{ picture: BoardPicture; difference: RunDifference | null; inspection: CellInspection | null }>;
+  readonly judgement: BoardJudgement | undefined;
+  readonly story: Counterexample | null;
   readonly transcript: string;
 }
 

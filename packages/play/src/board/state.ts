@@ -1,6 +1,6 @@
-import type { Arrow, Story } from "@bft/sim";
-import type { Click, Judgement } from "@bft/sim/board";
-import { type BoardMove, MOVES_MAX } from "@bft/sim/board-moves";
+import type { Arrow, Counterexample } from "@bft/counterexamples";
+import type { BoardJudgement, Click } from "@bft/counterexamples/board";
+import { type BoardMove, MOVES_MAX } from "@bft/counterexamples/board-moves";
 import { replaceAddress } from "../address-bar.js";
 import { draw } from "../screen.js";
 import { download, share } from "../share.js";
@@ -39,7 +39,7 @@ export class BoardState {
   failure: string | null = null;
   /** Why a pending verdict will not come. */
   unjudged: string | null = null;
-  story: Story | null = null;
+  story: Counterexample | null = null;
   /** The messages of the chosen sentence of the story. */
   pointed: readonly Arrow[] = [];
   /** The sentence about the message that the player points at. */
@@ -53,7 +53,7 @@ export class BoardState {
   readonly #earlier: Attempt[] = [];
   #asked = 0;
   #told: Moves | null = null;
-  #judgement: Judgement | undefined;
+  #judgement: BoardJudgement | undefined;
 
   /** The moves in the address come before those that the level remembers. Undo leads back to those. */
   constructor(subject: Subject, address: string) {

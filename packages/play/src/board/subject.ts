@@ -1,4 +1,4 @@
-import type { Story } from "@bft/sim";
+import type { Counterexample } from "@bft/counterexamples";
 import { fieldIn, OWN_BOARD } from "./address.js";
 import { BOARD_LEVELS, type BoardLevel, guideOf, openingOf, wholeOf } from "./levels.js";
 import type { OwnBoard, Retrial } from "./own.js";
@@ -21,7 +21,7 @@ export interface Subject {
   /** The same board with the rule. */
   readonly whole?: Setup;
   /** The story of the untouched transcript. Unlike those that the page tells, it quotes the protocol's code. */
-  readonly story?: Story | null;
+  readonly story?: Counterexample | null;
   readonly retrial?: Retrial | undefined;
   /** Only if the player chooses the liar: that replica, or null for none. */
   readonly liar?: number | null;

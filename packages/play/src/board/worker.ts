@@ -1,11 +1,11 @@
 import { getOrCreate } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import { Board, type BoardMove, openingText, type Position } from "@bft/sim/board";
+import { Board, type BoardMove, type BoardPosition, openingText } from "@bft/counterexamples/board";
 import { addCustomProtocols } from "../custom-modules.js";
 import type { Answers, Question, Reply, Setup } from "./questions.js";
 
 /** A board, and its latest position. */
-type Kept = { readonly board: Board; input: string; position: Position | null };
+type Kept = { readonly board: Board; input: string; position: BoardPosition | null };
 
 const boards = new Map<string, Kept>();
 
@@ -26,7 +26,7 @@ function replyTo(question: Question): Reply {
 
 function answerTo({ kind, setup, moves, rival, place, judgement }: Question): Answers[keyof Answers] {
   if (kind === "judgement") return wholeOf(setup, moves).judgement;
-  if (kind === "story") return wholeOf(setup, moves).story();
+  if (kind === "story") return wholeOf(setup, moves).report();
   if (kind === "transcript") return wholeOf(setup, moves).transcript();
   const position = positionOf(setup, [moves, judgement], (board) => board.glance(moves, judgement));
   const { picture } = position;
@@ -40,12 +40,12 @@ function answerTo({ kind, setup, moves, rival, place, judgement }: Question): An
   };
 }
 
-function wholeOf(setup: Setup, moves: readonly BoardMove[]): Position {
+function wholeOf(setup: Setup, moves: readonly BoardMove[]): BoardPosition {
   return positionOf(setup, [moves], (board) => board.play(moves));
 }
 
 /** @param input all that `play` depends on */
-function positionOf(setup: Setup, input: readonly unknown[], play: (board: Board) => Position): Position {
+function positionOf(setup: Setup, input: readonly unknown[], play: (board: Board) => BoardPosition): BoardPosition {
   const kept = getOrCreate(boards, JSON.stringify(setup), (): Kept => {
     const board =
       "text" in setup ? new Board(setup.text, setup.judgement) : new Board(openingText(setup), undefined, setup.guide);

@@ -1,6 +1,6 @@
+import { faultText, parseFault } from "@bft/basics/faults";
 import { protocolNamed } from "@bft/core/protocols";
 import { behaviourOf } from "@bft/lies";
-import { faultText, parseFault } from "@bft/sim/faults";
 import type { Order } from "@bft/sim/interactive";
 
 export interface Setup {

@@ -1,3 +1,4 @@
+import { allGroups } from "@bft/basics/faults";
 import {
   ascending,
   clientId,
@@ -12,7 +13,6 @@ import { protocolNamed } from "@bft/core/protocols";
 import { simPorts } from "@bft/lies";
 import type { Violation } from "@bft/observe";
 import { findingsOf, gistOf, hasGist, Ledger, placeInRound, rulesOf } from "@bft/observe/account";
-import { allGroups } from "@bft/sim/faults";
 import { type Flight, type Order, quietPlan, SimulatedCluster, simulate, tracedRun, writeTranscript } from "@bft/sim/interactive";
 import { CLIENTS, type Setup } from "./orders.js";
 import { clientAt, factsOf, HOP_MS, type Message, PHASES, type ReplicaState, Run } from "./run.js";

@@ -1,5 +1,5 @@
 import { range } from "@bft/core";
-import type { Arrow, Beat, Card, Grid, Story } from "@bft/sim";
+import type { Arrow, Beat, Card, Counterexample, Grid } from "@bft/counterexamples";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { isStill } from "../screen.js";
 import { At, Button, Text } from "./drawing.js";
@@ -24,7 +24,7 @@ const HEADINGS: Readonly<Record<string, string>> = { cause: "the cause", lines: 
 type Point = Readonly<Record<"x" | "y", number>>;
 
 /** Plays the story of a violation, one sentence at a time. */
-export function StoryPage({ story, lesson }: Readonly<{ story: Story; lesson: readonly string[] }>) {
+export function StoryPage({ story, lesson }: Readonly<{ story: Counterexample; lesson: readonly string[] }>) {
   const beats = story.scenes.flatMap(({ kind, label, beats }) =>
     beats.map((beat) => ({
       ...beat,
@@ -177,7 +177,7 @@ function useIsPhone(): boolean {
   return isPhone;
 }
 
-function Picture({ story, beat }: { readonly story: Story; readonly beat: Beat }) {
+function Picture({ story, beat }: { readonly story: Counterexample; readonly beat: Beat }) {
   const { replicas, batches, liars } = story;
   const r = replicas > 7 ? 16 : 28;
   const isUpright = useIsPhone() && replicas <= CORNERS.length;

@@ -1,6 +1,7 @@
 import type { Socket } from "node:net";
+import { reasonOf } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { readAs, reasonOf } from "@bft/modules";
+import { readAs } from "@bft/modules";
 import * as v from "valibot";
 import { offeredFileSchema, pieceSchema, placeSchema } from "./offered-files.js";
 import { classicValueSchema, type ExecutedBatch, impairmentSchema, listOf, reportSchema } from "./status.js";

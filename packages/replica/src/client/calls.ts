@@ -1,5 +1,5 @@
+import { ClusterError } from "@bft/basics/errors";
 import { CallQueue, type CallRequest, getOrCreate, type OperationResult, readMulti } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { type Cancel, realNextTick, setDeadline } from "@bft/net";
 import type { ClusterClient } from "./cluster-client.js";
 import { FolderClient, mightTakeEffect, ReplacedError } from "./folder-client.js";

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
+import { ClusterError } from "@bft/basics/errors";
 import {
   Client,
   type ClientEffect,
@@ -22,7 +23,6 @@ import {
   totalStake,
   without,
 } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { ClientDriver, type Keyring, portsOf, type TimeAhead } from "@bft/net";
 import { type ClusterConfig, peersOf, quorumsOf, rulesForClients } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";

@@ -1,7 +1,7 @@
 import { addAbortListener, EventEmitter, once } from "node:events";
 import { isDeepStrictEqual } from "node:util";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { getOrCreate, itemAtStake, type Staked, stakeIn, stakeOf } from "@bft/core";
-import { ClusterError, dirFlag } from "@bft/modules";
 import { setDeadline, setRealTimer } from "@bft/net";
 import { AdminClient } from "../admin/client.js";
 import type { Answer } from "../admin/protocol.js";

@@ -1,5 +1,5 @@
 import { existsSync, statSync } from "node:fs";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { type Cancel, setRealTimer, type TimeAhead } from "@bft/net";
 import type { ClusterConfig } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";

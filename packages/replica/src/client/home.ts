@@ -1,22 +1,8 @@
 import { accessSync, constants, existsSync, fstatSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
+import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
 import { clientId, clientPrincipal, isCustomModule, jsonIn, range, truthy, without } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
-import {
-  ClusterError,
-  decodeText,
-  defaultExportOf,
-  dirFlag,
-  namesIn,
-  natural,
-  numbersIn,
-  openFile,
-  readAs,
-  readJson,
-  reasonOf,
-  shellWord,
-  systemCode,
-  textIfThere,
-} from "@bft/modules";
+import { decodeText, defaultExportOf, namesIn, natural, numbersIn, openFile, readAs, readJson, textIfThere } from "@bft/modules";
 import { type Keyring, parseKeyFile } from "@bft/net";
 import * as v from "valibot";
 import {

@@ -1,5 +1,5 @@
+import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import { amountText, firstWith, listed, mostMissing, requestText, stakeOf, sum, totalStake, utf8Length } from "@bft/core";
-import { ClusterError, dirFlag, reasonOf } from "@bft/modules";
 import { type ClusterConfig, quorumsOf, rulesForClients } from "../cluster/config.js";
 import { isRemote } from "../cluster/paths.js";
 import { replicaProcess } from "../processes/process-file.js";

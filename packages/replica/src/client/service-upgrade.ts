@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
+import { ClusterError } from "@bft/basics/errors";
 import { CODE_VERSION_OPERATION, codeOperations } from "@bft/core";
-import { type BuiltService, ClusterError } from "@bft/modules";
+import type { BuiltService } from "@bft/modules";
 import { operatorSigning, requireOperator } from "../cluster/config.js";
 import { loadCluster } from "../cluster/directory.js";
 import { refuseTaken } from "../cluster/own-files.js";

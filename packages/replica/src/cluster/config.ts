@@ -1,3 +1,4 @@
+import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import {
   areUneven,
   type ClientRules,
@@ -21,7 +22,7 @@ import {
 } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { BUILT_IN_NAMES, classicNamed, isProtocol, protocolNamed } from "@bft/core/protocols";
-import { ClusterError, dirFlag, natural, reasonOf } from "@bft/modules";
+import { natural } from "@bft/modules";
 import {
   KeyFileError,
   Keyring,

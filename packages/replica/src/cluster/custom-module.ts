@@ -1,8 +1,9 @@
 import { fstatSync, lstatSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { ClusterError, dirFlag } from "@bft/basics/errors";
 import { truthy } from "@bft/core";
-import { ClusterError, dirFlag, openFile, replaceFile, takenError, textIfThere } from "@bft/modules";
+import { openFile, replaceFile, takenError, textIfThere } from "@bft/modules";
 import { keepLiesOutOfGit } from "./git-ignore.js";
 import { obstacleTo } from "./own-files.js";
 import type { ClusterPaths } from "./paths.js";

@@ -1,21 +1,17 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
+import { ClusterError, dirFlag, reasonOf, shellWord, systemCode } from "@bft/basics/errors";
 import { isCustomModule, jsonIn, objectOf, range, truthy } from "@bft/core";
 import { addProtocol, type CustomProtocol } from "@bft/core/protocols";
 import {
-  ClusterError,
   decodeText,
   defaultExportOf,
-  dirFlag,
   jsonProblem,
   makeFolder,
   namesIn,
   numbersIn,
   readAs,
-  reasonOf,
   replaceFile,
-  shellWord,
-  systemCode,
   TextError,
 } from "@bft/modules";
 import { OPERATOR } from "@bft/net";

@@ -2,8 +2,9 @@
 
 import { existsSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { distinct, range } from "@bft/core";
-import { beginsLike, namesIn, orNull } from "@bft/modules";
+import { beginsLike, namesIn } from "@bft/modules";
 import { contentOf, removeOwn } from "./own-files.js";
 import { CLUSTER, GIT_IGNORE_HEAD, gitIgnoreEnd, KEY, KEYS, type OwnName } from "./own-names.js";
 import { ClusterPaths, replicaKeyFiles } from "./paths.js";

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { makeFolder, namesIn, numbersIn, syncFolder, systemCode } from "@bft/modules";
+import { systemCode } from "@bft/basics/errors";
+import { makeFolder, namesIn, numbersIn, syncFolder } from "@bft/modules";
 import { contentOf, removeOwn } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
 

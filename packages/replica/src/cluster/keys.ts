@@ -1,7 +1,8 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
+import { ignoring } from "@bft/basics/errors";
 import { clientId, clientPrincipal, range, replicaId, replicaPrincipal, toHex, truthy } from "@bft/core";
-import { ignoring, makeFolder, syncFolder } from "@bft/modules";
+import { makeFolder, syncFolder } from "@bft/modules";
 import { generateKeyPair, KeyFileError, type Member, type PrincipalKey, readKeyFile, selectScheme, writeKeyFile } from "@bft/net";
 import type { ClusterConfig } from "./config.js";
 import { keepKeysOutOfGit } from "./git-ignore.js";

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, renameSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { ClusterError, dirFlag, reasonOf, shellWord } from "@bft/basics/errors";
 import {
   areUneven,
   isCustomModule,
@@ -25,19 +26,7 @@ import {
   faultyStakeFor,
   protocolNamed,
 } from "@bft/core/protocols";
-import {
-  type BuiltService,
-  builtModule,
-  ClusterError,
-  defaultExportOf,
-  dirFlag,
-  isPresent,
-  makeFolder,
-  reasonOf,
-  shellWord,
-  syncFolder,
-  unfinishedFor,
-} from "@bft/modules";
+import { type BuiltService, builtModule, defaultExportOf, isPresent, makeFolder, syncFolder, unfinishedFor } from "@bft/modules";
 import { OPERATOR, type PrincipalKey, sha256 } from "@bft/net";
 import { writeState } from "../disk/state-file.js";
 import { writeSuperblock } from "../disk/superblock.js";

@@ -1,8 +1,9 @@
 // Tells the files of a cluster from those of the user, by the table in own-names.ts, and deletes only the former.
 import { readdirSync, readFileSync, rmdirSync, rmSync, unlinkSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { ignoring, orNull } from "@bft/basics/errors";
 import { getOrCreate, isCustomModule, truthy } from "@bft/core";
-import { beginsLike, decodeText, ignoring, isPresent, linkAt, namesIn, orNull, readJson, takenError } from "@bft/modules";
+import { beginsLike, decodeText, isPresent, linkAt, namesIn, readJson, takenError } from "@bft/modules";
 import * as v from "valibot";
 import { CLUSTER, type ClusterSigns, hasKind, hasRecord, KEY, type OwnName } from "./own-names.js";
 import { ClusterPaths } from "./paths.js";

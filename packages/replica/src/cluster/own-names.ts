@@ -7,8 +7,9 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { constants, gunzipSync } from "node:zlib";
+import { orNull } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { beginsLike, entryAt, headOf, linkAt, namesIn, orNull, splitOrigin } from "@bft/modules";
+import { beginsLike, entryAt, headOf, linkAt, namesIn, splitOrigin } from "@bft/modules";
 import { type ClusterPaths, hasRun, SOCKET_FOLDER } from "./paths.js";
 
 /** What is known of the cluster in a folder, even if `cluster.json` is damaged or gone. */

@@ -1,7 +1,8 @@
 import { existsSync, lstatSync, mkdirSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
-import { ClusterError, ignoring, isPresent, linkAt, namesIn, orNull, takenError } from "@bft/modules";
+import { ClusterError, ignoring, orNull } from "@bft/basics/errors";
+import { isPresent, linkAt, namesIn, takenError } from "@bft/modules";
 import { sha256 } from "@bft/net";
 
 /** The longest path that a socket can have on both Linux and macOS. */

@@ -1,6 +1,6 @@
 import { basename, relative, sep } from "node:path";
+import { ClusterError } from "@bft/basics/errors";
 import { range } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { contentOf, type FolderContent, removeOwn, shownPath, takenIn } from "./own-files.js";
 import { ClusterPaths } from "./paths.js";
 

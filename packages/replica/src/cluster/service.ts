@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
+import { ClusterError, orNull, reasonOf } from "@bft/basics/errors";
 import {
   DamageError,
   getOrCreate,
@@ -11,17 +12,7 @@ import {
   type Snapshot,
   truthy,
 } from "@bft/core";
-import {
-  type BuiltService,
-  ClusterError,
-  ModuleError,
-  orNull,
-  readJson,
-  reasonOf,
-  splitOrigin,
-  textIfThere,
-  UserService,
-} from "@bft/modules";
+import { type BuiltService, ModuleError, readJson, splitOrigin, textIfThere, UserService } from "@bft/modules";
 import { OPERATOR, type PublicKeys, sha256 } from "@bft/net";
 import * as v from "valibot";
 import { readState } from "../disk/state-file.js";

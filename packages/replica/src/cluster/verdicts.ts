@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { ClusterError, readJson, replaceFile, textIfThere } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
+import { readJson, replaceFile, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { ClusterPaths } from "./paths.js";
 

@@ -5,7 +5,8 @@
 // cluster. So whoever stops or starts the cluster deletes the file, and a command whose file is gone stops nothing.
 import { randomBytes } from "node:crypto";
 import { renameSync, unlinkSync } from "node:fs";
-import { entryAt, ignoring, orNull } from "@bft/modules";
+import { ignoring, orNull } from "@bft/basics/errors";
+import { entryAt } from "@bft/modules";
 import { ClusterPaths } from "../cluster/paths.js";
 import { connected, serveSocket } from "../ports.js";
 import { folderOf } from "../processes/lock.js";

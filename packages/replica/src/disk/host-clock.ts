@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
 import { realHrtime } from "@bft/net";
 
 let boot: string | null = null;

@@ -1,8 +1,9 @@
 import { appendFile, appendFileSync, closeSync, mkdirSync, openSync, rmSync, statfsSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { isDiskFull, orNull } from "@bft/basics/errors";
 import { sum } from "@bft/core";
-import { isDiskFull, namesIn, orNull, sizeOfFile } from "@bft/modules";
+import { namesIn, sizeOfFile } from "@bft/modules";
 
 /** One of the numbered files in a folder. The oldest files are deleted to make room for new ones. */
 export type RingSegment = Readonly<{ number: number; path: string }>;

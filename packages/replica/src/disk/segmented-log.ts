@@ -3,8 +3,9 @@ import { closeSync, fsyncSync, lstatSync, openSync, readdirSync, rmSync, writeFi
 import { unlink } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
+import { orNull } from "@bft/basics/errors";
 import { CLOSED, DamageError, PowerMark, sum } from "@bft/core";
-import { numbersIn, openFile, orNull, readIfThere, syncFolder } from "@bft/modules";
+import { numbersIn, openFile, readIfThere, syncFolder } from "@bft/modules";
 import { afterwards, type Work } from "@bft/net";
 import { type Durability, type ExaminedLog, examineLog, FileLog, type LogRecords } from "./durable-log.js";
 import { encodeGroup } from "./group-file.js";

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
+import { ClusterError, ignoring, orNull } from "@bft/basics/errors";
 import {
   type Beginning,
   jsonIn,
@@ -11,14 +12,11 @@ import {
   toHex,
 } from "@bft/core";
 import {
-  ClusterError,
   decodeText,
-  ignoring,
   linkAt,
   makeFolder,
   namesIn,
   natural,
-  orNull,
   readIfThere,
   readJson,
   replaceFile,

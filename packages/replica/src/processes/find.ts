@@ -1,7 +1,8 @@
 // Finds the processes of a cluster without its files, which can be deleted, or belong to another user.
 import { readFileSync, realpathSync, statSync } from "node:fs";
 import { resolve } from "node:path";
-import { linkAt, namesIn, numbersIn, orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
+import { linkAt, namesIn, numbersIn } from "@bft/modules";
 import { lookUpProcess } from "./lock.js";
 
 /** A replica, or the supervisor of nodes. */

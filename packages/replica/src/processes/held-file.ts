@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, ftruncateSync, openSync, statSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
-import { orNull, systemCode } from "@bft/modules";
+import { orNull, systemCode } from "@bft/basics/errors";
 
 const WATCH_MS = 1_000;
 

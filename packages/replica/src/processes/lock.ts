@@ -4,7 +4,8 @@ import { constants, existsSync, linkSync, mkdirSync, rmSync, statSync, writeFile
 import { createServer } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { ignoring, linkAt, namesIn, openFile, orNull, readJson, textIfThere, unfinishedFor } from "@bft/modules";
+import { ignoring, orNull } from "@bft/basics/errors";
+import { linkAt, namesIn, openFile, readJson, textIfThere, unfinishedFor } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { bootId } from "../disk/host-clock.js";

@@ -1,6 +1,7 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { ClusterError, dirFlag, orNull, systemCode, userNamed, whyOthersOwn } from "@bft/basics/errors";
 import { EXECUTION_VERSION, isCustomModule } from "@bft/core";
-import { ClusterError, dirFlag, natural, orNull, readJson, systemCode, userNamed, whyOthersOwn } from "@bft/modules";
+import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
 import type { ClusterConfig } from "../cluster/config.js";
 import { ClusterPaths } from "../cluster/paths.js";

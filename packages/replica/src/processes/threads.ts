@@ -2,8 +2,9 @@
 // and can do so long after its start. So bft checks for room before it starts replicas.
 import { statSync } from "node:fs";
 import { dirname } from "node:path";
+import { ClusterError, orNull } from "@bft/basics/errors";
 import { sum } from "@bft/core";
-import { ClusterError, orNull, textIfThere } from "@bft/modules";
+import { textIfThere } from "@bft/modules";
 import { processIds, procText } from "./find.js";
 
 /** Node.js starts seven threads, and four more at its first asynchronous access to a file. */

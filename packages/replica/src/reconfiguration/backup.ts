@@ -1,6 +1,7 @@
 import { copyFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
 import {
   codeIn,
   continuedAfter,
@@ -16,7 +17,7 @@ import {
   VALUE_LENGTH_MAX,
 } from "@bft/core";
 import { isProtocol } from "@bft/core/protocols";
-import { ClusterError, dirFlag, readJson, reasonOf, syncFolder, textIfThere, unfinishedFor } from "@bft/modules";
+import { readJson, syncFolder, textIfThere, unfinishedFor } from "@bft/modules";
 import { sha256 } from "@bft/net";
 import * as v from "valibot";
 import { AdminClient } from "../admin/client.js";

@@ -1,4 +1,5 @@
 import { copyFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
+import { ClusterError } from "@bft/basics/errors";
 import {
   isCustomModule,
   listed,
@@ -11,7 +12,7 @@ import {
   without,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ClusterError, makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "@bft/modules";
+import { makeFolder, namesIn, numbersIn, syncFolder, textIfThere } from "@bft/modules";
 import { type PrincipalKey, readKeyFile, writeKeyFile } from "@bft/net";
 import { ClusterClient } from "../client/cluster-client.js";
 import { followExecuted } from "../client/executed.js";

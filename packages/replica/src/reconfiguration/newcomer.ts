@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from "node:fs";
+import { ClusterError } from "@bft/basics/errors";
 import { listed, NO_OPERATION } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { ClusterClient } from "../client/cluster-client.js";
 import { NoQuorumError } from "../client/request-failures.js";
 import type { ClusterConfig } from "../cluster/config.js";

@@ -1,6 +1,6 @@
 import { crc32 } from "node:zlib";
+import { orNull } from "@bft/basics/errors";
 import type { Effect, Input, Principal, Signed } from "@bft/core";
-import { orNull } from "@bft/modules";
 import { type Envelope, principalOf, ROLE_CODES, SIGNATURE_BYTES } from "@bft/net";
 import type { RingBounds } from "../disk/ring.js";
 

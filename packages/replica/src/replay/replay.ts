@@ -1,3 +1,4 @@
+import { ClusterError, orNull, reasonOf } from "@bft/basics/errors";
 import {
   type DecodeError,
   type Effect,
@@ -12,7 +13,6 @@ import {
   type Service,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ClusterError, orNull, reasonOf } from "@bft/modules";
 import { type Keyring, portsOf, SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, openKeyring, publicKeysOf } from "../cluster/config.js";
 import { keyFileOf } from "../cluster/keys.js";

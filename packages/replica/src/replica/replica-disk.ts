@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
+import { ClusterError, orNull } from "@bft/basics/errors";
 import {
   type Change,
   DamageError,
@@ -14,7 +15,7 @@ import {
   toHex,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { ClusterError, makeFolder, namesIn, orNull, sizeOfFile, syncFolder } from "@bft/modules";
+import { makeFolder, namesIn, sizeOfFile, syncFolder } from "@bft/modules";
 import { SIGNATURE_BYTES, sha256 } from "@bft/net";
 import { type ClusterConfig, isSpread, publicKeysOf, replicaConfigOf } from "../cluster/config.js";
 import { keysIn } from "../cluster/keys.js";

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { statfs } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
+import { isDiskFull, lacksInodes, reasonOf, systemCode } from "@bft/basics/errors";
 import {
   ascending,
   type Effect,
@@ -20,7 +21,6 @@ import {
 } from "@bft/core";
 import { classicCodec } from "@bft/core/classics";
 import { protocolNamed } from "@bft/core/protocols";
-import { isDiskFull, lacksInodes, reasonOf, systemCode } from "@bft/modules";
 import { DEFAULT_NET_LIMITS, Driver, type DurableLog, type LinkStatus, type PeerAddress, portsOf } from "@bft/net";
 import { offering } from "../admin/offered-files.js";
 import { type AdminHandlers, type Asked, serveAdmin } from "../admin/protocol.js";

@@ -1,4 +1,5 @@
 import { writeSync } from "node:fs";
+import { ClusterError, orNull } from "@bft/basics/errors";
 import {
   type ClusterHere,
   DamageError,
@@ -9,7 +10,6 @@ import {
   replicaId,
   replicaPrincipal,
 } from "@bft/core";
-import { ClusterError, orNull } from "@bft/modules";
 import { KeyFileError, type Keyring } from "@bft/net";
 import { type DestinationStream, pino } from "pino";
 import { type ClusterConfig, isSpread, openKeyring } from "../cluster/config.js";

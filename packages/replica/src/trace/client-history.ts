@@ -1,7 +1,8 @@
 import { appendFileSync, closeSync, fstatSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { orNull } from "@bft/basics/errors";
 import type { OperationResult, UntimedClientEvent } from "@bft/core";
-import { isPresent, orNull } from "@bft/modules";
+import { isPresent } from "@bft/modules";
 import { setRealTimer } from "@bft/net";
 import { isHistory } from "../cluster/own-names.js";
 import { bootId, traceNow } from "../disk/host-clock.js";

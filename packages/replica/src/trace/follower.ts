@@ -1,6 +1,7 @@
 import { closeSync, openSync, readSync } from "node:fs";
+import { orNull } from "@bft/basics/errors";
 import { jsonIn, readTraceEvent, type TraceEvent } from "@bft/core";
-import { orNull, sizeOfFile } from "@bft/modules";
+import { sizeOfFile } from "@bft/modules";
 import { bootId } from "../disk/host-clock.js";
 import { ringSegments } from "../disk/ring.js";
 import { eventOf, headerIn } from "./format.js";

@@ -1,8 +1,9 @@
 import { linkSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
+import { orNull } from "@bft/basics/errors";
 import { type Snapshot, sum } from "@bft/core";
-import { namesIn, numbersIn, orNull } from "@bft/modules";
+import { namesIn, numbersIn } from "@bft/modules";
 import { ringSegments } from "../disk/ring.js";
 import { isLonger, readState, writeState } from "../disk/state-file.js";
 import { UNJUDGED } from "./format.js";

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
+import { orNull } from "@bft/basics/errors";
 import { jsonIn } from "@bft/core";
-import { orNull } from "@bft/modules";
 import { type RingSegment, ringSegments } from "../disk/ring.js";
 import { eventOf, firstTimeIn, headerIn, type SegmentHeader } from "./format.js";
 import { beginningOf, isPacked } from "./packing.js";

@@ -1,5 +1,5 @@
+import { orNull } from "@bft/basics/errors";
 import type { UntimedReplicaEvent } from "@bft/core";
-import { orNull } from "@bft/modules";
 import { traceNow } from "../disk/host-clock.js";
 import { type RingBounds, RingWriter, ringSegments } from "../disk/ring.js";
 import { headerIn, lineOf, type SegmentHeader, TRACE_BOUNDS, TRACE_VERSION } from "./format.js";

@@ -3,8 +3,8 @@ import fs, { chmodSync, chownSync, existsSync, readFileSync, renameSync, rmSync,
 import { type FileHandle, open } from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
+import { ClusterError } from "@bft/basics/errors";
 import { NEVER_VOTED } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { expect } from "chai";
 import { allowCode, readCode } from "../../src/cluster/custom-module.js";
 import { loadCluster } from "../../src/cluster/directory.js";

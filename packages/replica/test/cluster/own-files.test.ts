@@ -3,7 +3,7 @@ import fs, { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSyn
 import { syncBuiltinESMExports } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
-import { orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
 import { expect } from "chai";
 import { createCluster } from "../../src/cluster/new-cluster.js";
 import { contentOf } from "../../src/cluster/own-files.js";

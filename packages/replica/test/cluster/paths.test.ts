@@ -1,6 +1,6 @@
 import { chmodSync, chownSync, lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
 import { AdminClient } from "../../src/admin/client.js";
 import { ClusterPaths } from "../../src/cluster/paths.js";

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { ClusterError } from "@bft/modules";
+import { ClusterError } from "@bft/basics/errors";
 import { expect } from "chai";
 import { loadCluster } from "../../src/cluster/directory.js";
 import { createCluster } from "../../src/cluster/new-cluster.js";

@@ -1,8 +1,8 @@
 import { copyFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { systemCode } from "@bft/basics/errors";
 import type { LogEntry } from "@bft/core";
-import { systemCode } from "@bft/modules";
 import type { DurableLog } from "@bft/net";
 import { expect } from "chai";
 import { Outbox } from "../../../net/src/outbox.js";

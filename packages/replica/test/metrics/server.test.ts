@@ -1,4 +1,5 @@
 import { Agent, request } from "node:http";
+import { ClusterError } from "@bft/basics/errors";
 import {
   type ClientId,
   clientPrincipal,
@@ -10,7 +11,6 @@ import {
   type Timestamp,
   type View,
 } from "@bft/core";
-import { ClusterError } from "@bft/modules";
 import { expect } from "chai";
 import { type MetricsServer, serveMetrics } from "../../src/metrics/server.js";
 import { STATUS } from "./support.js";

@@ -2,8 +2,9 @@ import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } fr
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ClusterError, reasonOf } from "@bft/basics/errors";
 import { type Beginning, clientId, clientPrincipal, type Digest, readReconfiguration, type SeqNum } from "@bft/core";
-import { ClusterError, makeFolder, reasonOf } from "@bft/modules";
+import { makeFolder } from "@bft/modules";
 import { writeKeyFile } from "@bft/net";
 import {
   type ClusterConfig,

@@ -1,3 +1,4 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate } from "@bft/core";
 import {
   type Attack,
@@ -15,7 +16,6 @@ import {
   timingOf,
   type Value,
 } from "@bft/core/classics";
-import type { Random } from "@bft/lies";
 import { Vocabulary } from "./liar.js";
 import { type CorrectReplica, harmsOf, hasCrashed, replicaAfter, type Task, type Work } from "./task.js";
 import { attackOf, firstTurn, nextTurn, senderGroupsOf, type Turn } from "./turn.js";

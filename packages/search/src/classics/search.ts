@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import { range, sum, without } from "@bft/core";
 import {
   type Attack,
@@ -11,7 +12,6 @@ import {
   timingOf,
   type Value,
 } from "@bft/core/classics";
-import { Random } from "@bft/lies";
 import { Audit } from "./audit.js";
 import { groupsOf, product } from "./choices.js";
 import type { Coverage } from "./coverage.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { invariant, sum } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Tuning } from "../tuning/table.js";
 
 /** The same for similar snapshots. */

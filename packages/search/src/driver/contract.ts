@@ -1,4 +1,4 @@
-import type { Random } from "@bft/lies";
+import type { Random } from "@bft/basics/random";
 import type { Plan } from "@bft/sim";
 import type { Changes, Tuning } from "../tuning/table.js";
 import type { Score } from "./archive.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { ascending, invariant } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { Plan } from "@bft/sim";
 import { SWARM_SIZE, Swarm } from "../tuning/swarm.js";
 import type { Tuning } from "../tuning/table.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate } from "@bft/core";
-import { Random } from "@bft/lies";
 import { Swarm } from "../tuning/swarm.js";
 import { type Changes, TUNING } from "../tuning/table.js";
 import type { Target, Try } from "./contract.js";

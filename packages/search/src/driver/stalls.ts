@@ -1,4 +1,4 @@
-import type { Random } from "@bft/lies";
+import type { Random } from "@bft/basics/random";
 import type { Tuning } from "../tuning/table.js";
 import { type Entry, lessTried } from "./archive.js";
 

@@ -1,4 +1,4 @@
-import { Random } from "@bft/lies";
+import { Random } from "@bft/basics/random";
 import { TUNING, type Tuning } from "../tuning/table.js";
 
 /**

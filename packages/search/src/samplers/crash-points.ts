@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate, range, type TraceEvent, truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import {
   type Action,
   ask,

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { distinct } from "@bft/core";
-import { Random } from "@bft/lies";
 import { type Action, outlastsFaults, type Plan } from "@bft/sim";
 import { findingIn } from "../driver/finding.js";
 import { TUNING } from "../tuning/table.js";

@@ -1,4 +1,4 @@
-import { Random } from "@bft/lies";
+import { Random } from "@bft/basics/random";
 import { drawPlan, type Pins, type Plan, Steering, simulating } from "@bft/sim";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";
 import type { SampleOptions } from "../driver/options.js";

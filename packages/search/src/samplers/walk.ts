@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate, messageIdOf, mostFaulty, type Signed } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { finished, type Pins, type Plan, sampleLiars } from "@bft/sim";
 import { findingIn } from "../driver/finding.js";
 import { type Freedom, freedomsIn } from "../driver/freedoms.js";

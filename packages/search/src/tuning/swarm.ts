@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate } from "@bft/core";
-import { Random } from "@bft/lies";
 import { IDEAS, type Idea } from "./ideas.js";
 import { changed, drawn } from "./rates.js";
 import { type Changes, TABLE, type Tuning } from "./table.js";

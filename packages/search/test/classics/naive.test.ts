@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import { distinct, range } from "@bft/core";
 import {
   CLASSICS,
@@ -11,7 +12,6 @@ import {
   signaturesIn,
   type Value,
 } from "@bft/core/classics";
-import { Random } from "@bft/lies";
 import { finished } from "@bft/sim";
 import { expect } from "chai";
 import { searchClassic } from "../../src/classics/index.js";

@@ -1,7 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { without } from "@bft/core";
 import { CLASSICS, type Classic, ClassicMisuse, type ClassicReplica, checkedClassic, promisesOf } from "@bft/core/classics";
 import { addClassic } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { finished, planOfAttack, simulate } from "@bft/sim";
 import { expect } from "chai";
 import { coverageSentences, searchClassic } from "../../src/classics/index.js";

@@ -1,6 +1,6 @@
+import type { Fault } from "@bft/basics/faults";
 import type { MachineStatus, TraceEvent } from "@bft/core";
 import { Checks, type Violation } from "@bft/observe";
-import type { Fault } from "../base/faults.js";
 import { actionsOfFault, kill, restart } from "../plan/actions.js";
 import type { Action, Change, Plan, UntimedAction } from "../plan/plan.js";
 import { factsOf } from "../run/facts.js";

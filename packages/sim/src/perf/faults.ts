@@ -1,7 +1,8 @@
+import { parseDuration } from "@bft/basics/duration";
+import { type Fault, parseFaultWith } from "@bft/basics/faults";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { isCustomModule } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
-import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
-import { type Fault, parseFaultWith } from "../base/faults.js";
 import { primaryIn, type Selector, type Statuses, select, selectorsFor, withIds } from "../scenario/selector.js";
 import { faultsOf, type Setting } from "./setting.js";
 

@@ -1,6 +1,6 @@
+import { type Fault, faultText } from "@bft/basics/faults";
 import { ascending, clamp, range, sum } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { type Fault, faultText } from "../base/faults.js";
 import { followedIn, type Statuses } from "../scenario/selector.js";
 import type { Computer } from "./computer.js";
 import { timeOf } from "./faults.js";

@@ -1,6 +1,6 @@
+import { CUT, type LinkImpairment } from "@bft/basics/faults";
+import { Random } from "@bft/basics/random";
 import { getOrCreate, type Signed } from "@bft/core";
-import { Random } from "@bft/lies";
-import { CUT, type LinkImpairment } from "../base/faults.js";
 import type { UntimedAction } from "../plan/plan.js";
 import type { Scheduler } from "../world/scheduler.js";
 import type { Computer } from "./computer.js";

@@ -1,6 +1,6 @@
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { ascending, distinct, isObject, runsOf } from "@bft/core";
 import { behavioursOf } from "@bft/lies";
-import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
 import { expected, notOneOf } from "../scenario/parse/mistakes.js";
 import { fields, identifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "../scenario/parse/schemas.js";

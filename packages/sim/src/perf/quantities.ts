@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@bft/observe";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { expected } from "../scenario/parse/mistakes.js";
 import { reads } from "../scenario/parse/schemas.js";
 import type { Path, YamlFile } from "../scenario/parse/yaml-file.js";

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@bft/observe";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { notOneOf } from "../scenario/parse/mistakes.js";
 import { asDecimal } from "./quantities.js";
 

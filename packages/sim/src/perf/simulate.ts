@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   Client,
   type ClientConfig,
@@ -11,7 +12,7 @@ import {
   sum,
 } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random, replicaIds } from "@bft/lies";
+import { replicaIds } from "@bft/lies";
 import { actionsOfFault } from "../plan/actions.js";
 import type { UntimedAction } from "../plan/plan.js";
 import { serviceNamed } from "../plan/service.js";

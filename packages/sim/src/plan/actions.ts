@@ -1,4 +1,4 @@
-import { allGroups, CUT, type Fault, type LinkImpairment, SOUND } from "../base/faults.js";
+import { allGroups, CUT, type Fault, type LinkImpairment, SOUND } from "@bft/basics/faults";
 import type { Action, Ids, UntimedAction } from "./plan.js";
 
 export type UntimedActions = readonly (UntimedAction | readonly UntimedAction[])[];

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { fittingIn, mostFaulty, range, type Staked, stakeOf, stakeOfOne, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Ids, Plan } from "./plan.js";
 
 type Cluster = Pick<Plan, "replicas" | "faults" | "stakes">;

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { isCustomModule, range } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { PlanOptions } from "./option-list.js";
 import { examplesOf } from "./service.js";
 

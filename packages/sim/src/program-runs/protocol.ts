@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   byzantineQuorums,
   byzantineReplicas,
@@ -12,7 +13,6 @@ import {
   type UntimedEvent,
   untimedEventText,
 } from "@bft/core";
-import { Random } from "@bft/lies";
 import { FLOOD, flood, sameDecisions, singleVotes, tooEarly } from "@bft/observe";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Plan } from "../plan/plan.js";

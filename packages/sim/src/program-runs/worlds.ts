@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { byzantineReplicas, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { ask, at, kill } from "../plan/actions.js";
 import { type Action, type Plan, quietPlan } from "../plan/plan.js";
 

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate, itemAtStake } from "@bft/core";
-import { Random } from "@bft/lies";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import type { Json } from "./lines.js";
 

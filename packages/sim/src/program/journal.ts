@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate, isObject, type Protocol, type Signed } from "@bft/core";
-import { Random } from "@bft/lies";
 import { EVERY_TYPE, type Place } from "../plan/holds.js";
 import type { Plan } from "../plan/plan.js";
 import { Blocks } from "./blocks.js";

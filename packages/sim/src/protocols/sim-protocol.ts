@@ -1,5 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import type { MessageBase, Protocol, Signed, UntimedEvent } from "@bft/core";
-import type { Lie, Random } from "@bft/lies";
+import type { Lie } from "@bft/lies";
 import type { ProtocolChecks } from "@bft/observe";
 import type { Place } from "../plan/holds.js";
 import type { Pins } from "../plan/option-list.js";

@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { mostFaulty, range, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, faultyStakeFor, protocolNamed } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { actionsOfFault, ask, at, HEAL_LINKS } from "../plan/actions.js";
 import type { OptionName, Pins } from "../plan/option-list.js";
 import { type Action, type Plan, withoutDeadline } from "../plan/plan.js";

@@ -1,6 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { mostFaulty, range, truthy, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, faultyStakeFor, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { LINK_LIES, Random } from "@bft/lies";
+import { LINK_LIES } from "@bft/lies";
 import { at, HEAL_LINKS, killAll, part } from "../plan/actions.js";
 import { canCombine, FEATURES, type Feature, hasPast } from "../plan/features.js";
 import type { Pins } from "../plan/option-list.js";

@@ -1,6 +1,7 @@
+import { Random } from "@bft/basics/random";
 import { isCustomModule, range, stakesField, without } from "@bft/core";
 import { DEFAULT_PROTOCOL, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { CLIENT_EXCESSES, EXCESS_NAMES, Random } from "@bft/lies";
+import { CLIENT_EXCESSES, EXCESS_NAMES } from "@bft/lies";
 import { hasPast } from "../plan/features.js";
 import { type OptionName, type Pins, PLAN_OPTIONS, type PlanOptions, type SceneName } from "../plan/option-list.js";
 import { simProtocolNamed } from "../protocols/registry.js";

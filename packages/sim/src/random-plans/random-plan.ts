@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   ascending,
   clamp,
@@ -14,7 +15,7 @@ import {
   without,
 } from "@bft/core";
 import { isOfUser, protocolNamed } from "@bft/core/protocols";
-import { behaviourOf, NO_OPS, Random, THIEF } from "@bft/lies";
+import { behaviourOf, NO_OPS, THIEF } from "@bft/lies";
 import { ask, at, clog, cut, cutClient, HEAL_LINKS, kill, part, powerCut, restart } from "../plan/actions.js";
 import type { OptionName, Pins } from "../plan/option-list.js";
 import {

@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   ascending,
   enoughForProgress,
@@ -12,7 +13,7 @@ import {
   without,
 } from "@bft/core";
 import { faultyStakeFor, isOfUser, protocolNamed } from "@bft/core/protocols";
-import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, type Lie, Random } from "@bft/lies";
+import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS, CLIENT_EXCESSES, type Lie } from "@bft/lies";
 import type { PlanOptions } from "../plan/option-list.js";
 import type { Ids, Plan } from "../plan/plan.js";
 import { sampleLiars, sampleWithin } from "../plan/stakes.js";

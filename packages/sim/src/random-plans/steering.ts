@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate } from "@bft/core";
-import { Random } from "@bft/lies";
 
 /**
  * Seeds come in blocks of this size.

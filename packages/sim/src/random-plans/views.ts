@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import { at, cutClient, kill, lie, restart } from "../plan/actions.js";
 import type { Pins } from "../plan/option-list.js";
 import type { Action, Ids, Plan } from "../plan/plan.js";

@@ -1,6 +1,6 @@
+import { allGroups, faultText, optionWords } from "@bft/basics/faults";
 import { ascending, type ByKind, byKind, listed, type QuorumSystem, stakeOf } from "@bft/core";
 import { titleOf } from "@bft/core/protocols";
-import { allGroups, faultText, optionWords } from "../base/faults.js";
 import { type Expectations, PROPERTIES } from "./parse/conditions.js";
 import type { Scenario } from "./parse/scenario.js";
 import {

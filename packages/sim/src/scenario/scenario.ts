@@ -1,5 +1,5 @@
+import type { Fault } from "@bft/basics/faults";
 import type { MachineStatus, OperationResult, ProtocolName, QuorumSystem, TraceEvent } from "@bft/core";
-import type { Fault } from "../base/faults.js";
 import type { Findings } from "../interactive/simulated-cluster.js";
 import type { Change } from "../plan/plan.js";
 import type { Conditions, Expectations } from "./parse/conditions.js";

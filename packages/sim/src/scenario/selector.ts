@@ -1,6 +1,6 @@
+import { type Fault, parseEach } from "@bft/basics/faults";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { ascending, type MachineStatus, moreThanFaulty } from "@bft/core";
-import { accept, type Parsed, refuse } from "@bft/observe";
-import { type Fault, parseEach } from "../base/faults.js";
 import { notOneOf } from "./parse/mistakes.js";
 
 /**

@@ -1,4 +1,12 @@
 import {
+  type Fault,
+  firstRefusal,
+  KILL_WITHIN_MS,
+  type KillOptions,
+  ONLY_NEEDS_NODES,
+  type RestartOptions,
+} from "@bft/basics/faults";
+import {
   getOrCreate,
   type MachineStatus,
   type ProtocolName,
@@ -8,14 +16,6 @@ import {
   sum,
   type TraceEvent,
 } from "@bft/core";
-import {
-  type Fault,
-  firstRefusal,
-  KILL_WITHIN_MS,
-  type KillOptions,
-  ONLY_NEEDS_NODES,
-  type RestartOptions,
-} from "../base/faults.js";
 import { SimulatedCluster } from "../interactive/simulated-cluster.js";
 import { type Change, type Plan, quietPlan } from "../plan/plan.js";
 import { kindOf } from "../world/limits.js";

@@ -1,5 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS, Random } from "@bft/lies";
+import { behaviourOf, CLIENT_BEHAVIOURS, CLIENT_DELAYS } from "@bft/lies";
 import { ask, at, kill, lie, restart } from "../plan/actions.js";
 import { type Action, NO_FAULTS, type Plan, quietPlan } from "../plan/plan.js";
 import { simProtocolNamed } from "../protocols/registry.js";

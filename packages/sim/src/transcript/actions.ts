@@ -1,5 +1,5 @@
+import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "@bft/basics/faults";
 import { idList, quoted, truthy } from "@bft/core";
-import { CUT, faultText, IDS_OR_NONE, parseFaultWith } from "../base/faults.js";
 import { actionsOfFault } from "../plan/actions.js";
 import { type Heal, MILESTONES, MISLAID, MOMENTS, PARTS, STRIKE_FAULTS, type Trial, type UntimedAction } from "../plan/plan.js";
 import { readIds, readNumber, readOperations, readValue, readWhole, refuse, Unreadable } from "./text.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { estimatedTime, range, stakeIn, stakeOfOne } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { World } from "./world.js";
 
 const GATEWAYS = 8;

@@ -1,5 +1,5 @@
-import { Random } from "@bft/lies";
-import { type LinkImpairment, SOUND } from "../base/faults.js";
+import { type LinkImpairment, SOUND } from "@bft/basics/faults";
+import { Random } from "@bft/basics/random";
 import { Holds, type Place } from "../plan/holds.js";
 import { type Ids, type NetworkPlan, NO_FAULTS } from "../plan/plan.js";
 import { Passages } from "./passages.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { CallQueue, type CallRequest, lacksRoom, type OperationResult, sameResults } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { Plan } from "../plan/plan.js";
 import type { Work } from "../plan/workload.js";
 

@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   Client,
   type ClientConfig,
@@ -12,7 +13,7 @@ import {
   sharingSession,
   type Timestamp,
 } from "@bft/core";
-import { type ClientBehaviour, createClientBehaviour, Random } from "@bft/lies";
+import { type ClientBehaviour, createClientBehaviour } from "@bft/lies";
 import type { Work } from "../plan/workload.js";
 import type { Cluster, Succeeded } from "./clusters.js";
 import type { Environment, Sender } from "./environment.js";

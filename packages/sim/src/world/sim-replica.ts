@@ -1,3 +1,4 @@
+import { Random } from "@bft/basics/random";
 import {
   areUneven,
   clientPrincipal,
@@ -21,7 +22,7 @@ import {
   withHeard,
   without,
 } from "@bft/core";
-import { type Behaviour, Random, simulatedLiar } from "@bft/lies";
+import { type Behaviour, simulatedLiar } from "@bft/lies";
 import { countWork } from "../base/work.js";
 import type { Ids, Plan } from "../plan/plan.js";
 import { OPERATION_BYTES_MAX } from "../plan/workload.js";

@@ -1,3 +1,5 @@
+import { faultText } from "@bft/basics/faults";
+import { Random } from "@bft/basics/random";
 import {
   areUneven,
   type ClientId,
@@ -17,9 +19,8 @@ import {
   type UntimedEvent,
 } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
-import { asReceived, falseCopy, type MacRule, Random, simPorts } from "@bft/lies";
+import { asReceived, falseCopy, type MacRule, simPorts } from "@bft/lies";
 import type { Violation } from "@bft/observe";
-import { faultText } from "../base/faults.js";
 import { finished, type Pausable } from "../base/pausable.js";
 import { countWork } from "../base/work.js";
 import { kill, powerCut, restart } from "../plan/actions.js";

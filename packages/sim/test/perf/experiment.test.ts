@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { accept, refuse } from "@bft/basics/parsed";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
-import { accept, refuse } from "../../../observe/src/base/parsed.js";
 import {
   COST_PROFILES,
   type Experiment,

@@ -1,5 +1,5 @@
+import { accept } from "@bft/basics/parsed";
 import { expect } from "chai";
-import { accept } from "../../../observe/src/base/parsed.js";
 import { parseExperiment } from "../../src/perf/index.js";
 
 function read(field: string, load = "rate: 5", table = "") {

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { range, type TraceEvent, without } from "@bft/core";
-import { Random } from "../../../lies/src/base/random.js";
 import { ask, at, cut, HEAL_LINKS, kill, lie, part, restart } from "../../src/plan/actions.js";
 import { type Action, type Plan, quietPlan } from "../../src/plan/plan.js";
 import { addSimProtocol, simProtocolNamed } from "../../src/protocols/registry.js";

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { addProtocol } from "@bft/core/protocols";
-import { type Plan, Recording, simulate, type World } from "@bft/sim";
+import { RunRecording } from "@bft/counterexamples";
+import { type Plan, simulate, type World } from "@bft/sim";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
 import { contentOf } from "../../src/world/script/content.js";
@@ -39,7 +40,7 @@ export async function snippetPlan(heading: string, fields: string, { lines, liar
 
 /** Runs a plan that must end without a violation. */
 export function played(plan: Plan) {
-  const recording = new Recording();
+  const recording = new RunRecording();
   const worlds: World[] = [];
   const onWorld = (world: World) => {
     worlds.push(world);

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { changesFor, changesToSave, type Digest, Identity, type ReplicaId, replicaPrincipal, type SeqNum } from "@bft/core";
-import { Random } from "@bft/lies";
 import { expect } from "chai";
 import { simPorts } from "../../../lies/src/base/keys.js";
 import { type Network, networkOf } from "../../src/world/network.js";

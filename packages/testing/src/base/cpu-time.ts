@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
+import { orNull } from "@bft/basics/errors";
 import { sum, truthy } from "@bft/core";
-import { orNull } from "@bft/modules";
 
 /** Linux counts these times in hundredths of a second. */
 const TICK_MS = 10;

@@ -1,4 +1,4 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import { range, truthy } from "@bft/core";
 import { type Finding, type Harmful, planFor, type SearchOptions, type Survey } from "@bft/search";
 import { type Pins, type Plan, simulate } from "@bft/sim";

@@ -1,8 +1,9 @@
 import { readFileSync, statSync } from "node:fs";
 import path from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { sha256 } from "@bft/lies";
-import { comparableCode, orNull, portableCode } from "@bft/modules";
+import { comparableCode, portableCode } from "@bft/modules";
 import { namesFile, wordsIn } from "./places.js";
 
 const isFile = (word: string) => orNull(() => statSync(word).isFile()) === true;

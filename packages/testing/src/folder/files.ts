@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { writingTo } from "@bft/cluster/base/errors";
-import { beginsLike, decodeText, isPresent, namesIn, orNull, unfinishedFor } from "@bft/modules";
+import { writingTo } from "@bft/basics/cli-error";
+import { orNull } from "@bft/basics/errors";
+import { beginsLike, decodeText, isPresent, namesIn, unfinishedFor } from "@bft/modules";
 
 export function pathsIn(folder: string): Readonly<Record<"findings" | "known" | "shards" | "unconfirmed" | "logs", string>> {
   const at = (name: string) => path.join(folder, name);

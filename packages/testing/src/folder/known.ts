@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
-import { CliError, whyUnreadable } from "@bft/cluster/base/errors";
+import { CliError, whyUnreadable } from "@bft/basics/cli-error";
+import { possibleNeeds } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
-import { possibleNeeds } from "@bft/sim";
 import { pathsIn, readBounded } from "./files.js";
 import { type FindingSignature, idOf } from "./ids.js";
 

@@ -1,8 +1,8 @@
 import { existsSync, realpathSync } from "node:fs";
 import path from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { distinct, isCustomModule, truthy } from "@bft/core";
 import { ALL_PROTOCOL_NAMES } from "@bft/core/protocols";
-import { orNull } from "@bft/modules";
 
 // What `bft test` keeps is read in other checkouts and from other folders, so it must name neither.
 

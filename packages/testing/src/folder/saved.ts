@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import path from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { without } from "@bft/core";
-import { orNull } from "@bft/modules";
 import { pathsIn, readBounded } from "./files.js";
 
 /** The simulator replays transcripts, and real clusters play scenarios. */

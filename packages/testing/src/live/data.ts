@@ -1,6 +1,7 @@
 import { lstatSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { linkAt, orNull } from "@bft/modules";
+import { orNull } from "@bft/basics/errors";
+import { linkAt } from "@bft/modules";
 import { filesBelow } from "@bft/nodes/faults";
 
 /** For all replicas of a finding together. Databases reserve space with zeros, which don't count. */

@@ -1,8 +1,8 @@
 import path from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { causeOf, hidesCause } from "@bft/cluster/loop/cause";
 import { failureIn, symptomOf } from "@bft/cluster/loop/symptom";
-import { orNull } from "@bft/modules";
-import { withoutDetails } from "@bft/sim";
+import { withoutDetails } from "@bft/counterexamples";
 import { pathsIn } from "../folder/files.js";
 import { SYMPTOM_MARK } from "../folder/saved.js";
 import { readLog } from "./logs.js";

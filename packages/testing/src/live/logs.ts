@@ -1,6 +1,6 @@
 import { readSync } from "node:fs";
 import path from "node:path";
-import { writingTo } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/basics/cli-error";
 import { openFile, sizeOfFile } from "@bft/modules";
 import { ignoreIfOwn, ignoreLogs, pathsIn, removeLogs, writeWhole } from "../folder/files.js";
 import { type ReplicaData, writeData } from "./data.js";

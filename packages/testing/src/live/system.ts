@@ -1,10 +1,10 @@
 import path from "node:path";
+import { shellWord } from "@bft/basics/errors";
 import type { Upgrade } from "@bft/cluster/loop/draw";
 import { CLIENTS, type LoadOptions } from "@bft/cluster/loop/load";
 import { type Staked, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { behavioursOf } from "@bft/lies";
-import { shellWord } from "@bft/modules";
 import { loadSystem } from "@bft/nodes";
 import { HOME, protocolFromHere, wordsIn } from "../folder/places.js";
 

@@ -1,6 +1,6 @@
 import { accessSync, constants, mkdirSync } from "node:fs";
 import path from "node:path";
-import { CliError, whyUnreadable, writingTo } from "@bft/cluster/base/errors";
+import { CliError, whyUnreadable, writingTo } from "@bft/basics/cli-error";
 import { refuseUnlessOwn } from "@bft/modules";
 import type { Plan } from "@bft/sim";
 import { ignoreIfOwn, OTHER_FOLDER, pathsIn, writeWhole } from "../folder/files.js";

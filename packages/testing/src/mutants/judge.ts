@@ -1,16 +1,8 @@
 import { withoutFiller } from "@bft/cluster/base/text";
+import { possibleNeeds } from "@bft/counterexamples";
 import { harmOf, riskOf, type Violation } from "@bft/observe";
 import type { Finding } from "@bft/search";
-import {
-  changeablePlan,
-  keptTranscript,
-  outlastsFaults,
-  type Plan,
-  possibleNeeds,
-  replayOf,
-  type SimulationReport,
-  simulate,
-} from "@bft/sim";
+import { changeablePlan, keptTranscript, outlastsFaults, type Plan, replayOf, type SimulationReport, simulate } from "@bft/sim";
 import { idOf } from "../folder/ids.js";
 import { ANY_FAULTS } from "../folder/known.js";
 import { identified } from "../simulated/finding.js";

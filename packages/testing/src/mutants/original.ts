@@ -1,8 +1,9 @@
 import { readFileSync, realpathSync } from "node:fs";
-import { misuse, reasonOf } from "@bft/cluster/base/errors";
+import { misuse, reasonOf } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { isCustomModule } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
-import { bundleOf, shellWord } from "@bft/modules";
+import { bundleOf } from "@bft/modules";
 import { isProgram, loadOwnProtocol } from "../user-code/custom-code.js";
 import type { Recipes } from "./changes/recipes.js";
 import { KINDS, type Recipe } from "./mutant.js";

@@ -1,4 +1,4 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import { range } from "@bft/core";
 import { seedFor } from "@bft/search";
 import type { Plan } from "@bft/sim";

@@ -1,4 +1,4 @@
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 import { distinct } from "@bft/core";
 import { codeOf } from "../folder/code-hash.js";
 import { matchShards } from "../report/matching.js";

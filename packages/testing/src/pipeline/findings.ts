@@ -1,6 +1,7 @@
 import path from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { distinct } from "@bft/core";
-import { isPresent, orNull } from "@bft/modules";
+import { isPresent } from "@bft/modules";
 import { harmOf, riskOf } from "@bft/observe";
 import { pathsIn, saveUnconfirmed, type UnconfirmedFile, writeWhole } from "../folder/files.js";
 import { whyKnown } from "../folder/known.js";

@@ -1,5 +1,5 @@
 import { setImmediate } from "node:timers/promises";
-import { whyUnreadable } from "@bft/cluster/base/errors";
+import { whyUnreadable } from "@bft/basics/cli-error";
 import { withinBudget } from "@bft/modules/supervised";
 import { seedFor } from "@bft/search";
 import { cpuTimeMs } from "../base/cpu-time.js";

@@ -1,7 +1,8 @@
 import path from "node:path";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
+import { orNull } from "@bft/basics/errors";
 import { groupBy, listed, truthy, without } from "@bft/core";
-import { isPresent, orNull } from "@bft/modules";
+import { isPresent } from "@bft/modules";
 import { codeToCompare } from "../folder/code-hash.js";
 import { pathsIn, saveUnconfirmed, writeWhole } from "../folder/files.js";
 import { fileBeside } from "../folder/places.js";

@@ -1,8 +1,9 @@
 import { rmSync } from "node:fs";
 import path from "node:path";
-import { writingTo } from "@bft/cluster/base/errors";
+import { writingTo } from "@bft/basics/cli-error";
+import { orNull } from "@bft/basics/errors";
 import { truthy } from "@bft/core";
-import { namesIn, orNull, readJson, refuseUnlessOwn } from "@bft/modules";
+import { namesIn, readJson, refuseUnlessOwn } from "@bft/modules";
 import type { GenericSchema } from "valibot";
 import type { Shard } from "../base/shard.js";
 import { OTHER_FOLDER, pathsIn, readBounded, writeWhole } from "../folder/files.js";

@@ -1,6 +1,7 @@
+import { signatureOf, type ViolationSignature } from "@bft/counterexamples";
 import { harmOf, isLead, riskOf } from "@bft/observe";
 import type { Finding } from "@bft/search";
-import { changeablePlan, type Signature, signatureOf } from "@bft/sim";
+import { changeablePlan } from "@bft/sim";
 import { idOf } from "../folder/ids.js";
 import { placesShortener } from "../folder/places.js";
 import type { TestFinding } from "../pipeline/subject.js";
@@ -22,7 +23,11 @@ export function identified({ plan: found, violation, route }: Finding): Simulate
 }
 
 /** @param word begins the id. By default, it is the kind of violation, such as "fork" */
-export function simulatedFinding(run: Finding, signature: Omit<Signature, "violation">, word?: string): SimulatedFinding {
+export function simulatedFinding(
+  run: Finding,
+  signature: Omit<ViolationSignature, "violation">,
+  word?: string,
+): SimulatedFinding {
   const { plan, violation } = run;
   const { checker } = violation;
   const { symptom, title = symptom, needs, formerSymptoms } = signature;

@@ -1,4 +1,4 @@
-import { asMisuse } from "@bft/cluster/base/errors";
+import { asMisuse } from "@bft/basics/cli-error";
 import { replayOf, type SimulationReport, type Transcript } from "@bft/sim";
 
 /** The line of its file from which a script no longer applies. */

@@ -1,4 +1,4 @@
-import { asMisuse } from "@bft/cluster/base/errors";
+import { asMisuse } from "@bft/basics/cli-error";
 import { sum } from "@bft/core";
 import { harmOf } from "@bft/observe";
 import {

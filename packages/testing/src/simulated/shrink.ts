@@ -1,9 +1,10 @@
 import { setImmediate } from "node:timers/promises";
+import { orNull } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
 import { listed } from "@bft/core";
-import { orNull } from "@bft/modules";
+import { symptomOf } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
-import { type Plan, PROBES, shrinkSteps, simulate, simulateVariation, symptomOf } from "@bft/sim";
+import { type Plan, PROBES, shrinkSteps, simulate, simulateVariation } from "@bft/sim";
 import { latestCrashIn } from "../user-code/custom-code.js";
 import { identified, type SimulatedFinding } from "./finding.js";
 

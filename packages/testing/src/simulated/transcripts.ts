@@ -1,17 +1,11 @@
 import path from "node:path";
 import { distinct, truthy } from "@bft/core";
+import { withoutDetails } from "@bft/counterexamples";
 import { sha256 } from "@bft/lies";
 import { natural, readJson } from "@bft/modules";
 import { harmOf } from "@bft/observe";
 import type { Finding, Route } from "@bft/search";
-import {
-  keptTranscript,
-  parseTranscript,
-  type Transcript,
-  withoutDetails,
-  withoutUsualDeadline,
-  writeTranscript,
-} from "@bft/sim";
+import { keptTranscript, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";
 import * as v from "valibot";
 import type { UnconfirmedFile } from "../folder/files.js";
 import { idOf } from "../folder/ids.js";

@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { counted } from "@bft/cluster/base/text";
 import { type Attack, isMisuse, judge } from "@bft/core/classics";
 import { withinBudget } from "@bft/modules/supervised";

@@ -1,6 +1,6 @@
 import { truthy } from "@bft/core";
+import { DOES_NOT_REPEAT } from "@bft/counterexamples";
 import { harmOf } from "@bft/observe";
-import { DOES_NOT_REPEAT } from "@bft/sim";
 import type { ProgramProtocol } from "@bft/sim/program";
 import { isAboutToStop } from "../base/signals.js";
 import type { FindingGroup, TestContext } from "../pipeline/subject.js";

@@ -1,4 +1,4 @@
-import { asMisuse } from "@bft/cluster/base/errors";
+import { asMisuse } from "@bft/basics/cli-error";
 import { range, truthy } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { withinBudget } from "@bft/modules/supervised";

@@ -1,4 +1,4 @@
-import { reasonOf } from "@bft/cluster/base/errors";
+import { reasonOf } from "@bft/basics/cli-error";
 import { counted, timeSpan } from "@bft/cluster/base/text";
 import { drawPlan } from "@bft/cluster/loop/draw";
 import { drawLongPlan, livesOn } from "@bft/cluster/loop/lifetime";

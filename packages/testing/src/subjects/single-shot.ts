@@ -1,8 +1,9 @@
 import { listed, truthy, without } from "@bft/core";
 import { replicasFor } from "@bft/core/classics";
+import { signatureOf } from "@bft/counterexamples";
 import type { Finding } from "@bft/search";
 import { coverageSentences } from "@bft/search/classics";
-import { type Plan, signatureOf } from "@bft/sim";
+import type { Plan } from "@bft/sim";
 import type { TestContext } from "../pipeline/subject.js";
 import type { TestCoverage } from "../report/coverage.js";
 import { relativeToProtocol } from "../report/never-ran.js";

@@ -1,13 +1,14 @@
 import { existsSync } from "node:fs";
-import { asMisuse, misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/basics/cli-error";
 import { adviceAbout, getOrCreate, isCustomModule, warningAbout } from "@bft/core";
 import { BUILT_IN_NAMES, type CustomProtocol, protocolNamed, readProtocolsWith } from "@bft/core/protocols";
+import type { Crash, Tracer } from "@bft/counterexamples";
 import { Programs } from "@bft/grader";
 import { lieOf, readLiesWith } from "@bft/lies";
 import type { Bundle } from "@bft/modules";
 import { tellSupervisor } from "@bft/modules/supervised";
 import { openUserService } from "@bft/replica";
-import { addService, type Crash, type Pins, type Tracer } from "@bft/sim";
+import { addService, type Pins } from "@bft/sim";
 import { addSimProtocol, type ProgramProtocol, programProtocol } from "@bft/sim/program";
 import { bundled } from "../base/bundled.js";
 import { inspectedService } from "./differences.js";

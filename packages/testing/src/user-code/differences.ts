@@ -1,7 +1,8 @@
 import { isMainThread } from "node:worker_threads";
-import { CliError, reasonOf } from "@bft/cluster/base/errors";
+import { CliError, reasonOf } from "@bft/basics/cli-error";
+import { orNull } from "@bft/basics/errors";
 import { isCustomModule, SERVICES } from "@bft/core";
-import { type BuiltService, type Bundle, bundleOf, orNull, UserModule } from "@bft/modules";
+import { type BuiltService, type Bundle, bundleOf, UserModule } from "@bft/modules";
 import { buildUserService } from "@bft/replica";
 import { SimulatedGlobals } from "./globals.js";
 import { parser } from "./parser.js";

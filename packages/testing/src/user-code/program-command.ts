@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
-import { misuse, reasonOf } from "@bft/cluster/base/errors";
+import { misuse, reasonOf } from "@bft/basics/cli-error";
+import { orNull, shellWord } from "@bft/basics/errors";
 import { bytesIn } from "@bft/grader";
-import { orNull, shellWord } from "@bft/modules";
 
 const PYTHON = /^python[\d.]*(?=\s|$)/;
 /** A first line such as `#!/usr/bin/env python3` or `#!/usr/bin/python3 -u`. The group is the command. */

@@ -1,7 +1,7 @@
+import { orNull } from "@bft/basics/errors";
 import { distinct, groupBy, objectOf } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { orNull } from "@bft/modules";
-import type { Evaluation, Shortage } from "@bft/sim";
+import type { Evaluation, Shortage } from "@bft/counterexamples";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];
 type Fields = Shortage["fields"];

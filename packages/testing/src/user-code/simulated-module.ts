@@ -1,7 +1,8 @@
-import { reasonOf } from "@bft/cluster/base/errors";
+import { reasonOf } from "@bft/basics/cli-error";
 import { mapFields } from "@bft/core";
 import { type Classic, isClassic, type Snapshot } from "@bft/core/classics";
 import type { CustomProtocol } from "@bft/core/protocols";
+import type { Crash } from "@bft/counterexamples";
 import {
   BuiltIns,
   type Bundle,
@@ -14,7 +15,6 @@ import {
 } from "@bft/modules";
 import { tellSupervisor } from "@bft/modules/supervised";
 import type { HasVariables, Interruptible } from "@bft/search";
-import type { Crash } from "@bft/sim";
 import { warnOfDifferences } from "./differences.js";
 import { REPLACED, SimulatedGlobals } from "./globals.js";
 import { inspectable, type OutsideState, startWithRoots } from "./inspectable.js";

@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
+import { orNull } from "@bft/basics/errors";
 import { getOrCreate, type Link, truthy } from "@bft/core";
 import type { CustomProtocol } from "@bft/core/protocols";
-import { orNull, type Statement } from "@bft/modules";
-import type { Evaluation, RuleCall } from "@bft/sim";
+import type { Evaluation, RuleCall } from "@bft/counterexamples";
+import type { Statement } from "@bft/modules";
 import { Shortages } from "./shortages.js";
 
 type Replica = Parameters<CustomProtocol["start"]>[0];

@@ -1,5 +1,5 @@
 import { BroadcastChannel, isMainThread } from "node:worker_threads";
-import { CliError } from "@bft/cluster/base/errors";
+import { CliError } from "@bft/basics/cli-error";
 
 type Report = Readonly<{ warning: string } | { failure: string }>;
 

@@ -1,6 +1,6 @@
 import { fchmodSync, fstatSync } from "node:fs";
-import { misuse } from "@bft/cluster/base/errors";
-import { dirFlag, ignoring } from "@bft/modules";
+import { misuse } from "@bft/basics/cli-error";
+import { dirFlag, ignoring } from "@bft/basics/errors";
 import { clientFile, PROGRAM_NAME } from "@bft/replica";
 import { folderCommand } from "../../command-line/command.js";
 import { requiredArg } from "../../command-line/flags.js";

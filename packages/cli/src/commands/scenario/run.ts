@@ -1,5 +1,5 @@
 import path from "node:path";
-import { asMisuse, misuse } from "@bft/cluster/base/errors";
+import { asMisuse, misuse } from "@bft/basics/cli-error";
 import { stakesField } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
 import { command } from "../../command-line/command.js";

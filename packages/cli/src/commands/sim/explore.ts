@@ -1,7 +1,7 @@
+import { shellWord } from "@bft/basics/errors";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
-import { shellWord } from "@bft/modules";
 import { withinBudget } from "@bft/modules/supervised";
 import { clockBudget } from "@bft/testing/runner/clock";
 import { deadlineFor } from "@bft/testing/runner/search";

@@ -1,10 +1,11 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { counted } from "@bft/cluster/base/text";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { classicNamed, tellsViews } from "@bft/core/protocols";
+import { explainRecording, RunRecording } from "@bft/counterexamples";
 import { isLead } from "@bft/observe";
 import { mergedHeaderLine } from "@bft/replica";
-import { differenceFrom, formatterFor, type Plan, Recording, simulate, storyFrom, tracedRun, whyDifferent } from "@bft/sim";
+import { differenceFrom, formatterFor, type Plan, simulate, tracedRun, whyDifferent } from "@bft/sim";
 import { hasUnknownPaths, UNKNOWN_PATHS } from "@bft/testing/simulated/gaps";
 import { replayed } from "@bft/testing/simulated/replay";
 import { isProgram, listenToPrograms, programNamed, tracerFor } from "@bft/testing/user-code/custom-code";
@@ -135,7 +136,7 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
   const format = json ? JSON.stringify : formatterFor(plan.protocol);
   let now = 0;
   if (!json) listenToPrograms((replica, text) => write(`${String(now).padStart(9)} ms  replica ${replica}   writes: ${text}`));
-  const recording = new Recording();
+  const recording = new RunRecording();
   const run = tracedRun(
     plan,
     (_, onEvent) => simulate(plan, onEvent, [], recording),
@@ -155,6 +156,6 @@ function replay(plan: Plan, json: boolean, write: (line: string) => void, trace:
   return {
     run,
     different,
-    story: violation && !instance ? storyFrom(plan, recording, violation, tracerFor(plan.protocol)) : null,
+    story: violation && !instance ? explainRecording(plan, recording, violation, tracerFor(plan.protocol)) : null,
   };
 }

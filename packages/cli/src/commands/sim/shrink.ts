@@ -1,6 +1,6 @@
-import { CliError, misuse } from "@bft/cluster/base/errors";
+import { CliError, misuse } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
-import { shellWord } from "@bft/modules";
 import { changeablePlan, hasRandomNetwork, keptTranscript, simulate, writeTranscript } from "@bft/sim";
 import { shrunk, sizeText } from "@bft/testing/simulated/shrink";
 import { isProgram } from "@bft/testing/user-code/custom-code";

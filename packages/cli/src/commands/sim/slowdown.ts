@@ -1,9 +1,9 @@
-import { asMisuse } from "@bft/cluster/base/errors";
+import { asMisuse } from "@bft/basics/cli-error";
+import { shellWord } from "@bft/basics/errors";
 import { counted } from "@bft/cluster/base/text";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL, requireLog, titleOf } from "@bft/core/protocols";
 import { CLIENT_BEHAVIOURS } from "@bft/lies";
-import { shellWord } from "@bft/modules";
 import { usableCores } from "@bft/replica";
 import { type AttackOptions, attackOf, type Culprit, culpritsOf, writeTranscript } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";

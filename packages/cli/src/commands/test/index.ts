@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
 import { folderOfSystem, nameOfSystem } from "@bft/testing/live/system";
 import { clockBudget } from "@bft/testing/runner/clock";

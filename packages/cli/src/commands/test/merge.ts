@@ -1,4 +1,4 @@
-import { misuse } from "@bft/cluster/base/errors";
+import { misuse } from "@bft/basics/cli-error";
 import { pathsIn } from "@bft/testing/folder/files";
 import { knownIn } from "@bft/testing/folder/known";
 import { fileBeside, folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";

@@ -1,6 +1,6 @@
 import { counted, plural } from "@bft/cluster/base/text";
 import { distinct, isObject } from "@bft/core";
-import { certificatesIn } from "@bft/sim";
+import { certificatesIn } from "@bft/counterexamples";
 import { span } from "../../terminal/line.js";
 import { digestIn, NEVER, type Replay, type SentMessage } from "./replay.js";
 import { BLANK, briefList, DOWN, type StepCell, type StepDrawer } from "./step.js";

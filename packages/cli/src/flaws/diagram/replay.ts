@@ -1,7 +1,8 @@
 import { getOrCreate, isObject, type Protocol, range, votesNeeded, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
+import { keyOf, MessageReader, RunRecording, type Saying } from "@bft/counterexamples";
 import type { Violation } from "@bft/observe";
-import { type Flight, keyOf, lyingReplicas, type Plan, Reader, Recording, type Saying, simulate } from "@bft/sim";
+import { type Flight, lyingReplicas, type Plan, simulate } from "@bft/sim";
 import type { RequestNames } from "./request-names.js";
 
 /** Each lesson is about the first sequence number. */
@@ -37,8 +38,8 @@ export class Replay {
   readonly messages: readonly SentMessage[];
   readonly executions: readonly ReplayedExecution[];
   readonly names: RequestNames;
-  readonly #recording = new Recording();
-  readonly #reader: Reader;
+  readonly #recording = new RunRecording();
+  readonly #reader: MessageReader;
 
   /** @param names two runs that are compared must share them */
   constructor(plan: Plan, names: RequestNames) {
@@ -48,7 +49,7 @@ export class Replay {
     this.replicas = range(plan.replicas);
     this.liars = lyingReplicas(plan);
     this.correct = without(this.replicas, ...this.liars);
-    this.#reader = new Reader(this.protocol, plan.replicas);
+    this.#reader = new MessageReader(this.protocol, plan.replicas);
 
     const recording = this.#recording;
     const losses = new Map<string, Set<number>>();
@@ -84,7 +85,7 @@ export class Replay {
     });
   }
 
-  get events(): Recording["events"] {
+  get events(): RunRecording["events"] {
     return this.#recording.events;
   }
 
@@ -139,7 +140,7 @@ export class Replay {
   }
 }
 
-type Letter = Recording["letters"][number];
+type Letter = RunRecording["letters"][number];
 
 /** Finds the digest in a digest, a batch, a certificate, or a record or list that has one of these. */
 export function digestIn(value: unknown): string | null {

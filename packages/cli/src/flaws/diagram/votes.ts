@@ -1,6 +1,6 @@
 import { counted, plural } from "@bft/cluster/base/text";
 import { distinct, groupBy, replicaList, without } from "@bft/core";
-import { certificatesIn } from "@bft/sim";
+import { certificatesIn } from "@bft/counterexamples";
 import { type Span, span } from "../../terminal/line.js";
 import { NEVER, type Replay, type SentMessage } from "./replay.js";
 import { BLANK, briefList, type Deed, DOWN, type StepCell, type StepDrawer, slots } from "./step.js";

@@ -1,6 +1,6 @@
+import { CliError, misuse } from "@bft/basics/cli-error";
+import type { Fault } from "@bft/basics/faults";
 import { areNodesRunning, askNodes, homeOfNode, type NodeCluster, quorumsOfNodes } from "@bft/nodes";
-import type { Fault } from "@bft/sim/faults";
-import { CliError, misuse } from "../../base/errors.js";
 import { remembering } from "../../check/memory.js";
 import { judgeNodes } from "../../check/nodes/check.js";
 import { stoppedError } from "../../folder/cluster.js";

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
+import { type KillOptions, optionWords, type RestartOptions } from "@bft/basics/faults";
 import { askNodes, homeOfNode, type NodeCluster, type TwinsOutcome } from "@bft/nodes";
 import { discardUnsynced, diskOfNode } from "@bft/nodes/faults";
-import { type KillOptions, optionWords, type RestartOptions } from "@bft/sim/faults";
 import type { FaultHandlers, FaultOf, Killed, Restarted } from "../interface.js";
 import { type LinkChangeResult, type NetworkFault, planLinks } from "../links.js";
 import { failPower } from "../power-failure.js";

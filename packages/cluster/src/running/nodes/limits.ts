@@ -1,7 +1,7 @@
+import type { Fault } from "@bft/basics/faults";
 import { listed } from "@bft/core";
 import { loadSystem, type NodeCluster, sourceOf } from "@bft/nodes";
 import { layoutOf, whyNoParts, whyNoRestart, whyNoTwins } from "@bft/nodes/faults";
-import type { Fault } from "@bft/sim/faults";
 
 /** An unchanged node lies only through a twin. */
 export const NODE_LIES = [

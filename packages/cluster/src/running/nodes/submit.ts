@@ -1,5 +1,5 @@
+import { misuse } from "@bft/basics/cli-error";
 import { askNodes, type NodeCluster } from "@bft/nodes";
-import { misuse } from "../../base/errors.js";
 
 const OPERATION_BYTES_MAX = 1 << 20;
 /** One node's acknowledgement. `seq` is the height of the block. */

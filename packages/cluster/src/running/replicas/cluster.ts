@@ -1,9 +1,9 @@
+import { misuse } from "@bft/basics/cli-error";
+import type { Fault } from "@bft/basics/faults";
 import { getOrCreate } from "@bft/core";
 import { classicNamed, wordsOf } from "@bft/core/protocols";
 import { writePoints } from "@bft/nodes/faults";
 import { ClusterPaths, quorumsOf } from "@bft/replica";
-import type { Fault } from "@bft/sim/faults";
-import { misuse } from "../../base/errors.js";
 import { type Cluster, isHere, refuseIfStopped } from "../../folder/cluster.js";
 import { loadOperation, trafficOperation } from "../../folder/examples.js";
 import { lookAt, lookUntilSure } from "../../look/look.js";

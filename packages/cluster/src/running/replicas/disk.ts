@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { ClusterError } from "@bft/basics/errors";
 import { stakeOf } from "@bft/core";
-import { ClusterError, makeFolder, textIfThere } from "@bft/modules";
+import { makeFolder, textIfThere } from "@bft/modules";
 import { hasTrackedWrites, isTraced, requireOwnFolder, slowDiskWords } from "@bft/nodes/faults";
 import { ClusterPaths, contentOf, removeOwn, replicaProcess } from "@bft/replica";
 import { idsOf, replicasNamed } from "../../base/text.js";

@@ -1,4 +1,6 @@
 import { setTimeout } from "node:timers/promises";
+import type { CliError } from "@bft/basics/cli-error";
+import type { KillOptions, RestartOptions } from "@bft/basics/faults";
 import { isCustomModule } from "@bft/core";
 import { builtModule } from "@bft/modules";
 import { beginTracking, endTracking, isTracked, killAt, requireOwnFolder, trackingWords } from "@bft/nodes/faults";
@@ -17,8 +19,6 @@ import {
   stopReplica,
   writeLie,
 } from "@bft/replica";
-import type { KillOptions, RestartOptions } from "@bft/sim/faults";
-import type { CliError } from "../../base/errors.js";
 import { type Cluster, isHere, refuseIfStopped, runningReplicas } from "../../folder/cluster.js";
 import type { CauseOptions, FaultHandlers, Killed, Restarted } from "../interface.js";
 import { failPower } from "../power-failure.js";

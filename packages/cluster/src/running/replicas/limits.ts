@@ -1,9 +1,9 @@
+import { CliError } from "@bft/basics/cli-error";
+import { type Fault, firstRefusal, ONLY_NEEDS_NODES, type RestartOptions } from "@bft/basics/faults";
 import { noLogText } from "@bft/core/classics";
 import { classicNamed } from "@bft/core/protocols";
 import { whyNoPowerFailure, whyNoSlowDisk } from "@bft/nodes/faults";
 import { isSpread } from "@bft/replica";
-import { type Fault, firstRefusal, ONLY_NEEDS_NODES, type RestartOptions } from "@bft/sim/faults";
-import { CliError } from "../../base/errors.js";
 import { type Cluster, isHere } from "../../folder/cluster.js";
 
 /** The error for a fault that these replicas can never have, or null. */

@@ -1,6 +1,6 @@
-import { ClusterError } from "@bft/modules";
+import { CliError } from "@bft/basics/cli-error";
+import { ClusterError } from "@bft/basics/errors";
 import { AdminClient, accessTo, type LinkChange, NotOperatorError, replicaProcess, UnreachableError } from "@bft/replica";
-import { CliError } from "../../base/errors.js";
 import { idsOf } from "../../base/text.js";
 import { type Cluster, refuseIfStopped } from "../../folder/cluster.js";
 import { type LinkChangeResult, type LinkPlan, type Links, type NetworkFault, planLinks, type Unreachable } from "../links.js";

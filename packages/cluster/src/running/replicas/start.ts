@@ -1,3 +1,4 @@
+import { CliError, reasonOf } from "@bft/basics/cli-error";
 import {
   afterInterruptedChange,
   type ClusterConfig,
@@ -8,7 +9,6 @@ import {
   startReplica,
   stopReplica,
 } from "@bft/replica";
-import { CliError, reasonOf } from "../../base/errors.js";
 import { type Cluster, newMembers } from "../../folder/cluster.js";
 import type { StartedReplica, StartOutcome, StartReport } from "../start.js";
 

@@ -1,5 +1,5 @@
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { getOrCreate, groupBy, succeeded } from "@bft/core";
-import { accept, type Parsed, refuse } from "../../base/parsed.js";
 import { Budget, type Watch } from "../budget.js";
 import {
   type CheckLimits,

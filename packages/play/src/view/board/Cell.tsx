@@ -1,15 +1,15 @@
 import { distinct, range, truthy } from "@bft/core";
-import type { BoardRow, Cell, Chip, Picture, Tally, ViewRows } from "@bft/sim/board";
+import type { BoardPicture, BoardRow, CellTally, Chip, PictureCell, ViewRows } from "@bft/counterexamples/board";
 import { personIn } from "../../board/captions.js";
 import { countText, nameInSentence, notesOf, slotsOf, subjectText, wordsBeside } from "../../board/cell-words.js";
 import type { BoardState, Drawn, OpenPlace } from "../../board/state.js";
 
 const COLOURS = 6;
 
-type Props = Readonly<{ board: BoardState; drawn: Drawn; view: ViewRows; row: BoardRow; cell: Cell; replica: number }>;
+type Props = Readonly<{ board: BoardState; drawn: Drawn; view: ViewRows; row: BoardRow; cell: PictureCell; replica: number }>;
 
 /** What names no request is grey. */
-export function colourOf({ batches }: Picture, batch: number | null): string {
+export function colourOf({ batches }: BoardPicture, batch: number | null): string {
   return batch === null || batches[batch]?.isEmpty ? "" : `v${batch % COLOURS}`;
 }
 
@@ -80,7 +80,7 @@ function Messages(props: Props) {
 }
 
 /** The votes that count fill the slots. A lost vote lies in a slot that it leaves empty, and all others lie outside. */
-function Slots(props: Props & Readonly<{ tally: Tally }>) {
+function Slots(props: Props & Readonly<{ tally: CellTally }>) {
   const { tally, cell, view } = props;
   const { proposal, isStake, has } = tally;
   const counted = cell.chips.filter(({ isCounted }) => isCounted);
@@ -135,7 +135,7 @@ function Words(props: Props) {
   );
 }
 
-function countOf({ drawn: { picture }, view, replica }: Props, tally: Tally): string {
+function countOf({ drawn: { picture }, view, replica }: Props, tally: CellTally): string {
   const proposals = view.rows.find(({ role }) => role === "proposal")?.cells[replica]?.chips ?? [];
   const proposed = proposals.flatMap(({ fate, batch }) => (fate === "lost" ? [] : [batch]));
   const subject = subjectText(picture, tally, proposed);

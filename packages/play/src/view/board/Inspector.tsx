@@ -1,10 +1,16 @@
-import type { Cell, Inspection, Picture } from "@bft/sim/board";
+import type { BoardPicture, CellInspection, PictureCell } from "@bft/counterexamples/board";
 import { personIn } from "../../board/captions.js";
 import type { Place } from "../../board/questions.js";
 import type { BoardState } from "../../board/state.js";
 import { Button } from "../drawing.js";
 
-export type PanelProps = Readonly<{ board: BoardState; picture: Picture; place: Place; cell: Cell; inspection: Inspection }>;
+export type PanelProps = Readonly<{
+  board: BoardState;
+  picture: BoardPicture;
+  place: Place;
+  cell: PictureCell;
+  inspection: CellInspection;
+}>;
 
 /** One replica at the moment of one cell, and what the player can do to it there. */
 export function Inspector(props: PanelProps) {
@@ -63,7 +69,7 @@ function List({ title, items }: Readonly<{ title: string; items: readonly string
   );
 }
 
-function Fields({ summary, fields }: Readonly<{ summary: string; fields: Inspection["memory"] }>) {
+function Fields({ summary, fields }: Readonly<{ summary: string; fields: CellInspection["memory"] }>) {
   if (fields.length === 0) return null;
   return (
     <details>

@@ -1,5 +1,5 @@
 import { range, replicaList } from "@bft/core";
-import type { LieForm as Form } from "@bft/sim/board";
+import type { LieForm as Form } from "@bft/counterexamples/board";
 import { useState } from "preact/hooks";
 import { Button } from "../drawing.js";
 import type { PanelProps } from "./Inspector.js";

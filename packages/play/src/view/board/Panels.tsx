@@ -1,5 +1,5 @@
-import type { Beat, Story } from "@bft/sim";
-import type { Listed, Picture } from "@bft/sim/board";
+import type { Beat, Counterexample } from "@bft/counterexamples";
+import type { BoardPicture, Listed } from "@bft/counterexamples/board";
 import type { BoardState, Drawn } from "../../board/state.js";
 import { Button } from "../drawing.js";
 import { colourOf } from "./Cell.js";
@@ -7,7 +7,7 @@ import { colourOf } from "./Cell.js";
 type Props = Readonly<{ board: BoardState; drawn: Drawn }>;
 
 /** The operations behind the names on the board. */
-export function Requests({ picture }: Readonly<{ picture: Picture }>) {
+export function Requests({ picture }: Readonly<{ picture: BoardPicture }>) {
   const { views, batches } = picture;
   const cells = views.flatMap(({ rows }) => rows.flatMap((row) => row.cells));
   const drawn = new Set(cells.flatMap(({ chips, executed }) => [...executed, ...chips.map(({ batch }) => batch)]));
@@ -25,7 +25,7 @@ export function Requests({ picture }: Readonly<{ picture: Picture }>) {
   );
 }
 
-export function Told({ board, story }: Readonly<{ board: BoardState; story: Story }>) {
+export function Told({ board, story }: Readonly<{ board: BoardState; story: Counterexample }>) {
   function point({ arrows }: Beat): void {
     board.set({ pointed: board.pointed === arrows ? [] : arrows });
     setTimeout(() => document.querySelector(".pointed")?.scrollIntoView({ block: "nearest" }), 50);
@@ -83,7 +83,7 @@ export function Moves({ board, drawn }: Props) {
   );
 }
 
-function misfitsIn({ lines }: Picture): number {
+function misfitsIn({ lines }: BoardPicture): number {
   return lines.filter(({ misfit }) => misfit !== null).length;
 }
 

@@ -1,5 +1,5 @@
 import { capital, distinct, range, truthy } from "@bft/core";
-import type { BoardRow, Incident, Interlude, Picture, ViewRows } from "@bft/sim/board";
+import type { BoardPicture, BoardRow, Incident, Interlude, ViewRows } from "@bft/counterexamples/board";
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import { personIn } from "../../board/captions.js";
 import type { BoardState, Drawn } from "../../board/state.js";
@@ -83,7 +83,7 @@ function View(props: ViewProps) {
   );
 }
 
-function aboutView({ leaderWord, liars }: Picture, { leader, isInLoop, rows, calmFrom }: ViewRows): string {
+function aboutView({ leaderWord, liars }: BoardPicture, { leader, isInLoop, rows, calmFrom }: ViewRows): string {
   const first = calmFrom ?? rows.length;
   const calm = first === 0 ? "after the faults" : `the faults end before “${rows[first]?.label}”`;
   const role = leaderWord === "leader" ? "" : `, the ${leaderWord}`;
@@ -110,7 +110,7 @@ function Row(props: ViewProps & Readonly<{ row: BoardRow }>) {
   );
 }
 
-type IncidentsProps = Readonly<{ picture: Picture; view: ViewRows; interlude: Interlude }>;
+type IncidentsProps = Readonly<{ picture: BoardPicture; view: ViewRows; interlude: Interlude }>;
 
 function Incidents({ picture: { replicas, liars }, view, interlude: { incidents } }: IncidentsProps) {
   const label = distinct(incidents.flatMap(({ kind }) => (kind === "follows" ? [] : kind))).join(", ");

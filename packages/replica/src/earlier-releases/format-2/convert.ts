@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { ClusterError, orNull } from "@bft/basics/errors";
 import { continuedAfter, DamageError, type Service } from "@bft/core";
-import { ClusterError, isPresent, orNull, readJson, syncFolder, takenError, textIfThere } from "@bft/modules";
+import { isPresent, readJson, syncFolder, takenError, textIfThere } from "@bft/modules";
 import * as v from "valibot";
 import { type KeptSettings, keptSettingsSchema } from "../../cluster/config.js";
 import { keepKeysOutOfGit } from "../../cluster/git-ignore.js";

@@ -1,3 +1,4 @@
+import { orNull } from "@bft/basics/errors";
 import {
   ascending,
   type ClientId,
@@ -13,7 +14,7 @@ import {
   StepBudget,
   treeOf,
 } from "@bft/core";
-import { natural, orNull } from "@bft/modules";
+import { natural } from "@bft/modules";
 import * as v from "valibot";
 import type { KeptSettings } from "../../cluster/config.js";
 import { entriesIn } from "../../disk/state-file.js";

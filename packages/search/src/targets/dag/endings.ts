@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { ascending, range } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { sampleWithin } from "@bft/sim";
 import { TUNING } from "../../tuning/table.js";
 import type { DagCluster, Snapshot } from "./cluster.js";

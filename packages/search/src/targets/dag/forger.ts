@@ -1,6 +1,7 @@
+import type { Random } from "@bft/basics/random";
 import { areAlike, Certified, enoughOf, type FieldType, isObject, LINK, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import { Inventor, type Random } from "@bft/lies";
+import { Inventor } from "@bft/lies";
 import type { Message } from "../plain/envelopes.js";
 import type { DagCluster } from "./cluster.js";
 import { type DagNode, type Sent, UNSIGNED } from "./node.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { type AnyBlock, LINK, type Link, withoutNull } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
 import type { Tuning } from "../../tuning/table.js";
 import type { Message } from "../plain/envelopes.js";

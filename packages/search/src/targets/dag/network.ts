@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
 import type { DagCluster } from "./cluster.js";
 import type { DagNode, Sent } from "./node.js";

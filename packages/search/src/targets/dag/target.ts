@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { ascending, stakeOf, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { type Pins, sampleLiars, sampleWithin, simulate } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Confirmation, type Finding, failing, findingIn } from "../../driver/finding.js";

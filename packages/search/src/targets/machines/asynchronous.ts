@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate, type Signed, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { kindOf } from "@bft/sim";
 import { Barrier } from "../../driver/barrier.js";
 import { LinkFaults } from "../../driver/link-faults.js";

@@ -1,5 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import { type Effect, type Machine, type ReplicaId, type Signed, sum, type TraceEvent } from "@bft/core";
-import { asReceived, type Behaviour, behaviourOf, EXCESS, isFrom, type Random } from "@bft/lies";
+import { asReceived, type Behaviour, behaviourOf, EXCESS, isFrom } from "@bft/lies";
 import { Checks } from "@bft/observe";
 import {
   type Action,

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import type { Effect } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { kill, kindOf, MOMENTS, powerCut, restart, type UntimedAction } from "@bft/sim";
 import { Restarts } from "../../driver/restarts.js";
 import type { Strategy } from "../../driver/strategy.js";

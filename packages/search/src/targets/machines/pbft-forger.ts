@@ -1,3 +1,4 @@
+import type { Random } from "@bft/basics/random";
 import { distinct, getOrCreate, type MessageBase, range, type Signed, VIEWS_PER_EPOCH, type View } from "@bft/core";
 import {
   type Claimed,
@@ -12,7 +13,6 @@ import {
   type ViewChange,
   type Vote,
 } from "@bft/core/pbft";
-import type { Random } from "@bft/lies";
 import { orderFrom } from "@bft/observe";
 import { arrivalOf, type Processes, run, START, signedBy } from "../../replicas/processes.js";
 import type { Tuning } from "../../tuning/table.js";

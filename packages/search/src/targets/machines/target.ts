@@ -1,6 +1,6 @@
+import { Random } from "@bft/basics/random";
 import { ascending, getOrCreate, range, without } from "@bft/core";
 import { isOfUser } from "@bft/core/protocols";
-import { Random } from "@bft/lies";
 import type { Pins, Plan } from "@bft/sim";
 import type { Target, Try, Variant } from "../../driver/contract.js";
 import { type Finding, failing } from "../../driver/finding.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { stakeIn, totalStake } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Freedom } from "../../driver/freedoms.js";
 import { Restarts } from "../../driver/restarts.js";
 import type { Strategy } from "../../driver/strategy.js";

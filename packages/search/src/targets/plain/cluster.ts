@@ -1,6 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import { range } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
-import type { Random } from "@bft/lies";
 import type { Freedom } from "../../driver/freedoms.js";
 import { type Broken, brokenAfter } from "../../driver/invariants.js";
 import { type Envelope, type Post, votesIn } from "./envelopes.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { getOrCreate, mapFields, type Tally } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { Tuning } from "../../tuning/table.js";
 import { Certificate, isPlain } from "./envelopes.js";
 import type { Certificates } from "./forgery/certificates.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Strategy } from "../../driver/strategy.js";
 import type { Source } from "../../tuning/adversary.js";
 import type { Cluster } from "./cluster.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { ask, cutClient, type Ids, kill, restart } from "@bft/sim";
 import { LOCKSTEP } from "../../tuning/course.js";
 import type { Stage } from "./adversary.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate, range } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Crossing } from "@bft/sim";
 import { SAME_VOTE, type Topic } from "@bft/sim/program";
 import { LOCKSTEP } from "../../tuning/course.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Ids } from "@bft/sim";
 
 /** The circumstances in which a replica of the course makes a promise. */

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate, objectOf, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Ids } from "@bft/sim";
 import { pickWeighted } from "../../driver/archive.js";
 import { LinkFaults } from "../../driver/link-faults.js";

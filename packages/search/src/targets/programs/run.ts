@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import type { TraceEvent } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { Checks } from "@bft/observe";
 import { factsOf, lie, type Plan, recover, World } from "@bft/sim";
 import { FILIBUSTER, type ProgramProtocol, recoveryMs } from "@bft/sim/program";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { faultyStake, mostFaulty, range, stakeOf, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import {
   type Action,
   ANY,

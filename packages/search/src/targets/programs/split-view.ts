@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Ids } from "@bft/sim";
 import { cut, cutClient, healLink } from "@bft/sim/program";
 import { LOCKSTEP } from "../../tuning/course.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { distinct } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { isLead } from "@bft/observe";
 import { type Action, type Pins, type Plan, withBriefLimit } from "@bft/sim";
 import { type ProgramProtocol, RECYCLE } from "@bft/sim/program";

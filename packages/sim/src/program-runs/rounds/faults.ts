@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { range, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { at, clog, cut, HEAL_LINKS } from "../../plan/actions.js";
 import { EVERY_TYPE } from "../../plan/holds.js";
 import type { Action, Ids, UntimedAction } from "../../plan/plan.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { clamp, mostFaulty, mostVoters, quorumSize, range, totalStake, without } from "@bft/core";
-import { Random } from "@bft/lies";
 import { at, cutClient, kill, lie, restart } from "../../plan/actions.js";
 import type { Pins } from "../../plan/option-list.js";
 import type { Action, Plan } from "../../plan/plan.js";

@@ -1,4 +1,4 @@
-import { accept, type Parsed, refuse } from "@bft/observe";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import * as v from "valibot";
 import type { Selector } from "../selector.js";
 import { expected, quoted } from "./mistakes.js";

@@ -1,5 +1,5 @@
+import { type Parsed, refuse } from "@bft/basics/parsed";
 import { isObject, nearest } from "@bft/core";
-import { type Parsed, refuse } from "@bft/observe";
 
 export function expected(what: string, value: unknown): Parsed<never> {
   return refuse(`expected ${what}, got ${described(value)}`);

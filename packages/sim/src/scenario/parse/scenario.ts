@@ -1,3 +1,6 @@
+import { parseDuration } from "@bft/basics/duration";
+import { FAULT_WORDS, parseFaultWithOptions } from "@bft/basics/faults";
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import {
   distinct,
   faultyStake,
@@ -13,9 +16,7 @@ import {
 } from "@bft/core";
 import { ALL_PROTOCOL_NAMES, DEFAULT_PROTOCOL, PROTOCOL_NAMES, protocolNamed } from "@bft/core/protocols";
 import { behavioursOf, CLIENT_BEHAVIOURS } from "@bft/lies";
-import { accept, type Parsed, parseDuration, refuse } from "@bft/observe";
 import * as v from "valibot";
-import { FAULT_WORDS, parseFaultWithOptions } from "../../base/faults.js";
 import { CLIENTS_MAX } from "../../plan/plan.js";
 import { TOPICS } from "../play/topics.js";
 import type { Action, ScenarioStep, Show, SimSettings, Submission } from "../scenario.js";

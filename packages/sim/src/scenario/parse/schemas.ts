@@ -1,7 +1,7 @@
+import { accept, type Parsed, refuse } from "@bft/basics/parsed";
 import { isCustomModule, isObject, SERVICES } from "@bft/core";
 import { noLogText } from "@bft/core/classics";
 import { ALL_PROTOCOL_NAMES, classicNamed } from "@bft/core/protocols";
-import { accept, type Parsed, refuse } from "@bft/observe";
 import * as v from "valibot";
 import { expected, notOneOf, quoted } from "./mistakes.js";
 

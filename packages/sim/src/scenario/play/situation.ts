@@ -1,6 +1,6 @@
+import type { Fault } from "@bft/basics/faults";
 import { type Protocol, viewName } from "@bft/core";
 import { DEFAULT_PROTOCOL, protocolNamed } from "@bft/core/protocols";
-import type { Fault } from "../../base/faults.js";
 import type { Change } from "../../plan/plan.js";
 import type { Answer, Stage } from "../scenario.js";
 import { needsPrimary, type Primary, primaryIn, type Selector, select } from "../selector.js";

@@ -1,6 +1,6 @@
+import { type Fault, faultText } from "@bft/basics/faults";
 import { byzantineQuorums, type MachineStatus, type OperationResult, type ProtocolName, type QuorumSystem } from "@bft/core";
 import type { Violation } from "@bft/observe";
-import { type Fault, faultText } from "@bft/sim/faults";
 import type { Answer, Judgement, Stage } from "@bft/sim/scenario";
 
 interface Executed {

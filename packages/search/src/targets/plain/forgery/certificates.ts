@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { areAlike, firstWith, stakeIn, stakeOf, type Tally } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import type { Cluster } from "../cluster.js";
 import { Certificate, type Envelope, votesIn } from "../envelopes.js";

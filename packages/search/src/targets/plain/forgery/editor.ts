@@ -1,6 +1,7 @@
+import type { Random } from "@bft/basics/random";
 import { areAlike, type FieldType, isObject, mapFields, without, withoutNull } from "@bft/core";
 import { Batch } from "@bft/core/pbft";
-import type { Inventor, Random } from "@bft/lies";
+import type { Inventor } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import { Certificate, type Fields, isPlain, type Message, textOf } from "../envelopes.js";
 import { isProof, type Setting } from "../setting.js";

@@ -1,5 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import { distinct, getOrCreate, mapFields, without, withoutNull } from "@bft/core";
-import { Inventor, type Random } from "@bft/lies";
+import { Inventor } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import { ballotOf } from "../ballots.js";
 import { type Cluster, NOBODY } from "../cluster.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { mapFields } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Strategy } from "../../../driver/strategy.js";
 import { ballotOf } from "../ballots.js";
 import { type Cluster, NOBODY, type Step } from "../cluster.js";

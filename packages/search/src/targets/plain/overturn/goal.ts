@@ -1,6 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import { firstWith, stakeOf } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
-import type { Random } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import { countOf } from "../ballots.js";
 import { executedIn, type Snapshot } from "../cluster.js";

@@ -1,4 +1,4 @@
-import type { Random } from "@bft/lies";
+import type { Random } from "@bft/basics/random";
 import type { Freedom } from "../../../driver/freedoms.js";
 import type { Strategy } from "../../../driver/strategy.js";
 import { ballotOf, countOf } from "../ballots.js";

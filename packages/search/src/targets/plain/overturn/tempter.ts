@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Strategy } from "../../../driver/strategy.js";
 import { ballotOf } from "../ballots.js";
 import type { Cluster } from "../cluster.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { groupBy } from "@bft/core";
-import type { Random } from "@bft/lies";
 import { type Snapshot, type Step, stepsOf } from "../cluster.js";
 import type { Envelope, Post } from "../envelopes.js";
 import { cutDownTo } from "../overturn/rewind.js";

@@ -1,5 +1,5 @@
+import { Random } from "@bft/basics/random";
 import { distinct, range } from "@bft/core";
-import { Random } from "@bft/lies";
 import type { Move, Pausable } from "@bft/sim";
 import { TUNING } from "../../../tuning/table.js";
 import { type Snapshot, type Step, stepsOf } from "../cluster.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { mapFields } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import { type Cluster, NOBODY } from "../cluster.js";
 import type { Envelope, Message } from "../envelopes.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { ascending, getOrCreate, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Tuning } from "../../../tuning/table.js";
 import type { Envelope } from "../envelopes.js";
 import type { PlainNode } from "../node.js";

@@ -1,6 +1,6 @@
+import type { Random } from "@bft/basics/random";
 import { getOrCreate, groupBy } from "@bft/core";
 import type { Batch } from "@bft/core/pbft";
-import type { Random } from "@bft/lies";
 import type { Freedom } from "../../../driver/freedoms.js";
 import type { Tuning } from "../../../tuning/table.js";
 import { Cluster, type Ending, NOBODY, type Snapshot, type Step } from "../cluster.js";

@@ -1,5 +1,5 @@
+import type { Random } from "@bft/basics/random";
 import { distinct, without } from "@bft/core";
-import type { Random } from "@bft/lies";
 import type { Roles } from "../setting.js";
 import type { Slowed, Told } from "./plays.js";
 import type { Play } from "./synchrony.js";

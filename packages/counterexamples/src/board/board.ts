@@ -1,0 +1,164 @@
+import { distinct, getOrCreate, type Protocol, range } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { keptTranscript, type Plan, parseTranscript, type Transcript, withoutUsualDeadline, writeTranscript } from "@bft/sim";
+import type { Counterexample } from "../report/counterexample.js";
+import { explainRecording } from "../report/explain.js";
+import { Chips } from "./chips.js";
+import { type Compiled, compile } from "./compile.js";
+import type { BoardJudgement } from "./cutoff.js";
+import { differenceOf } from "./difference.js";
+import { isDown } from "./incidents.js";
+import { PossibleLies } from "./lies.js";
+import { linesOf, listedMove } from "./listing.js";
+import type { BoardMove } from "./moves.js";
+import { type OriginalRun, originalOf } from "./original.js";
+import type { BoardPicture, CellInspection, Guide, LieForm, ReplicaEnding, RunDifference } from "./picture.js";
+import { viewsOf } from "./rows.js";
+import { BoardRun, type RunOptions } from "./run.js";
+import { standingOf } from "./standing.js";
+import { verdictOf } from "./verdict.js";
+
+/** Null if the board can show this protocol. */
+export function whyNoBoard({ usesRuntime, hasLinks, plain, classic }: Protocol): string | null {
+  if (classic !== undefined) return "it is a classic";
+  if (usesRuntime !== true) return "it is no protocol of one file";
+  if (hasLinks) return "it is a DAG";
+  return plain?.table ? null : "it has no table of messages";
+}
+
+/** @throws RangeError if the text is no transcript */
+export function planIn(text: string): Transcript {
+  const parsed = parseTranscript(text);
+  if (!parsed.ok) throw new RangeError(parsed.error);
+  return withoutUsualDeadline(parsed.transcript);
+}
+
+/** A transcript to which a player adds moves (docs/adr/0181-board.md). */
+export class Board {
+  readonly #plan: Plan;
+  readonly #judgement: BoardJudgement | undefined;
+  readonly #guide: Guide;
+  #untouched: BoardRun | null = null;
+  #original: OriginalRun | null = null;
+
+  /**
+   * @param judgement that of the transcript, if it is known
+   * @throws RangeError if the text is no transcript, or the board cannot show its protocol
+   */
+  constructor(text: string, judgement?: BoardJudgement, guide: Guide = {}) {
+    const { plan } = planIn(text);
+    const why = whyNoBoard(protocolNamed(plan.protocol));
+    if (why !== null) throw new RangeError(`the board cannot show ${plan.protocol}: ${why}`);
+    this.#plan = plan;
+    this.#judgement = judgement;
+    this.#guide = guide;
+  }
+
+  /** Plays the whole run. */
+  play(moves: readonly BoardMove[]): BoardPosition {
+    return this.#positionOf(moves, { isWhole: true });
+  }
+
+  /**
+   * Plays only as much of a stall as the picture needs. Its verdict is then pending, unless the `judgement` of these
+   * moves is given.
+   */
+  glance(moves: readonly BoardMove[], judgement?: BoardJudgement): BoardPosition {
+    return this.#positionOf(moves, { judgement: judgement ?? (moves.length === 0 ? this.#judgement : undefined) });
+  }
+
+  #untouchedRun(): BoardRun {
+    this.#untouched ??= new BoardRun(this.#plan, { judgement: this.#judgement }, this.#guide);
+    return this.#untouched;
+  }
+
+  #runOf(plan: Plan, options: RunOptions): BoardRun {
+    const isSame = plan === this.#plan && !options.isWhole && options.judgement === this.#judgement;
+    if (isSame || (plan === this.#plan && this.#untouched?.isCut === false)) return this.#untouchedRun();
+    return new BoardRun(plan, { ...options, seq: this.#seq }, this.#guide);
+  }
+
+  get #seq(): number {
+    return this.#judgement?.seq ?? this.#untouchedRun().seq;
+  }
+
+  #compile(moves: readonly BoardMove[]): Compiled {
+    if (moves.length === 0) return { plan: this.#plan, outcomes: new Map() };
+    this.#original ??= originalOf(this.#plan, this.#seq);
+    return compile(this.#original, moves);
+  }
+
+  #positionOf(moves: readonly BoardMove[], options: RunOptions): BoardPosition {
+    const compiled = this.#compile(moves);
+    const run = this.#runOf(compiled.plan, options);
+    const { protocol, plan, liars, batches } = run;
+    const lines = linesOf(run, this.#plan, moves);
+    const picture: BoardPicture = {
+      title: protocol.title,
+      viewWord: protocol.words.view,
+      leaderWord: run.leaderWord,
+      replicas: plan.replicas,
+      liars,
+      ...viewsOf(run, new Chips(run, this.#plan.actions, moves, compiled)),
+      endings: range(plan.replicas).map((replica) => endingOf(run, replica)),
+      verdict: verdictOf(run),
+      moves: moves.map((move) => listedMove(run, compiled, move, lines)),
+      lines,
+      batches: [...batches.names],
+    };
+    return new BoardPosition(run, picture);
+  }
+}
+
+function endingOf(run: BoardRun, replica: number): ReplicaEnding {
+  const own = run.executions.filter((each) => each.replica === replica);
+  return { executed: distinct(own.map(({ digest }) => run.batches.indexOf(digest))), isDown: isDown(run, replica, run.end + 1) };
+}
+
+/** The run that some moves have caused. */
+export class BoardPosition {
+  readonly picture: BoardPicture;
+  readonly #run: BoardRun;
+  readonly #lies = new Map<number, readonly LieForm[]>();
+
+  constructor(run: BoardRun, picture: BoardPicture) {
+    this.#run = run;
+    this.picture = picture;
+  }
+
+  /** Undefined while the verdict is pending. */
+  get judgement(): BoardJudgement | undefined {
+    return this.#run.judgement;
+  }
+
+  /** @param view that of the lies which the replica can get */
+  inspect(replica: number, tick: number, view: number): CellInspection {
+    const run = this.#run;
+    const standing = standingOf(run, replica, tick);
+    const canLie = standing.canAct && run.liars.length > 0;
+    return {
+      title: `${run.liars.includes(replica) ? "Liar" : "Replica"} ${replica}`,
+      ...standing,
+      lies: canLie ? getOrCreate(this.#lies, view, () => new PossibleLies(run, view).forms()) : [],
+    };
+  }
+
+  /** Null without a violation. This repeats the run several times, and needs a position from `play`. */
+  report(): Counterexample | null {
+    const { plan, recording, violation } = this.#run;
+    return violation && explainRecording(plan, recording.run, violation);
+  }
+
+  /** Where `other` first departs from this run. */
+  differenceTo(other: BoardPosition): RunDifference | null {
+    return differenceOf(this.#run, other.#run);
+  }
+
+  /** This needs a position from `play`. */
+  transcript(): string {
+    const { plan, violation } = this.#run;
+    const purpose = this.picture.verdict.text;
+    if (violation !== null) return writeTranscript({ ...keptTranscript(purpose, plan, violation), trace: null });
+    return writeTranscript({ purpose, plan, violated: null, trace: null });
+  }
+}

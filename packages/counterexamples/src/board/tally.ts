@@ -1,0 +1,127 @@
+import { distinct, groupBy, stakeOf } from "@bft/core";
+import { NIL } from "../recording/reading.js";
+import type { MessageOutcome } from "./fates.js";
+import type { CellTally } from "./picture.js";
+import type { BoardMessage, BoardRun } from "./run.js";
+import { ballotOf, isAddressedTo, type Threshold, voterOf } from "./thresholds.js";
+
+// A cell has one set of slots, although its votes can be for several things. The slots belong to the ballot that has
+// enough votes, else to the one that the replica has voted for, else to that of its proposal, else to the largest.
+
+/** A message in a cell. */
+export type CellArrival = Readonly<{ shown: BoardMessage; outcome: MessageOutcome }>;
+
+/** `excuses` says why a message that has come in time fills no slot. */
+export type CellCount = Readonly<{
+  tally: CellTally | null;
+  counted: ReadonlySet<BoardMessage>;
+  excuses: ReadonlyMap<BoardMessage, string>;
+}>;
+
+/** The votes for one thing. `proposal` is the one for that batch which the replica has made or accepted. */
+type Ballot = Readonly<{
+  votes: readonly BoardMessage[];
+  kept: readonly BoardMessage[];
+  proposal: BoardMessage | undefined;
+  has: number;
+}>;
+
+const NO_COUNT: CellCount = { tally: null, counted: new Set(), excuses: new Map() };
+
+/** Counts the messages of one kind that one replica has in one view. */
+export class Counter {
+  readonly #run: BoardRun;
+  readonly #replica: number;
+  readonly #proposals: readonly BoardMessage[];
+  /** The smallest comes first. */
+  readonly #thresholds: readonly Threshold[];
+
+  /** @param proposals those of this view that the replica has made or accepted */
+  constructor(run: BoardRun, kind: string, replica: number, proposals: readonly BoardMessage[]) {
+    const ofKind = run.thresholds.filter(({ of }) => of === kind).sort((a, b) => a.needs - b.needs);
+    this.#run = run;
+    this.#replica = replica;
+    this.#proposals = proposals;
+    // Certificates that compare other fields would need slots of their own.
+    this.#thresholds = ofKind.filter(({ same }) => same.toSorted().join() === ofKind[0]?.same.toSorted().join());
+  }
+
+  count(arrivals: readonly CellArrival[]): CellCount {
+    const [threshold] = this.#thresholds;
+    if (threshold === undefined) return NO_COUNT;
+    const heard = arrivals.flatMap(({ shown, outcome }) =>
+      outcome.isInTime && isAddressedTo(shown, this.#replica) ? shown : [],
+    );
+    const ballots = [...groupBy(heard, (vote) => ballotOf(this.#run.protocol, vote, threshold).join()).values()];
+    const [main = this.#ballotOf([], threshold)] = ballots
+      .map((votes) => this.#ballotOf(votes, threshold))
+      .sort((a, b) => this.#rankOf(b, threshold) - this.#rankOf(a, threshold) || b.has - a.has);
+    const byVoter = groupBy(main.kept, (vote) => voterOf(vote, threshold));
+    const counted = new Set([...byVoter.values()].map(([first]) => first));
+    const excuses = heard.flatMap((vote) => (counted.has(vote) ? [] : [[vote, this.#excuseFor(vote, main, threshold)] as const]));
+    return { tally: this.#tallyOf(main, threshold), counted, excuses: new Map(excuses) };
+  }
+
+  #ballotOf(votes: readonly BoardMessage[], threshold: Threshold): Ballot {
+    const digest = votes[0]?.saying.digest;
+    const proposal = this.#proposals.find(({ saying }) => digest === undefined || saying.digest === digest);
+    const stakeIn = (some: readonly BoardMessage[]) =>
+      stakeOf(
+        this.#run.plan,
+        some.map((vote) => voterOf(vote, threshold)),
+      );
+    const lives = this.#livesOf(votes);
+    const kept = lives.some((some) => stakeIn(some) >= threshold.needs) ? votes : (lives.at(-1) ?? votes);
+    if (!this.#hasProposalSlot(threshold)) return { votes, kept, proposal, has: stakeIn(kept) };
+    // No number of votes makes up for the proposal.
+    const has = proposal === undefined ? Math.min(stakeIn(kept), threshold.needs) : stakeIn(kept) + 1;
+    return { votes, kept, proposal, has };
+  }
+
+  /** A replica that restarts forgets the votes of others. These are the votes that it has between two restarts. */
+  #livesOf(votes: readonly BoardMessage[]): readonly (readonly BoardMessage[])[] {
+    const startsOf = ({ letter }: BoardMessage) => this.#run.recording.startsBefore(letter.signed, this.#replica);
+    const starts = distinct(votes.flatMap(startsOf)).sort((a, b) => a - b);
+    return starts.map((start) => votes.filter((vote) => vote.letter.from === this.#replica || startsOf(vote).includes(start)));
+  }
+
+  #hasProposalSlot({ countsProposal }: Threshold): boolean {
+    return countsProposal && this.#run.plan.stakes === undefined;
+  }
+
+  #sizeOf(threshold: Threshold): number {
+    return threshold.needs + Number(this.#hasProposalSlot(threshold));
+  }
+
+  #rankOf({ votes, proposal, has }: Ballot, threshold: Threshold): number {
+    const reasons = [
+      has >= this.#sizeOf(threshold),
+      votes.some(({ letter }) => letter.from === this.#replica),
+      proposal !== undefined,
+    ];
+    return reasons.reduce((rank, holds) => 2 * rank + Number(holds), 0);
+  }
+
+  #excuseFor(vote: BoardMessage, main: Ballot, threshold: Threshold): string {
+    if (main.kept.includes(vote)) return "counted only once";
+    if (main.votes.includes(vote)) return "forgotten in a restart";
+    const [other = vote] = main.votes;
+    const { digest } = vote.saying;
+    if (digest !== null && digest !== other.saying.digest) return `for ${this.#run.batches.nameOf(digest)}`;
+    const [mine, theirs] = [vote, other].map((each) => ballotOf(this.#run.protocol, each, threshold));
+    return `with another ${threshold.same.find((_, index) => mine?.[index] !== theirs?.[index])}`;
+  }
+
+  #tallyOf({ votes, proposal, has }: Ballot, threshold: Threshold): CellTally {
+    const digest = (votes[0] ?? (this.#hasProposalSlot(threshold) ? proposal : undefined))?.saying.digest ?? null;
+    const sizes = groupBy(this.#thresholds, (each) => this.#sizeOf(each));
+    return {
+      batch: digest === null || digest === NIL ? null : this.#run.batches.indexOf(digest),
+      isNil: digest === NIL,
+      has,
+      goals: [...sizes].map(([needs, [{ name }]]) => ({ name, needs })),
+      isStake: this.#run.plan.stakes !== undefined,
+      proposal: this.#hasProposalSlot(threshold) ? { from: proposal?.letter.from ?? null } : null,
+    };
+  }
+}

@@ -1,0 +1,11 @@
+export { certificatesIn } from "./recording/certificates.js";
+export { MessageReader, type Saying } from "./recording/reading.js";
+export { keyOf, RunRecording } from "./recording/recording.js";
+export { accountFor } from "./report/account.js";
+export type * from "./report/counterexample.js";
+export type { Evaluation, RuleCall, Shortage } from "./report/evaluations.js";
+export { explainPlan, explainRecording, REPORT_SIZE } from "./report/explain.js";
+export { rowsOf } from "./report/rows.js";
+export type { Tracer } from "./report/tracer.js";
+export { type Crash, crashIn, crashSymptom, withoutDetails } from "./signature/crash.js";
+export { DOES_NOT_REPEAT, possibleNeeds, signatureOf, symptomOf, type ViolationSignature } from "./signature/signature.js";

@@ -1,0 +1,103 @@
+import { Certified, distinct, groupBy, isObject, listed, viewInEpoch } from "@bft/core";
+import type { MessageFields } from "./notes.js";
+import type { Saying } from "./reading.js";
+import type { SliceMessage, TraceSlice } from "./trace-slice.js";
+
+// How many votes count is what the protocol declares. A report applies no threshold to other messages.
+
+/** The signed messages in a certificate, and the `fields` that they have in common. */
+export type CertificateVotes = Readonly<{ kind: string; signers: readonly number[]; fields: MessageFields }>;
+
+/** Null unless the value is a certificate. */
+export function votesIn(value: unknown): CertificateVotes | null {
+  if (!isObject(value)) return null;
+  const votes = Array.isArray(value["votes"]) ? value["votes"].filter(isObject) : [];
+  const message = votes[0]?.["message"];
+  const kind = isObject(message) ? message["kind"] : null;
+  if (typeof kind !== "string") return null;
+  // The protocol's code sees seats, which are the ids only in the first epoch.
+  const signers =
+    value instanceof Certified
+      ? Certified.packed(value).votes.map(({ signer }) => signer)
+      : votes.map(({ from }) => Number(from));
+  return { kind, signers, fields: value };
+}
+
+export type NamedVotes = CertificateVotes & Readonly<{ name: string }>;
+
+/** The certificates of a message, such as the proof of an execution. Each stands in the field of its name. */
+export function namedIn({ certificates }: TraceSlice, message: unknown): readonly NamedVotes[] {
+  return certificates.flatMap(({ name }) => {
+    const votes = isObject(message) ? votesIn(message[name]) : null;
+    return votes === null ? [] : { ...votes, name };
+  });
+}
+
+const DEPTH_MAX = 4;
+
+/** The certificates in a value and in its records and lists, but not those inside votes. */
+export function certificatesIn(value: unknown, depth = 0): readonly CertificateVotes[] {
+  const votes = votesIn(value);
+  if (votes !== null) return [votes];
+  const hasParts = Array.isArray(value) || (isObject(value) && Object.getPrototypeOf(value) === Object.prototype);
+  return hasParts && depth < DEPTH_MAX ? Object.values(value).flatMap((part) => certificatesIn(part, depth + 1)) : [];
+}
+
+/** What all votes of a certificate say. Its view is counted within the epoch. */
+export function sayingIn({ reader }: TraceSlice, { kind, fields }: CertificateVotes): Saying {
+  const digest = typeof fields["digest"] === "string" ? fields["digest"] : null;
+  return { kind, phase: null, view: reader.viewIn(fields), seq: reader.seqIn(fields), digest, details: {} };
+}
+
+/** Whether a certificate consists of votes like this one. */
+export function isMadeOf(slice: TraceSlice, votes: CertificateVotes, vote: Saying): boolean {
+  const { kind, view, seq, digest } = sayingIn(slice, votes);
+  const isInView = view === null || view === viewInEpoch(vote.view ?? 0);
+  return kind === vote.kind && isInView && (seq ?? vote.seq) === vote.seq && (digest ?? vote.digest) === vote.digest;
+}
+
+const carried = new WeakMap<TraceSlice, ReturnType<typeof carriedIn>>();
+
+function carriedIn({ sayings }: TraceSlice) {
+  const all = [...sayings].flatMap(([{ taken }, { details }]) => certificatesIn(details).map((votes) => ({ taken, votes })));
+  return groupBy(all, ({ votes }) => votes.kind);
+}
+
+/** Whether a message has brought the replica a certificate of such votes by `tick`. Then it needs no single ones. */
+export function hasCertificate(slice: TraceSlice, vote: SliceMessage, replica: number, tick: number): boolean {
+  if (!carried.has(slice)) carried.set(slice, carriedIn(slice));
+  const all = carried.get(slice)?.get(vote.kind) ?? [];
+  return all.some(({ taken, votes }) => (taken.get(replica) ?? Number.POSITIVE_INFINITY) <= tick && isMadeOf(slice, votes, vote));
+}
+
+/** A proposal can count as its leader's first vote. */
+function quorumOf({ quorum, isProposalVote }: TraceSlice, phase: number | null): number {
+  return quorum - (phase === 1 && isProposalVote ? 1 : 0);
+}
+
+/** The least stake of such votes that counts, and its name: a quorum, or the size of a smaller certificate. */
+export function thresholdOf(slice: TraceSlice, { kind, phase }: Saying): Readonly<{ stake: number; name: string }> {
+  const quorum = quorumOf(slice, phase);
+  const [smallest] = slice.certificates.filter(({ of }) => of === kind).sort((a, b) => a.votes - b.votes);
+  if (smallest === undefined || smallest.votes >= quorum) return { stake: quorum, name: "a quorum" };
+  return { stake: smallest.votes, name: `enough for "${smallest.name}"` };
+}
+
+/** Such as `"fastCommit" or "finals" decides`. Empty unless the file declares that. */
+export function pathsText({ paths, protocol }: TraceSlice): string {
+  const isConditional = protocol.plain?.module.paths?.some(({ ancestor, when }) => ancestor > 0 || when !== undefined);
+  const texts = distinct(paths.map((names) => names.map((name) => `"${name}"`).join(" with ")));
+  return texts.length === 0 ? "" : `${texts.join(" or ")} ${isConditional ? "can decide" : "decides"}`;
+}
+
+/** Such as `a quorum is 5, but "notarization" takes 4 votes`. */
+export function sizesText(slice: TraceSlice): string {
+  const { protocol, plan, quorum } = slice;
+  const phaseOf = (kind: string) => protocol.words.phases.findIndex(({ name }) => name === kind);
+  const others = slice.certificates.filter(({ of, votes }) => votes !== quorumOf(slice, phaseOf(of)));
+  const sizes = [...groupBy(others, ({ votes }) => votes)].map(([votes, some]) => {
+    const size = plan.stakes ? `stake ${votes}` : `${votes} vote${votes > 1 ? "s" : ""}`;
+    return `${listed(some.map(({ name }) => `"${name}"`))} ${some.length > 1 ? "take" : "takes"} ${size}`;
+  });
+  return `a quorum is ${quorum}${sizes.length === 0 ? "" : `, but ${sizes.join(", and ")}`}`;
+}

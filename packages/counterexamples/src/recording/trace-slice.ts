@@ -1,0 +1,385 @@
+import {
+  ADDED,
+  distinct,
+  epochOf,
+  getOrCreate,
+  groupBy,
+  type Protocol,
+  range,
+  stakeOf,
+  thresholdsOf,
+  votesNeeded,
+  without,
+} from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import type { Violation } from "@bft/observe";
+import { rulesOf } from "@bft/observe/account";
+import { lyingReplicas, type Plan, simProtocolNamed } from "@bft/sim";
+import { ownersOf } from "./evidence.js";
+import type { Letter, MessageFields, Noted, RecordedExecution, RecordedReaction } from "./notes.js";
+import { sayingsOf } from "./program-reports.js";
+import { MessageReader, operationsOf, type Saying } from "./reading.js";
+import type { RunRecording } from "./recording.js";
+
+/** A message that belongs to the report. If it names no view, `view` is the latest one of its sender. */
+export type SliceMessage = Letter & Omit<Saying, "view"> & Readonly<{ view: number; namesView: boolean }>;
+
+const RELAYS: readonly string[] = [ADDED.forward, ADDED.wanted, ADDED.blocks];
+
+/** Traces round their times. */
+const ROUNDING_MS = 0.001;
+
+/** The part of a run that its report is about: one sequence number, up to the violation. */
+export class TraceSlice {
+  readonly plan: Plan;
+  readonly protocol: Protocol;
+  readonly violation: Violation;
+  readonly reader: MessageReader;
+  readonly liars: readonly number[];
+  readonly correct: readonly number[];
+  /** The number of replicas in the cluster that orders `seq`. */
+  readonly replicas: number;
+  /** The certificates that the protocol declares, with their sizes in this cluster. */
+  readonly certificates: readonly Readonly<{ name: string; of: string; same: readonly string[]; votes: number }>[];
+  /** The kinds of messages that `bft` sends on the file's behalf. */
+  readonly addedKinds: readonly string[];
+  /** For each way to decide that the file declares, the names of its certificates. */
+  readonly paths: readonly (readonly string[])[];
+  /** True if the file declares what decides, or seems to have several paths. Only proofs then tell which it took. */
+  readonly decidesByProof: boolean;
+  /** The same as `replica.quorum`. A certificate can have another size. */
+  readonly quorum: number;
+  /** True if a leader casts no first vote, because its proposal counts as one. */
+  readonly isProposalVote: boolean;
+  readonly seq: number;
+  /** The highest epoch in which a correct replica has said or executed anything. */
+  readonly lastEpoch: number;
+  /** With too many liars, a run goes on after most violations, but its report doesn't. */
+  readonly endsAt: number;
+  /** The last tick of the report. */
+  readonly end: number;
+  readonly events: readonly Noted[];
+  readonly reactions: readonly RecordedReaction[];
+  /** The messages about all numbers. */
+  readonly letters: readonly Letter[];
+  /** What they say, if they have a part in any decision. */
+  readonly sayings = new Map<Letter, Saying>();
+  readonly lastSteps: ReadonlyMap<number, RecordedReaction>;
+  /** The executions of `seq` by correct replicas. */
+  readonly executions: readonly RecordedExecution[];
+  /**
+   * In the order in which they were sent. In a chain, they include those about later blocks.
+   * The ids of findings depend on which messages these are (signature.ts).
+   */
+  readonly messages: readonly SliceMessage[];
+  /** The views with a proposal for any number. */
+  readonly #proposed = new Set<number>();
+  readonly #places: ReadonlyMap<number | undefined, readonly RecordedReaction[]>;
+  readonly #byLetter = new Map<Letter["signed"], SliceMessage>();
+  readonly #evidence = new Map<Letter["signed"], Letter>();
+  readonly #sent: ReadonlyMap<number, readonly SliceMessage[]>;
+  readonly #alike: ReadonlyMap<string, readonly SliceMessage[]>;
+  readonly #lives: readonly Readonly<{ replica: number; tick: number; isDown: boolean }>[];
+  readonly #deadlines = new Map<string, number>();
+  readonly #left = new Map<string, SliceMessage | undefined>();
+
+  /** @param endsAt for a loop, whose later turns say nothing new */
+  constructor(plan: Plan, recording: RunRecording, violation: Violation, endsAt = Number.POSITIVE_INFINITY) {
+    const until = <T extends { readonly at: number }>(all: readonly T[]) => all.filter(({ at }) => at <= this.endsAt);
+    this.plan = plan;
+    const { decisions, hasRounds } = recording.reports;
+    const protocol = protocolNamed(plan.protocol);
+    this.protocol = hasRounds
+      ? { ...protocol, words: { ...protocol.words, view: "round", seq: "height", noOp: "block without requests" } }
+      : protocol;
+    this.violation = violation;
+    this.liars = lyingReplicas(plan);
+    // The checkers judge an execution only once it is durable. By then, its rival can have come, too.
+    const isDeferred =
+      stakeOf(plan, this.liars) > (this.protocol.toleratesLies ? plan.faults : 0) && violation.checker !== "agreement";
+    this.endsAt = isDeferred ? violation.at + ROUNDING_MS : endsAt;
+    this.end = recording.lastTickAt(this.endsAt);
+    this.events = until(recording.events);
+    this.#lives = this.events.flatMap((each) =>
+      each.kind === "started" || each.kind === "crashed" || each.kind === "broke"
+        ? { ...each, isDown: each.kind !== "started" }
+        : [],
+    );
+    this.reactions = until(recording.reactions);
+    const executions = until(decisions.length > 0 ? decisions : recording.executions).filter(
+      ({ replica }) => !this.liars.includes(replica),
+    );
+    this.seq = violation.seq ?? violation.height ?? this.#stuckHeight(decisions) ?? this.#seqAfter(executions);
+    this.executions = executions.filter(({ seq }) => seq === this.seq);
+    const entered = this.events.findLast((each) => each.kind === "cluster-entered" && each.seq < this.seq);
+    const { replicas, faults } = entered?.kind === "cluster-entered" ? entered : plan;
+    this.replicas = replicas;
+    const { quorum, proposalIsVote } = rulesOf(plan.protocol, replicas, faults, "ordered", plan.stakes);
+    const certificates = Object.entries(protocol.plain?.certificates ?? {});
+    const cluster = { replicas, faults, quorum, stakes: plan.stakes };
+    this.certificates = certificates.map(([name, rule]) => ({
+      name,
+      of: rule.of,
+      same: rule.same,
+      votes: votesNeeded(rule, cluster),
+    }));
+    this.quorum = quorum;
+    const module = protocol.plain?.module;
+    this.addedKinds = module?.addedKinds ?? [];
+    this.paths = (module?.paths ?? []).map((path) => path.certificates);
+    this.decidesByProof = this.paths.length > 0 || thresholdsOf(module ?? {}, cluster).isUncertain;
+    this.correct = without(range(replicas), ...this.liars);
+    const here = this.reactions.filter(({ place, replica }) => place?.seq === this.seq && !this.lies(replica));
+    this.#places = groupBy(here, ({ place }) => place?.view);
+    this.reader = new MessageReader(this.protocol, replicas);
+    const before = executions.find(({ seq }) => seq === this.seq - 1)?.tick ?? 0;
+    this.letters = until(recording.letters);
+    this.lastSteps = recording.lastSteps;
+    // Any block of a DAG can have a part in any later decision.
+    this.messages = this.#joined(this.#select(this.letters, protocol.hasLinks ? 0 : before));
+    for (const { digest, requests } of executions)
+      if (!this.reader.batches.has(digest)) this.reader.batches.set(digest, operationsOf(requests));
+    const truths = [...this.sayings].flatMap(([{ from }, saying]) => (this.lies(from) ? [] : saying));
+    const executed = this.events.filter((each) => each.kind === "executed").filter(({ replica }) => !this.lies(replica));
+    const lastView = [...truths, ...executed].reduce((most, { view }) => Math.max(most, view ?? 0), 0);
+    this.lastEpoch = protocol.hasSecretViews === true ? 0 : epochOf(lastView);
+    this.#sent = groupBy(this.messages, ({ from }) => from);
+    this.#alike = groupBy(this.messages, (each) => this.ballotOf(each));
+    this.isProposalVote = protocol.hasSecretViews === true ? this.#leadersSkipFirstVote() : proposalIsVote;
+  }
+
+  /** A program doesn't declare whether a proposal counts as a vote, but its leaders show it. */
+  #leadersSkipFirstVote(): boolean {
+    const proposals = this.messages.filter(({ phase }) => phase === 0);
+    const ofCorrect = proposals.filter(({ from }) => !this.lies(from));
+    const votes = ({ from, view }: SliceMessage, phase: number) =>
+      this.sentBy(from).some((each) => each.view === view && each.phase === phase);
+    if (ofCorrect.length > 0) return !ofCorrect.some((each) => votes(each, 1));
+    return proposals.some((each) => votes(each, 2)) && !proposals.some((each) => votes(each, 1));
+  }
+
+  /** An engine's replicas can be stuck at different heights. Those ahead then wait, unless they are a quorum. */
+  #stuckHeight(decisions: readonly RecordedExecution[]): number | undefined {
+    const { plan, violation } = this;
+    if (violation.checker !== "liveness") return undefined;
+    const { quorum } = this.protocol.quorums(plan.replicas, plan.faults, plan.stakes);
+    const latest = new Map(decisions.map(({ replica, seq }) => [replica, seq]));
+    const past = (height: number) => plan.heal.core.filter((id) => (latest.get(id) ?? -1) >= height);
+    return decisions.find(({ seq }) => stakeOf(plan, past(seq)) < quorum)?.seq;
+  }
+
+  /** A stall is about the first number that nobody has executed. Other violations are about the latest executed one. */
+  #seqAfter(executions: readonly RecordedExecution[]): number {
+    const highest = executions.reduce((most, { seq }) => Math.max(most, seq), 0);
+    return this.violation.checker === "liveness" ? highest + 1 : Math.max(1, highest);
+  }
+
+  /** @param before the tick at which the previous number was first executed */
+  #select(letters: readonly Letter[], before: number): readonly SliceMessage[] {
+    const latest = new Map<number, number>();
+    const ofProgram = sayingsOf(simProtocolNamed(this.plan.protocol), letters, this.seq);
+    const read = ({ program, signed, from, to }: Letter) =>
+      program ? ofProgram(program, from) : this.reader.read(signed, this.seq, [...to][0]);
+    const all = letters.flatMap((letter): SliceMessage[] => {
+      // A liar's machine also hears itself when the liar sends nothing.
+      const isUnsent = this.liars.includes(letter.from) && [...letter.to].every((id) => id === letter.from);
+      const said = letter.from < this.replicas && !isUnsent && read(letter);
+      if (said) this.sayings.set(letter, said);
+      if (!said || this.#isProof(letter, said) || (said.view === null && said.seq === null)) return [];
+      const view = said.view ?? latest.get(letter.from) ?? 0;
+      latest.set(letter.from, view);
+      if (said.phase === 0) this.#proposed.add(view);
+      return [{ ...letter, ...said, view, namesView: said.view !== null }];
+    });
+    const ofCorrect = all.filter(({ from }) => !this.liars.includes(from));
+    const about = all.filter(({ seq }) => seq === this.seq);
+    const first = Math.min(before, about[0]?.tick ?? before);
+    const lowest = about.reduce((least, { view }) => Math.min(least, view), about[0]?.view ?? 0);
+    const highest = ofCorrect.reduce((most, { view }) => Math.max(most, view), 0);
+    const isChain = this.#isChain(all.filter(({ from, taken }) => !this.lies(from) || taken.size > 0));
+    return all.filter(({ seq, view, tick }) => {
+      // Liars can talk about any view.
+      if (view > highest + 1) return false;
+      if (seq === null) return tick >= first && view >= lowest;
+      return seq === this.seq || (isChain && seq > this.seq && view > lowest);
+    });
+  }
+
+  /** Joins each message with its evidence, and leaves out the relays. A step can still have either as its cause. */
+  #joined(all: readonly SliceMessage[]): readonly SliceMessage[] {
+    const owners = ownersOf(all, this.addedKinds);
+    const wholes = new Map<SliceMessage, SliceMessage>();
+    for (const [evidence, owner] of owners) {
+      wholes.set(owner, { ...owner, details: evidence.details });
+      this.#evidence.set(owner.signed, evidence);
+    }
+    const wholeOf = (part: SliceMessage) => wholes.get(owners.get(part) ?? part) ?? part;
+    for (const part of all) this.#byLetter.set(part.signed, wholeOf(part));
+    return all.filter((each) => !owners.has(each) && !this.isRelay(each)).map(wholeOf);
+  }
+
+  /** With such a message, `bft` passes on certificates or blocks. Nobody can forge them, so it is never a lie. */
+  isRelay({ kind }: Pick<Saying, "kind">): boolean {
+    return RELAYS.includes(kind) && this.addedKinds.includes(kind);
+  }
+
+  /** The message that has carried the attached fields of this one. */
+  evidenceOf({ signed }: Letter): Letter | undefined {
+    return this.#evidence.get(signed);
+  }
+
+  /** In a chain, each view has one block, and later blocks decide the earlier ones. */
+  #isChain(messages: readonly SliceMessage[]): boolean {
+    const proposals = messages.filter(({ phase }) => phase === 0);
+    const inViews = [...groupBy(proposals, ({ view }) => view).values()];
+    const hasExecuted = ({ from, tick }: SliceMessage) =>
+      this.executions.some((each) => each.replica === from && each.tick <= tick);
+    const isAhead = proposals.some((each) => each.seq === this.seq + 1 && !hasExecuted(each));
+    return (
+      this.protocol.usesRuntime === true && isAhead && inViews.every((all) => distinct(all.map(({ seq }) => seq)).length === 1)
+    );
+  }
+
+  /** A replica that has executed a number sends others the proof. Only the executions that follow matter. */
+  #isProof({ from, tick }: Letter, { phase, seq }: Saying): boolean {
+    return phase === null && seq === this.seq && this.executions.some((each) => each.replica === from && each.tick < tick);
+  }
+
+  /** The stake of those that have sent these messages. */
+  stakeBehind(messages: readonly SliceMessage[]): number {
+    return stakeOf(
+      this.plan,
+      messages.map(({ from }) => from),
+    );
+  }
+
+  /** A vote is a later phase than the proposal, or what a certificate consists of. */
+  isVote({ kind, phase }: Saying): boolean {
+    return phase === null ? this.certificates.some(({ of }) => of === kind) : phase > 0;
+  }
+
+  isVoteOrProposal(saying: Saying): boolean {
+    return saying.phase === 0 || this.isVote(saying);
+  }
+
+  lies(replica: number): boolean {
+    return this.liars.includes(replica);
+  }
+
+  /** The leader of a view, if all correct replicas that were in it have named the same one. */
+  leaderOf(view: number): number | null {
+    const named = distinct((this.#places.get(view) ?? []).flatMap(({ place }) => place?.leader ?? []));
+    return named.length === 1 ? (named[0] ?? null) : null;
+  }
+
+  /** False if the run has no proposal at all, because the protocol might not say which messages are proposals. */
+  lacksProposal(view: number): boolean {
+    return this.#proposed.size > 0 && !this.#proposed.has(view);
+  }
+
+  /** The steps of the report in which a replica has assigned another value to a field of its memory. */
+  changesOf(replica: number, field: string): readonly RecordedReaction[] {
+    const own = this.reactions.filter((each) => each.replica === replica);
+    return own.filter(
+      ({ tick, remembered }, i) => tick >= this.beginning && remembered?.[field] !== own[i - 1]?.remembered?.[field],
+    );
+  }
+
+  /** The message that has caused a reaction, if it belongs to the report. */
+  causeOf(reaction: RecordedReaction | null): SliceMessage | undefined {
+    const cause = reaction?.cause;
+    return cause instanceof Object ? this.#byLetter.get(cause.signed) : undefined;
+  }
+
+  sentBy(replica: number): readonly SliceMessage[] {
+    return this.#sent.get(replica) ?? [];
+  }
+
+  /** The end of the faults. */
+  get healed(): Noted | undefined {
+    return this.events.findLast(({ kind }) => kind === "healed");
+  }
+
+  /** The tick of the report's first message. Earlier faults belong to other numbers. */
+  get beginning(): number {
+    return this.messages[0]?.tick ?? this.end;
+  }
+
+  /** The latest view about which one of `replicas` has sent something before `tick`. */
+  viewAt(tick: number, replicas = this.correct): number {
+    const views = replicas.flatMap((id) => this.sentBy(id).findLast((each) => each.tick < tick)?.view ?? []);
+    return Math.max(...views, this.messages.find(({ from }) => !this.lies(from))?.view ?? 0);
+  }
+
+  /** The view in which a replica is at the end. Its messages can name later ones. */
+  standingOf(replica: number): number {
+    return this.reactions.findLast((each) => each.replica === replica)?.place?.view ?? 0;
+  }
+
+  /** The same for messages of one kind, view and batch, if they also agree in what a certificate needs. */
+  ballotOf({ kind, view, seq, digest, details }: Saying): string {
+    const rules = this.certificates.filter(({ of }) => of === kind);
+    const fields = rules[0]?.same.filter((field) => rules.every(({ same }) => same.includes(field))) ?? [];
+    return JSON.stringify([kind, view, seq, digest, ...fields.map((field) => details[field])]);
+  }
+
+  /** The messages with the same ballot. They include `message`. */
+  alike(message: SliceMessage): readonly SliceMessage[] {
+    return this.#alike.get(this.ballotOf(message)) ?? (this.isRelay(message) ? [message] : []);
+  }
+
+  /** The replica's first message about a later view than `view`. */
+  leaving(replica: number, view: number): SliceMessage | undefined {
+    return getOrCreate(this.#left, `${replica} ${view}`, () => this.sentBy(replica).find((each) => each.view > view));
+  }
+
+  /** The tick at which `replica` got the message, or undefined. A replica has its own message at once. */
+  arrival({ from, tick, to, taken, isBroadcast }: Letter, replica: number): number | undefined {
+    if (from !== replica) return taken.get(replica);
+    const isToAll = this.protocol.usesRuntime === true && !this.lies(from) ? isBroadcast : to.size > 1;
+    return isToAll || to.has(from) ? tick : undefined;
+  }
+
+  /** The messages like this one that `replica` had got by `tick`. */
+  had(message: SliceMessage, replica: number, tick: number): readonly SliceMessage[] {
+    return this.alike(message).filter((each) => (this.arrival(each, replica) ?? Number.POSITIVE_INFINITY) <= tick);
+  }
+
+  /** Whether `replica` got the message before it spoke of a later view, or while it still acted in this one. */
+  isInTime(message: SliceMessage, replica: number): boolean {
+    const { view } = message;
+    const deadline = getOrCreate(this.#deadlines, `${replica} ${view}`, () => {
+      const vote = this.sentBy(replica).findLast((each) => each.view === view && this.isVoteOrProposal(each));
+      const execution = this.executions.findLast(
+        (each) => each.replica === replica && this.causeOf(each.reaction)?.view === view,
+      );
+      return Math.max(this.leaving(replica, view)?.tick ?? this.end, vote?.tick ?? 0, execution?.tick ?? 0);
+    });
+    return (this.arrival(message, replica) ?? Number.POSITIVE_INFINITY) <= deadline;
+  }
+
+  isDown(replica: number, tick: number): boolean {
+    return this.#lives.findLast((each) => each.tick <= tick && each.replica === replica)?.isDown ?? false;
+  }
+
+  /** The replica's latest start between two ticks. */
+  restartOf(replica: number, after: number, until: number): number | undefined {
+    return this.#lives.findLast((each) => each.replica === replica && !each.isDown && each.tick >= after && each.tick <= until)
+      ?.tick;
+  }
+
+  memoryAt(replica: number, tick: number): MessageFields | undefined {
+    return this.reactions.findLast((each) => each.replica === replica && each.tick <= tick)?.remembered;
+  }
+}
+
+/** Timeouts can double, so views still go on if one has begun after this share of the time limit. */
+const STILL_ACTIVE = 1 / 8;
+
+export function isStillActive(slice: TraceSlice, sent: readonly SliceMessage[]): boolean {
+  const { witness, fruitlessViews = 0 } = slice.violation;
+  if (witness !== undefined) return witness.kind !== "dead-end" && fruitlessViews >= 2 * slice.replicas;
+  const healedAt = slice.healed?.at ?? 0;
+  const lateAt = healedAt + STILL_ACTIVE * (slice.violation.at - healedAt);
+  return sent.some(({ at }) => at > lateAt);
+}

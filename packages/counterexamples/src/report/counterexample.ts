@@ -1,0 +1,91 @@
+import type { Harm, Violation } from "@bft/observe";
+import type { Grid, Words } from "@bft/observe/account";
+
+export type { Grid, Row, Tone, Words } from "@bft/observe/account";
+
+/** A violation, told as a headline, a picture and sentences. It is plain data, for the terminal, JSON and the page. */
+export interface Counterexample {
+  /** The protocol's title. */
+  readonly title: string;
+  /** The sequence number that the report is about. */
+  readonly seq: number;
+  readonly replicas: number;
+  readonly liars: readonly number[];
+  /** The names of the batches that the report is about. The page gives each one a colour. */
+  readonly batches: readonly string[];
+  /** Null if the run ends at an invariant or at a limit. */
+  readonly harm: Harm | null;
+  /** What went wrong, in a user's words. */
+  readonly headline: string;
+  /** True if `verdict` says more than the headline and the grid. */
+  readonly needsVerdict: boolean;
+  readonly grid: Grid;
+  /** If the witness is a loop: the index of the row with the way in, and of the rows that show one turn. Else empty. */
+  readonly loopRows: readonly number[];
+  /** The views that the cause refers to, the most important first. */
+  readonly keyViews: readonly number[];
+  /** What was sent in the views that matter, and by liars, the most important first. It can stand in for the grid. */
+  readonly recap: readonly Recap[];
+  /** The opening, the views, and last the cause. */
+  readonly scenes: readonly ReportSection[];
+  readonly violation: Violation;
+  /** `violation.what` with the report's names in place of digests. */
+  readonly verdict: string;
+}
+
+/** A sentence that lists messages. `view` is null for those that belong to no view of the grid. */
+export interface Recap extends Words {
+  readonly view: number | null;
+  /** False if lines of code matter more. */
+  readonly isVital: boolean;
+}
+
+export interface ReportSection {
+  readonly kind: "opening" | "views" | "cause" | "lines";
+  /** For example `view 2`, `rounds 3 to 9` or `fatal`. */
+  readonly label: string;
+  readonly beats: readonly Beat[];
+}
+
+/** A sentence, and the messages and replicas that the page draws for it. */
+export interface Beat extends Words {
+  /** Set if the beat is a line of the protocol's file. */
+  readonly quote?: Quote;
+  /** Set if the report's `loopRows` say the same. */
+  readonly isDrawn?: true;
+  readonly arrows: readonly Arrow[];
+  /** Each replica's state after this beat. */
+  readonly cards: readonly Card[];
+}
+
+export interface Arrow {
+  readonly from: number;
+  readonly to: number;
+  readonly kind: string;
+  readonly view: number;
+  /** The name of the batch that the message is for. */
+  readonly batch: string | null;
+  /** False if the message was lost or refused, or came after the receiver had gone on to a later view. */
+  readonly isInTime: boolean;
+}
+
+export interface Card {
+  /** The latest view about which the replica has sent something, such as `round 2`, or `round 2, proposer`. */
+  readonly view: string | null;
+  readonly remembers: readonly string[];
+  /** The name of the batch that it has executed at the report's sequence number. */
+  readonly executed: string | null;
+  readonly isDown: boolean;
+}
+
+/** A line of a protocol's source code. */
+export interface Quote {
+  /** For example `ibft.ts`. */
+  readonly file: string;
+  readonly line: number;
+  readonly code: string;
+  /** What its condition or its expression gave, in the report's words. Null if people can't read that. */
+  readonly value: string | null;
+  /** 0 for the line that is nearest to its step. A short report leaves out the highest ranks. */
+  readonly rank: number;
+}

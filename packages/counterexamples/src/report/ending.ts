@@ -1,0 +1,48 @@
+import { capital, truthy } from "@bft/core";
+import { harmOf, invariantIn } from "@bft/observe";
+import { invariantsOf, simulate } from "@bft/sim";
+import type { TraceSlice } from "../recording/trace-slice.js";
+import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
+import type { ReportNames } from "./names.js";
+import { contentDraft, oddLieOf, subjectOf } from "./odd/lies.js";
+
+/**
+ * Adds what any report can have: an odd lie, a broken invariant, and the input at which a replica has crashed.
+ * @param last further sentences at its end
+ */
+export function completed(slice: TraceSlice, names: ReportNames, ending: LastSection, last: readonly BeatDraft[]): LastSection {
+  const lie = oddLieOf(slice, names);
+  const lies = lie?.drafts ?? ending.questions.map((each) => contentDraft(slice, names, each));
+  const drafts = truthy([...lies, brokenInvariantOf(slice, names), crashOf(slice, names), ...ending.drafts, ...last]);
+  return {
+    ...ending,
+    // The sentences about a stall describe a state, and not one event after another.
+    drafts: ending.label === "stuck" ? drafts : drafts.sort((a, b) => a.tick - b.tick),
+    views: [...ending.views, ...(lie?.views ?? [])],
+    odd: lie?.views ?? [],
+    // The votes that follow from a lie are no causes of their own.
+    causes: lie?.causes?.length ? [...lie.causes, ...(ending.causes ?? []).filter((each) => !("kind" in each))] : ending.causes,
+    questions: ending.questions.toSpliced(lie?.causes === undefined ? 2 : 0, 0, ...(lie?.questions ?? [])),
+  };
+}
+
+/** A finding of a fork or stall leaves out the invariants that its run breaks on the way. This tells the first one. */
+function brokenInvariantOf({ plan, violation }: TraceSlice, names: ReportNames): BeatDraft | null {
+  const strict = { ...plan, without: plan.without?.filter((name) => invariantIn(name) === null) ?? [] };
+  if (harmOf(violation.checker) === null || invariantsOf(strict).length === invariantsOf(plan).length) return null;
+  let tick = 0;
+  const first = simulate(strict, null, [], { onStep: () => void tick++ }).violation;
+  if (first === null || invariantIn(first.checker) === null) return null;
+  return draft(capital(names.withNames(first.what)), "fatal", WEIGHTS.vital, tick);
+}
+
+function crashOf(slice: TraceSlice, names: ReportNames): BeatDraft | null {
+  const step = harmOf(slice.violation.checker) === "crash" ? slice.lastSteps.get(slice.violation.replicas[0] ?? -1) : undefined;
+  if (step?.cause == null) return null;
+  const { replica, cause } = step;
+  const input =
+    typeof cause === "string"
+      ? `its ${cause} timer`
+      : `${subjectOf(slice, names, cause)}, from ${slice.lies(cause.from) ? "liar" : "replica"} ${cause.from}`;
+  return draft(`The last input of replica ${replica} is ${input}.`, "fatal", WEIGHTS.vital, slice.end);
+}

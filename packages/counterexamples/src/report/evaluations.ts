@@ -1,0 +1,76 @@
+import type { MessageFields } from "../recording/notes.js";
+import type { Quote } from "./counterexample.js";
+
+// What a tracer notes about the rules of a user's protocol.
+
+/**
+ * What a report can ask about. With `skip`, the rules leave something undone, and with `wait`, they restart a timer.
+ */
+export type RuleAction = "tell" | "execute" | "write" | "accept" | "skip" | "commit" | "wait";
+
+/** A line of a user's file. */
+export type QuotedSource = Omit<Quote, "value" | "rank">;
+
+/** A statement of a protocol, as it has run once. */
+export interface Evaluation {
+  /** Null if the statement is not in the user's files. */
+  source(): QuotedSource | null;
+  /**
+   * A `choice` compares, selects or counts, and `plain` only passes a value on. `volatile` is a variable that outlives
+   * the step, but not a restart.
+   */
+  readonly role: "condition" | "choice" | "plain" | "volatile";
+  /** How many statements read the variable that it sets. */
+  readonly readers: number;
+  readonly value: unknown;
+  /** The variable of its loop, or the first argument of its function. */
+  readonly subject: unknown;
+  /** The fields of the memory that it has read. */
+  readonly fields: ReadonlyMap<string, unknown>;
+  /** The statements that have set the variables which it reads, and the returns of the functions that it calls. */
+  readonly inputs: readonly Evaluation[];
+  /** The statements that have written the fields of the memory which it reads. */
+  readonly writers: readonly Evaluation[];
+  /** The conditions under which it stands. */
+  readonly conditions: readonly Evaluation[];
+  /** The early returns before it that were not taken. */
+  readonly guards: readonly Evaluation[];
+  /** The conditions in the functions that it calls. */
+  readonly tests: readonly Evaluation[];
+  /** True if it has asked a timer, itself or in a function that it calls. */
+  readonly isTimed: boolean;
+}
+
+/** What a protocol's rules have done, or have not done (`skip`), with the statement that is responsible. */
+export interface RuleCall {
+  /** The kind of the message, the field, the timer, or the committed round. */
+  readonly name: string;
+  /**
+   * With `pass`, a condition that can skip something has let the rules go on. With `run`, the rule `name` begins,
+   * which is `advance` or `onMessage`. With `lack`, the rules have too few messages, and with `fetch`, they don't have
+   * the batch whose digest is `name`.
+   */
+  readonly did: RuleAction | "pass" | "run" | "lack" | "fetch";
+  /** For `lack`. */
+  readonly shortage?: Shortage;
+  /** For `tell`, the message. For `execute`, its `seq`. For `wait`, the timer's `round`, and the one `before`. */
+  readonly about?: MessageFields | undefined;
+  /** The statement, and those that have called its function. */
+  readonly stack: readonly Evaluation[];
+  /** For a commit: all that the rules have evaluated on their way to it. */
+  readonly before?: readonly Evaluation[];
+}
+
+/** A call of `certificate` or `heard` that has come up short. It names replicas by their seats, as the rules do. */
+export interface Shortage {
+  /** The seat of the replica that asks. */
+  readonly seat: number;
+  /** What the messages must say, with their `kind`. */
+  readonly fields: MessageFields;
+  /** Those whose messages count. Call it only after the run. */
+  senders(): readonly number[];
+  /** The least number or stake that is enough, or the name of the certificate. */
+  readonly needs: number | string;
+  /** True if the call has left fields open. Another line usually asks for just this ballot. */
+  readonly isBroad?: boolean;
+}

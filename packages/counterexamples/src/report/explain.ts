@@ -1,0 +1,285 @@
+import {
+  capital,
+  distinct,
+  epochOf,
+  getOrCreate,
+  listed,
+  range,
+  runsOf,
+  sum,
+  truthy,
+  VIEWS_PER_EPOCH,
+  viewName,
+} from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { harmOf, type Violation } from "@bft/observe";
+import { type Plan, simulate } from "@bft/sim";
+import { pathsText, sizesText } from "../recording/certificates.js";
+import { RunRecording } from "../recording/recording.js";
+import { TraceSlice } from "../recording/trace-slice.js";
+import type { Beat, Card, Counterexample, ReportSection } from "./counterexample.js";
+import { dagScenesOf } from "./dag.js";
+import { type BeatDraft, draft, type LastSection, WEIGHTS } from "./drafts.js";
+import { completed } from "./ending.js";
+import { fatalOf } from "./fatal.js";
+import { glossaryOf } from "./glossary.js";
+import { pictureOf, type ReportPicture } from "./grid.js";
+import { headlineOf, needsVerdict } from "./headline.js";
+import { Locks } from "./locks.js";
+import { ids, ReportNames } from "./names.js";
+import { quotesOf } from "./quotes.js";
+import { recapOf } from "./recap.js";
+import { rowsOf } from "./rows.js";
+import { lassoOf } from "./stalls/lasso.js";
+import { timesOf } from "./stalls/ruling.js";
+import { type StallEvidence, stuckOf } from "./stalls/stuck.js";
+import type { Tracer } from "./tracer.js";
+import { chaptersOf, summaryOf, type ViewChapter } from "./views.js";
+
+/** A report should have at most so many rows of so many characters, besides the labels of its scenes. */
+export const REPORT_SIZE = { rows: 22, columns: 108 };
+
+/** Runs the plan, and tells its violation. Null if there is none. @throws RangeError as `simulate` does */
+export function explainPlan(plan: Plan, tracer?: Tracer): Counterexample | null {
+  // A single-shot protocol has a picture instead.
+  if (plan.inputs !== undefined) return null;
+  const recording = new RunRecording();
+  const { violation } = simulate(plan, recording.observe, [], recording);
+  return violation && explainRecording(plan, recording, violation, tracer);
+}
+
+/** @param tracer with it, the plan runs once more, and the report quotes lines of the protocol */
+export function explainRecording(plan: Plan, recording: RunRecording, violation: Violation, tracer?: Tracer): Counterexample {
+  // The picture of a DAG has the rounds up to the last one.
+  const lasso = protocolNamed(plan.protocol).hasLinks ? null : lassoOf(plan, recording, violation);
+  const slice = new TraceSlice(plan, recording, violation, lasso?.endsAt);
+  const names = new ReportNames(slice);
+  const { replicas, liars, protocol } = slice;
+  const times = timesOf(slice, recording);
+  const { ending, told, ...picture } = protocol.hasLinks
+    ? aboutDag(slice, names, times)
+    : aboutViews(slice, names, times, { lasso, tracer });
+  const quotes = tracer === undefined ? [] : quotesOf(slice, names, ending.questions, tracer);
+  const lines: readonly Drafted[] = quotes.length > 0 ? [{ kind: "lines", label: "lines", drafts: quotes }] : [];
+  const marked = (ending.causes ?? []).map((each) => ("kind" in each ? each.view : slice.viewAt(each.tick + 1, [each.from])));
+  return {
+    title: protocol.title,
+    seq: slice.seq,
+    replicas,
+    liars,
+    batches: [...names.batches.values()],
+    harm: harmOf(violation.checker),
+    headline: headlineOf(slice, names, ending),
+    needsVerdict: needsVerdict(slice),
+    ...picture,
+    keyViews: distinct([...marked, ...ending.views, ...(ending.loop?.views ?? ending.voted ?? [])]),
+    recap: protocol.hasLinks ? [] : recapOf(slice, names, ending),
+    scenes: scenesOf(slice, names, [...told, ...lines]),
+    violation,
+    verdict: names.withNames(violation.what),
+  };
+}
+
+type Drafted = Omit<ReportSection, "beats"> & { readonly drafts: readonly BeatDraft[] };
+type Outline = ReportPicture & Readonly<{ ending: LastSection; told: readonly Drafted[] }>;
+
+function aboutDag(slice: TraceSlice, names: ReportNames, times: readonly BeatDraft[]): Outline {
+  const dag = dagScenesOf(slice, names);
+  const ending = completed(slice, names, dag.ending, times);
+  return {
+    ending,
+    grid: dag.grid,
+    loopRows: [],
+    told: [
+      { kind: "opening", label: "", drafts: dag.opening },
+      { kind: "cause", ...ending },
+    ],
+  };
+}
+
+function aboutViews(slice: TraceSlice, names: ReportNames, times: readonly BeatDraft[], evidence: StallEvidence): Outline {
+  const locks = new Locks(slice, names);
+  const isStall = harmOf(slice.violation.checker) === "stall";
+  const ending = completed(slice, names, isStall ? stuckOf(slice, names, locks, evidence) : fatalOf(slice, names, locks), times);
+  const chapters = chaptersOf(slice, names, ending.views).filter(({ view }) => view <= lastViewOf(slice, evidence));
+  return { ending, told: shortened(slice, names, chapters, ending), ...pictureOf(slice, names, locks, chapters, ending) };
+}
+
+/** The report of a loop ends with its turn. In a loop within one view, only lies name the later ones. */
+function lastViewOf(slice: TraceSlice, { lasso }: StallEvidence): number {
+  if (lasso === null) return Number.POSITIVE_INFINITY;
+  if (lasso.kind === "views") return lasso.next - 1;
+  return Math.max(slice.viewAt(slice.end + 1), ...slice.correct.map((id) => slice.standingOf(id)));
+}
+
+function scenesOf(slice: TraceSlice, names: ReportNames, told: readonly Drafted[]): readonly ReportSection[] {
+  const start: readonly Moment[] = range(slice.replicas).map(() => ({ tick: 0, view: -1 }));
+  let moments = start;
+  return told.map(({ kind, label, drafts }) => ({
+    kind,
+    label,
+    beats: drafts.map((each): Beat => {
+      // The cause of a fork, and the lines behind it, look back at earlier steps.
+      const looksBack = label === "fatal" || each.shownAt !== undefined;
+      moments = (looksBack ? start : moments).map((before, id) => momentOf(slice, each, id, before));
+      const { text, tone, arrows, quote, isDrawn } = each;
+      return {
+        text,
+        tone,
+        arrows,
+        ...(quote && { quote }),
+        ...(isDrawn && { isDrawn }),
+        cards: moments.map((moment, id) => cardOf(slice, names, id, moment)),
+      };
+    }),
+  }));
+}
+
+/** A long cause takes only so many rows from the views. */
+const CAUSE_ROWS = 9;
+
+function heightOf(scenes: readonly Drafted[]): number {
+  return sum(scenes, ({ kind, drafts }) => {
+    const { length } = rowsOf(drafts, REPORT_SIZE.columns);
+    return kind === "cause" ? Math.min(CAUSE_ROWS, length) : length;
+  });
+}
+
+/** More views than this never fit, so the others are summarized without trying. */
+const VIEWS_MAX = 16;
+
+/** Leaves out beats and summarizes views, those with the least weight first, until the report fits. */
+function shortened(
+  slice: TraceSlice,
+  names: ReportNames,
+  chapters: readonly ViewChapter[],
+  ending: LastSection,
+): readonly Drafted[] {
+  const folded = new Set<ViewChapter>();
+  const omitted = new Set<BeatDraft>();
+  let lightestSummary: number = WEIGHTS.routine;
+  // A stall has its cause at the beginning, and a fork near its end.
+  const byNeed = ending.label === "stuck" ? chapters.toReversed() : chapters;
+  const fold = (weight: number) => byNeed.filter((each) => each.weight === weight).map((each) => () => folded.add(each));
+  const omit = (weight: number) =>
+    [...byNeed.toSorted((a, b) => a.weight - b.weight), ending]
+      .flatMap(({ drafts }) => drafts.filter((each) => each.weight === weight))
+      .map((each) => () => omitted.add(each));
+  const skip = () => lightestSummary++;
+  const { routine, usual, telling } = WEIGHTS;
+  for (const cut of [routine, usual, telling].flatMap(fold).slice(0, Math.max(0, chapters.length - VIEWS_MAX))) cut();
+  // Views that only repeat earlier ones are tedious, even if they fit.
+  for (const run of runsOf(chapters, ([first], each) => Math.max(first.weight, each.weight) <= usual))
+    if (run.length > 2) for (const each of run.slice(1)) folded.add(each);
+  const glossary = glossaryOf(slice, names);
+  const summaries = new Map<string, readonly BeatDraft[]>();
+  const sceneOf = (run: readonly [ViewChapter, ...ViewChapter[]]): Drafted => {
+    const [first, last = first] = [run[0], run.at(-1)];
+    const label =
+      first === last ? names.view(first.view) : `${slice.protocol.words.view}s ${viewName(first.view)}-${viewName(last.view)}`;
+    if (!folded.has(first)) return { kind: "views", label, drafts: first.drafts };
+    const drafts = getOrCreate(summaries, label, () => summaryOf(slice, names, run));
+    return { kind: "views", label, drafts: drafts.filter(({ weight }) => weight >= lightestSummary) };
+  };
+  const scenes = (): readonly Drafted[] => {
+    const all = [
+      ...runsOf(chapters, ([first], each) => folded.has(first) && folded.has(each)).map(sceneOf),
+      { kind: "cause" as const, ...ending },
+    ];
+    const kept = all.map(({ kind, label, drafts }) => ({ kind, label, drafts: drafts.filter((each) => !omitted.has(each)) }));
+    const body = kept.filter(({ drafts }) => drafts.length > 0);
+    return [{ kind: "opening", label: "", drafts: opening(slice, names, body, glossary) }, ...body];
+  };
+  const light = [routine, usual].flatMap((weight) => [...omit(weight), ...fold(weight), skip]);
+  for (const cut of [...light, ...fold(telling), skip, ...omit(telling)]) {
+    if (heightOf(scenes()) <= REPORT_SIZE.rows) break;
+    cut();
+  }
+  return scenes();
+}
+
+/** The opening names all batches if there are only so many. */
+const FEW_BATCHES = 6;
+
+/** The cluster, its liars, and the batches and fields that `scenes` mention. */
+function opening(
+  slice: TraceSlice,
+  names: ReportNames,
+  scenes: readonly Drafted[],
+  glossary: (told: readonly BeatDraft[]) => string,
+): readonly BeatDraft[] {
+  const { protocol, replicas, violation } = slice;
+  const stakes = slice.plan.stakes ? ` with stakes ${slice.plan.stakes}` : "";
+  const sizes = truthy([sizesText(slice), pathsText(slice)]).join("; ");
+  const cluster = `${protocol.title}, ${names.seq()}: ${replicas} replicas${stakes}, ${sizes}.`;
+  const tick = slice.beginning - 1;
+  const down = range(replicas).filter((id) => slice.isDown(id, tick));
+  const told = scenes.flatMap(({ drafts }) => drafts);
+  const drawn = told.flatMap(({ arrows }) => arrows.map(({ batch }) => batch));
+  const rivals = [...(violation.rivals ?? []), ...slice.executions.map(({ digest }) => digest)];
+  const isTold = (digest: string, name: string) =>
+    names.batches.size <= FEW_BATCHES || rivals.includes(digest) || drawn.includes(name);
+  const legend = [...names.batches].flatMap(([digest, name]) =>
+    names.hasLetters && isTold(digest, name) ? `${name} is ${names.content(digest)}` : [],
+  );
+  const fields = glossary(told);
+  const epoch = epochOf(slice.messages.findLast(({ from }) => !slice.lies(from))?.view ?? 0);
+  const notation = `${capital(names.view(epoch * VIEWS_PER_EPOCH))} is ${names.view(0)} of epoch ${epoch}.`;
+  return truthy([
+    draft(cluster, "plain", WEIGHTS.vital, 0),
+    draft(liarsText(slice), slice.liars.length > 0 ? "lie" : "plain", WEIGHTS.vital, 0),
+    down.length > 0 && draft(`At first, ${ids(down)} ${down.length > 1 ? "are" : "is"} down.`, "fault", WEIGHTS.vital, tick),
+    legend.length > 0 && draft(`${capital(legend.join(", "))}.`, "plain", WEIGHTS.vital, 0),
+    notation.includes(":") && draft(notation, "plain", WEIGHTS.vital, 0),
+    fields !== "" && draft(fields, "aside", WEIGHTS.vital, 0),
+  ]);
+}
+
+function liarsText({ plan, liars }: TraceSlice): string {
+  const later = plan.actions.flatMap((each) => (each.kind === "behave" && each.behaviour !== null ? each : []));
+  const waysOf = (id: number) => {
+    const named = [...plan.liars, ...later].flatMap(({ replica, behaviour }) => (replica === id ? (behaviour ?? []) : []));
+    // A search writes all messages of its liars into the script.
+    const isScripted =
+      plan.actions.some((each) => each.kind === "tell" && each.replica === id) ||
+      plan.heal.moves?.some((each) => each.kind === "lie" && each.liars.includes(id));
+    const twin = plan.twins.includes(id) && "it runs as two copies with one key";
+    return distinct(truthy([twin, ...named.filter((name) => !isScripted || name !== "silent")])).join(", ");
+  };
+  const groups = runsOf(
+    liars.toSorted((a, b) => a - b),
+    ([first], id) => waysOf(first) === waysOf(id),
+  );
+  const parts = groups.map((some) => {
+    const ways = waysOf(some[0]);
+    if (ways === "silent") return `${ids(some)} ${some.length > 1 ? "are" : "is"} faulty (silent)`;
+    return `${ids(some)} ${some.length > 1 ? "lie" : "lies"}${ways && ` (${ways})`}`;
+  });
+  return parts.length === 0 ? "No replica lies." : `Replica${(groups[0]?.length ?? 0) > 1 ? "s" : ""} ${listed(parts)}.`;
+}
+
+/** The time at which the picture shows a replica. `view` is -1 until it has sent something. */
+type Moment = Readonly<{ tick: number; view: number }>;
+
+/** Views can overlap in time, but the picture never goes back behind `before`. */
+function momentOf(slice: TraceSlice, beat: BeatDraft, replica: number, before: Moment): Moment {
+  const { shownAt: told = beat.tick, sent = [] } = beat;
+  const own = sent.find(({ from }) => from === replica);
+  // A report shows the memory before its step, in which the replica can also have voted.
+  const tick = Math.max(before.tick, own === undefined ? told : own.phase === null ? own.tick - 1 : Math.max(told, own.tick));
+  const latest = slice.sentBy(replica).findLast((each) => each.tick <= tick);
+  return { tick, view: Math.max(before.view, latest?.view ?? -1, own?.view ?? -1) };
+}
+
+function cardOf(slice: TraceSlice, names: ReportNames, replica: number, { tick, view }: Moment): Card {
+  const execution = slice.executions.find((each) => each.replica === replica && each.tick <= tick);
+  const isShown = !slice.lies(replica) && execution === undefined;
+  return {
+    view:
+      view < 0 ? null : truthy([names.view(view), slice.leaderOf(view) === replica && slice.protocol.words.primary]).join(", "),
+    // A card has room for only one of several fields with the same value.
+    remembers: isShown ? names.claimTexts(names.claimsIn(names.memory(replica, tick)), 1) : [],
+    executed: names.batches.get(execution?.digest ?? "") ?? null,
+    isDown: slice.isDown(replica, tick),
+  };
+}

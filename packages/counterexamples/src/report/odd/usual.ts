@@ -1,0 +1,87 @@
+import { groupBy, range, type Signed } from "@bft/core";
+import { ask, at, cut, HEAL_LINKS, kill, type Plan, quietPlan, World } from "@bft/sim";
+import { keyOf } from "../../recording/recording.js";
+import type { TraceSlice } from "../../recording/trace-slice.js";
+import { type Traits, traitsOf } from "./traits.js";
+
+/** A finding is short, so further runs show what is usual. In each, this share of the messages misses a timeout. */
+const LATE_SHARES = [0.15, 0.4];
+const STEPS_MAX = 700;
+const REQUESTS = 12;
+/** The latest messages of a long run are enough. */
+const MESSAGES_MAX = 600;
+
+/** What correct replicas send, in the report's run and in a few without liars, by the kind of message. */
+export function usualMessages(slice: TraceSlice): ReadonlyMap<string, readonly Traits[]> {
+  const here = slice.letters.map(({ signed }) => signed);
+  const calm = withoutLiars(slice.plan, 0);
+  const plans = [
+    ...LATE_SHARES.map((late) => withoutLiars(slice.plan, late)),
+    withLaggard(calm),
+    withOneDown(calm, slice.liars[0] ?? 0),
+  ];
+  const all = [...here.slice(-MESSAGES_MAX), ...plans.flatMap(samplesIn)];
+  const own = new Map(
+    all.filter(({ kind, signer }) => kind === "own" && !slice.lies(signer.id)).map((signed) => [keyOf(signed), signed]),
+  );
+  return groupBy(
+    [...own.values()].map((signed) => traitsOf(slice.protocol, slice.plan, signed)),
+    ({ kind }) => kind,
+  );
+}
+
+function withoutLiars(plan: Plan, late: number): Plan {
+  const quiet = quietPlan({ ...plan, service: "kv" });
+  const timeout = quiet.settings.viewChangeTimeoutMs;
+  // Repetitions would use up the steps.
+  const rarely = { statusIntervalMs: 20 * timeout, clientRetryMs: 20 * timeout };
+  return {
+    ...quiet,
+    replicas: plan.replicas,
+    clients: 2,
+    settings: { ...quiet.settings, ...rarely, batchOperationsMax: 1, clockRates: range(plan.replicas).map(() => 1) },
+    network: { ...quiet.network, late, lateMsMax: 3 * timeout, reorder: true },
+    actions: range(REQUESTS).flatMap((i) => at(i * timeout, ask(i % 2, `set x ${i}`))),
+    heal: { at: 5 * REQUESTS * timeout, core: [], withinMs: 0 },
+  };
+}
+
+/** Only a replica that is behind gets the proofs of decisions. */
+function withLaggard(plan: Plan): Plan {
+  const timeout = plan.settings.viewChangeTimeoutMs;
+  const requests = range(4).map((i) => ask(i % 2, `set x ${i}`));
+  const actions = [...at(0, cut(range(plan.replicas - 1, 1), [0]), requests), ...at(3 * timeout, HEAL_LINKS)];
+  return { ...plan, settings: { ...plan.settings, statusIntervalMs: timeout }, actions };
+}
+
+/** The others must pass over this replica whenever it leads. */
+function withOneDown(plan: Plan, replica: number): Plan {
+  return { ...plan, actions: [...at(0, kill(replica)), ...plan.actions] };
+}
+
+/** The finding has never run these plans. If the simulator refuses one, the report does without its samples. */
+function samplesIn(plan: Plan): readonly Signed[] {
+  try {
+    return sentIn(plan);
+  } catch (error) {
+    if (error instanceof RangeError) return [];
+    throw error;
+  }
+}
+
+function sentIn(plan: Plan): readonly Signed[] {
+  const sent: Signed[] = [];
+  const world = new World(
+    plan,
+    () => {},
+    false,
+    ({ signed }) => sent.push(signed),
+  );
+  let steps = 0;
+  world.onStep = ({ honest }) => {
+    for (const effect of honest) if (effect.kind === "told-itself") sent.push(effect.own);
+    if (++steps === STEPS_MAX) world.end();
+  };
+  world.run(() => world.end());
+  return sent;
+}

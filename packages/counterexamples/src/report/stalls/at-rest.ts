@@ -1,0 +1,127 @@
+import { ascending, capital, distinct, groupBy, listed, range, stakeOf, truthy, without } from "@bft/core";
+import { timeText } from "@bft/sim";
+import { hasCertificate, thresholdOf } from "../../recording/certificates.js";
+import type { SliceMessage, TraceSlice } from "../../recording/trace-slice.js";
+import { arrowsOf, type BeatDraft, draft, type LastSection, WEIGHTS } from "../drafts.js";
+import { idsText } from "../marks.js";
+import { BARE, ids, type ReportNames, sendersOf } from "../names.js";
+import { isStep, lastStepOf } from "../recap.js";
+import { absenceOf } from "./turn.js";
+
+// A stall in which the replicas have fallen silent, told from their messages.
+
+/** A report has room for so many views in which replicas have got stuck, and for so many groups of them. */
+export const SHOWN_MAX = 3;
+const OPEN_VIEWS = 4;
+
+/** The last scene of a report about a stall. */
+export type StallSection = Omit<LastSection, "label">;
+
+/** One sentence for all replicas about which `textOf` says the same. */
+export function positions(
+  slice: TraceSlice,
+  core: readonly number[],
+  textOf: (replica: number) => string,
+  arrows = (_: number[]) => [] as BeatDraft["arrows"],
+) {
+  const groups = [...groupBy(core, textOf)].filter(([text]) => text !== "");
+  return groups.map(([text, some], index) => {
+    const who = some.length > 1 ? `Each of ${ids(some)}` : `Replica ${ids(some)}`;
+    return draft(`${who} ${text}.`, "plain", index < SHOWN_MAX ? WEIGHTS.vital : WEIGHTS.telling, slice.end, arrows(some));
+  });
+}
+
+/** Without a witness, all that is known is what the replicas have last sent. */
+export function silent(slice: TraceSlice, names: ReportNames, core: readonly number[]): StallSection {
+  const lastsOf = (some: readonly number[]) => some.flatMap((id) => lastStepOf(slice, id) ?? []);
+  const waiting = positions(
+    slice,
+    core,
+    (id) => waitingText(slice, names, id),
+    (some) => arrowsOf(slice, names, lastsOf(some)),
+  );
+  const marks = range(slice.replicas).flatMap((replica) =>
+    lastMarksOf(slice, replica, core).map((text) => ({ replica, text, tone: "fatal" as const })),
+  );
+  const silence = draft(silenceText(slice, names, core), "fatal", WEIGHTS.vital, slice.end);
+  // The replicas that are furthest behind usually hold up the others.
+  const byView = core.toSorted((a, b) => slice.viewAt(slice.end + 1, [a]) - slice.viewAt(slice.end + 1, [b]));
+  const questions = byView.map((replica) => {
+    return { why: `replica ${replica} does nothing more`, replica, tick: slice.end, did: "skip", name: "" } as const;
+  });
+  const drafts = truthy([...waiting, absentOf(slice, core), silence]);
+  return { ...viewsAtRest(slice, core), drafts, questions, end: { ...silence, marks } };
+}
+
+export function viewsAtRest(slice: TraceSlice, core: readonly number[]): Pick<StallSection, "views" | "voted"> {
+  const views = core.flatMap((id) => lastStepOf(slice, id)?.view ?? []);
+  // Replicas can vote in several views at once, and be stuck in the first of them.
+  const all = slice.messages.filter((each) => core.includes(each.from) && isStep(slice, each)).map(({ view }) => view);
+  return { views, voted: ascending(new Set(all)).slice(-OPEN_VIEWS) };
+}
+
+/** Names the other replicas that are down or silent, or have moved on. */
+export function absentOf(slice: TraceSlice, core: readonly number[], leaderMatters = true): BeatDraft | null {
+  const absent = without(range(slice.replicas), ...core).flatMap((id) => {
+    const absence = absenceOf(slice, id);
+    const role = leaderMatters && slice.leaderOf(slice.viewAt(slice.end + 1)) === id ? slice.protocol.words.primary : "replica";
+    return absence === null ? [] : `${role} ${id} ${absence}`;
+  });
+  return absent.length === 0 ? null : draft(`${capital(listed(absent))}.`, "fault", WEIGHTS.vital, slice.end);
+}
+
+/** For how long the replicas have sent nothing new about any number, and what they repeat in that time. */
+function silenceText(slice: TraceSlice, names: ReportNames, core: readonly number[]): string {
+  const sent = [...slice.sayings].filter(([{ from }]) => core.includes(from));
+  const { tick = 0, at = 0 } = sent.at(-1)?.[0] ?? {};
+  const repeated = distinct(sent.flatMap(([{ lastSent }, { kind }]) => (lastSent > tick ? kind : [])));
+  const repeats = repeated.length === 0 ? "" : `, apart from repeating ${listed(repeated)}`;
+  return `${names.subject(core, "send")} nothing new in the last ${timeText(slice.violation.at - at)}${repeats}.`;
+}
+
+/** From whom a replica has got messages like its own. Null if it doesn't wait for them, or has their certificate. */
+function tallyOf(slice: TraceSlice, own: SliceMessage): Readonly<{ senders: readonly number[]; isShort: boolean }> | null {
+  const senders = sendersOf(slice.had(own, own.from, slice.end));
+  const isShared = own.phase !== 0 && senders.includes(own.from) && own.to.size > 1;
+  if (!isShared || hasCertificate(slice, own, own.from, slice.end)) return null;
+  return { senders, isShort: slice.isVote(own) && stakeOf(slice.plan, senders) < thresholdOf(slice, own).stake };
+}
+
+/** The replica's last step, from whom it has got the like, and what it remembers. */
+export function waitingText(slice: TraceSlice, names: ReportNames, replica: number): string {
+  const last = lastStepOf(slice, replica);
+  const memory = memoryText(slice, names, replica);
+  const remembers = memory !== "" && `it ${memory}`;
+  if (last === undefined) return memory;
+  const tally = tallyOf(slice, last);
+  const whose = tally?.senders.length === 1 ? "only its own" : `those of ${ids(tally?.senders ?? [])}`;
+  const got = tally && `and ${tally.isShort ? "lacks a quorum: it " : ""}has got ${whose}${dissentText(slice, last)}`;
+  const what = last.digest === null && last.namesView ? `${last.kind} for ${names.view(last.view)}` : names.dated(last);
+  return truthy([truthy([`has sent ${what}`, got]).join(", "), remembers]).join("; ");
+}
+
+/** Such as `remembers lock = "set x a" of view 0 and hasVoted`, or empty. */
+export function memoryText(slice: TraceSlice, names: ReportNames, replica: number): string {
+  const memory = names.memory(replica, slice.end);
+  const flags = Object.keys(memory).filter((name) => memory[name] === true);
+  const claims = names.claimsIn(memory).filter(({ name }) => !BARE.includes(name));
+  const remembered = [...names.claimTexts(claims), ...flags];
+  return remembered.length === 0 ? "" : `remembers ${listed(remembered)}`;
+}
+
+/** The messages of the same kind and view that the sender of `own` has got, but that don't match it. */
+function dissentText(slice: TraceSlice, own: SliceMessage): string {
+  const different = without(slice.messages, ...slice.alike(own)).filter(
+    (each) => each.kind === own.kind && each.view === own.view && each.seq === own.seq,
+  );
+  const got = different.filter((each) => (slice.arrival(each, own.from) ?? Number.POSITIVE_INFINITY) <= slice.end);
+  if (got.length === 0) return "";
+  return `, besides ${got.length === 1 ? "a different one" : "different ones"} from ${ids(sendersOf(got))}`;
+}
+
+export function lastMarksOf(slice: TraceSlice, replica: number, core: readonly number[]): readonly string[] {
+  if (!core.includes(replica)) return truthy([absenceOf(slice, replica)]);
+  const last = lastStepOf(slice, replica);
+  const tally = last && tallyOf(slice, last);
+  return truthy(["WAITS", tally && `has ${last.kind} from ${idsText(tally.senders)}`]);
+}

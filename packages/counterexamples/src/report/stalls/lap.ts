@@ -1,0 +1,52 @@
+import { capital, groupBy, range, truthy } from "@bft/core";
+import type { TraceSlice } from "../../recording/trace-slice.js";
+import { draft, type LeaderLoop, WEIGHTS } from "../drafts.js";
+import type { Locks } from "../locks.js";
+import { countText, type ReportNames } from "../names.js";
+import { absentOf, type StallSection } from "./at-rest.js";
+import { departuresIn, skipsOf, withDeparture } from "./departures.js";
+import type { Lap } from "./lasso.js";
+import { likenessOf, likenessText } from "./loop.js";
+import { movesIn } from "./moves.js";
+import { failuresIn, streakOf, turnOf } from "./turn.js";
+import { type HeldLock, wayInText } from "./way-in.js";
+
+/** A loop through several views: the way in, one turn with the adversary's moves, and what is the same afterwards. */
+export function lapOf(slice: TraceSlice, names: ReportNames, locks: Locks, core: readonly number[], lap: Lap): StallSection {
+  const { first, next, turns } = lap;
+  const likeness = likenessOf(names, locks, core, first, next - first);
+  const loop: LeaderLoop = { core, views: range(next - first, first), next, likeness: likeness === "split" ? null : likeness };
+  const { view } = slice.protocol.words;
+  const same =
+    likenessText(slice, names, locks, loop) ??
+    `${capital(names.view(next))} begins like ${names.view(first)}: the replicas remember the same, apart from the numbers of ${view}s.`;
+  const departures = departuresIn(slice, loop);
+  const moves = [...movesIn(slice, names, lap), ...skipsOf(slice, names, departures)];
+  const held = core.flatMap((replica) => heldBy(slice, names, locks, replica, first));
+  const wayIn = wayInText(slice, names, held);
+  const inTurn = [...turnOf(slice, names, locks, loop), ...moves].sort((a, b) => a.view - b.view);
+  const drawn = [draft(wayIn, "plain", WEIGHTS.vital, 0), ...inTurn, draft(same, "fatal", WEIGHTS.vital, slice.end)];
+  const count = `The run has ${countText(turns)} such turns in a row.`;
+  const drafts = truthy([
+    ...drawn.map((each) => ({ ...each, isDrawn: true as const })),
+    absentOf(slice, core, false),
+    streakOf(slice),
+    draft(count, "fatal", WEIGHTS.vital, slice.end),
+  ]);
+  const asked = withDeparture(slice, names, departures, failuresIn(slice, names, loop));
+  const questions = asked.map((question) => ({ ...question, isDirect: true }));
+  const views = held.map(({ setIn }) => setIn);
+  return { drafts, views, loop, turn: { wayIn, steps: moves, same }, questions };
+}
+
+/** Of the fields that name the same batch, this takes a lock, or else the last one. */
+function heldBy(slice: TraceSlice, names: ReportNames, locks: Locks, replica: number, view: number): readonly HeldLock[] {
+  const until = slice.leaving(replica, view - 1)?.tick ?? slice.end + 1;
+  return [...groupBy(names.claimsIn(locks.before(replica, view)), ({ digest }) => digest).values()].flatMap((all) => {
+    const claim = all.find(({ name }) => /lock/i.test(name)) ?? all.at(-1);
+    const change = claim && slice.changesOf(replica, claim.name).findLast(({ tick }) => tick < until);
+    if (claim === undefined || change === undefined) return [];
+    const vote = slice.sentBy(replica).find(({ tick, phase }) => tick === change.tick && phase !== null);
+    return { replica, claim, setIn: vote?.view ?? slice.viewAt(change.tick, [replica]), tick: change.tick };
+  });
+}

@@ -1,0 +1,44 @@
+import { capital, truthy } from "@bft/core";
+import type { Violation, Witness } from "@bft/observe";
+import { HORIZON_MS, limitsOf, shortTimeoutText, timeText } from "@bft/sim";
+import type { RunRecording } from "../../recording/recording.js";
+import type { TraceSlice } from "../../recording/trace-slice.js";
+import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
+import { countText } from "../names.js";
+import { turnIn } from "./lasso.js";
+
+// Why the judge of a run without a deadline has ended it.
+
+const FIRST_SENTENCE = /^.*?\.(?= |$)/s;
+
+/** The headline's second sentence. */
+export function witnessText({ plan, protocol, violation }: TraceSlice, witness: Witness): string {
+  const { view } = protocol.words;
+  if (witness.kind === "dead-end") return "It is a dead end: all messages arrive and the timers fire, but no replica advances.";
+  if (witness.kind === "none")
+    return `${capital(FIRST_SENTENCE.exec(violation.what)?.[0] ?? "")} There is no witness that this goes on for ever.`;
+  if (witness.views === 0) return `It is a loop within one ${view}: messages restart a timer again and again.`;
+  const { length } = turnIn(plan, witness);
+  return `It is a loop of ${countText(length)} ${view}${length > 1 ? "s, none of which decides" : ", which doesn't decide"}.`;
+}
+
+/** True if the replicas go on executing batches, only not the one that matters. */
+export function isStillDeciding({ witness }: Violation): boolean {
+  return witness?.kind === "none" && witness.isDeciding === true;
+}
+
+/** Timeouts that are too short for the links, and timers that never fire. */
+export function timesOf(slice: TraceSlice, recording: RunRecording): readonly BeatDraft[] {
+  const { plan, violation, correct } = slice;
+  const { witness } = violation;
+  if (witness === undefined) return [];
+  const timers = correct.flatMap((replica) => recording.timersOf(replica).map((timer) => ({ ...timer, replica })));
+  const endless = timers.find(({ due }) => due >= HORIZON_MS);
+  const { delayMs } = limitsOf(plan);
+  const texts = truthy([
+    witness.kind !== "dead-end" && witness.shortTimeoutMs !== undefined && shortTimeoutText(witness.shortTimeoutMs, delayMs),
+    endless &&
+      `The timer "${endless.name}" of replica ${endless.replica} is set to ${timeText(endless.ms)}, so the run doesn't wait for it. A message takes up to ${timeText(delayMs)}.`,
+  ]);
+  return texts.map((text) => draft(text, "fatal", WEIGHTS.vital, slice.end));
+}

@@ -1,0 +1,55 @@
+import { distinct, listed, truthy } from "@bft/core";
+import { type CertificateVotes, namedIn, sayingIn } from "../recording/certificates.js";
+import { NIL } from "../recording/reading.js";
+import type { SliceMessage, TraceSlice } from "../recording/trace-slice.js";
+import { isStep, lastStepOf } from "../report/recap.js";
+
+// A finding in a few words. They use the protocol's own names for messages, and give them no meaning.
+
+export function forkTitle(slice: TraceSlice): string {
+  const digests = distinct(slice.executions.map(({ digest }) => digest));
+  if (digests.length < 2) return "executions of correct replicas differ";
+  const byProofs = proofsTitle(slice, digests);
+  if (byProofs !== null) return byProofs;
+  const votes = slice.messages.filter(({ from, phase, seq }) => !slice.lies(from) && (phase ?? 0) > 0 && seq === slice.seq);
+  const kind = votes.toSorted((a, b) => (b.phase ?? 0) - (a.phase ?? 0))[0]?.kind;
+  if (kind === undefined) return "replicas execute different batches";
+  const [one = [], other = []] = digests.map((digest) =>
+    votes.filter((vote) => vote.digest === digest && vote.kind === kind).map(({ view }) => view),
+  );
+  if (one.length === 0 || other.length === 0) return `no ${kind} of a correct replica is seen for an executed batch`;
+  const { view } = slice.protocol.words;
+  return `correct replicas send ${kind} for both batches, in ${one.some((each) => other.includes(each)) ? `the same ${view}` : `different ${view}s`}`;
+}
+
+/** If a protocol has several ways to decide, its last kind of votes need not be what has decided. */
+function proofsTitle(slice: TraceSlice, digests: readonly string[]): string | null {
+  const proofs = digests.map((digest) => namedIn(slice, slice.executions.find((each) => each.digest === digest)?.proof));
+  const [one, other] = proofs.map(([first]) => first);
+  if (one === undefined || other === undefined) return null;
+  const last = slice.protocol.words.phases.at(-1)?.name;
+  const isFast = ({ kind }: CertificateVotes) => kind !== last && kind === slice.protocol.words.phases[1]?.name;
+  if (!slice.decidesByProof && !isFast(one) && !isFast(other)) return null;
+  const by = listed(distinct([one, other].map(({ name }) => `"${name}"`)).toSorted());
+  const [first, second] = [one, other].map((votes) => sayingIn(slice, votes).view);
+  const { view } = slice.protocol.words;
+  const when = first === null || second === null ? "" : `, of ${first === second ? `the same ${view}` : `different ${view}s`}`;
+  return `both batches are decided by certificates ${by}${when}`;
+}
+
+function kindsText(messages: readonly SliceMessage[]): string {
+  return listed(distinct(messages.map(({ kind, digest }) => (digest === NIL ? `${kind} for ${NIL}` : kind))).toSorted());
+}
+
+/** @param messages those of the stuck replicas in the last views */
+export function turningTitle(slice: TraceSlice, messages: readonly SliceMessage[]): string {
+  const kinds = kindsText(messages.filter((each) => isStep(slice, each)));
+  return truthy([`${slice.protocol.words.view}s go on`, kinds]).join(" with ");
+}
+
+export function waitingTitle(slice: TraceSlice, core: readonly number[]): string {
+  const lasts = core.flatMap((id) => lastStepOf(slice, id) ?? []);
+  if (lasts.length === 0) return "replicas make no progress";
+  const views = distinct(lasts.filter(({ namesView }) => namesView).map(({ view }) => view));
+  return `replicas are stuck after ${kindsText(lasts)}${views.length > 1 ? `, of different ${slice.protocol.words.view}s` : ""}`;
+}

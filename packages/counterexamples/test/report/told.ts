@@ -1,0 +1,34 @@
+import type { TraceEvent } from "@bft/core";
+import { protocolNamed } from "@bft/core/protocols";
+import { type Plan, simulate } from "@bft/sim";
+import { expect } from "chai";
+import { hash } from "../../../sim/src/world/script/content.js";
+import { type Counterexample, explainRecording, RunRecording, type Tracer } from "../../src/index.js";
+import { claimsIn } from "./claims.js";
+
+/** The report of a run, and the result of checking each of its claims. */
+export function told(plan: Plan, tracer?: Tracer) {
+  const events: TraceEvent[] = [];
+  const recording = new RunRecording();
+  const observe = (event: TraceEvent) => {
+    events.push(event);
+    recording.observe(event);
+  };
+  const { violation } = simulate(plan, observe, [], recording);
+  if (violation === null) expect.fail("the run has no violation");
+  const report = explainRecording(plan, recording, violation, tracer);
+  const lies = recording.letters.filter(({ reaction }) => reaction === null);
+  const batches = lies.flatMap(({ signed }) => protocolNamed(plan.protocol).batchesIn?.(signed, { hash }) ?? []);
+  return { report, claims: claimsIn(report, plan, events, batches) };
+}
+
+/** The report of a run, all of whose claims must hold. */
+export function trueStory(plan: Plan, tracer?: Tracer): Counterexample {
+  const { report, claims } = told(plan, tracer);
+  expect(claims.filter(([, holds]) => !holds)).to.deep.equal([]);
+  return report;
+}
+
+export function textsIn({ scenes }: Counterexample, kind: Counterexample["scenes"][number]["kind"]): readonly string[] {
+  return scenes.flatMap((scene) => (scene.kind === kind ? scene.beats.map(({ text }) => text) : []));
+}
