@@ -1,10 +1,10 @@
 import { dirFlag } from "@bft/basics/errors";
 import { counted, glyphs, replicasThat } from "@bft/cluster/base/text";
 import { heldBy } from "@bft/cluster/folder/stakes";
-import { absences, being } from "@bft/cluster/model/absence";
+import { being } from "@bft/cluster/model/absence";
 import { tooFewText } from "@bft/cluster/model/classic";
 import { isDag } from "@bft/cluster/model/dag";
-import { FAULT_WORDS, faultsOf } from "@bft/cluster/model/fault-count";
+import { faultsOf, faultTexts } from "@bft/cluster/model/fault-count";
 import {
   absenceOf,
   type ClusterFacts,
@@ -18,7 +18,7 @@ import {
 import { missingText, nodeFaults } from "@bft/cluster/model/nodes";
 import { divergence } from "@bft/cluster/model/slots";
 import { type Verdict, verdictOf } from "@bft/cluster/model/verdict";
-import { capital, listed, mostMissing, sum, truthy, viewName } from "@bft/core";
+import { amountText, capital, listed, mostMissing, sum, truthy, viewName } from "@bft/core";
 import { titleOf, trustsLeader, wordsOf } from "@bft/core/protocols";
 import { missingStake } from "@bft/nodes";
 import { verdictTone } from "../status/report.js";
@@ -130,7 +130,8 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   const [bar = "", ...rest] = headline.split(": ");
   const what = rest
     .join(": ")
-    .replace(/^(\d+ of \d+) (?:up|vote), quorum (\d+)$/, "only $1 replicas can vote, but a quorum is $2");
+    .replace(/^(\d+ of \d+) (?:up|vote), quorum (\d+)$/, "only $1 replicas can vote, but a quorum is $2")
+    .replace(/(?<=cut or slow), quorum \d+$/, `, so no replica can get ${amountText(facts, facts.quorum, "votes")} (a quorum)`);
   const isAboutFaults = kind !== "diverged" && bar !== "STARTING" && bar !== "STOPPED" && verdict.up > 0;
   // The verdict of nodes, and one about the primary, already name the faults.
   const namesFaults = facts.hasNodes === true || / is (down|paused|cut off|out of reach)$/.test(what) || isClassic;
@@ -158,11 +159,9 @@ function worksText({ facts, replicas }: ClusterModel): string {
 function faultsText(cluster: ClusterModel): string | null {
   const { nodes, facts } = cluster;
   if (nodes !== undefined) return missingText(nodes, facts, nodeFaults(nodes, facts)) || null;
-  const faults = faultsOf(cluster);
-  const texts = absences(cluster.replicas, (replica) => {
-    const fault = faults.get(replica);
+  const texts = faultTexts(cluster, (replica) => {
     const absence = absenceOf(replica);
-    return fault === undefined ? absence && being(absence) : FAULT_WORDS[fault];
+    return absence && being(absence);
   });
   return texts.length === 0 ? null : listed(texts);
 }

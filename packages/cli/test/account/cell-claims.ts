@@ -78,7 +78,8 @@ const REPLIES: readonly CellClaim[] = [
   [/^(?:falsely )?replies "?(.*?)"?$/, ({ truth, id }, value) => truth.wasSetToLie(id) && truth.hasReplied(id, value)],
   [/^false reply$/, ({ truth, id }) => truth.wasSetToLie(id)],
   [/^(?:has not executed it|not yet)$/, (p) => !hasExecuted(p, null)],
-  [/^caught up(?: after its restart)?$/, (p) => p.truth.hasCrashed(p.id) && hasExecuted(p, null)],
+  [/^caught up after its restart$/, (p) => p.truth.hasCrashed(p.id) && hasExecuted(p, null)],
+  [/^caught up(?: from the others)?$/, (p) => p.truth.hasLearned(p.id)],
   [
     /^skips it(?: as a repeat)?$/,
     ({ truth, id }) => truth.executed.some((each) => each.replica === id && each.requests.length === 0),

@@ -224,6 +224,15 @@ const CLAIMS: readonly Claim[] = [
       every(ids, (id) => truth.voters(id, 0, null, null).length > 0 && (!name || truth.hasExecuted(id, name))),
   ],
   [
+    "(?:So far, the lie has failed|The lie failed): the liars sent enough matching replies, but the client got the true ones first",
+    ({ truth, answers }) => {
+      const lies = truth.all("replied").filter(({ seq, replica }) => seq === truth.seq && truth.wasSetToLie(replica));
+      const isAccepted = (value: string) => truth.all("answered").some((each) => each.seq === truth.seq && answerIn(each) === value);
+      const senders = (value: string) => new Set(lies.flatMap((each) => (answerIn(each) === value ? each.replica : [])));
+      return lies.map(answerIn).some((value) => !isAccepted(value) && senders(value).size >= answers);
+    },
+  ],
+  [
     "(?:So far, the lie has failed|The lie failed): (.*)",
     ({ truth, quorum }, why) => {
       const [name] = parts(why, "only NAME got them")[0] ?? [];
@@ -275,6 +284,7 @@ const CLAIMS: readonly Claim[] = [
       ),
   ],
   ['The proposal (?:is|was) decided by (".*)', ({ truth }) => truth.executed.some(({ proof }) => proof !== undefined)],
+  ["IDS got the decision from the others", ({ truth }, ids) => every(ids, (id) => truth.hasLearned(id))],
   [
     "IDS caught up after a restart",
     ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id) && truth.executed.some(({ replica }) => replica === id)),

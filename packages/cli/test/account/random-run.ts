@@ -46,6 +46,9 @@ export const SCRIPTS: Readonly<Record<string, readonly (readonly Order[])[]>> = 
   "a liar that repeats requests": [[], [lying("repeat-request", 0)]],
   "a dead replica beside a liar": [[killing(0), lying("equivocate", 1)]],
   "a liar that keeps asking for views": [[lying("endless-view-changes", 3)]],
+  "a primary that is paused": [[{ kind: "pause", replicas: [0] }], [{ kind: "resume", replicas: [0] }]],
+  "a liar that skips a number": [[lying("seq-gap", 0)]],
+  "two liars with the same false reply": [[lying("wrong-reply", 0, 1)]],
   "a dead victim": [[killing(3), lying("equivocate", 0)]],
   "a lie after a restart": [[killing(0)], [{ kind: "restart", replicas: [0] }, lying("equivocate", 1)]],
 };

@@ -88,6 +88,16 @@ export class Truth {
     return this.executed.some((event) => event.replica === replica && this.isCalled(event.digest, name));
   }
 
+  /** True if the replica has executed the number without having taken a quorum of its last votes in any view. */
+  hasLearned(replica: number): boolean {
+    const execution = this.executed.find((event) => event.replica === replica);
+    if (execution === undefined) return false;
+    const place = Math.max(...this.said.map((each) => each.place));
+    const votes = this.messages(place, null).filter((each) => each.digest === execution.digest && this.hasTaken(replica, each));
+    const counts = [...groupBy(votes, ({ view }) => view).values()].map((some) => new Set(some.map(({ from }) => from)).size);
+    return this.wasFaulty(replica) || counts.every((count) => count < this.run.replicas - 1);
+  }
+
   hasSkipped(replica: number, name: string): boolean {
     return this.executed.some(
       (event) => event.replica === replica && this.isCalled(event.digest, name) && event.requests.length === 0,

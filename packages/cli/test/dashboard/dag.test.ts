@@ -63,6 +63,16 @@ describe("the dashboard of a DAG", () => {
       .and.not.match(/[◆◇×■□]/);
   });
 
+  it("shows the block with the latest request on its first page, although later leaders are committed", () => {
+    const blocks = range(6, 1).flatMap((round) =>
+      range(4).map((id) => block(`${round}${id}`, "", Number(round === 1 && id === 0))),
+    );
+    const leaders = [2, 4].map((round): DagLeader => ({ round, leader: 2, state: "committed", block: `${round}2` }));
+    expect(firstPage(showing(() => ({ blocks, leaders }))).join(" "))
+      .to.contain("replica 0 1 request")
+      .and.contain("the leader of round 2");
+  });
+
   it("ticks a liar's vote on its first page, although the liar has made a second block", () => {
     const grounds = { because: "one vote is enough", counted: [{ role: "vote", round: 2, authors: [1], blocks: ["21x"] }] };
     const blocks = [...DAG.blocks, block("21x", "11y"), block("21y", "11x")];

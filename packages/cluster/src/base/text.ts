@@ -124,7 +124,7 @@ export const blocks = " ▁▂▃▄▅▆▇█";
 
 /** On an ASCII terminal, each symbol becomes the character at the same position in `inAscii`. */
 const unicode = "◆●▲‖○◌·▸─…–→↑↓←✗×◔◑◕━▴▁▂▃▄▅▆▇█│┼▶◀▷◁■□◇△✓≠┌├└┬┴┐┘┤⊥╭╮╰╯§µ—";
-const inAscii = "*o!=x~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'+#++++++++_++++Su-";
+const inAscii = "*#!=o~.>-~->^v<X/-+%=^_.:-=+*#|+><)(#=v'+#++++++++_++++Su-";
 /** One character would change the meaning of these symbols. */
 const spelled: Readonly<Record<string, string>> = { "≤": "<=", "≥": ">=", "±": "+/-" };
 const symbols = new RegExp(`[${unicode}${Object.keys(spelled).join("")}]`, "g");

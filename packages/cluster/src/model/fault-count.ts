@@ -14,7 +14,7 @@ import { divergence } from "./slots.js";
 /** How a replica counts against f. */
 type Fault = "down" | "paused" | "out of reach" | "cut off" | "abstaining" | "lying";
 
-export const FAULT_WORDS: Readonly<Record<Fault, Said>> = {
+const FAULT_WORDS: Readonly<Record<Fault, Said>> = {
   down: being("down"),
   paused: being("paused"),
   "out of reach": being("out of reach"),
@@ -66,19 +66,27 @@ export function excessOf(model: ClusterModel): Excess | null {
   const liars = heldBy(model.facts, lying);
   const isUnprotected = liars > 0 && trustsLeader(protocol);
   if (faulty <= mostMissing(model.facts) && liars <= f && !isUnprotected) return null;
-  const divided = dividedIn(model, faults);
-  const saidOf = (replica: Observation) => {
-    const fault = faults.get(replica);
-    return fault === undefined || divided.includes(replica) ? null : FAULT_WORDS[fault];
-  };
   return {
     count: isUnprotected ? `${titleOf(protocol)} tolerates no lies` : countText(model.facts, faulty, liars),
-    faults: listed(
-      truthy([...absences(model.replicas, saidOf), divided.length > 0 && `cut links divide ${replicasNamed(divided)}`]),
-    ),
+    faults: listed(faultTexts(model)),
     lost: lostText(model, isUnprotected || liars > f),
     remedies: remediesFor(model, faults),
   };
+}
+
+/** One text for each kind of fault, such as `replica 0 is down`. `otherwise` describes the replicas without a fault. */
+export function faultTexts(
+  model: ClusterModel,
+  otherwise: (replica: Observation) => Said | null = () => null,
+): readonly string[] {
+  const faults = faultsOf(model);
+  const divided = dividedIn(model, faults);
+  const saidOf = (replica: Observation) => {
+    if (divided.includes(replica)) return null;
+    const fault = faults.get(replica);
+    return fault === undefined ? otherwise(replica) : FAULT_WORDS[fault];
+  };
+  return truthy([...absences(model.replicas, saidOf), divided.length > 0 && `cut links divide ${replicasNamed(divided)}`]);
 }
 
 function countText({ stakes, faults, crashes = 0 }: ClusterFacts, faulty: number, liars: number): string {

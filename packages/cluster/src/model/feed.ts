@@ -1,6 +1,6 @@
 import { ascending, operationText, untimedEventText, viewName, withoutIds, withViewNames } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
-import { EMPTY_NAME } from "@bft/observe/account";
+import { EMPTY_NAME, internalName } from "@bft/observe/account";
 import type { ReplicaEvent } from "@bft/replica";
 import { plural, prefixed, printable, replicasNamed } from "../base/text.js";
 import { isDag } from "./dag.js";
@@ -35,7 +35,7 @@ const CHANGES_WITHIN_MS = 5_000;
 
 export function withMembers(feed: Feed, atMs: number, text: string): Feed {
   const isNews = (entry: FeedEntry) => atMs - entry.atMs > CHANGES_WITHIN_MS || !entry.isReconnection;
-  const entry: FeedEntry = { atMs, tone: "plain", key: MEMBERS, replicas: [], text, executed: null };
+  const entry: FeedEntry = { atMs, tone: "plain", key: MEMBERS, replicas: [], text, executed: null, fact: { kind: "members" } };
   return append({ ...feed, entries: feed.entries.filter(isNews) }, entry);
 }
 
@@ -61,7 +61,7 @@ type Executed = Extract<ReplicaEvent["event"], { kind: "executed" }>;
 
 function withExecuted(feed: Feed, atMs: number, { seq, view, operations, first }: Executed, protocol: string): Feed {
   if (seq <= feed.executedTo) return feed;
-  const operation = operationText(first);
+  const operation = internalName([first]) ?? operationText(first);
   const next = { ...feed, executedTo: seq };
   const last = feed.entries.at(-1);
   const range = last?.executed;
@@ -151,6 +151,8 @@ function factIn(event: ReplicaEvent["event"]): { readonly fact?: FeedFact } {
       return { fact: { kind: "link-fault", to: event.replicas, words: event.fault && faultWords(event.fault) } };
     case "behaviour":
       return { fact: { kind: "behaviour", behaviour: event.behaviour } };
+    case "votes-again":
+      return { fact: { kind: "joined" } };
     case "output":
       return { fact: { kind: "instance", instance: event.instance } };
     case "checkpoint-stable":

@@ -86,6 +86,11 @@ export type FeedFact = Readonly<
   /** If `isFirstSight`, the replica went down before this program began to look. */
   | { kind: "down"; replica: number; wasPrimary: boolean; isFirstSight: boolean; why: string | null }
   | { kind: "up"; replica: number }
+  | { kind: "paused"; replica: number }
+  /** The replicas that report this had lost their disks, and vote again. */
+  | { kind: "joined" }
+  /** The members have changed, as the entry's text says. */
+  | { kind: "members" }
   | { kind: "link"; replica: number; isUp: boolean }
   /** `words` is null if the faults were removed. */
   | { kind: "link-fault"; to: readonly number[]; words: string | null }

@@ -1,4 +1,5 @@
 import { type MachineStatus, median, type SlotStatus } from "@bft/core";
+import { wordsOf } from "@bft/core/protocols";
 import type { NodesView } from "@bft/nodes";
 import type { StatusAnswer } from "@bft/replica";
 import { counted, prefixed, replicasNamed } from "../base/text.js";
@@ -89,7 +90,7 @@ export function observe(model: ClusterModel, action: WatchAction): ClusterModel 
 
 function onMembers(model: ClusterModel, { atMs, facts, seq, added }: WatchAction<"members">): ClusterModel {
   const replicas = facts.addresses.map((_, id) => (added.includes(id) ? unseen(id) : (model.replicas[id] ?? unseen(id))));
-  const text = `after ${seq}, the cluster continues with ${counted(replicas.length, "replica")} (f = ${facts.faults})`;
+  const text = `after ${wordsOf(facts.protocol).seq} ${seq}, the cluster continues with ${counted(replicas.length, "replica")} (f = ${facts.faults})`;
   const news = added.length === 0 ? "" : `; new: ${replicasNamed(added)}`;
   return { ...model, facts, replicas, feed: withMembers(model.feed, atMs, text + news) };
 }
@@ -146,8 +147,10 @@ export function remembered(before: readonly SlotStatus[], { slots, lowWaterMark 
 function onProcess(model: ClusterModel, before: Observation, { kind: _, id, atMs, ...seen }: WatchAction<"process">) {
   const { process, pid, whyDown } = seen;
   if (before.process === process && before.pid === pid) return withReplica(model, { ...before, ...seen });
-  if (process === "paused")
-    return noted(withReplica(model, { ...before, ...QUIET, process, pid }), atMs, `replica ${id} is paused`, "warn");
+  if (process === "paused") {
+    const paused = withReplica(model, { ...before, ...QUIET, process, pid });
+    return noted(paused, atMs, `replica ${id} is paused`, "warn", { kind: "paused", replica: id });
+  }
   const isSame = process === "running" && before.pid === pid;
   const next = withReplica(model, { ...before, ...(isSame ? {} : UNHEARD), ...seen, stateSinceMs: atMs });
   const note = (text: string, tone?: Tone, fact?: FeedFact) => noted(next, atMs, `replica ${id} ${text}`, tone, fact);

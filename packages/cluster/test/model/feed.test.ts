@@ -137,7 +137,7 @@ describe("the event feed", () => {
 
   it("describes operations that only bft itself uses", () => {
     const first = (operation: string) => ({ kind: "executed", seq: 1, view: 0, operations: 1, first: operation }) as const;
-    expect(texts(feedOf([0, 0, first(NO_OPERATION)]))).to.deep.equal(["sequence number 1 executed: an empty request"]);
+    expect(texts(feedOf([0, 0, first(NO_OPERATION)]))).to.deep.equal(["sequence number 1 executed: an internal request of bft"]);
     const keyed = first(idempotencyOperation("order-7", "f00d"));
     expect(texts(feedOf([0, 0, keyed]))).to.deep.equal(["sequence number 1 executed: idempotency key order-7"]);
   });

@@ -47,7 +47,7 @@ describe("the cluster model", () => {
     expect(model.replicas.map(({ process }) => process)).to.deep.equal(
       [0, 1, 2, 3, 4, 5, 6].map((id) => ([0, 1, 3].includes(id) ? "running" : "unknown")),
     );
-    const text = "after 9, the cluster continues with 7 replicas (f = 2); new: replicas 2, 4, 5 and 6";
+    const text = "after sequence number 9, the cluster continues with 7 replicas (f = 2); new: replicas 2, 4, 5 and 6";
     expect(model.feed.entries.map((entry) => entry.text)).to.deep.equal([text]);
   });
 

@@ -44,6 +44,8 @@ export interface Batch {
   readonly count: number;
   /** False if replicas only voted for this digest. */
   readonly isProposed: boolean;
+  /** Its name, if its requests come from bft or from a replica, and not from a user. */
+  readonly internal?: string;
 }
 
 export interface Request {
@@ -190,9 +192,14 @@ export function isEmpty({ batches }: Pick<Account, "batches">): boolean {
   return batches.length > 0 && batches.every(({ digest }) => digest === EMPTY_DIGEST);
 }
 
+/** True if bft or a replica has asked for everything that was proposed. */
+export function isInternal({ batches }: Account): boolean {
+  return batches.length > 0 && batches.every(({ internal }) => internal !== undefined);
+}
+
 /** True if a batch had requests, but the replica took them all for repeats of earlier ones. */
 export function isSkipped({ batches }: Account, { digest, requests }: Execution): boolean {
-  return requests.length === 0 && batches.some((batch) => batch.digest === digest && batch.count > 0);
+  return requests.length === 0 && batches.some((batch) => batch.digest === digest && batch.count > 0 && !batch.internal);
 }
 
 /** What a replica that has executed the number should reply. */

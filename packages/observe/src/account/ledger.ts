@@ -2,10 +2,12 @@ import {
   ascending,
   type BatchName,
   batchNameOf,
+  distinct,
   EMPTY_DIGEST,
   getOrCreate,
   LatestMap,
   type Protocol,
+  replicaIn,
   requestText,
   type Statement,
   sameResults,
@@ -13,6 +15,7 @@ import {
 } from "@bft/core";
 import type { Account, Batch, Request } from "./account.js";
 import { Entry } from "./entry.js";
+import { internalName, JOIN_NAME } from "./internal.js";
 import { Post } from "./post.js";
 import { protocolOr, type Rules } from "./rules.js";
 
@@ -48,6 +51,8 @@ export class Ledger {
   #highest = 0;
   /** After a gap in the events, the numbers up to this one get no new account, because it would have holes. */
   #floor = 0;
+  /** A service can have an operation `join` too, so only this shows that a proposal can be a replica's request. */
+  #hasJoiner = false;
 
   /** Keeps the accounts of the numbers in `only`, or else of the latest ones. */
   constructor(rules: Rules, only: ReadonlySet<number> | null = null) {
@@ -71,6 +76,9 @@ export class Ledger {
     switch (event.kind) {
       case "sent":
         for (const name of event.batches ?? []) this.name(name);
+        return;
+      case "took":
+        this.#hasJoiner ||= event.message === "request" && replicaIn(event.signer) !== null;
         return;
       case "executed":
         return this.#onExecuted(event);
@@ -131,9 +139,10 @@ export class Ledger {
   accountOf(seq: number): Account | null {
     const entry = this.#entries.get(seq);
     if (entry === undefined) return null;
-    const batches = [...entry.digests].map(([digest, isProposed]) => this.#batch(digest, isProposed));
+    const batches = [...entry.digests].map(([digest, isProposed]) => this.#batch(entry, digest, isProposed));
     batches.sort((a, b) => Number(a.digest === EMPTY_DIGEST) - Number(b.digest === EMPTY_DIGEST));
-    const request = this.#requestOf(entry, batches);
+    const asked = this.#requestOf(entry, batches);
+    const request = asked !== null && internalName(asked.operations) === null ? asked : null;
     if (request === null && entry.attempts.length + entry.executions.length === 0) return null;
     return {
       seq,
@@ -148,9 +157,14 @@ export class Ledger {
     };
   }
 
-  #batch(digest: string, isProposed: boolean): Batch {
+  #batch({ executions }: Entry, digest: string, isProposed: boolean): Batch {
     const name = digest === EMPTY_DIGEST ? { operations: [], count: 0 } : this.#names.get(digest);
-    return { digest, operations: name?.operations ?? null, count: name?.count ?? 0, isProposed };
+    const operations = name?.operations ?? null;
+    const isOfClient = executions.some((each) => each.digest === digest && each.requests.length > 0);
+    const isJoin = this.#hasJoiner && !isOfClient && operations !== null && distinct(operations).join() === "join";
+    const isWhole = name?.count === operations?.length;
+    const internal = isJoin ? JOIN_NAME : internalName(operations ?? []);
+    return { digest, operations, count: name?.count ?? 0, isProposed, ...(isWhole && internal !== null && { internal }) };
   }
 
   #requestOf(entry: Entry, batches: readonly Batch[]): Request | null {

@@ -5,6 +5,7 @@ import {
   answerOf,
   correctExecutions,
   correctIn,
+  type Delivery,
   type Execution,
   isComplete,
   type Phase,
@@ -15,13 +16,17 @@ import {
 } from "./account.js";
 import { falsehoodOf, seenTruths } from "./falsehood.js";
 
+/** The correct replicas that have refused a message as invalid, and the reason of the first one. */
+export type Refusal = { readonly by: readonly number[]; readonly because: string };
+
 /** Something false that a liar said about one number. */
 export type Lie = { readonly replica: number } & (
-  | ({ readonly act: Act; readonly phase: Phase } & (
-      | { readonly kind: "two-faced"; readonly versions: readonly Version[] }
+  | ({ readonly act: Act; readonly phase: Phase } & /** `refusal` is set if some replicas got only invalid versions. */
+    (
+      | { readonly kind: "two-faced"; readonly versions: readonly Version[]; readonly refusal: Refusal | null }
       /** A vote for a batch that the leader proposed to nobody. */
       | { readonly kind: "unfounded"; readonly says: string }
-      | { readonly kind: "refused"; readonly by: readonly number[]; readonly because: string }
+      | ({ readonly kind: "refused" } & Refusal)
     ))
   | { readonly kind: "false-reply"; readonly results: readonly OperationResult[] }
 );
@@ -47,9 +52,18 @@ function lieIn({ liars }: Account, act: Act, phase: Phase, replica: number): Lie
   const refused = phase.messages.filter(({ from, to, fate }) => from === replica && fate === "refused" && !liars.has(to));
   const kind = falsehoodOf({ isLiar: liars.has(replica), said, truths, isRefused: refused.length > 0 });
   if (kind === null) return null;
-  if (kind === "two-faced") return { ...where, kind, versions: versions.map((each) => heard(act, phase, replica, each)) };
+  if (kind === "two-faced") {
+    // A replica also refuses a valid message that contradicts an earlier one.
+    const invalid = refused.filter(({ to }) => toldIn(act, to) === null);
+    const refusal = phase === proposal && invalid.length > 0 ? refusalOf(invalid) : null;
+    return { ...where, kind, versions: versions.map((each) => heard(act, phase, replica, each)), refusal };
+  }
   if (kind === "unfounded") return { ...where, kind, says: said[0] ?? "" };
-  return { ...where, kind, by: ascending(refused.map(({ to }) => to)), because: refused[0]?.because ?? "" };
+  return { ...where, kind, ...refusalOf(refused) };
+}
+
+function refusalOf(refused: readonly Delivery[]): Refusal {
+  return { by: ascending(distinct(refused.map(({ to }) => to))), because: refused[0]?.because ?? "" };
 }
 
 /** Leaves out the receivers that were down, unless no other receiver remains. */

@@ -212,11 +212,30 @@ export class Post {
     const { kind, words } = (Object.hasOwn(reasons, reason) ? reasons[reason] : undefined) ?? { kind: "fault", words: reason };
     const { copies, wereTaken } = this.#arrivals.dropped(event);
     if (wereTaken && kind !== "fault" && kind !== "bound") return;
-    for (const { message } of copies) {
+    const isDelayed = event.id === null && kind === "fault";
+    for (const { message } of isDelayed ? this.#unanswered(event) : copies) {
       if (kind === "fault") Object.assign(message, { fate: "refused", because: words });
       // Otherwise, the message came too early, and its sender will repeat it.
       else message.fate = isTooLate(reason) ? "late" : "sent";
     }
+  }
+
+  /**
+   * A replica can refuse a proposal after a timer, for example if nobody vouches for its requests. That event has no id,
+   * so this finds the first proposal of the sender that the replica has taken, but not voted for.
+   */
+  #unanswered({ replica, from, message: kind }: EventOf<"dropped">) {
+    const leader = replicaIn(from);
+    if (leader === null || placeInRound(kind) !== 0) return [];
+    const rounds = this.#entries.open().flatMap(({ attempts }) => attempts.filter((each) => each.kind === "round"));
+    const round = rounds.find(
+      ({ phases: [proposal, votes] }) => proposal?.find(leader, replica)?.fate === "counted" && !votes?.find(replica, replica),
+    );
+    if (round === undefined) return [];
+    this.#entries.touch(round.entry);
+    const says = round.phases[0]?.find(leader, replica)?.says;
+    const claimed = round.phases.slice(0, this.#rules.proposalIsVote ? 2 : 1);
+    return claimed.flatMap((exchange) => exchange.find(leader, replica, says) ?? []).map((message) => ({ message }));
   }
 
   #onLinks({ replica, towards, fault }: EventOf<"link-fault">): void {

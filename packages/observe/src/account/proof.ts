@@ -1,13 +1,64 @@
-import { ascending, distinct, groupBy, listed, type ProofPart, replicaList, stakeOf } from "@bft/core";
-import { type Account, type Act, correctExecutions, type Phase, sendersIn } from "./account.js";
+import { ascending, capital, distinct, groupBy, listed, type ProofPart, replicaList, stakeOf } from "@bft/core";
+import {
+  type Account,
+  type Act,
+  correctExecutions,
+  correctIn,
+  type Execution,
+  type Phase,
+  sendersIn,
+  tallyOf,
+  toldIn,
+} from "./account.js";
 import { votesName } from "./words.js";
 
 // If a protocol has several ways to decide, a quorum in each phase says little. The executions name their certificates.
 
-/** The round in which correct replicas have proved the decision, or else the last one. Undefined if there is none. */
+/**
+ * The round that has decided the number, or else the last one. Undefined if there is none.
+ * Other rounds can follow the decision: a new leader repeats it, or a former leader proposes when its pause ends.
+ */
 export function shownRound(account: Account): Act | undefined {
-  const rounds = account.acts.filter(({ kind }) => kind === "round");
-  return decidingRound(account) ?? rounds.at(-1);
+  return decidingRound(account) ?? roundWithQuorums(account) ?? roundsOf(account).at(-1);
+}
+
+function roundsOf({ acts }: Account): readonly Act[] {
+  return acts.filter(({ kind }) => kind === "round");
+}
+
+/** Whether the replica has a quorum of the round's last votes for this batch. */
+function hasLastQuorum({ rules }: Account, round: Act, replica: number, digest: string): boolean {
+  const { hasQuorum, says } = tallyOf(rules, round, round.phases.at(-1) as Phase, replica);
+  return hasQuorum && says === digest;
+}
+
+/** The last of the rounds in which most correct replicas got a quorum for the executed batch. Undefined after a fork. */
+function roundWithQuorums(account: Account): Act | undefined {
+  const rounds = roundsOf(account);
+  const [digest, other] = distinct(correctExecutions(account).map((execution) => execution.digest));
+  if (rounds.length < 2 || digest === undefined || other !== undefined) return undefined;
+  const counts = rounds.map((round) => correctIn(account).filter((id) => hasLastQuorum(account, round, id, digest)).length);
+  const most = Math.max(...counts);
+  return most === 0 ? undefined : rounds[counts.lastIndexOf(most)];
+}
+
+/** True if a correct replica that was up has executed what others decided, without the proposal or enough votes. */
+export function hasLearned(account: Account, { replica, digest, chain, proof }: Execution): boolean {
+  if (account.liars.has(replica) || account.down.includes(replica)) return false;
+  const rounds = roundsOf(account);
+  const hasQuorumIn = (round: Act, id: number) => hasLastQuorum(account, round, id, digest);
+  if (rounds.some((round) => hasQuorumIn(round, replica))) return false;
+  const shown = shownRound(account);
+  if (shown === undefined || !correctIn(account).some((id) => hasQuorumIn(shown, id))) return false;
+  if (rounds.every((round) => toldIn(round, replica) !== digest)) return true;
+  // In many protocols, only a leader counts the votes.
+  const countsVotes = shown.phases.at(-1)?.messages.some(({ to }) => to === replica) === true;
+  return countsVotes && chain === undefined && proof === undefined;
+}
+
+export function learnedText(account: Account): string | false {
+  const ids = account.executions.flatMap((execution) => (hasLearned(account, execution) ? execution.replica : []));
+  return ids.length > 0 && `${capital(replicaList(ascending(distinct(ids))))} got the decision from the others.`;
 }
 
 /** The latest change that has led to this round. One that only liars wanted, or whose view came later, has not. */

@@ -29,7 +29,7 @@ import {
 } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
-import { decidedByText, decidingRound, isNeedless } from "./proof.js";
+import { decidedByText, decidingRound, isNeedless, learnedText, shownRound } from "./proof.js";
 import {
   answerText,
   batchText,
@@ -61,17 +61,18 @@ export function stepsOf(account: Account): readonly AccountStep[] {
   const { acts } = account;
   const lies = liesIn(account);
   const isOpen = outcomeOf(account).kind === "open";
+  const round = shownRound(account);
+  const place = round === undefined ? -1 : acts.indexOf(round);
+  const hasDecided = decidingRound(account) !== undefined || round !== acts.findLast(({ kind }) => kind === "round");
   // What follows the deciding round has no part in the decision, unless it shows a lie.
-  const deciding = lies.length === 0 ? decidingRound(account) : undefined;
-  const shown = deciding === undefined ? acts : acts.slice(0, acts.indexOf(deciding) + 1);
-  const lastRound = shown.findLastIndex(({ kind }) => kind === "round");
+  const shown = hasDecided && lies.length === 0 ? acts.slice(0, place + 1) : acts;
   const told = shown.flatMap((act, index) => {
     const steps = act.kind === "round" ? roundSteps(account, act, lies) : changeSteps(account, act, lies);
     return steps.map((step) => ({ ...step, act: index }));
   });
   const steps = [requestStep(account), ...told];
   if (isOpen) return waiting(account, steps);
-  const end = { act: lastRound, reached: account.rules.words.phases.length + 1 };
+  const end = { act: place, reached: account.rules.words.phases.length + 1 };
   const findings = findingsOf(account).filter(({ kind }) => kind !== "lied");
   const isBroken = findings.some(({ kind }) => kind === "broken");
   const falseReplies = lies.filter(({ kind }) => kind === "false-reply");
@@ -328,6 +329,7 @@ function executionText(account: Account): string {
   return sentences(
     now.length > 0 &&
       capital(isRepeat ? `${replicasDo(now, "skip")} ${name} as a repeat.` : `${replicasDo(now, "execute")} ${name}.`),
+    learnedText(account),
     caughtUpText(account),
   );
 }

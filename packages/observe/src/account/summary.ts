@@ -13,7 +13,7 @@ import {
 import { type Account, type Act, answerOf, correctExecutions, isSkipped, tallyOf, toldIn } from "./account.js";
 import { chainOf, chainText } from "./chain.js";
 import { type Lie, liesIn, outcomeOf } from "./lies.js";
-import { changeBefore, decidedByText, shownRound } from "./proof.js";
+import { changeBefore, decidedByText, learnedText, shownRound } from "./proof.js";
 import { answerText, batchText, caughtUpText, type Finding, findingsOf, lieText, winnersIn } from "./words.js";
 
 /** One sentence of a summary. */
@@ -37,6 +37,7 @@ export function summaryOf(account: Account): readonly SummarySentence[] {
     plain(round !== undefined && proposalText(account, round), 1),
     plain(round !== undefined && decisionText(account, round), 1),
     plain(executedText(account), 0),
+    plain(learnedText(account), 1),
     plain(caughtUpText(account), 2),
     plain(acceptedText(account), 1),
     ...findings.map(({ text, kind }) => ({ text, kind, spare: 3 }) as const),

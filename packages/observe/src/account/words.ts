@@ -28,7 +28,7 @@ import {
   tallyOf,
   type Version,
 } from "./account.js";
-import { deceivedIn, hasFetched, type Lie, liesIn, outcomeOf } from "./lies.js";
+import { deceivedIn, hasFetched, type Lie, liesIn, outcomeOf, type Refusal } from "./lies.js";
 
 // The sentences about batches and lies. They can contain what clients wrote, so a terminal must escape them.
 
@@ -55,16 +55,27 @@ export const EMPTY_NAME = "an empty proposal";
 
 function contentOf(batch: Batch | undefined, mark: (text: string) => string): string {
   if (batch?.operations == null) return `a ${unknownName(batch)}`;
+  if (batch.internal !== undefined) return batch.internal;
   return batch.count > 0 ? operationsName(batch.operations, batch.count, mark) : EMPTY_NAME;
+}
+
+/** True if correct replicas have refused the proposal of this batch, and none has accepted or executed it. */
+function isInvalid(account: Account, { digest }: Batch): boolean {
+  if (account.liars.size === 0 || correctExecutions(account).some((each) => each.digest === digest)) return false;
+  const proposals = account.acts.flatMap(({ phases: [proposal] }) => proposal?.messages ?? []);
+  const fates = proposals.flatMap(({ says, to, fate }) => (says === digest && !account.liars.has(to) ? fate : []));
+  return fates.includes("refused") && !fates.includes("counted");
 }
 
 /** Two batches can have the same operations, but they never get the same name. */
 function nameWith(account: Account, digest: string | null, mark: (text: string) => string): string {
-  const place = account.batches.findIndex((each) => each.digest === digest);
-  const batch = account.batches[place];
+  // A liar's invalid copy must not take the name from the real batch.
+  const batches = account.batches.toSorted((a, b) => Number(isInvalid(account, a)) - Number(isInvalid(account, b)));
+  const place = batches.findIndex((each) => each.digest === digest);
+  const batch = batches[place];
   const name = contentOf(batch, mark);
   const quoted = contentOf(batch, inQuotes);
-  const alike = account.batches.slice(0, Math.max(0, place)).filter((each) => contentOf(each, inQuotes) === quoted);
+  const alike = batches.slice(0, Math.max(0, place)).filter((each) => contentOf(each, inQuotes) === quoted);
   if (alike.length === 0) return name;
   return `another ${batch?.operations == null ? unknownName(batch) : name}${alike.length > 1 ? ` (${alike.length + 1})` : ""}`;
 }
@@ -109,8 +120,9 @@ export function lieText(account: Account, lie: Lie): string {
   const liar = `Replica ${lie.replica}`;
   if (lie.kind === "false-reply") return `${liar} lies to the client: it answers ${answerText(lie.results)}.`;
   const { name, isVote } = lie.phase;
-  if (lie.kind === "refused")
-    return `${capital(replicasDo(lie.by, "refuse"))} the ${name} of replica ${lie.replica}: ${lie.because}.`;
+  const refusalText = ({ by, because }: Refusal) =>
+    `${capital(replicasDo(by, "refuse"))} the ${name} of replica ${lie.replica}: ${because}.`;
+  if (lie.kind === "refused") return refusalText(lie);
   if (lie.kind === "unfounded") return `${liar} lies: its ${name} is for ${batchText(account, lie.says)}.`;
   // A reader expects the request first, and then the empty proposal.
   const placeOf = ({ says, isSecond }: Version) => (isSecond ? 2 : Number(says === EMPTY_DIGEST));
@@ -118,7 +130,8 @@ export function lieText(account: Account, lie: Lie): string {
   const versions = versionsText(
     sorted.map((each) => ({ ...each, name: `${isVote ? "for " : ""}${batchText(account, each.says)}` })),
   );
-  return isVote ? `${liar} votes twice: it sends a ${name} ${versions}.` : `${liar} lies: it proposes ${versions}.`;
+  if (isVote) return `${liar} votes twice: it sends a ${name} ${versions}.`;
+  return truthy([`${liar} lies: it proposes ${versions}.`, lie.refusal && refusalText(lie.refusal)]).join(" ");
 }
 
 /** Some protocols name their votes with a verb, which has no plural. */
@@ -185,7 +198,7 @@ export function findingsOf(account: Account): readonly Finding[] {
     ...firsts.map((lie) => ({ kind: "lied", text: lieText(account, lie) }) as const),
     deceived !== null && { kind: "deceived", text: deceived },
     ending,
-    ending?.kind === "held" && planHint(account),
+    ending?.kind === "held" && !couldMislead(account, lies) && planHint(account),
   ]);
 }
 
@@ -256,6 +269,13 @@ function whyItWorked({ rules: { toleratesLies, faults, words, stakes }, liars }:
   return `The protocol should tolerate ${faults === 1 ? "one liar" : `${faults} liars`}; see: bft check`;
 }
 
+/** True if so many liars have sent the same false reply that a client would accept it. */
+function couldMislead({ rules }: Account, lies: readonly Lie[]): boolean {
+  const replies = lies.filter((lie) => lie.kind === "false-reply");
+  const groups = [...groupBy(replies, ({ results }) => resultsText(results)).values()];
+  return groups.some((group) => stakeOf(rules, distinct(group.map(({ replica }) => replica))) >= rules.answers);
+}
+
 function whyItFailed(account: Account, lies: readonly Lie[]): string {
   const { quorum, answers, words } = account.rules;
   const digest = correctExecutions(account)[0]?.digest ?? null;
@@ -263,6 +283,8 @@ function whyItFailed(account: Account, lies: readonly Lie[]): string {
   const lie = lies.find((each) => each.kind !== "false-reply");
   if (lie === undefined) {
     if (answerOf(account) === null) return "the client has not accepted the false answer";
+    if (answers > 1 && couldMislead(account, lies))
+      return "the liars sent enough matching replies, but the client got the true ones first";
     return answers > 1
       ? `the client believes only what ${amountText(account.rules, answers, "replicas")} say`
       : "the client took another replica's answer";

@@ -7,6 +7,7 @@ import {
   type Delivery,
   deceivedIn,
   hasFetched,
+  hasLearned,
   isNeedless,
   isSkipped,
   type Lie,
@@ -165,7 +166,8 @@ export function replyCell({ account, lies, isWordy }: Scene, id: number): Line {
   const results = resultsAt(account, execution) ?? execution.requests[0]?.results;
   const isTorn = outcomeOf(account).kind === "diverged" && !account.liars.has(id);
   const result = isSkipped(account, execution) ? " skipped" : results === undefined ? "" : ` → ${brief(resultsText(results))}`;
-  if (hasFetched(account, execution)) return [span(`fetches ${letter}${isWordy ? result : ""}`, isTorn ? "bad" : "warn")];
+  if (hasFetched(account, execution) || hasLearned(account, execution))
+    return [span(`fetches ${letter}${isWordy ? result : ""}`, isTorn ? "bad" : "warn")];
   return [span(letter + result, isTorn ? "bad" : "plain")];
 }
 

@@ -29,18 +29,29 @@ export function dagKey(state: DashboardState, { input, leftArrow, rightArrow }: 
   return round === undefined ? state : { ...state, stillDag: { cluster, round } };
 }
 
-/** The leader that the user has chosen, or else the first disputed one, or else the last decided one. */
-function focusOf({ stillDag, selected }: DashboardState, picture: DagPicture): LeaderVerdict | undefined {
+/**
+ * The leader that the user has chosen, or else the first disputed one, or else the last decided one.
+ * The first page has room for few rounds, so it prefers the first committed leader since the latest request.
+ */
+function focusOf({ stillDag, selected, page }: DashboardState, picture: DagPicture): LeaderVerdict | undefined {
   const { rounds } = picture;
+  const asked = page === "overview" ? latestRequestIn(picture) : undefined;
+  const isCommitted = (round: number) => picture.sidesAt(round).some(([{ state }]) => state === "committed");
   const round =
     stillDag?.round ??
     rounds.find((each) => picture.sidesAt(each).length > 1) ??
+    rounds.find((each) => asked !== undefined && each >= asked && isCommitted(each)) ??
     rounds.findLast((each) => picture.sidesAt(each).length > 0) ??
     rounds.find((each) => picture.explainedAt(each) !== undefined);
   if (round === undefined) return undefined;
   const sides = picture.sidesAt(round);
   const disputed = sides.length > 1 ? sides.flat() : [];
   return disputed.find(({ replica }) => replica === selected) ?? picture.explainedAt(round, selected);
+}
+
+/** The last round in which a block has a request. */
+function latestRequestIn(picture: DagPicture): number | undefined {
+  return picture.rounds.findLast((round) => picture.blocksAt(round).some(({ requests }) => requests > 0));
 }
 
 /** The rounds around one leader. If rows are scarce, the legend goes, and then replicas. */
@@ -74,10 +85,18 @@ export function dagLines(state: DashboardState, rows: number, columns: number): 
 }
 
 /** The most important rounds come first. */
-function roundsAround({ rounds }: DagPicture, focus: LeaderVerdict | undefined): readonly number[] {
+function roundsAround(picture: DagPicture, focus: LeaderVerdict | undefined): readonly number[] {
+  const { rounds } = picture;
   if (focus === undefined) return rounds.slice(-ROUNDS_MAX).reverse();
-  const last = Math.max(focus.round + ROUNDS_AFTER, ...(focus.grounds?.counted.map(({ round }) => round) ?? []));
-  const distance = (round: number) => Math.max(0, focus.round - round, round - last);
+  const counted = Math.max(focus.round + 1, ...(focus.grounds?.counted.map(({ round }) => round) ?? []));
+  const last = Math.max(focus.round + ROUNDS_AFTER, counted);
+  const asked = latestRequestIn(picture) ?? Number.POSITIVE_INFINITY;
+  const distance = (round: number) => {
+    // The leader and the blocks that have decided it come first, and then the way back to the latest request.
+    if (round >= focus.round && round <= counted) return -2;
+    if (round >= asked && round < focus.round) return -1 / (focus.round - round);
+    return Math.max(0, focus.round - round, round - last);
+  };
   return rounds.toSorted((a, b) => distance(a) - distance(b)).slice(0, ROUNDS_MAX);
 }
 

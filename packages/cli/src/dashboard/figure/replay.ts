@@ -1,6 +1,15 @@
 import type { AccountNews } from "@bft/cluster/account/live-accounts";
 import { clamp, getOrCreate } from "@bft/core";
-import { type Account, type AccountStep, correctExecutions, isEmpty, liesIn, sendersIn, stepsOf } from "@bft/observe/account";
+import {
+  type Account,
+  type AccountStep,
+  correctExecutions,
+  isEmpty,
+  isInternal,
+  liesIn,
+  sendersIn,
+  stepsOf,
+} from "@bft/observe/account";
 
 /** The slow-motion replay of one number. */
 export interface Replay {
@@ -73,8 +82,13 @@ function isNotable(account: Account): boolean {
   return hasChange(account) || (account.liars.size > 0 && liesIn(account).length > 0);
 }
 
-/** The decided numbers, and the first one after them. Empty batches are left out, unless something happened to them. */
+/** Leaves out the internal requests that were decided without any trouble, because the user has not asked for them. */
 export function playable(accounts: readonly Account[]): readonly Account[] {
+  return worthTelling(accounts).filter((account) => !isInternal(account) || !isDecided(account) || isNotable(account));
+}
+
+/** The decided numbers, and the first one after them. Empty batches are left out, unless something happened to them. */
+export function worthTelling(accounts: readonly Account[]): readonly Account[] {
   const told = accounts.filter((account) => !isEmpty(account) || isNotable(account));
   const last = accounts.findLast(isDecided)?.seq ?? 0;
   return [...told.filter(isDecided), ...told.filter(({ seq }) => seq > last).slice(0, 1)];

@@ -15,7 +15,7 @@ import { promptFor } from "../typing.js";
 import { eventItems, proofItems } from "./events.js";
 import type { HistoryItem } from "./item.js";
 import { instanceItems, requestItems, showsAnswer } from "./requests.js";
-import { viewItems } from "./views.js";
+import { epochItems, viewItems } from "./views.js";
 
 /** From this width on, each item begins with its time. */
 const TIMES_FROM = 84;
@@ -35,6 +35,7 @@ export function historyItems(state: DashboardState, count: number, columns: numb
     ...instanceItems(state, count),
     ...proofs,
     ...eventItems(state),
+    ...epochItems(state),
     ...answerItems(state),
   ];
   return all.sort((a, b) => (a.atMs ?? 0) - (b.atMs ?? 0));
@@ -102,7 +103,7 @@ function layoutOf(items: readonly HistoryItem[], columns: number, indent: number
     getOrCreate(known, `${place} ${isBrief} ${hasEnding}`, () => {
       const { sentences, brief, ending } = items[place] as HistoryItem;
       const told = isBrief && brief !== undefined ? [brief] : sentences;
-      const whole = hasEnding && ending !== undefined ? [[...told.flat(), span(` ${ending}`, "dim")]] : told;
+      const whole = hasEnding && ending !== undefined ? [[...told.flat(), span(` ${ending.text}`, "dim")]] : told;
       return sentenceLines(whole, columns, 1, HANGING);
     });
 
@@ -112,7 +113,9 @@ function layoutOf(items: readonly HistoryItem[], columns: number, indent: number
     let canShare = false;
     for (const [place, item] of items.entries()) {
       if (!chosen.has(item)) continue;
-      const own = rowsOf(place, isTight && item !== newest, place < lastGap);
+      const end = item.ending && items.slice(place).find(({ ends }) => ends === item.ending?.fault);
+      const isEndHidden = end === undefined ? place < lastGap : !chosen.has(end);
+      const own = rowsOf(place, isTight && item !== newest, isEndHidden);
       const [first = []] = own;
       const isShort = isTight && indent === 0 && item.seq === undefined && own.length === 1 && lineText(first).endsWith(".");
       const shared = canShare && isShort ? [...(lines.at(-1) ?? []), span(" "), ...first] : null;

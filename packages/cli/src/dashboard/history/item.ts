@@ -7,8 +7,9 @@ export interface HistoryItem {
   readonly sentences: readonly Line[];
   /** Replaces them if rows are scarce. */
   readonly brief?: Line;
-  /** For a fault that is over: says so, in case there is no room for the item that does. */
-  readonly ending?: string;
+  /** For a fault that is over: says so, in case there is no room for the next item that `ends` this `fault`. */
+  readonly ending?: Readonly<{ fault: string; text: string }>;
+  readonly ends?: string;
   /** How well the item keeps its place against newer ones. `cause` is the fault before the latest view change. */
   readonly weight: "latest-view" | "cause" | "event" | "routine" | "minor";
   /** Set for a request. */

@@ -13,6 +13,7 @@ import {
   correctExecutions,
   EMPTY_NAME,
   isEmpty,
+  isInternal,
   isSkipped,
   liesIn,
   outcomeOf,
@@ -24,7 +25,7 @@ import {
 import { INSTANCE_TONES } from "../../terminal/instance.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { subjectOf } from "../figure/figure.js";
-import { hasChange, isAftermath, playable } from "../figure/replay.js";
+import { hasChange, isAftermath, worthTelling } from "../figure/replay.js";
 import type { DashboardState } from "../state.js";
 import type { HistoryItem } from "./item.js";
 import { timeoutText } from "./views.js";
@@ -43,7 +44,7 @@ const known = new WeakMap<Account, Clauses>();
 /** The latest `count` requests, the one that is replayed, and the latest that timed out. */
 export function requestItems(state: DashboardState, count: number, columns: number): readonly HistoryItem[] {
   const { cluster, replay } = state;
-  const all = playable(state.accounts).filter(
+  const all = worthTelling(state.accounts).filter(
     (account, index, sorted) => correctExecutions(account).length > 0 || !isAftermath(account, sorted[index - 1] ?? account),
   );
   const timedOut = all.findLast((account) => hasChange(account) && timeoutText(account) !== null);
@@ -166,5 +167,6 @@ function clausesOf(account: Account): Clauses {
     down.length > 0 && span(`without ${replicasNamed(down)}`),
     isRoutine && down.length === 0 && span(`${value === null ? "" : "executed"} by ${by}`),
   ]);
-  return { result: [subject, ...result], more, weight: isRoutine ? "routine" : "event" };
+  const usual = isInternal(account) ? "minor" : "routine";
+  return { result: [subject, ...result], more, weight: isRoutine ? usual : "event" };
 }

@@ -7,7 +7,7 @@ import { type Account, changeBefore, sendersIn, shownRound } from "@bft/observe/
 import { span } from "../../terminal/line.js";
 import type { DashboardState } from "../state.js";
 import type { HistoryItem } from "./item.js";
-import { credibleReports, liarsOverTime } from "./reports.js";
+import { credibleReports, liarsOverTime, reportsOf } from "./reports.js";
 
 /** What the records say about one view. */
 interface ViewRecord {
@@ -42,6 +42,22 @@ export function viewItems(state: DashboardState): readonly HistoryItem[] {
   });
 }
 
+/** Explains the name of the present view, if it has an epoch. The item follows the event that began the epoch. */
+export function epochItems({ cluster }: DashboardState): readonly HistoryItem[] {
+  const { protocol, hasNodes } = cluster.facts;
+  const present = hasNodes ? 0 : (currentView(cluster.replicas) ?? 0);
+  if (epochOf(present) === 0) return [];
+  const first = credibleReports(cluster, "enters-view").find(({ view }) => epochOf(view) === epochOf(present));
+  const causes = [...reportsOf(cluster, "joined"), ...reportsOf(cluster, "members")].map(({ atMs }) => atMs);
+  const atMs = causes.length > 0 ? Math.max(...causes) : (first?.atMs ?? null);
+  const words = wordsOf(protocol);
+  const view = first?.view ?? present;
+  const meaning = `${words.view} ${viewName(view)} is ${words.view} ${viewInEpoch(view)} of epoch ${epochOf(view)}`;
+  const leader = first === undefined ? "" : `, with ${words.primary} ${first.primary}`;
+  const text = `A new epoch begins whenever a replica joins or leaves: ${meaning}${leader}.`;
+  return [{ atMs, sentences: [[span(text)]], weight: "event" }];
+}
+
 function recordsOf({ cluster, reasons, clockBeganMs }: DashboardState): readonly ViewRecord[] {
   const wasLying = liarsOverTime(cluster);
   const entries = credibleReports(cluster, "enters-view");
@@ -60,7 +76,9 @@ function recordsOf({ cluster, reasons, clockBeganMs }: DashboardState): readonly
     const askers = ascending(distinct(asked.map(({ replica }) => replica)));
     // A replica that returns enters the view long after it began, so only a request for the view tells its time.
     const atMs = asked.length > 0 ? Math.min(...asked.map((each) => each.atMs)) : null;
-    return primary === null && because === null ? [] : { view, atMs, primary, askers, because };
+    // An epoch begins without a view change, and with any view.
+    const beginsEpoch = epochOf(view) > 0 && !views.some((each) => each < view && epochOf(each) === epochOf(view));
+    return because === null && (primary === null || beginsEpoch) ? [] : { view, atMs, primary, askers, because };
   });
 }
 

@@ -1,5 +1,5 @@
 import { glyphs, plural, replicasNamed } from "@bft/cluster/base/text";
-import { lastExecutedBy, type Observation } from "@bft/cluster/model/model";
+import { currentView, lastExecutedBy, type Observation } from "@bft/cluster/model/model";
 import { groupBy, idRanges, range, sum, truthy, viewName, without } from "@bft/core";
 import { wordsOf } from "@bft/core/protocols";
 import { stateSpan } from "../../status/replica-cells.js";
@@ -11,9 +11,13 @@ import type { Panel } from "./panel.js";
 // What the replicas are now. The request above them can be long past.
 
 /** The state of `bft status`, without its symbol. Only what needs attention has a colour. */
-function stateWords({ busy }: DashboardState, replica: Observation): Span {
+function stateWords({ busy, cluster }: DashboardState, replica: Observation): Span {
   if (replica.id in busy) return span(busy[replica.id] ?? "", "warn");
   const { text, tone } = stateSpan(replica);
+  const { primary } = wordsOf(cluster.facts.protocol);
+  // A primary that is cut off doesn't learn that the others have replaced it.
+  const isReplaced = text.endsWith(primary) && (replica.status?.machine.view ?? 0) < (currentView(cluster.replicas) ?? 0);
+  if (isReplaced) return span(text.slice(2).replace(primary, `former ${primary}`), tone === "lying" ? tone : "warn");
   return span(text.slice(2), tone === "good" || tone === "primary" ? "plain" : tone);
 }
 

@@ -10,6 +10,7 @@ import {
   countsProposal,
   deceivedIn,
   hasFetched,
+  hasLearned,
   isNeedless,
   isSkipped,
   type Lie,
@@ -17,6 +18,7 @@ import {
   outcomeOf,
   type Phase,
   resultsText,
+  shownRound,
   tallyOf,
   toldIn,
   versionsOf,
@@ -142,7 +144,9 @@ function proposalCell({ account, lies }: RequestScene, act: Act, phase: Phase, i
   const [long, short] = namesOf(account, told);
   if (versionsOf(phase, id).length > 0 || act.leader === id) return cell("plain", `proposes ${long}`, "proposes it");
   const isSplit = lies.some((lie) => lie.kind === "two-faced" && lie.phase === phase);
-  return cell(isSplit && told !== account.batches[0]?.digest ? "lying" : "plain", `gets ${long}`, short);
+  // The title names the only proposal in full.
+  const brief = short.endsWith("…") && account.batches.length === 1 ? "gets it" : short;
+  return cell(isSplit && told !== account.batches[0]?.digest ? "lying" : "plain", `gets ${long}`, brief);
 }
 
 function tallyCell({ account }: RequestScene, act: Act, phase: Phase, id: number): Cell {
@@ -152,9 +156,9 @@ function tallyCell({ account }: RequestScene, act: Act, phase: Phase, id: number
   if (!hasQuorum && isNeedless(account, act, phase, id)) return cell("dim", "not needed");
   const votes = votesCell(rules, have);
   // A replica can learn the decision from the others. It then lacks votes, but doesn't wait for them.
-  const isLastRound = act === account.acts.at(-1) && !deceivedIn(account, act).includes(id);
-  const hasLearned = !hasQuorum && isLastRound && executions.some(({ replica }) => replica === id);
-  return hasLearned ? { ...votes, ...cell("dim", rules.stakes ? `stake ${have}` : counted(have, "vote")) } : votes;
+  const isDeciding = act === shownRound(account) && !deceivedIn(account, act).includes(id);
+  const needsNoMore = !hasQuorum && isDeciding && executions.some(({ replica }) => replica === id);
+  return needsNoMore ? { ...votes, ...cell("dim", rules.stakes ? `stake ${have}` : counted(have, "vote")) } : votes;
 }
 
 function changeCell({ account }: RequestScene, act: Act, phase: Phase, id: number): Cell {
@@ -188,6 +192,7 @@ function replyCell({ account, lies, outcome }: RequestScene, act: Act | null, id
   const tone = outcome === "diverged" ? "bad" : "good";
   if (hasFetched(account, execution))
     return { ...cell(tone, `fetches and executes ${long}`, `fetches ${short}`, "fetches another"), tiny: "fetches" };
+  if (hasLearned(account, execution)) return cell(tone, "caught up from the others", "caught up");
   // "it" refers to the proposal in this replica's row.
   const told = act === null ? null : toldIn(act, id);
   const isAnother = told === null ? outcome === "diverged" : told !== execution.digest;
