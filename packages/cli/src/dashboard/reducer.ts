@@ -4,6 +4,7 @@ import { isDag } from "@bft/cluster/model/dag";
 import { isCutOff, twinnedIn } from "@bft/cluster/model/nodes";
 import { observe } from "@bft/cluster/model/observe";
 import { behavioursOf } from "@bft/lies";
+import { isComplete } from "@bft/observe/account";
 import { behaviourKey, openBehaviours } from "./behaviour-menu.js";
 import { chartedSlot, wantedChart } from "./chart-view.js";
 import { dagKey } from "./figure/dag.js";
@@ -39,9 +40,15 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
   }
   const seen = { ...state, cluster: observe(state.cluster, action) };
   if (action.kind === "replaced") return afresh(seen);
-  // The selected replica might have been removed.
-  if (action.kind === "members") return next({ ...select(seen, state.selected), hasChosen: state.hasChosen });
+  if (action.kind === "members") return next(withNewMembers(seen));
   return action.kind === "tick" ? withChart(playing(seen, action.atMs), action.atMs) : next(seen);
+}
+
+/** The selected replica might have been removed. And the former cluster's traces end, so its open accounts would wait forever. */
+function withNewMembers(state: DashboardState): DashboardState {
+  const { accounts, replay, selected, hasChosen } = state;
+  const account = replay.account !== null && isComplete(replay.account) ? replay.account : null;
+  return { ...select(state, selected), hasChosen, accounts: accounts.filter(isComplete), replay: { ...replay, account } };
 }
 
 /** Enough for each replica's reason for the latest few views. */

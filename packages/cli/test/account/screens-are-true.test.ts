@@ -142,9 +142,11 @@ function falseRow(account: Account, truth: Truth): readonly string[] {
   const text = lineText(row);
   const lights = text.match(/(?<= )[●◆▲△○·A-H]{3,}(?= )/g) ?? [];
   const view = account.acts.findLast(({ kind }) => kind === "round")?.view ?? null;
+  const [, named] = /^\D*\d+ +(\d+) /.exec(text) ?? [];
+  const namedView = named === undefined ? view : Number(named);
   const areVotesTrue = lights.slice(1, -1).every((cell, index) =>
     [...cell].every((sign, id) => {
-      const hasVoted = truth.messages(index + 1, view).some(({ from }) => from === id);
+      const hasVoted = truth.messages(index + 1, namedView).some(({ from }) => from === id);
       return /[●◆▲△]/.test(sign) ? hasVoted : !hasVoted || truth.hasCrashed(id);
     }),
   );

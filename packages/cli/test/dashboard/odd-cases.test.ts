@@ -93,6 +93,18 @@ describe("the dashboard after a replica has joined", () => {
       .and.not.match(/refused|empty request/);
   });
 
+  it("shows no request of the former members as waiting", () => {
+    const events = eventsAfter(["set x 1"], "pbft", 1, 2500);
+    const unfinished = events.slice(
+      0,
+      events.findIndex(({ kind }) => kind === "executed"),
+    );
+    const waiting = watched(unfinished, "pbft", 1, SMALL);
+    expect(textOf(waiting)).to.contain("waits in");
+    const members = { kind: "members", atMs: START_MS + 900, facts: facts(2), seq: 2, added: [4, 5, 6] } as const;
+    expect(textOf(given(waiting, [members]))).to.not.contain("waits in");
+  });
+
   it("tells a change of the members in a whole sentence, and then what the view's name means", () => {
     const grown = (id: number) => status(id, 7, { machine: { view: 7 * VIEWS_PER_EPOCH + 3, primary: 3 } });
     const members = { kind: "members", atMs: START_MS + 900, facts: facts(2), seq: 9, added: [4, 5, 6] } as const;

@@ -106,7 +106,7 @@ describe("the text of a line", () => {
     expect(JSON.parse(rowsFor({ isTTY: true }, json)), "JSON stays the same JSON").to.deep.equal(JSON.parse(json));
   });
   it("uses only ASCII if the terminal can't show anything else", () => {
-    expect(painter("text", true)([span("◆ primary"), span(" ●●· 2/3 → …")])).to.equal("* primary oo. 2/3 > ~");
+    expect(painter("text", true)([span("◆ primary"), span(" ●●· 2/3 → …")])).to.equal("* primary ##. 2/3 > ~");
     expect(asciiOf("größe")).to.equal("größe");
     expect([{ LC_ALL: "C" }, { TERM: "linux" }, { BFT_ASCII: "1" }, { LANG: "C.UTF-8" }, {}].map(wantsAscii)).to.deep.equal([
       true,
