@@ -44,7 +44,10 @@ export function reduce(state: DashboardState, action: DashboardAction): Transiti
   return action.kind === "tick" ? withChart(playing(seen, action.atMs), action.atMs) : next(seen);
 }
 
-/** The selected replica might have been removed. And the former cluster's traces end, so its open accounts would wait forever. */
+/**
+ * The selected replica might have been removed.
+ * And the traces of the former cluster end, so its open accounts would wait forever.
+ */
 function withNewMembers(state: DashboardState): DashboardState {
   const { accounts, replay, selected, hasChosen } = state;
   const account = replay.account !== null && isComplete(replay.account) ? replay.account : null;

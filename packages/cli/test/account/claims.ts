@@ -227,7 +227,8 @@ const CLAIMS: readonly Claim[] = [
     "(?:So far, the lie has failed|The lie failed): the liars sent enough matching replies, but the client got the true ones first",
     ({ truth, answers }) => {
       const lies = truth.all("replied").filter(({ seq, replica }) => seq === truth.seq && truth.wasSetToLie(replica));
-      const isAccepted = (value: string) => truth.all("answered").some((each) => each.seq === truth.seq && answerIn(each) === value);
+      const isAccepted = (value: string) =>
+        truth.all("answered").some((each) => each.seq === truth.seq && answerIn(each) === value);
       const senders = (value: string) => new Set(lies.flatMap((each) => (answerIn(each) === value ? each.replica : [])));
       return lies.map(answerIn).some((value) => !isAccepted(value) && senders(value).size >= answers);
     },

@@ -19,10 +19,9 @@ import { falsehoodOf, seenTruths } from "./falsehood.js";
 /** The correct replicas that have refused a message as invalid, and the reason of the first one. */
 export type Refusal = { readonly by: readonly number[]; readonly because: string };
 
-/** Something false that a liar said about one number. */
+/** Something false that a liar said about one number. `refusal` is set if some replicas got only invalid versions. */
 export type Lie = { readonly replica: number } & (
-  | ({ readonly act: Act; readonly phase: Phase } & /** `refusal` is set if some replicas got only invalid versions. */
-    (
+  | ({ readonly act: Act; readonly phase: Phase } & (
       | { readonly kind: "two-faced"; readonly versions: readonly Version[]; readonly refusal: Refusal | null }
       /** A vote for a batch that the leader proposed to nobody. */
       | { readonly kind: "unfounded"; readonly says: string }

@@ -221,8 +221,8 @@ export class Post {
   }
 
   /**
-   * A replica can refuse a proposal after a timer, for example if nobody vouches for its requests. That event has no id,
-   * so this finds the first proposal of the sender that the replica has taken, but not voted for.
+   * A replica can refuse a proposal after a timer, for example if nobody vouches for its requests. That event has
+   * no id, so this finds the first proposal of the sender that the replica has taken, but not voted for.
    */
   #unanswered({ replica, from, message: kind }: EventOf<"dropped">) {
     const leader = replicaIn(from);

@@ -32,7 +32,7 @@ function hasLastQuorum({ rules }: Account, round: Act, replica: number, digest: 
   return hasQuorum && says === digest;
 }
 
-/** The last of the rounds in which most correct replicas got a quorum for the executed batch. Undefined after a fork. */
+/** The last round in which most correct replicas got a quorum for the executed batch. Undefined after a fork. */
 function roundWithQuorums(account: Account): Act | undefined {
   const rounds = roundsOf(account);
   const [digest, other] = distinct(correctExecutions(account).map((execution) => execution.digest));

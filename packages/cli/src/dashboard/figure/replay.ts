@@ -82,8 +82,8 @@ function isNotable(account: Account): boolean {
   return hasChange(account) || (account.liars.size > 0 && liesIn(account).length > 0);
 }
 
-/** Leaves out the internal requests that were decided without any trouble, because the user has not asked for them. */
-export function playable(accounts: readonly Account[]): readonly Account[] {
+/** Leaves out the internal requests that were decided without trouble, because no user has asked for them. */
+function playable(accounts: readonly Account[]): readonly Account[] {
   return worthTelling(accounts).filter((account) => !isInternal(account) || !isDecided(account) || isNotable(account));
 }
 

@@ -53,7 +53,7 @@ function pastText(entry: FeedEntry): string {
 
 const PAST: Readonly<Record<string, string>> = { "is down": "went down", "is paused": "was paused", continues: "continued" };
 
-/** A pause can cause a timeout before the dashboard notices it. So it comes before the requests that the replica missed. */
+/** A pause can cause a timeout before the dashboard notices it, so it is told before the requests that it delayed. */
 function pauseItems({ cluster, accounts, clockBeganMs }: DashboardState): readonly HistoryItem[] {
   return reportsOf(cluster, "paused").map(({ replica, atMs: noticedMs }) => {
     const missed = accounts.filter(({ executions }) =>
