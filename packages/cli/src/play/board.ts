@@ -18,6 +18,7 @@ import { storyFor } from "../sim/story.js";
 import { explaining, subjectOf } from "../sim/subject.js";
 import { type Line, span } from "../terminal/line.js";
 import { boardPage, importOf, pageAt, storyPage } from "./page.js";
+import { copyOfTemplateFor } from "./saved-board.js";
 
 /** A page, the end of the address at which it opens, and what people should know before. */
 export type Playable = Readonly<{ page: string; hash: string; about: string; notes: readonly Line[] }>;
@@ -60,10 +61,18 @@ async function findingFor(file: string, protocol: string | undefined): Promise<P
     );
     throw misuse(`${file.slice(0, 200)} is neither a file nor a level${guess}; bft flaws lists the levels`);
   }
-  const { plan, transcript, scriptLines } = await subjectOf(file, { protocol });
+  const template = protocol === undefined ? copyOfTemplateFor(file) : null;
+  const { plan, transcript, scriptLines } = await subjectOf(file, { protocol: template?.copy ?? protocol });
+  const copied = template && `there is no ${template.named}, so the board uses a new copy of that template: ${template.copy}`;
+  const preface = copied === null ? [] : [[span(copied)]];
   if (plan.inputs !== undefined)
     throw misuse(`a classic has no board; draw this run with: bft sim replay ${shellWord(file)} --page run.html`);
-  const playable = (page: string, notes: readonly Line[] = []) => ({ page, hash: "", about: WORKS_OFFLINE, notes });
+  const playable = (page: string, notes: readonly Line[] = []) => ({
+    page,
+    hash: "",
+    about: WORKS_OFFLINE,
+    notes: [...preface, ...notes],
+  });
   const { violated = null } = transcript ?? {};
   const retrialOf = (stale: StaleScript | null) =>
     violated === null ? undefined : retrialFor(violated, plan, stale, protocol !== undefined);

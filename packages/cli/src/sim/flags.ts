@@ -36,8 +36,10 @@ export const pinFlags = {
   without: withoutFlag,
 };
 
+export const USUAL_OUT = ".bft-sim";
+
 export const outFlag = textFlag("folder for the results; its 'latest' link points to the newest ones", "<folder>", {
-  default: ".bft-sim",
+  default: USUAL_OUT,
 });
 
 export const transcriptArg = optionalArg("file with a transcript, instead of --seed");

@@ -1,0 +1,23 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { orNull } from "@bft/basics/errors";
+import { bundled } from "../command-line/bundled.js";
+import { sourceOf } from "../flaws/source.js";
+import { USUAL_OUT } from "../sim/flags.js";
+import { ResultsFolder } from "../sim/results.js";
+
+// The page has the code of each level, so a player who saves one has no file with its protocol.
+
+const TEMPLATE = /^protocol: (\.\/([a-z-]{1,40}?)(-repaired)?\.ts)\r?$/m;
+/** Only a board's run has this line. A finding about a user's own `pbft.ts` must not get the template. */
+const OPENING = 'client 0 submits "set seat Alice"';
+const BYTES_MAX = 1024 * 1024;
+
+/** Copies the template that a saved board names. Null if that file exists, or if `file` is no saved board. */
+export function copyOfTemplateFor(file: string): Readonly<{ named: string; copy: string }> | null {
+  const text = orNull(() => (statSync(file).size > BYTES_MAX ? null : readFileSync(file, "utf8"))) ?? "";
+  const [, named, name = "", repaired] = TEMPLATE.exec(text) ?? [];
+  if (named === undefined || existsSync(named) || !text.includes(OPENING)) return null;
+  if (!existsSync(bundled(`protocols/${name}.ts`))) return null;
+  const folder = new ResultsFolder(USUAL_OUT);
+  return { named, copy: folder.write(named, sourceOf(name, repaired !== undefined)) };
+}
