@@ -35,7 +35,7 @@ describe("the levels of the board", () => {
       picture.views[1]?.rows.find(({ message }) => message === "pre-prepare")?.cells[2]?.chips[0];
     expect([broken, held].map((each) => chipIn(each)?.fate)).to.deep.equal(["arrives", "unvoted"]);
     expect(broken.differenceTo(held)).to.deep.equal({ view: 1, replica: 2, message: "prepare", batch: "Bob" });
-    expect(chipIn(held)?.why).to.equal("gets no vote: it holds on to Alice");
+    expect(chipIn(held)?.why).to.equal("gets no vote: the new-view reports Alice");
   });
 
   it("the commit phase leaves the order of the view change as it was", async () => {

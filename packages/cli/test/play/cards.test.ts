@@ -111,6 +111,28 @@ describe("the cards of the board", () => {
     expect(cellAt(new Board(position.transcript()).play([]), 0, "commit", 1).tally).to.equal(null);
   });
 
+  it("count a forged commit only for its signer once votes have signatures, and say so", async () => {
+    const position = await attacked("no-signatures", true);
+    const cell = cellAt(position, 0, "commit", 1);
+    expect(cell.chips.filter(({ isCounted }) => isCounted).map(({ from }) => from)).to.deep.equal([0]);
+    expect(notesOf(position.picture, cell, false)).to.include("from 0: doesn't count for replica 2, whose signature it lacks");
+  });
+
+  it("list a forged vote in the same words with signatures and without", async () => {
+    const textsOf = ({ picture }: BoardPosition) => picture.moves.slice(-3).map(({ text }) => text.split(": ")[1]);
+    const texts = ["prepare for Alice in the name of replica 2", "commit for Alice", "commit for Alice in the name of replica 2"];
+    for (const hasRule of [false, true]) expect(textsOf(await attacked("no-signatures", hasRule))).to.deep.equal(texts);
+  });
+
+  it("cross out each lie that a rule refuses, even if a correct replica has sent the same words", async () => {
+    for (const level of BOARD_LEVELS) {
+      const { picture } = await attacked(level.name, true);
+      const refused = cellsIn(picture).flatMap(({ cell }) => cell.chips.filter(({ fate }) => fate === "refused"));
+      const indexes = refused.flatMap(({ click }) => (click !== null && "remove" in click ? click.remove : []));
+      for (const index of indexes) expect(picture.moves[index]?.misfit, level.name).to.match(/^replica \d refuses it$/);
+    }
+  });
+
   it("give no count that is smaller than the number of their votes", async () => {
     const position = (await boardOf(levelNamed("empty-view-change"))).play([]);
     expect(cellAt(position, 0, "prepare", 1).tally?.has).to.equal(4);
@@ -160,7 +182,8 @@ describe("the cards of the board", () => {
     ["no-signatures", false, 0, "prepare", 2, 1, "for Alice"],
     ["trust-the-primary", true, 0, "decided", 1, 0, "refused: it has no signed votes as proof"],
     ["primary-counts-twice", true, 0, "prepare", 1, 0, "refused: the primary's pre-prepare is already its vote"],
-    ["trust-new-primary", true, 1, "pre-prepare", 2, 1, "gets no vote: it holds on to Alice"],
+    ["no-signatures", true, 0, "prepare", 1, 0, "refused: it lacks the signature of replica 2"],
+    ["trust-new-primary", true, 1, "pre-prepare", 2, 1, "gets no vote: the new-view reports Alice"],
   ] as const;
   for (const [name, hasRule, view, label, to, from, why] of REASONS)
     it(`say why a message has no effect: ${why}`, async () => {
@@ -261,7 +284,11 @@ describe("the caption of a level", () => {
     "no-commit-phase": "replica 0 doesn't give the seat to Alice. It has 1 of the 3 votes that it needs in the commit phase.",
     "empty-view-change": "the view-change of replica 1 reports Alice.",
     "trust-new-primary":
-      "replica 2 doesn't send its prepare for Bob. The pre-prepare message from replica 1 gets no vote: it holds on to Alice.",
+      "replica 2 doesn't send its prepare for Bob. The pre-prepare message from replica 1 gets no vote: the new-view reports Alice.",
+    "no-signatures":
+      "replica 1 doesn't send its commit for Alice. The liar's prepare doesn't count for replica 2, whose signature it lacks.",
+    "primary-counts-twice":
+      "replica 1 doesn't send its commit for Alice. The prepare message from replica 0 is refused: the primary's pre-prepare is already its vote.",
     zyzzyva: "replica 3 sends its order-request for Bob instead.",
   };
   for (const [name, stop] of Object.entries(STOPS))

@@ -51,6 +51,7 @@ export class Chips {
       batch: digest === null ? null : run.batches.indexOf(digest),
       isLie,
       alias,
+      unsignedName: run.unsignedNameIn(shown, to),
       fate,
       isInTime,
       isCounted: count?.counted.has(shown) === true,

@@ -74,7 +74,7 @@ function compileWith(original: OriginalRun, all: readonly BoardMove[], losses: r
   if (waiting.size === 0 && !isScripted(edited)) return { plan: edited, outcomes };
   const rehearsal = new MoveRehearsal(edited, original.seq, [...waiting.values()], isScripted(edited) ? passes : null).run();
   for (const [move, each] of waiting) outcomes.set(move, rehearsal.outcomes.get(each) ?? "");
-  return { plan: { ...edited, actions: byTime([...rehearsal.actions, ...edited.actions]) }, outcomes };
+  return { plan: { ...edited, actions: rehearsal.actions }, outcomes };
 }
 
 /** The network loses all messages that no line delivers. */

@@ -50,7 +50,7 @@ function untaken(run: BoardRun, shown: BoardMessage, to: number): MessageOutcome
   const { letter } = shown;
   const reason = protocol.explanations.reasons[letter.dropped.get(to) ?? ""];
   if (reason?.kind === "fault") {
-    const why = letter.dropped.get(to) === "refused" ? whyRefused(run, shown) : (whyUnproven(run, shown) ?? reason.words);
+    const why = letter.dropped.get(to) === "refused" ? whyRefused(run, shown, to) : (whyUnproven(run, shown) ?? reason.words);
     return missed("refused", ` is refused: ${why}`, `refused: ${why}`);
   }
   if (letter.dropped.get(to) === "below-window" && run.executions.some(({ replica }) => replica === to))
@@ -72,7 +72,11 @@ function whyUnproven({ protocol }: BoardRun, { saying }: BoardMessage): string |
 }
 
 /** `accepts` gives no reason. So this names what the table of messages shows to be wrong, if anything. */
-function whyRefused(run: BoardRun, { letter: { from }, saying, row }: BoardMessage): string {
+function whyRefused(run: BoardRun, shown: BoardMessage, to: number): string {
+  const name = run.unsignedNameIn(shown, to);
+  if (name !== null) return `it lacks the signature of replica ${name}`;
+  const { letter, saying, row } = shown;
+  const { from } = letter;
   const { leaderWord, protocol } = run;
   const leader = run.beginnings.get(row)?.leader ?? null;
   const isForLeader = saying.phase === 0 || announcementsIn(run, row).includes(saying.kind);
@@ -139,8 +143,21 @@ function whyUnvoted(run: BoardRun, { saying, row }: BoardMessage, to: number, ta
   const farewell = run.sentBy(to, row + 1).find(({ letter }) => letter.tick < taken);
   if (farewell !== undefined) return `it has sent its ${farewell.saying.kind} for the next ${protocol.words.view}`;
   const rivals = rivalsIn(run, last, saying.digest);
+  const announcement = announcementsIn(run, row)
+    .flatMap((kind) => run.inRow(row, kind))
+    .find(({ letter }) => letter.taken.has(to));
+  const reported = rivals.find((digest) => announcement !== undefined && isReportedIn(run, announcement, digest));
+  if (reported !== undefined) return `the ${announcement?.saying.kind} reports ${batches.nameOf(reported)}`;
   if (rivals.length > 0) return `it holds on to ${listed(rivals.map((digest) => batches.nameOf(digest)))}`;
   return "the protocol's rules don't let it";
+}
+
+/** Whether a correct replica's message in the announcement's certificate reports this batch. */
+function isReportedIn(run: BoardRun, { saying, row }: BoardMessage, digest: string): boolean {
+  const reports = certificatesIn(saying.details).flatMap(({ kind, signers }) =>
+    run.inRow(row, kind).filter(({ letter: { from } }) => signers.includes(from) && run.correct.includes(from)),
+  );
+  return reports.some((report) => run.batches.about(report.saying) === digest);
 }
 
 /** The other batches that the replica's variables name, for example in a lock. */

@@ -1,9 +1,10 @@
-import { capital, viewName } from "@bft/core";
+import { capital, messageIdOf, viewName } from "@bft/core";
 import { type Action, type Plan, writeMoves, writeUntimedAction } from "@bft/sim";
 import type { Compiled } from "./compile.js";
 import { type BoardMove, covers, type MessageSlot, type MoveMoment } from "./moves.js";
 import type { BoardPicture, Listed } from "./picture.js";
 import type { BoardRun } from "./run.js";
+import { claimedVoterOf, NAME } from "./thresholds.js";
 
 // The moves and the lines of a board in words, each with the reason why it no longer fits.
 
@@ -32,23 +33,21 @@ function listedAction(run: BoardRun, action: Action): Listed {
   const saying = lie && run.slots.sayingOf(lie);
   if (action.kind !== "tell" || !lie || !saying)
     return { text: clipped(capital(writeUntimedAction(action))), misfit: missed?.get(action) ?? null };
-  const letter = run.recording.run.letters.find(
-    ({ signed }) => signed.message === lie.message || isSame(signed.payload, lie.payload),
-  );
-  const isRefused = letter?.dropped.has(action.receiver) === true && !letter.taken.has(action.receiver);
-  const unknown = ignored?.has(action) ? ` (the protocol has no ${ignored.get(action)})` : "";
+  const letter = run.recording.run.letters.find(({ signed }) => messageIdOf(signed) === messageIdOf(lie));
+  const drop = letter?.taken.has(action.receiver) ? undefined : letter?.dropped.get(action.receiver);
+  const verb = run.protocol.explanations.reasons[drop ?? ""]?.kind === "fault" ? "refuses" : "ignores";
+  const field = ignored?.get(action)?.split(".").at(-1) ?? NAME;
+  const unknown = field === NAME ? "" : ` (without the field “${field}”, which this protocol doesn't have)`;
+  const voter = claimedVoterOf(action);
+  const inName = voter === null ? "" : ` in the name of replica ${voter}`;
   const inView = saying.view === null ? "" : ` in ${run.protocol.words.view} ${viewName(saying.view)}`;
   const numbers = Object.entries(saying.details).flatMap(([name, value]) =>
-    typeof value === "number" ? `, ${name} ${value}` : [],
+    typeof value === "number" && name !== NAME ? `, ${name} ${value}` : [],
   );
   return {
-    text: `Liar ${action.replica} tells ${action.receiver}${inView}: ${run.says(saying)}${numbers.join("")}${unknown}`,
-    misfit: isRefused ? `replica ${action.receiver} refuses it` : null,
+    text: `Liar ${action.replica} tells ${action.receiver}${inView}: ${run.says(saying)}${inName}${numbers.join("")}${unknown}`,
+    misfit: drop === undefined ? null : `replica ${action.receiver} ${verb} it`,
   };
-}
-
-function isSame(one: Uint8Array, other: Uint8Array): boolean {
-  return one.length === other.length && one.every((byte, index) => byte === other[index]);
 }
 
 export function listedMove(run: BoardRun, { outcomes }: Compiled, move: BoardMove, lines: BoardPicture["lines"]): Listed {

@@ -121,6 +121,8 @@ export interface Chip {
   readonly isLie: boolean;
   /** Set if it has a field `name` with the id of another replica. */
   readonly alias: number | null;
+  /** Set if a liar has sent it in the name of that replica, but the protocol goes by the signature. */
+  readonly unsignedName: number | null;
   /**
    * A message is `late` if its receiver has gone on, and `coming` if the run ends while it is on its way.
    * It is `resent` if it is lost, but a copy arrives after the faults.

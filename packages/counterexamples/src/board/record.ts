@@ -29,6 +29,8 @@ export class BoardRecording implements Watcher {
   /** All messages that went out, in that order. */
   readonly sent = new Map<string, Signed>();
   world: World | null = null;
+  /** The last tick before the faults end. */
+  healed = 0;
   readonly #states = new Map<number, StateAfterStep[]>();
   readonly #losses = new Map<string, string>();
   /** For each replica and message: that replica's latest start before each copy has arrived. */
@@ -61,6 +63,7 @@ export class BoardRecording implements Watcher {
     this.run.onStep(step);
     this.#cutoff?.onStep(step);
     this.#tick += 1;
+    if (this.world?.hasHealed === false) this.healed = this.#tick;
     const { process, replica, machine, input, honest } = step;
     if (process !== replica || !this.isWhole) return;
     const at = this.world?.scheduler.now ?? 0;

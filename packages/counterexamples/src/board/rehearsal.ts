@@ -17,6 +17,13 @@ import { Slots } from "./slots.js";
 /** A move comes this long after its occasion: after all else of that moment, and before the next message arrives. */
 const SOON_MS = 0.25;
 
+/**
+ * At the time at which the faults end, "soon" would be too late, and a search often gives that time to all its lines.
+ * A move then comes before the next line, and so do the messages that it causes. No time passes meanwhile, and a chain
+ * of blocks need never rest, so only this many answers in a row arrive.
+ */
+const ANSWERS_MAX = 12;
+
 /** A move that waits for its occasion. */
 export type WaitingMove = Readonly<
   | { kind: "lie"; view: number; telling: Telling }
@@ -26,11 +33,13 @@ export type WaitingMove = Readonly<
 
 /** Notes when each waiting move gets its turn. It plays a plan until nothing waits, or until its faults end. */
 export class MoveRehearsal {
-  /** In the order in which they were carried out. */
+  /** The lines of the plan and those of the moves, in the order in which they are carried out. */
   readonly actions: Action[] = [];
   /** The first action of each move, or why it has none. */
   readonly outcomes = new Map<WaitingMove, Action | string>();
   readonly #world: World;
+  /** The lines of the plan that have not had their turn. */
+  readonly #lines: Action[];
   readonly #slots: Slots;
   readonly #liars: readonly number[];
   readonly #seq: number;
@@ -52,6 +61,7 @@ export class MoveRehearsal {
     this.#world = new World({ ...plan, actions: [...plan.actions, ...lies] }, () => {}, false, onFlight);
     this.#world.onStep = (step) => this.#onStep(step);
     this.#schedule = this.#world.scheduler.reserve();
+    this.#lines = [...plan.actions];
     this.#slots = new Slots(plan);
     this.#liars = lyingReplicas(plan);
     this.#seq = seq;
@@ -61,8 +71,23 @@ export class MoveRehearsal {
   }
 
   run(): this {
-    this.#world.run(() => this.#world.end());
+    const world = this.#world;
+    const onHeal = () => {
+      this.#lookAtOnce();
+      world.end();
+    };
+    world.run(onHeal, () => this.#beforeLine());
+    this.actions.push(...this.#lines);
     return this;
+  }
+
+  #beforeLine(): void {
+    if (this.#world.scheduler.now >= this.#world.plan.heal.at) this.#lookAtOnce();
+    this.actions.push(...this.#lines.splice(0, 1));
+  }
+
+  #lookAtOnce(): void {
+    for (let answers = 0; answers < ANSWERS_MAX && this.#isScheduled; answers++) this.#look();
   }
 
   #onFlight({ from, to, signed, fate }: Flight): void {
@@ -102,7 +127,6 @@ export class MoveRehearsal {
 
   #look(): void {
     this.#isScheduled = false;
-    if (this.#world.scheduler.now >= this.#world.plan.heal.at) return;
     for (const action of this.#due.splice(0))
       this.#carryOut((action.kind === "deliver" && this.#world.scripted.inWords(action)) || action);
     for (const move of this.#waiting) {

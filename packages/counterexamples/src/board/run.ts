@@ -1,4 +1,4 @@
-import { groupBy, type Protocol, range, without } from "@bft/core";
+import { groupBy, messageIdOf, type Protocol, range, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan, simulate } from "@bft/sim";
@@ -12,7 +12,7 @@ import { type BoardJudgement, Cutoff, reachFor } from "./cutoff.js";
 import type { Guide } from "./picture.js";
 import { BoardRecording } from "./record.js";
 import { Slots } from "./slots.js";
-import { type Threshold, thresholdsOf } from "./thresholds.js";
+import { claimedVoterOf, NAME, type Threshold, thresholdsOf } from "./thresholds.js";
 
 /** A message on the board. `row` is its view, else that of its certificate, else its sender's or first receiver's. */
 export type BoardMessage = Readonly<{ letter: Letter; saying: Saying; row: number }>;
@@ -82,7 +82,7 @@ export class BoardRun {
     const slice = this.judgement?.seq === this.seq ? whole : null;
     this.lasso = slice && lasso;
     this.end = Math.min(recording.end, run.lastTickAt(this.lasso?.endsAt ?? Number.POSITIVE_INFINITY));
-    this.healed = plan.heal.core.length === 0 ? Number.POSITIVE_INFINITY : run.lastTickAt(plan.heal.at - 1e-6);
+    this.healed = plan.heal.core.length === 0 ? Number.POSITIVE_INFINITY : recording.healed;
     this.slots = new Slots(plan);
     const names = slice && new ReportNames(slice);
     const letters = names?.hasLetters ? names.letters : new Map<string, string>();
@@ -165,6 +165,15 @@ export class BoardRun {
     const executed = this.correct.map((id) => this.recording.stateAt(id, tick)?.executed ?? 0);
     const isOver = seq !== null && this.correct.includes(from) && executed[this.correct.indexOf(from)] === seq - 1;
     return !isOver && Math.max(...executed) >= this.seq - 1 && Math.min(...executed) < this.seq;
+  }
+
+  /** The replica for which a lie to `to` was meant to vote, in a protocol that goes by signatures instead of names. */
+  unsignedNameIn({ letter, saying }: BoardMessage, to: number): number | null {
+    if (!this.liars.includes(letter.from) || NAME in saying.details) return null;
+    const told = [...(this.recording.world?.scripted.told ?? [])];
+    // Without their names, several lies can be one message.
+    const lies = told.filter(([{ receiver }, signed]) => receiver === to && messageIdOf(signed) === messageIdOf(letter.signed));
+    return lies.flatMap(([action]) => claimedVoterOf(action) ?? [])[0] ?? null;
   }
 
   /** The message that has made a replica execute. */

@@ -1,6 +1,6 @@
 import { type Protocol, votesNeeded } from "@bft/core";
 import { rulesOf } from "@bft/observe/account";
-import { contentOf, type Plan } from "@bft/sim";
+import { contentOf, type Plan, type UntimedAction } from "@bft/sim";
 import type { Letter } from "../recording/notes.js";
 import type { Saying } from "../recording/reading.js";
 import type { Guide } from "./picture.js";
@@ -8,7 +8,7 @@ import type { Guide } from "./picture.js";
 type Vote = Readonly<{ letter: Letter; saying: Saying }>;
 
 /** The field with which an unsigned vote names its voter. */
-const NAME = "name";
+export const NAME = "name";
 
 /** How many matching messages of one kind a certificate needs. */
 export interface Threshold {
@@ -46,6 +46,13 @@ export function thresholdsOf(protocol: Protocol, plan: Plan, guide: Guide): read
 export function aliasOf({ letter, saying }: Vote): number | null {
   const name = saying.details[NAME];
   return typeof name === "number" && name !== letter.from ? name : null;
+}
+
+/** The other replica that a line of the script names as the voter of its lie, whether or not the protocol reads names. */
+export function claimedVoterOf(action: UntimedAction): number | null {
+  if (action.kind !== "tell" || !("wording" in action)) return null;
+  const name = action.wording.fields[NAME];
+  return typeof name === "number" && name !== action.replica ? name : null;
 }
 
 /** Whether the message is addressed to this replica. A broadcast also goes to its sender. */

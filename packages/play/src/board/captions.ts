@@ -1,6 +1,6 @@
 import { capital, groupBy, listed, replicasDo, truthy } from "@bft/core";
 import type { BoardPicture, PictureCell, RunDifference } from "@bft/counterexamples/board";
-import { nameInSentence } from "./cell-words.js";
+import { nameInSentence, unsignedText } from "./cell-words.js";
 import type { Retrial } from "./own.js";
 
 /** The large sentence above the board, and the smaller one below it. `lead` has the colour of `tone`. */
@@ -131,6 +131,8 @@ function stepIn(picture: BoardPicture, replica: number, message: string | null, 
 }
 
 function refusalIn(label: string, { chips }: PictureCell): string | null {
+  const [name] = chips.flatMap(({ unsignedName }) => unsignedName ?? []);
+  if (name !== undefined) return `The liar's ${label} ${unsignedText(name)}.`;
   const chip = chips.find(({ fate }) => fate === "refused" || fate === "unvoted");
   return chip === undefined
     ? null

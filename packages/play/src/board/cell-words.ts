@@ -77,15 +77,21 @@ function carriedIn(chips: readonly Chip[]): readonly string[] {
 
 /** A circle has no room for a name. So it gets a note, unless the slots say what it is for. */
 function noteOn(picture: BoardPicture, { tally, chips }: PictureCell, chip: Chip, isSlips: boolean, senders = 1): string {
-  const { alias, why, fate, sentTo, isReport, batch } = chip;
+  const { alias, unsignedName, why, fate, sentTo, isReport, batch } = chip;
   const isNamed = isSlips ? why === null || chips.length === 1 : fate === "lost" || (!isReport && tally?.batch === batch);
   const parts = truthy([
     alias !== null && `in the name of ${alias}`,
     !isNamed && contentOf(picture, chip, senders),
     why,
+    unsignedName !== null && fate !== "refused" && unsignedText(unsignedName),
     sentTo !== null && !chip.isCounted && `sent to ${idList(sentTo)}`,
   ]);
   return distinct(parts).join(", ");
+}
+
+/** What becomes of a vote in another replica's name, once votes are signed. */
+export function unsignedText(name: number): string {
+  return `doesn't count for replica ${name}, whose signature it lacks`;
 }
 
 function contentOf({ batches }: BoardPicture, { batch, isReport }: Chip, senders = 1): string | null {

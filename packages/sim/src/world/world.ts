@@ -109,6 +109,7 @@ export class World implements Environment {
   readonly #classic: ClassicScript | null;
   readonly #carriesMac: MacRule;
   #ended = false;
+  #healed = false;
   readonly #fields = new WeakMap<object, Fields>();
   /** New replicas that `#recruit` will start in a moment. Until then, no action can start them. */
   readonly #expected = new Set<SimMember>();
@@ -229,12 +230,20 @@ export class World implements Environment {
         });
       const classic = this.#classic;
       if (classic !== null) this.scheduler.at(0, () => this.#beginInstance(classic));
-      this.scheduler.at(this.plan.heal.at, heal);
+      this.scheduler.at(this.plan.heal.at, () => {
+        this.#healed = true;
+        heal();
+      });
       for (let tasks = 1; !this.#ended && this.scheduler.step(); tasks++) if (tasks % TASKS_PER_PAUSE === 0) yield;
       for (const replica of this.replicas) replica.flush();
     } finally {
       this.protocol.end?.();
     }
+  }
+
+  /** Whether the faults have ended. The clock doesn't tell, because lines of the script can have the same time. */
+  get hasHealed(): boolean {
+    return this.#healed;
   }
 
   get hasEnded(): boolean {

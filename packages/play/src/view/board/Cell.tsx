@@ -144,7 +144,8 @@ function countOf({ drawn: { picture }, view, replica }: Props, tally: CellTally)
 
 function wordsOf({ drawn, cell, row, view, replica }: Props): string {
   const above = view.rows[view.rows.indexOf(row) - 1]?.cells[replica];
-  if (cell.isOver && cell.chips.length > 0) return "too late: it has decided";
+  const isLost = cell.chips.every(({ fate }) => fate === "lost");
+  if (cell.isOver && cell.chips.length > 0) return isLost ? "lost, but it has decided" : "too late: it has decided";
   if (cell.isOver) return above?.isOver ? "" : "has already decided";
   if (cell.chips.length > 0 || !isForLeader(row)) return wordsBeside(drawn.picture, cell, hasSlips(row));
   return view.leader === replica ? "sends none" : "gets none";
@@ -193,8 +194,8 @@ function Message({ board, drawn: { picture }, view, row, cell, replica, chip }: 
   );
 }
 
-function promiseOf({ click, isLie, others }: Chip): string {
-  if (click === null) return "";
+function promiseOf({ click, isLie, others, fate }: Chip): string {
+  if (click === null) return fate === "own" ? "" : "It is sent after the faults have ended, so a click doesn't change it.";
   const together = others === 0 ? "" : `, and ${others} more of this kind from the same sender`;
   if ("add" in click && click.add.kind !== "omit") return `Click to ${click.add.kind} it${together}.`;
   if (isLie) return "Click to take it back.";

@@ -91,9 +91,10 @@ function usageOf({ drawn }: BoardState): string {
   if (drawn === null) return "";
   const rows = drawn.picture.views.flatMap((view) => view.rows);
   const hasEnded = rows.some(({ isAfterFaults }) => isAfterFaults);
-  const canLose = rows.some(({ cells }) => cells.some(({ chips }) => chips.some(({ click }) => click !== null)));
-  if (hasEnded && !canLose) return "The faults have ended, so no message can be lost.";
+  const canLose = rows.some(({ cells }) => cells.some(({ chips }) => chips.some(({ click, isLie }) => click !== null && !isLie)));
   const canLie = drawn.picture.liars.length > 0 && rows.some(({ isAfterFaults }) => !isAfterFaults);
+  if (hasEnded && !canLose)
+    return `The faults have ended, so no message can be lost.${canLie ? " Click a purple + to send a lie." : ""}`;
   const click = hasEnded ? "Until the faults end, click" : "Click";
   return `${click} a message to lose or deliver it${canLie ? ", or a purple + to send a lie" : ""}.`;
 }
