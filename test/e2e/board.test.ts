@@ -177,6 +177,32 @@ describe("the board in a browser @long", () => {
     );
   });
 
+  it("after Show me and a reload, Undo brings the player's own moves back, one by one", async () => {
+    await open("bft-play.html", "#board=no-commit-phase");
+    for (const step of lose("0 pre-prepare", 0, 1, 2)) await carryOut(step);
+    const own = await textOf(".moves");
+    await click(".show-me");
+    await page.reload();
+    await settled();
+    await click(".undo");
+    expect(await textOf(".moves")).to.equal(own);
+    await page.reload();
+    await settled();
+    await click(".undo");
+    expect(await page.$$(".moves li")).to.have.lengthOf(1);
+  });
+
+  it("a vote that counts has a thick outline, and one that doesn't has a thin one", async () => {
+    await open("bft-play.html", "#board=few-prepares");
+    await click(".show-me");
+    const widthsOf = (selector: string) =>
+      page.evaluate(
+        `[...new Set([...document.querySelectorAll("${selector}")].map((each) => getComputedStyle(each).borderTopWidth))]`,
+      );
+    expect(await widthsOf(".message.ring:not(.idle)")).to.deep.equal(["3px"]);
+    expect(await widthsOf(".message.ring.idle")).to.deep.equal(["1px"]);
+  });
+
   it("a level offers only the moves that have been introduced, and keeps variables behind a click", async () => {
     const visibleText = () => page.evaluate("document.querySelector('.inspector').innerText");
     await open("bft-play.html", "#board=empty-view-change");
@@ -269,6 +295,22 @@ describe("the board in a browser @long", () => {
     );
     await open("same.html");
     expect(await textOf(".outcome")).to.match(/^The fork is still there\./);
+  });
+
+  it("a saved level opens without a copy of its protocol, also with the rule", async () => {
+    await open("bft-play.html", "#board=dbft");
+    await click(".show-me");
+    await saved(".save", "without.txt");
+    await click(".switch");
+    await saved(".save", "with.txt");
+    for (const [name, outcome] of [
+      ["without", /^A fork: /],
+      ["with", /^Replicas 0, 2 and 3 execute Bob/],
+    ] as const) {
+      expect(await lab.ok("play", `${name}.txt`, "--output", `${name}.html`, "--no-open")).to.include("uses a new copy");
+      await open(`${name}.html`);
+      expect(await textOf(".outcome")).to.match(outcome);
+    }
   });
 
   it("a template's name opens its board, and the saved run replays on its copy", async () => {

@@ -5,6 +5,8 @@ import { type BoardMove, movesIn } from "@bft/counterexamples/board-moves";
 export type Attempt = Readonly<{ moves: readonly BoardMove[]; isSolution: boolean }>;
 
 const PREFIX = "bft-play";
+/** So many steps of Undo survive a reload. */
+const EARLIER_MAX = 50;
 
 /** What the browser has refused to store. It lasts until the page is closed. */
 const unstored = new Map<string, string>();
@@ -26,17 +28,26 @@ function write(key: string, text: string): void {
   }
 }
 
+function attemptIn(stored: unknown): Attempt | null {
+  if (!isObject(stored)) return null;
+  const moves = movesIn(stored["moves"]);
+  return moves && { moves, isSolution: stored["isSolution"] === true };
+}
+
 /** The moves and the wins of the levels, which stay in the browser. */
 export const progress = {
   /** Null if the level has no moves, or if another page has damaged them. */
   attemptAt(level: string): Attempt | null {
-    const stored = jsonIn(read(`moves ${level}`) ?? "null");
-    if (!isObject(stored)) return null;
-    const moves = movesIn(stored["moves"]);
-    return moves && { moves, isSolution: stored["isSolution"] === true };
+    return attemptIn(jsonIn(read(`moves ${level}`) ?? "null"));
   },
-  keep(level: string, attempt: Attempt): void {
+  /** What Undo leads back to, with the latest attempt last. */
+  earlierAt(level: string): Attempt[] {
+    const stored = jsonIn(read(`earlier ${level}`) ?? "[]");
+    return Array.isArray(stored) ? stored.flatMap((each) => attemptIn(each) ?? []) : [];
+  },
+  keep(level: string, attempt: Attempt, earlier: readonly Attempt[]): void {
     write(`moves ${level}`, JSON.stringify(attempt));
+    write(`earlier ${level}`, JSON.stringify(earlier.slice(-EARLIER_MAX)));
   },
   isWon(level: string): boolean {
     return read(`won ${level}`) !== null;

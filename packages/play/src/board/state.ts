@@ -50,7 +50,7 @@ export class BoardState {
   notice = "";
   isBusy = false;
   #attempt: Attempt;
-  readonly #earlier: Attempt[] = [];
+  readonly #earlier: Attempt[];
   #asked = 0;
   #told: Moves | null = null;
   #judgement: BoardJudgement | undefined;
@@ -62,6 +62,7 @@ export class BoardState {
     const isKept = moves === null || JSON.stringify(moves) === JSON.stringify(kept.moves);
     this.subject = subject;
     this.#attempt = isKept ? kept : { moves, isSolution: false };
+    this.#earlier = subject.level === null ? [] : progress.earlierAt(subject.level.name);
     if (!isKept && kept.moves.length > 0) this.#earlier.push(kept);
     if (moves === null) this.notice = "The moves in this link are damaged";
     this.#forgetRun();
@@ -171,7 +172,7 @@ export class BoardState {
   }
 
   #keep(): void {
-    if (this.subject.level !== null) progress.keep(this.subject.level.name, this.#attempt);
+    if (this.subject.level !== null) progress.keep(this.subject.level.name, this.#attempt, this.#earlier);
   }
 
   #forgetRun(): void {
