@@ -48,7 +48,7 @@ export const FLAWS: readonly Flaw[] = [
     rules:
       "A primary proposes, and the replicas respond. The responses of all replicas decide at once: the fast path. Those of a quorum are a commit certificate, which decides once a quorum has it. A new primary first collects the latest responses and certificates.",
     about:
-      "Four votes decide a request at once; three votes only make a certificate. But a new primary repeats the request of an old certificate, and ignores newer votes.",
+      "Four votes decide at once; three are only kept as proof, called a certificate. But a new primary repeats an old certificate's request, and ignores newer votes.",
     repair: "The evidence from the latest view wins, whether votes or a certificate.",
     since: "Abraham et al. fixed it in 2018.",
   },

@@ -14,9 +14,11 @@ import { attackFields, exitCodeOf, firstAttack } from "../explore/classic.js";
 import { attackLines, nothingFoundLines } from "../explore/classic-lines.js";
 import { classicOrderOf } from "../explore/classic-order.js";
 import { ResultsFolder } from "../sim/results.js";
-import { type Line, paragraph, span } from "../terminal/line.js";
+import { type Line, lineWidth, paragraph, span } from "../terminal/line.js";
 import { pairLines } from "../terminal/rounds.js";
 import { roundsLines } from "./rounds-in-words.js";
+import { USUAL_WIDTH } from "./screen.js";
+import { termLines } from "./terms.js";
 
 /** What a lesson shows: the simulator's run, and perhaps one that a replica can't tell from it. */
 export type Shown = ReturnType<typeof shownOf>;
@@ -94,16 +96,19 @@ export function mistakeLines(
   const { name, title, about, repair } = mistake;
   const { checker, what } = found.violation;
   const head = [...paragraph(`${classic.title}: ${title}`, width, "strong"), ...paragraph(about, width)];
-  const picture =
-    lookalike === null
-      ? [...roundsLines(classic, run, width), ...paragraph(`${checker} is violated: ${what}`, width, "bad")]
-      : pairLines(classic, run, lookalike, width);
+  const pair = lookalike && pairLines(classic, run, lookalike, width);
+  const isPairShown = pair?.every((line) => lineWidth(line) <= width);
+  const wider = pair === null ? [] : paragraph("A wider terminal also shows a second run that looks alike.", width, "dim");
+  const single = [...roundsLines(classic, run, width), ...paragraph(`${checker} is violated: ${what}`, width, "bad"), ...wider];
+  const picture = pair !== null && isPairShown ? pair : single;
   const fix = paragraph(`The fix: ${repair}`, width, "good");
   const commands = [
     [span("  the whole run  ", "dim"), span(`bft sim replay ${shellWord(path.join(out, "latest", `${name}.txt`))}`)],
     [span("  fix it         ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
   ];
-  const room = Math.max(0, rows - head.length - picture.length - fix.length);
-  const gap = room >= commands.length + 2 ? [[]] : [];
-  return [...head, ...gap, ...picture, ...gap, ...fix, ...commands.slice(0, room)];
+  const free = Math.max(0, rows - head.length - picture.length - fix.length);
+  const room = width < USUAL_WIDTH ? Math.max(free, commands.length) : free;
+  const terms = termLines([...head, ...fix], width).slice(0, Math.max(0, room - commands.length));
+  const gap = room >= commands.length + terms.length + 2 ? [[]] : [];
+  return [...head, ...terms, ...gap, ...picture, ...gap, ...fix, ...commands.slice(0, room)];
 }

@@ -7,6 +7,7 @@ import { type Line, paragraph, type Span, span } from "../terminal/line.js";
 import { runLines } from "../terminal/rounds.js";
 import { DENSITIES, RoundsTable } from "../terminal/rounds-table.js";
 import { replicaTitle } from "./diagram/diagram.js";
+import { fitsColumns, listedLines } from "./diagram/listed.js";
 
 // The picture of `bft test` suits any classic, and so needs signs and a legend. The classics of the lessons have only
 // the values 0 and 1, so their pictures can say in words what each replica sends and hears.
@@ -71,11 +72,25 @@ function countLines(run: ClassicRun, rows: readonly Row[], width: number): reado
   };
   function layoutWith(isStacked: boolean) {
     const all = [heading, ...rows.map((row) => rowOf(run, row, isStacked))];
-    const { draw, isNarrowed } = diagramLayout(all, width);
-    return { lines: all.flatMap(draw), isNarrowed };
+    return { all, ...diagramLayout(all, width) };
   }
   const inline = layoutWith(false);
-  return (inline.isNarrowed ? layoutWith(true) : inline).lines;
+  const layout = inline.isNarrowed ? layoutWith(true) : inline;
+  if (layout.width <= width && fitsColumns(layout.all, layout.widths)) return layout.all.flatMap(layout.draw);
+  return inline.all.slice(1).flatMap((row) => listedLines(selfContained(row, run.liars), run.liars, width));
+}
+
+/** In a list, the second line of a cell doesn't stand beside the label `hears`, so it needs that word itself. */
+function selfContained({ label, cells }: DiagramRow, liars: readonly number[]): DiagramRow {
+  const hasHearing = label.length > 1;
+  const worded = cells.map(([first, ...rest], id) => {
+    if (first === undefined) return [];
+    const below = rest.map(({ text }) => text).join(" ");
+    if (below === "") return [first];
+    if (liars.includes(id) || !hasHearing) return [span(`${first.text} ${below}`, first.tone)];
+    return [first, span(`hears ${below}`)].filter(({ text }) => text !== "");
+  });
+  return { label: label.slice(0, 1), cells: worded };
 }
 
 /** @param isStacked true if each count in a cell needs a line of its own */

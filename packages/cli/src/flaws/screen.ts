@@ -6,6 +6,7 @@ import { paragraphWith } from "./diagram/emphasis.js";
 import { OUTLINES } from "./diagram/outlines.js";
 import { NEVER, Replay, type ReplayedExecution } from "./diagram/replay.js";
 import { RequestNames } from "./diagram/request-names.js";
+import { termLines } from "./terms.js";
 
 /** The same attack on a protocol with a flaw, and on the protocol with its rule or fix. */
 export interface Comparison {
@@ -49,6 +50,9 @@ export type Screen = Readonly<{ width: number; rows: number }>;
 /** Longer lines of prose are hard to read. */
 const PROSE_WIDTH = 110;
 
+/** Each lesson fits into 24 rows of this width. In a narrower terminal, it might scroll anyway. */
+export const USUAL_WIDTH = 80;
+
 export function proseWidth({ width }: Screen): number {
   return Math.min(width, PROSE_WIDTH);
 }
@@ -58,6 +62,7 @@ type Extra =
   | "command"
   | "more commands"
   | "background"
+  | "terms"
   | `gap ${"above the setting" | "above the diagram" | "below the diagram" | "above the commands"}`
   | DrawnStep;
 
@@ -67,12 +72,12 @@ export function screenLines(comparison: Comparison, text: LessonText, { width, r
   function linesWith(extras: readonly Extra[], code: readonly Line[]): readonly Line[] {
     const optional = (extra: Extra, lines: readonly Line[] = [[]]) => (extras.includes(extra) ? lines : []);
     const detailed = steps.filter((step) => extras.includes(step));
+    const opening = [...text.question, ...text.answer, ...optional("background", text.background)];
     return [
-      ...text.question,
-      ...text.answer,
-      ...optional("background", text.background),
+      ...opening,
       ...optional("gap above the setting"),
       ...text.setting,
+      ...optional("terms", termLines([...opening, ...text.setting, ...text.remedy], Math.min(width, PROSE_WIDTH))),
       ...optional("gap above the diagram"),
       ...diagramLines(flawed, steps, { width, detailed }),
       ...optional("gap below the diagram"),
@@ -84,12 +89,22 @@ export function screenLines(comparison: Comparison, text: LessonText, { width, r
       ...optional("more commands", text.moreCommands),
     ];
   }
-  const extras: Extra[] = [];
+  const extras: Extra[] = width < USUAL_WIDTH ? ["command"] : [];
   function addWhatFits(wanted: readonly Extra[], code: readonly Line[]): void {
     for (const extra of wanted) if (linesWith([...extras, extra], code).length <= rows) extras.push(extra);
   }
   const details = steps.filter(({ isBrief }) => isBrief);
-  addWhatFits(["command", "gap below the diagram", "gap above the diagram", ...details, "gap above the setting"], []);
+  const wanted: readonly Extra[] = [
+    "command",
+    "terms",
+    "gap below the diagram",
+    "gap above the diagram",
+    ...details,
+    "gap above the setting",
+  ];
+  // A lesson that scrolls in any case gains nothing from leaving these out.
+  if (linesWith(extras, []).length > rows) return linesWith(wanted, []);
+  addWhatFits(wanted, []);
   // An empty line stands above the code.
   const code = text.code(rows - linesWith(extras, []).length - 1);
   addWhatFits(["gap above the commands", "more commands", "background"], code);

@@ -47,7 +47,7 @@ export function diagramLayout(rows: readonly DiagramRow[], width: number, gap = 
     });
   }
   const isNarrowed = sum(widths, Number) < sum(wanted, Number);
-  return { indent, width: indent + sum(widths, Number) + gap * (columns - 1), isNarrowed, draw };
+  return { indent, widths, width: indent + sum(widths, Number) + gap * (columns - 1), isNarrowed, draw };
 }
 
 /** The lines of the heading, and then those of each row. */

@@ -1,4 +1,5 @@
 import { readFileSync } from "node:fs";
+import { range } from "@bft/core";
 import { attackOn, type BoardLevel, RULE_LESSONS } from "@bft/play";
 import { expect } from "chai";
 import { inProject } from "../../../../test/support/project.js";
@@ -25,7 +26,7 @@ const EXPECTED: Readonly<Record<string, readonly [departure: string, subject: Re
   "three-replicas": ["step 2: replica 1 gets only 2 of the 3 votes needed for Alice", /from 0 and 1 +from 0 and 2/],
   "trust-the-primary": ['step 1: replicas 1 and 2 refuse a "decided" message with no votes', /decided +announces both/],
   "no-signatures": [
-    "step 2: replica 1 gets only 2 of the 3 votes needed for Alice, because the liar's prepare is refused",
+    "step 2: replica 1 gets only 2 of the 3 votes needed for Alice, because the liar can't sign for replica 2",
     /of replica 2 +1 vote forged/,
   ],
   "no-commit-phase": [
@@ -107,6 +108,23 @@ function expectSkippedPhasesAnnounced(steps: Comparison["steps"], trace: Trace):
   }
 }
 
+/** A narrow terminal scrolls, but it cuts no word, and keeps the next command. */
+function expectWhole({ steps }: Comparison, lines: readonly Line[], width: number): void {
+  const text = textOf(lines);
+  const widths = lines.filter((line) => !lineText(line).includes("bft ")).map(lineWidth);
+  expect(Math.max(...widths), text).to.be.at.most(width);
+  expect(text).to.not.include("…");
+  expect(text).to.match(/bft (play|dashboard) /);
+  const words = steps.flatMap(({ cells }) => cells.flatMap(({ words }) => words.text.match(/[a-z]+/gi) ?? []));
+  expect(text.match(/[a-z]+/gi), text).to.include.members(words);
+}
+
+function expectTermsDefined(prose: string): void {
+  if (/\bquorum/i.test(prose.replace(/bft .*/, ""))) expect(prose).to.include("A quorum is ");
+  if (/\b2?f\b/.test(prose)) expect(prose).to.include("f is the number of liars");
+  if (prose.includes("certificate")) expect(prose).to.match(/(called a|is a|are a commit) certificate/);
+}
+
 /** What holds for each lesson. Returns the traces of the run with the flaw, and of the one without. */
 function expectLesson(name: string, comparison: Comparison, linesOn: (screen: Screen) => readonly Line[]) {
   const { flawed, fixed, steps } = comparison;
@@ -120,6 +138,7 @@ function expectLesson(name: string, comparison: Comparison, linesOn: (screen: Sc
     expect(proseOf(lines)).to.include(` at ${departure}.`);
     if (screen !== NARROW) expect(textOf(lines)).to.match(subject);
   }
+  for (const width of range(8).map((step) => 40 + 5 * step)) expectWhole(comparison, linesOn({ width, rows: SMALL.rows }), width);
   const small = linesOn(SMALL);
   expect(Math.max(...small.map(lineWidth))).to.be.at.most(SMALL.width);
   for (const { words } of steps.flatMap(({ cells }) => cells)) expect(textOf(small), "no cell is wrapped").to.include(words.text);
@@ -127,6 +146,7 @@ function expectLesson(name: string, comparison: Comparison, linesOn: (screen: Sc
   const traces = [new Trace(flawed.plan, flawed.names), new Trace(fixed.plan, fixed.names)] as const;
   expect(falseTexts(steps, traces[0])).to.deep.equal([]);
   const prose = proseOf(small);
+  for (const screen of [SMALL, LARGE]) expectTermsDefined(proseOf(linesOn(screen)).split(/ in the code/)[0] ?? "");
   expect(prose).to.include(traces[0].liars.length === 0 ? "Nobody lies" : `Replica ${traces[0].liars.join()} lies`);
   expect(/replica \d crashes/.test(prose)).to.equal(traces[0].all("crashed").length > 0);
   if (/messages get lost|only loses messages/.test(prose)) expect(traces[0].all("lost")).to.not.be.empty;
@@ -200,6 +220,14 @@ describe("a lesson of bft flaws", () => {
     const rule = ruleNamed("no-commit-phase");
     const lines = ruleLessonLines(rule, await comparisonOf(rule), SMALL).map((line) => lineText(line).trimEnd());
     expect(readFileSync(inProject("docs", "flaws.md"), "utf8")).to.include(lines.join("\n"));
+  });
+
+  it("lists each replica's part below its step if the columns don't fit", async () => {
+    const rule = ruleNamed("no-commit-phase");
+    const lines = ruleLessonLines(rule, await comparisonOf(rule), { width: 40, rows: 23 });
+    expect(proseOf(lines)).to.include(
+      "2. prepare, needs 3 votes replica 0: ●●● for Alice; from 0,1,2 replicas 1 and 2: ●●○ for Alice; 1 vote lost replica 3: no vote 3.",
+    );
   });
 
   it("takes the step from the second run, and names none unless that run holds", async () => {

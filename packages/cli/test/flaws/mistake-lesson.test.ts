@@ -92,6 +92,13 @@ describe("the lesson about a mistake in a classic @long", () => {
       // The prompt takes one row, and the name of a page another.
       for (const rows of [23, 22]) expect(linesIn(rows).length).to.be.at.most(rows);
       expect(Math.max(...linesIn(23).map(lineWidth))).to.be.at.most(80);
+      for (const width of [40, 50, 60, 70]) {
+        const narrow = mistakeLines(mistake, shown, { out: ".bft-sim", rows: 23 }, width).map(lineText);
+        expect(narrow.filter((text) => text.trimEnd().length > width && !text.includes("bft "))).to.deep.equal([]);
+        expect(narrow.join("\n"))
+          .to.include("bft sim replay ")
+          .and.not.match(/…|replicareplica|nothingnothing/);
+      }
       const texts = linesIn(23).map(lineText);
       expect(texts.join("\n")).to.not.match(/[·~⊥]|\(sig |breaks a promise/);
       if (layoutsFor(classic, run)[0] !== "grid") return;

@@ -63,7 +63,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     rule: "four replicas",
     change: "There are three replicas, and two votes are a quorum.",
     answer:
-      "Among three replicas, two quorums may have only the liar in common. Among four, two quorums of three votes always share a correct replica, which votes once.",
+      "A quorum is enough votes to go on. Among three replicas, two quorums may have only the liar in common. Among four, two quorums of three votes always share a correct replica, which votes once.",
     hints: [
       "You are the primary, so you can propose Alice to one replica, and Bob to the other.",
       "Send replica 1 a pre-prepare for Alice, and replica 2 one for Bob. Then fill the empty slot in each row of commits.",
@@ -93,7 +93,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     rule: "signatures",
     change: "A vote counts for the name in it, whoever has sent it.",
     answer:
-      "A liar that can vote in the names of others is a whole quorum by itself. With signatures, it has one vote, like everybody else.",
+      "A liar that can vote in the names of others can cast all three votes by itself. With signatures, it has one vote, like everybody else.",
     hints: [
       "Propose Bob to replicas 2 and 3, and add your commit. Propose Alice to replica 1.",
       "Replica 1 needs one more prepare and two more commits for Alice. Send them under different names.",
@@ -110,7 +110,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     rule: "three prepares",
     change: "Two prepare votes are enough, instead of three.",
     answer:
-      "With f = 1, a lying primary and any one backup make two prepare votes. So the next primary gets valid proofs for both Alice and Bob, and may pick either.",
+      "f is the number of liars, here 1. A lying primary and any one backup make two votes, so the next primary gets proofs for Alice and Bob, and may pick either.",
     hints: [
       "Propose Alice to replica 1 and Bob to the others. Send your commit only to replica 2, which then gives Bob the seat.",
       "In view 1, replica 1 has proofs for both, and repeats its own. Give it your commit for Alice.",
@@ -139,7 +139,7 @@ export const BOARD_LEVELS: readonly BoardLevel[] = [
     rule: "three commits",
     change: "A replica executes after two commits instead of three.",
     answer:
-      "With f = 1 liar, one of two commits can be the liar's. Then just one replica has enough prepares, and a view change can miss it. Three commits prevent that.",
+      "f is the number of liars, here 1. One of two commits can be the liar's. Then just one replica has enough prepares, and a view change can miss that replica.",
     hints: [
       "You need both kinds of moves. Lose prepares so that only replica 0 has enough, and give it your commit.",
       "Send replica 1 an empty view-change, so that it needn't wait for replica 0. Then give it your prepare and your commit for Bob.",

@@ -3,6 +3,7 @@ import { groupBy, replicasDo } from "@bft/core";
 import { type DiagramRow, diagramLayout } from "../../sim/grid.js";
 import { type Line, lineWidth, type Span, span } from "../../terminal/line.js";
 import { paragraphWith } from "./emphasis.js";
+import { fitsColumns, listedLines } from "./listed.js";
 import type { Replay } from "./replay.js";
 import type { LessonStep, StepDrawer } from "./step.js";
 
@@ -97,6 +98,8 @@ export function diagramLines(run: Replay, steps: readonly DrawnStep[], options: 
   }
   const wordy = layoutWith(" votes");
   const { rows, ...layout } = wordy.isNarrowed ? layoutWith("") : wordy;
+  if (layout.width > width || !fitsColumns([heading, ...rows], layout.widths))
+    return wordy.rows.flatMap((row) => [...captionLines(row.caption, width, width), ...listedLines(row, run.liars, width)]);
   const body = rows.flatMap((row) => [...captionLines(row.caption, width, layout.width), ...layout.draw(row)]);
   return [...layout.draw(heading), ...body];
 }

@@ -1,6 +1,7 @@
 import { counted, plural } from "@bft/cluster/base/text";
 import { distinct, groupBy, replicaList, without } from "@bft/core";
 import { certificatesIn } from "@bft/counterexamples";
+import { claimedVoterOf } from "@bft/counterexamples/board";
 import { type Span, span } from "../../terminal/line.js";
 import { NEVER, type Replay, type SentMessage } from "./replay.js";
 import { BLANK, briefList, type Deed, DOWN, type StepCell, type StepDrawer, slots } from "./step.js";
@@ -84,7 +85,7 @@ function voterCell(poll: Poll, id: number): StepCell {
   const deed = {
     gist: isEnough ? name : "",
     verb: "get",
-    object: `${amount} ${noun}s needed for ${name}${refusalIn(tally, id)}`,
+    object: `${amount} ${noun}s needed for ${name}${refusalIn(poll, tally, id)}`,
   };
   if (!isEnough && isCutShort(tally, id)) return { words: span(own.kind === poll.kind ? `votes for ${name}` : ""), deed };
   const change = lockChangeOf(poll, tally, id);
@@ -126,9 +127,12 @@ function sourcesOf({ votes, missed }: Tally, id: number, isEnough: boolean): Spa
   return span(voters.length === 1 ? "only its own" : `from ${briefList(voters)}`, "dim");
 }
 
-function refusalIn({ missed }: Tally, id: number): string {
+function refusalIn({ run }: Poll, { missed }: Tally, id: number): string {
   const refused = missed.find(({ refusedBy }) => refusedBy.has(id));
-  return refused === undefined ? "" : `, because the liar's ${refused.kind} is refused`;
+  if (refused === undefined) return "";
+  const lies = run.plan.actions.filter((each) => "wording" in each && each.wording.kind === refused.kind && each.receiver === id);
+  const [voter] = lies.flatMap((lie) => claimedVoterOf(lie) ?? []);
+  return `, because the liar${voter === undefined ? `'s ${refused.kind} is refused` : ` can't sign for replica ${voter}`}`;
 }
 
 function liarCell({ run, view, kind, sent, countsProposal }: Poll, liar: number): StepCell {
