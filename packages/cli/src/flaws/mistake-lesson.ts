@@ -86,7 +86,7 @@ function shownOf({ classic }: SingleShotOptions, found: Finding, attack: Attack 
   return { classic, found, run, lookalike: attack === undefined ? null : lookalikeOf(classic, attack) };
 }
 
-/** A small screen leaves out the empty lines, and then the commands. */
+/** A low screen leaves out the empty lines, the terms, and then the commands. A narrow one scrolls instead. */
 export function mistakeLines(
   mistake: UsualMistake,
   { classic, found, run, lookalike }: Shown,
@@ -106,8 +106,7 @@ export function mistakeLines(
     [span("  the whole run  ", "dim"), span(`bft sim replay ${shellWord(path.join(out, "latest", `${name}.txt`))}`)],
     [span("  fix it         ", "dim"), span(`bft new protocol mine.ts --like ${name}`)],
   ];
-  const free = Math.max(0, rows - head.length - picture.length - fix.length);
-  const room = width < USUAL_WIDTH ? Math.max(free, commands.length) : free;
+  const room = width < USUAL_WIDTH ? Number.POSITIVE_INFINITY : Math.max(0, rows - head.length - picture.length - fix.length);
   const terms = termLines([...head, ...fix], width).slice(0, Math.max(0, room - commands.length));
   const gap = room >= commands.length + terms.length + 2 ? [[]] : [];
   return [...head, ...terms, ...gap, ...picture, ...gap, ...fix, ...commands.slice(0, room)];

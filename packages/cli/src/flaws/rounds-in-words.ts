@@ -87,6 +87,8 @@ function selfContained({ label, cells }: DiagramRow, liars: readonly number[]): 
     if (first === undefined) return [];
     const below = rest.map(({ text }) => text).join(" ");
     if (below === "") return [first];
+    // Each of a liar's values has a line, unless the first line is unfinished.
+    if (liars.includes(id) && !first.text.endsWith(" to")) return [first, ...rest];
     if (liars.includes(id) || !hasHearing) return [span(`${first.text} ${below}`, first.tone)];
     return [first, span(`hears ${below}`)].filter(({ text }) => text !== "");
   });

@@ -98,6 +98,8 @@ describe("the lesson about a mistake in a classic @long", () => {
         expect(narrow.join("\n"))
           .to.include("bft sim replay ")
           .and.not.match(/…|replicareplica|nothingnothing/);
+        expect(narrow.join(" ")).to.not.match(/to replica \d \d/);
+        if (/\bf\b/.test(mistake.about)) expect(narrow.join(" ")).to.include("f is the number of liars");
       }
       const texts = linesIn(23).map(lineText);
       expect(texts.join("\n")).to.not.match(/[·~⊥]|\(sig |breaks a promise/);
