@@ -1,6 +1,6 @@
 import { type Line, lineText, paragraph } from "../terminal/line.js";
 
-/** The words that a student might not know. Protocols differ in what a certificate is, so each lesson says that itself. */
+/** Words that a student might not know. Certificates differ among protocols, so each lesson defines its own. */
 const TERMS = [
   { word: /\bquorum/i, start: "A quorum is", meaning: "the number of votes that a replica needs to take its next step" },
   { word: /\b2?f\b/, start: "f is", meaning: "the number of liars that the protocol must tolerate" },

@@ -48,7 +48,7 @@ export function aliasOf({ letter, saying }: Vote): number | null {
   return typeof name === "number" && name !== letter.from ? name : null;
 }
 
-/** The other replica that a line of the script names as the voter of its lie, whether or not the protocol reads names. */
+/** The other replica that a line of the script names as its lie's voter, even if the protocol reads no names. */
 export function claimedVoterOf(action: UntimedAction): number | null {
   if (action.kind !== "tell" || !("wording" in action)) return null;
   const name = action.wording.fields[NAME];
