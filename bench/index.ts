@@ -27,7 +27,7 @@ interface Benchmark {
   readonly question: string;
 }
 
-/** These run by default, and docs/performance.md shows them. */
+/** These run by default, and docs/results/performance.md shows them. */
 const USUAL: Readonly<Record<string, Benchmark>> = {
   peers: { measure: peers, minutes: 5.5, question: "how do our protocols compare with etcd and CometBFT?" },
   protocols: { measure: protocols, minutes: 1.5, question: "what does each protocol cost?" },
@@ -59,7 +59,7 @@ For the speed of the search: npm run bench:search
   --cometbft <file>   the program of CometBFT 0.38, if it is not on the PATH (peers)
   --protocol <name>   measure this protocol instead of pbft (waits, recovery, floods)
   --quick             measure briefly, to see whether a benchmark works (peers, protocols)
-  --markdown <file>   write the results as a page, such as docs/performance.md
+  --markdown <file>   write the results as a page, such as docs/results/performance.md
   --json              print the results as JSON
 `;
 
@@ -116,7 +116,7 @@ const machine = `${cpus().length} cores (${cpus()[0]?.model ?? "?"}), ${Math.rou
 // The page names no folders of this machine.
 const shown = [...positionals, values.all && "--all", isQuick && "--quick", values.protocol && `--protocol ${named}`];
 const origin = {
-  command: truthy(["npm run bench --", ...shown, "--markdown docs/performance.md"]).join(" "),
+  command: truthy(["npm run bench --", ...shown, "--markdown docs/results/performance.md"]).join(" "),
   date: new Date().toISOString().slice(0, 10),
   commit: commitOf(inProject()),
   before: before && commitOf(before),

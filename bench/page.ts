@@ -11,7 +11,7 @@ export interface Origin {
   readonly isQuick: boolean;
 }
 
-/** Returns the text of docs/performance.md. All its figures come from one run. */
+/** Returns the text of docs/results/performance.md. All its figures come from one run. */
 export function page(origin: Origin, sections: readonly Section[]): string {
   const { command, date, commit, machine, wasBusy, isQuick } = origin;
   const sentences = [
@@ -28,8 +28,8 @@ ${command}
 \`\`\`
 
 ${sentences.join("\n")}
-\`npm run bench -- --help\` lists all benchmarks, and [the profile](maintainers/performance-profile.md) says where the time goes.
-To measure your own cluster, use [\`bft bench\`](charts.md#measure-a-cluster) or an [experiment](experiments.md). [The search's benchmark](maintainers/search-benchmark.md) has the speed of the search.
+\`npm run bench -- --help\` lists all benchmarks, and [the profile](../maintainers/performance-profile.md) says where the time goes.
+To measure your own cluster, use [\`bft bench\`](../clusters/charts.md#measure-a-cluster) or an [experiment](../clusters/experiments.md). [The search's benchmark](../maintainers/search-benchmark.md) has the speed of the search.
 
 ${sections.map(sectionMarkdown).join("\n")}`;
 }

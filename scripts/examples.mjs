@@ -90,7 +90,7 @@ async function pictureOfPlay() {
 
 /** Runs the experiment of the lecture. */
 async function plotOfMessages() {
-  const [experiment = ""] = /^name: messages\n[^`]*/m.exec(readFileSync(inRoot("docs", "lecture.md"), "utf8")) ?? [];
+  const [experiment = ""] = /^name: messages\n[^`]*/m.exec(readFileSync(inRoot("docs/learn/lecture.md"), "utf8")) ?? [];
   writeFileSync(path.join(home, "messages.yaml"), experiment);
   await bft("experiment", "run", "messages.yaml");
   copyFileSync(path.join(home, "messages", "messages-over-replicas.svg"), path.join(folder, "messages.svg"));

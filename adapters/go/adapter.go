@@ -1,4 +1,4 @@
-// Runs a BFT engine in the simulator of bft. docs/engine.md explains each step.
+// Runs a BFT engine in the simulator of bft. docs/engines/adapters.md explains each step.
 //
 // As it is, this file contains a stand-in for an engine. That one has no lock, so bft finds a fork.
 // Replace it with calls to your engine, and keep the names in the first part.

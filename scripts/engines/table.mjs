@@ -1,5 +1,5 @@
 // @ts-check
-// Judges searches, and writes the table of docs/engines.md.
+// Judges searches, and writes the table of docs/results/engines.md.
 import { readFileSync, realpathSync } from "node:fs";
 import path from "node:path";
 import { sourcesIn } from "../lib/adapters.mjs";

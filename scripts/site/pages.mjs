@@ -3,18 +3,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { posix } from "node:path";
 import { address, fence, packageFile } from "../address.mjs";
+import { manualPages } from "../lib/compiled.mjs";
 import { filesIn, inRoot } from "../lib/paths.mjs";
-import { commandsPage } from "./commands.mjs";
-import { liesPage, reasonsPage } from "./lists.mjs";
 
 const INDEX = "docs/README.md";
 const DECISIONS = "docs/adr/README.md";
-/** Pages that the program's own texts are made into. */
-const MADE = [
-  { name: "commands.md", entry: "[Commands](commands.md), with their flags and examples", text: commandsPage },
-  { name: "lies.md", entry: "[All lies](lies.md), in every protocol", text: liesPage },
-  { name: "refused.md", entry: "[Refused messages](refused.md): what each reason means", text: reasonsPage },
-];
 
 /** Also matches code, so that what looks like a link in there stays as it is. */
 const LINK = /^```[\s\S]*?^```|`[^`\n]*`|(?<!!)\[([^\]]+)\]\(([^)#\s]*)(#[^)\s]*)?\)/gm;
@@ -25,13 +18,9 @@ const read = (file) => readFileSync(inRoot(file), "utf8");
 /** The name of a page in the website, whose home page is site/home.md. @param {string} file */
 const renamed = (file) => (file === "README.md" ? "overview.md" : file.replace(/README\.md$/, "index.md"));
 
-function index() {
-  return read(INDEX).replace("## Look it up\n\n", (title) => title + MADE.map(({ entry }) => `- ${entry}\n`).join(""));
-}
-
 /** The groups of the index, as VitePress wants them. */
 export function sidebar() {
-  const [, ...groups] = index().split(/^## /m);
+  const [, ...groups] = read(INDEX).split(/^## /m);
   return groups.map((group) => ({
     text: group.slice(0, group.indexOf("\n")),
     items: Array.from(group.matchAll(/^- \[(.+?)\]\((.+?)\)/gm), ([, text = "", target = ""]) => ({
@@ -54,8 +43,7 @@ export async function sitePages() {
   const pages = new Map(files.map((file) => [file, read(file)]));
   const decisions = [...pages].filter(([file]) => file.startsWith("docs/adr/"));
   const list = decisions.map(([file, text]) => `- [${text.slice(2, text.indexOf("\n"))}](${posix.basename(file)})\n`);
-  pages.set(DECISIONS, `# Decisions\n\n${list.join("")}`).set(INDEX, index());
-  for (const { name, text } of MADE) pages.set(`docs/${name}`, await text());
+  pages.set(DECISIONS, `# Decisions\n\n${list.join("")}`);
   return new Map([...pages].map(([file, text]) => [renamed(file), relinked(file, text, pages)])).set("index.md", homePage());
 }
 
@@ -78,6 +66,23 @@ function relinked(file, text, pages) {
     // The website contains no source files.
     return page.startsWith("docs/examples/") ? toFile(page) : words;
   });
+}
+
+/** Returns a file of HTML for the earlier address of each page. It leads to the page, and keeps the anchor. */
+export async function redirects() {
+  const pages = Object.entries(await manualPages());
+  return new Map(pages.map(([name, page]) => [`docs/${name}.html`, redirectTo(page.replace(/\.md$/, ".html"))]));
+}
+
+/** @param {string} target */
+function redirectTo(target) {
+  return `<!doctype html>
+<meta charset="utf-8">
+<title>This page has moved</title>
+<link rel="canonical" href="${target}">
+<script>location.replace("${target}" + location.hash)</script>
+<a href="${target}">This page has moved.</a>
+`;
 }
 
 function homePage() {

@@ -44,7 +44,7 @@ export default {
   themeConfig: {
     nav: [
       { text: "Play", link: "/play.html", target: "_self" },
-      { text: "Learn", link: "/docs/lecture" },
+      { text: "Learn", link: "/docs/learn/lecture" },
       { text: "Install", link: "/#install" },
       { text: "Docs", link: "/docs/" },
     ],

@@ -2,7 +2,7 @@ import { lstatSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 
 const { engines } = await import(inProject("scripts/lib/adapters.mjs"));
 const { tableOf, verdictOf } = await import(inProject("scripts/engines/table.mjs"));
@@ -41,7 +41,7 @@ describe("the table of engines", () => {
     });
 
   it("gives CometBFT and go-ibft no clean result, also in the docs", () => {
-    const parts = readFileSync(inProject("docs/engines.md"), "utf8").split(/^\| \*\*|\n\n/m);
+    const parts = readFileSync(inManual("engines"), "utf8").split(/^\| \*\*|\n\n/m);
     for (const name of ["CometBFT", "go-ibft"]) {
       expect(engines().find((each: { name: string }) => each.name === name).noCleanResult).to.equal(true);
       expect(parts.find((part) => part.startsWith(`${name}**`)))
@@ -64,7 +64,7 @@ describe("the table of engines", () => {
 });
 
 describe("the list of what an adapter doesn't test", () => {
-  const pairs: [page: string, code: string][] = [["docs/engine-crashes.md", "docs/examples/etcd-raft/main.go"]];
+  const pairs: [page: string, code: string][] = [["docs/engines/crash-only.md", "docs/examples/etcd-raft/main.go"]];
   for (const { folder, language } of engines())
     pairs.push([
       `adapters/${folder}/README.md`,

@@ -6,10 +6,13 @@ import { inProject } from "../support/project.js";
 interface Site {
   sitePages(): Promise<ReadonlyMap<string, string>>;
   sidebar(): readonly { readonly items: readonly { readonly link: string }[] }[];
+  redirects(): Promise<ReadonlyMap<string, string>>;
   anchorOf(heading: string): string;
 }
 
-const { sitePages, sidebar, anchorOf } = (await import(pathToFileURL(inProject("scripts", "site", "pages.mjs")).href)) as Site;
+const { sitePages, sidebar, redirects, anchorOf } = (await import(
+  pathToFileURL(inProject("scripts", "site", "pages.mjs")).href
+)) as Site;
 
 const withoutBlocks = (text: string) => text.replace(/^ *```[\s\S]*?^ *```/gm, "");
 const withoutCode = (text: string) => withoutBlocks(text).replace(/(?<!\\)`[^`]*`/g, "");
@@ -42,6 +45,12 @@ describe("the pages of the website", () => {
     expect([...new Set(listed)]).to.have.members(needed);
   });
 
+  it("are reached from their earlier addresses", async () => {
+    const targets = new Map(Array.from(await redirects(), ([file, html]) => [file, /replace\("(.*?)\.html"/.exec(html)?.[1]]));
+    expect(targets.get("docs/test.html")).to.equal("testing/ci");
+    expect([...targets.values()].filter((target) => !pages.has(`docs/${target}.md`))).to.deep.equal([]);
+  });
+
   it("have nothing outside code that VitePress would take for an unknown tag or for a formula", () => {
     const found = [...pages].flatMap(([file, text]) =>
       Array.from(
@@ -53,7 +62,7 @@ describe("the pages of the website", () => {
   });
 
   it("show the examples and flags of every command as people type them", () => {
-    const text = pages.get("docs/commands.md");
+    const text = pages.get("docs/reference/commands.md");
     expect(text).not.to.contain("[object Object]");
     expect(text).to.contain("bft up --protocol raft  # three replicas that trust their leader");
     expect(text).to.contain("`--regions <a,b,…\\|off>`");

@@ -13,7 +13,7 @@ const ORIGIN = {
   isQuick: false,
 };
 
-describe("docs/performance.md", () => {
+describe("docs/results/performance.md", () => {
   it("has the figures with their command, commit and machine", () => {
     const text = page(ORIGIN, SECTIONS);
     expect(text).to.contain("```\nnpm run bench\n```").and.contain("| it | 3 ms | × 1.5 |");

@@ -4,7 +4,7 @@ import { AdminClient } from "@bft/replica";
 import { connect } from "bft-cli/client";
 import { expect } from "chai";
 import { Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual } from "../support/project.js";
 
 /** A broadcast in which all believe the sender. */
 const GULLIBLE = `export default {
@@ -197,7 +197,7 @@ describe("classics on real processes @long", () => {
   });
 
   it("replays the transcript in the manual, and passes none that breaks an assumption", async () => {
-    const [text = ""] = /purpose: A traitor[^`]+/.exec(readFileSync(inProject("docs", "transcripts.md"), "utf8")) ?? [];
+    const [text = ""] = /purpose: A traitor[^`]+/.exec(readFileSync(inManual("transcripts"), "utf8")) ?? [];
     async function replay(transcript: string) {
       write("run.txt", transcript);
       const { code, stdout } = await lab.run("sim", "replay", "run.txt", "--trace", "run.jsonl");

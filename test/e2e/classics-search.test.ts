@@ -1,17 +1,18 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { PageName } from "@bft/basics/manual";
 import { CLASSIC_NAMES } from "@bft/core/classics";
 import { MISTAKES } from "@bft/testing/mutants/usual-mistakes";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 
 describe("the commands that search a classic @long", () => {
   let lab: Lab;
   const read = (file: string) => readFileSync(join(lab.dir, file), "utf8");
   const write = (file: string, text: string) => writeFileSync(join(lab.dir, file), text);
-  const manual = (page: string) => readFileSync(inProject("docs", page), "utf8");
-  const example = /```ts\n(import type.*?)```/s.exec(manual("classics-interface.md"))?.[1] ?? "";
+  const manual = (page: PageName) => readFileSync(inManual(page), "utf8");
+  const example = /```ts\n(import type.*?)```/s.exec(manual("classics-interface"))?.[1] ?? "";
 
   async function json(...args: readonly string[]) {
     const { code, stdout } = await lab.run(...args, "--json");
@@ -127,7 +128,7 @@ describe("the commands that search a classic @long", () => {
       expect((await json("sim", "replay", `.bft-sim/latest/${name}.txt`)).violation.checker).to.equal(breaks);
       await lab.ok("new", "protocol", name, "--like", name);
       expect(read(`${name}.js`)).to.include(`// Flaw: ${title}.`);
-      expect(manual("flaws.md")).to.include(`| \`${name}\` | ${title} | ${breaks} |`);
+      expect(manual("flaws")).to.include(`| \`${name}\` | ${title} | ${breaks} |`);
     });
   }
 

@@ -3,9 +3,10 @@ import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { linkProgram } from "../support/linked-program.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 import { followTutorial } from "../support/tutorial.js";
 
 const FINDINGS = "bft-test/mine.ts/findings";
@@ -17,8 +18,8 @@ function keepOnly(name: string): string {
   return `rm -rf ${FINDINGS} && mkdir -p ${FINDINGS} && cp "${inProject("docs", "examples", "findings", name)}" ${FINDINGS}`;
 }
 
-function exampleOf(page: string): string {
-  return readFileSync(inProject("docs", page), "utf8").replace(/^## Reference.*/ms, "");
+function exampleOf(page: PageName): string {
+  return readFileSync(inManual(page), "utf8").replace(/^## Reference.*/ms, "");
 }
 
 describe("the pages about findings @long", () => {
@@ -34,7 +35,7 @@ describe("the pages about findings @long", () => {
   it("the stories of a fork and of a stall quote the wrong lines", () => {
     const search = "bft test ./mine.ts --seed 1 --jobs 1";
     const replay = (name: string) => `${keepOnly(name)}\nbft test ./mine.ts --replay-only`;
-    const page = exampleOf("stories.md").replace(search, replay(FORK)).replace(search, replay(STALL));
+    const page = exampleOf("stories").replace(search, replay(FORK)).replace(search, replay(STALL));
     expect(follow(page).at(-1)).to.include("--replay-only");
   });
 
@@ -74,8 +75,8 @@ describe("the pages about findings @long", () => {
   });
 
   it("a repair makes the finding stale, and the written transcripts fail only with the bug", () => {
-    const planting = exampleOf("stories.md").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
-    const page = exampleOf("transcripts.md").replace(/^bft test \.\/mine\.ts$/m, "$& --budget 3s --jobs 1");
+    const planting = exampleOf("stories").replace(/^bft test .*/ms, `${keepOnly(FORK)}\n\`\`\`\n`);
+    const page = exampleOf("transcripts").replace(/^bft test \.\/mine\.ts$/m, "$& --budget 3s --jobs 1");
     const commands = follow(planting + page);
     expect(commands.join("\n")).to.include("wrong-polka.txt --protocol ./buggy.ts");
     expect(commands.at(-1)).to.include("eager.txt --protocol ./mine.ts --strict");

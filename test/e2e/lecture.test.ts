@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 
 /** A fenced code block of the document. */
 interface Block {
@@ -19,7 +19,7 @@ interface DocumentedCommand {
   readonly words: readonly string[];
 }
 
-const FILE = inProject("docs", "lecture.md");
+const FILE = inManual("lecture");
 
 function blocksOf(text: string): readonly Block[] {
   const blocks: Block[] = [];
@@ -54,7 +54,7 @@ function squeezed(text: string): string {
 
 const blocks = blocksOf(readFileSync(FILE, "utf8"));
 
-describe("docs/lecture.md @long", () => {
+describe("docs/learn/lecture.md @long", () => {
   let lab: Lab;
 
   // All sections run in the same folder, as they do for a reader.

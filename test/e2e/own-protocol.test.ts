@@ -4,7 +4,7 @@ import { CALM, drawPlan, type Pins, simulate } from "@bft/sim";
 import { allowCustomModules } from "@bft/testing/user-code/custom-code";
 import { expect } from "chai";
 import { Lab } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 
 describe("a user's own protocol @long", () => {
   let lab: Lab;
@@ -120,7 +120,7 @@ describe("a user's own protocol @long", () => {
     await lab.ok("new", "protocol", "typed.ts", "--like", "hotstuff");
     const source = readFileSync(join(lab.dir, "typed.ts"), "utf8");
     writeFileSync(join(lab.dir, "wrong.ts"), source.replace('{ kind: "timeout", view });', '{ kind: "timeout", round: view });'));
-    const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readFileSync(inProject("docs", "protocols.md"), "utf8")) ?? [];
+    const [, example = ""] = /```ts\n([\s\S]*?)```/.exec(readFileSync(inManual("protocols"), "utf8")) ?? [];
     writeFileSync(join(lab.dir, "manual.ts"), example);
     const files = ["typed.ts", "wrong.ts", "manual.ts"];
     const { stdout } = await lab.node(

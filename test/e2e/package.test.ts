@@ -3,9 +3,10 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { installPackage } from "../support/package.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 
 const run = promisify(execFile);
 
@@ -13,8 +14,8 @@ const MEGABYTES_MAX = 60;
 const PACKAGES_MAX = 40;
 
 /** Returns the first JavaScript program on a page of the documentation. */
-function firstProgram(page: string): string {
-  return /^```js\n(.*?)^```$/ms.exec(readFileSync(inProject("docs", page), "utf8"))?.[1] ?? "";
+function firstProgram(page: PageName): string {
+  return /^```js\n(.*?)^```$/ms.exec(readFileSync(inManual(page), "utf8"))?.[1] ?? "";
 }
 
 describe("the npm package @long", () => {
@@ -57,7 +58,8 @@ describe("the npm package @long", () => {
 
   it("contains no source maps or tests", () => {
     const files = readdirSync(join(dir, "node_modules", "bft-cli"), { recursive: true }).map(String);
-    const ofTestCommand = /bundle\/commands\/test(\/(index|merge)\.js)?$|^docs\/.*\.md$|^packages\/testing(\/README\.md)?$/;
+    const ofTestCommand =
+      /bundle\/commands\/test(\/(index|merge)\.js)?$|^docs\/(.*\.md|testing)$|^packages\/testing(\/README\.md)?$/;
     expect(files.filter((file) => /\.map$|test/.test(file) && !ofTestCommand.test(file))).to.deep.equal([]);
   });
 
@@ -74,7 +76,7 @@ describe("the npm package @long", () => {
       const links = readFileSync(join(manual, page), "utf8").matchAll(/\]\(([\w./-]+)[#)]/g);
       return Array.from(links, ([, target = ""]) => join(manual, dirname(page), target));
     });
-    expect(named).to.include(join(manual, "test.md"));
+    expect(named).to.include(join(manual, "testing", "ci.md"));
     expect(linked).to.include(join(manual, "examples/nodes/snapshot-app.mjs"));
     expect([...named, ...linked].filter((file) => !existsSync(file))).to.deep.equal([]);
   });
@@ -99,17 +101,17 @@ describe("the npm package @long", () => {
     expect(measured.clients.operationsPerSecond).to.be.above(0);
   });
 
-  it("the first program in docs/client.md runs with the installed package", async () => {
-    writeFileSync(join(dir, "program.js"), firstProgram("client.md"));
+  it("the first program in docs/clusters/client.md runs with the installed package", async () => {
+    writeFileSync(join(dir, "program.js"), firstProgram("client"));
     expect(await inFolder("node", "program.js")).to.equal("1\n");
   });
 
-  it("the installed program can create a new protocol, and run the first service in docs/services.md with it", async () => {
+  it("the installed program can create a new protocol, and run the first service in docs/clusters/services.md with it", async () => {
     await bft("down");
     await bft("new", "protocol", "mine");
     await bft("sim", "run", "--protocol", "./mine.js", "--seeds", "1", "--jobs", "1");
     mkdirSync(join(dir, "own"));
-    writeFileSync(join(dir, "own", "votes.js"), firstProgram("services.md"));
+    writeFileSync(join(dir, "own", "votes.js"), firstProgram("services"));
     await bft("up", "--detach", "--fresh", "--protocol", "./mine.js", "--service", "./own/votes.js");
     expect(await bft("submit", "--quiet", "vote ann")).to.equal("ann has 1\n");
   });

@@ -4,14 +4,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "chai";
 import { linkProgram } from "../support/linked-program.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 import { followTutorial } from "../support/tutorial.js";
 
 /** A block of code without the name of a file before it. */
 const QUOTATION = /(?<!`:\n\n)^```ts\n(.*?)\n```$/gms;
 
-describe("the example in docs/protocols.md", () => {
-  const example = readFileSync(inProject("docs", "protocols.md"), "utf8").replace(/^## Reference.*/ms, "");
+describe("the example in docs/protocols/from-a-paper.md", () => {
+  const example = readFileSync(inManual("protocols"), "utf8").replace(/^## Reference.*/ms, "");
 
   it("quotes lines that Tendermint has", () => {
     const source = readFileSync(inProject("packages", "core", "src", "protocols", "one-file", "tendermint.ts"), "utf8");

@@ -2,9 +2,10 @@ import { cpSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { linkProgram } from "../support/linked-program.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 import { followTutorial } from "../support/tutorial.js";
 
 const PBFT_FORK = `A fork at sequence number 1: replica 1 executed "set x a", but replica 2 executed "set x b".
@@ -26,8 +27,8 @@ const PBFT_PASS = `no violation found in …
   next       --views 2 tries everything within 2 views; not tried here: later views, …`;
 
 /** The example of a page, with short budgets, and without the lines that depend on them. */
-function exampleOf(page: string): string {
-  return readFileSync(inProject("docs", page), "utf8")
+function exampleOf(page: PageName): string {
+  return readFileSync(inManual(page), "utf8")
     .replace(/^## Reference.*/ms, "")
     .replace(/^```yaml\n.*?\n```$/gms, "")
     .replace(/--budget (30s|10m)/g, "--budget 3s --jobs 1")
@@ -48,14 +49,14 @@ describe("the pages about the search @long", function () {
   it("findings fail the test, are marked as known, and are stale after the repair", () => {
     // What a search finds depends on the host's speed, so this replays the runs that the page shows.
     cpSync(inProject("test", "e2e", "ibft-seal"), join(dir, "bft-test", "mine.ts", "findings"), { recursive: true });
-    const page = exampleOf("test.md")
+    const page = exampleOf("test")
       .replace(/^bft test \.\/mine\.ts(?= +#)/m, "$& --replay-only")
       .replace("--budget 100ms", "$& --jobs 1");
     expect(followTutorial(page, linkProgram(dir)).at(-1)).to.equal("bft test merge ./mine.ts");
   });
 
   it("quorums of 2f+1 are safe within two views of four replicas, and fork with five", () => {
-    const page = exampleOf("explore.md").replace("bft test ./mine.ts --replicas 4", "$& --budget 3s --jobs 1");
+    const page = exampleOf("explore").replace("bft test ./mine.ts --replicas 4", "$& --budget 3s --jobs 1");
     expect(followTutorial(page, linkProgram(dir)).at(-1)).to.include("--views 3");
   });
 

@@ -3,9 +3,10 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { PageName } from "@bft/basics/manual";
 import { expect } from "chai";
 import { type Installation, installPackage } from "../support/package.js";
-import { inProject } from "../support/project.js";
+import { inManual } from "../support/project.js";
 import { followTutorial } from "../support/tutorial.js";
 
 describe("the test of a tutorial", () => {
@@ -35,7 +36,7 @@ describe("the test of a tutorial", () => {
 describe("the tutorials, with the installed package @long", function () {
   this.timeout(1_200_000);
   let installation: Installation;
-  const follow = (page: string) => followTutorial(readFileSync(inProject("docs", page), "utf8"), installation);
+  const follow = (page: PageName) => followTutorial(readFileSync(inManual(page), "utf8"), installation);
 
   before(async () => {
     installation = await installPackage();
@@ -47,13 +48,13 @@ describe("the tutorials, with the installed package @long", function () {
   });
 
   it("a protocol forks, stalls, is repaired, and runs as a cluster", () => {
-    expect(follow("tutorial-protocol.md").at(-1)).to.match(/^bft test /);
+    expect(follow("tutorial-protocol").at(-1)).to.match(/^bft test /);
   });
 
   it("the lesson on the classics shows what its commands print, and the dashboard shows the same rounds", () => {
     const dir = join(installation.dir, "classics");
     mkdirSync(dir);
-    const lesson = readFileSync(inProject("docs", "classics.md"), "utf8")
+    const lesson = readFileSync(inManual("classics"), "utf8")
       .replace("bft play", "bft play --no-open")
       .replace("bft down", "bft dashboard --svg screen.svg --watch 1s\nbft down");
     followTutorial(lesson, { ...installation, dir });
@@ -63,7 +64,7 @@ describe("the tutorials, with the installed package @long", function () {
   it("a bug in an engine is found, and becomes a test; this needs Go 1.26 or 1.27", function () {
     if (!/ go1\.2[67]\b/.test(String(spawnSync("go", ["version"]).stdout))) this.skip();
     // With a new seed each time, the search could meet one of the findings of go-ibft that the page warns of.
-    const page = readFileSync(inProject("docs", "tutorial-engine.md"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
+    const page = readFileSync(inManual("tutorial-engine"), "utf8").replace(/--budget (\d+)s/g, "--work $1 --seed 1");
     expect(followTutorial(page, installation).at(-1)).to.match(/^bft test /);
   });
 });

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { buildUserService, ClusterClient } from "@bft/replica";
 import { expect } from "chai";
 import { isAlive, Lab, PATIENCE_MS, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual } from "../support/project.js";
 
 /** The first program in the manual. */
-const EXAMPLE = /^```js\n(.*?)^```$/ms.exec(readFileSync(inProject("docs", "services.md"), "utf8"))?.[1] ?? "";
+const EXAMPLE = /^```js\n(.*?)^```$/ms.exec(readFileSync(inManual("services"), "utf8"))?.[1] ?? "";
 const IDS = [0, 1, 2, 3];
 const CHECKPOINT_INTERVAL = 8;
 
@@ -57,7 +57,7 @@ describe("a user's own service @long", () => {
     expect(new Set(checkpoints.map(({ stateDigest }) => stateDigest)).size).to.equal(1);
   }
 
-  it("the service in docs/services.md keeps its data after a restart", async () => {
+  it("the service in docs/clusters/services.md keeps its data after a restart", async () => {
     expect(EXAMPLE.trimEnd().split("\n").length).to.be.within(5, 10);
     await lab.ok("up", "--detach", "--service", "./votes.js");
     expect(await lab.value("vote ann")).to.equal("ann has 1");

@@ -28,6 +28,7 @@ const ENTRIES: Readonly<Record<string, string>> = {
   "@bft/core/raft": core("protocols", "raft", "index.ts"),
   "@bft/basics/duration": source("basics", "duration.ts"),
   "@bft/basics/faults": source("basics", "faults.ts"),
+  "@bft/basics/manual": source("basics", "manual.ts"),
   "@bft/basics/parsed": source("basics", "parsed.ts"),
   "@bft/basics/random": source("basics", "random.ts"),
   "@bft/sim": source("sim"),

@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { expect } from "chai";
 import { Lab, until } from "../support/lab.js";
 import { linkProgram } from "../support/linked-program.js";
-import { inProject } from "../support/project.js";
+import { inManual, inProject } from "../support/project.js";
 import { nodesOnFreePorts, RELEASES, unpack } from "../support/releases.js";
 import { followTutorial } from "../support/tutorial.js";
 import { checkOf, clientOf, cometWith, doubleSignWith, statusOf } from "./support.js";
@@ -54,8 +54,8 @@ describe("the published CometBFT @long", function () {
     await lab.close();
   });
 
-  it("does what docs/nodes.md shows for a crash and a double signature", () => {
-    const page = readFileSync(inProject("docs", "nodes.md"), "utf8");
+  it("does what docs/nodes/tutorial.md shows for a crash and a double signature", () => {
+    const page = readFileSync(inManual("nodes"), "utf8");
     const steps = page
       .slice(page.indexOf("## Start four validators"), page.indexOf("## A test in your CI"))
       .replace(/^bft submit .*/gm, "$& --timeout 45s")

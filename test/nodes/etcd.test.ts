@@ -7,7 +7,7 @@ import { httpOf } from "../../packages/nodes/src/http.js";
 import type { Block, Node } from "../../packages/nodes/src/interface.js";
 import etcd from "../../packages/nodes/src/systems/etcd.js";
 import { Lab, until } from "../support/lab.js";
-import { inProject } from "../support/project.js";
+import { inManual } from "../support/project.js";
 import { checkOf, clientOf, statusOf } from "./support.js";
 
 type Written = { header: { revision: string } };
@@ -55,8 +55,8 @@ describe("the published etcd @long", function () {
     expect((await lab.run("restart", "1", "--program", process.execPath)).stderr).to.contain("has the wrong version");
   });
 
-  it("passes the first example of docs/scenarios.md", async () => {
-    const example = /```yaml\n(.*?)```/s.exec(readFileSync(inProject("docs", "scenarios.md"), "utf8"))?.[1] ?? "";
+  it("passes the first example of docs/reference/scenarios.md", async () => {
+    const example = /```yaml\n(.*?)```/s.exec(readFileSync(inManual("scenarios"), "utf8"))?.[1] ?? "";
     const { code, stdout, stderr } = await play(example.replace(/- submit: .*/g, "$&\n    within: 45s"));
     expect(code, stdout + stderr).to.equal(0);
     expect(stdout).to.contain("linearizability held");

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { manualPage, type PageName } from "@bft/basics/manual";
 
 function findRoot(from: string): string {
   return existsSync(path.join(from, "pnpm-workspace.yaml")) ? from : findRoot(path.dirname(from));
@@ -12,4 +13,9 @@ const projectRoot = findRoot(path.dirname(fileURLToPath(import.meta.url)));
 /** Returns the absolute path of a file or folder in the project. */
 export function inProject(...parts: readonly string[]): string {
   return path.join(projectRoot, ...parts);
+}
+
+/** Returns the absolute path of a page of the manual. */
+export function inManual(name: PageName): string {
+  return inProject(manualPage(name));
 }

@@ -8,7 +8,7 @@ import (
 	"internal/stringslite"
 )
 
-// bft looks for these words (docs/engine.md).
+// bft looks for these words (docs/engines/adapters.md).
 const (
 	cannotRun = "\nbft cannot run this: "
 	noAnswer  = "\nbft gets no answer: "

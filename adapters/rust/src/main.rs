@@ -1,4 +1,4 @@
-//! Runs a BFT engine in the simulator of bft. docs/engine-rust.md explains each step.
+//! Runs a BFT engine in the simulator of bft. docs/engines/rust.md explains each step.
 //!
 //! As it is, this adapter drives a stand-in, which has no lock, so bft finds a fork.
 //! Add your engine to Cargo.toml, call it here, and delete stand_in.rs.

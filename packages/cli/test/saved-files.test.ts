@@ -2,20 +2,21 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
+import type { PageName } from "@bft/basics/manual";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { builtModule, splitOrigin } from "@bft/modules";
 import { buildUserService, createCluster, mergedHeaderLine, readMerged } from "@bft/replica";
 import { drawPlan, writeTranscript } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../test/support/project.js";
+import { inManual } from "../../../test/support/project.js";
 import { verifyEvidence } from "../src/evidence/evidence.js";
 import { loadScenario } from "../src/scenario/load.js";
 import { subjectOf } from "../src/sim/subject.js";
 import { requestsOf } from "../src/submit/submit.js";
 
 /** Returns all examples in a language on a page of the documentation. They use the key ü instead of x. */
-function examples(page: string, language: string): readonly string[] {
-  const text = readFileSync(inProject("docs", page), "utf8");
+function examples(page: PageName, language: string): readonly string[] {
+  const text = readFileSync(inManual(page), "utf8");
   const found = [...text.matchAll(new RegExp(`^\`\`\`${language}\\b[^\\n]*\\n(.*?)^\`\`\`$`, "gms"))].map(
     ([, code = ""]) => code,
   );
@@ -24,7 +25,7 @@ function examples(page: string, language: string): readonly string[] {
 }
 
 /** Returns the first program on a page, with a comment that has an ü. */
-function firstProgram(page: string): string {
+function firstProgram(page: PageName): string {
   return `// Grüße\n${examples(page, "js")[0]}`;
 }
 
@@ -84,14 +85,14 @@ describe("files from people", () => {
     return read(path);
   };
   const inDocs = {
-    scenarios: [examples("scenarios.md", "yaml").map(wholeScenario), inFile("mine.yaml", (path) => loadScenario(path))],
-    histories: [examples("history-format.md", "json"), inFile("history.json", checkHistoryFile)],
+    scenarios: [examples("scenarios", "yaml").map(wholeScenario), inFile("mine.yaml", (path) => loadScenario(path))],
+    histories: [examples("history-format", "json"), inFile("history.json", checkHistoryFile)],
     operations: [["set ü 1\n# a comment\nget ü\n"], readOperations],
     services: [
-      [firstProgram("services.md")],
+      [firstProgram("services")],
       inFile("votes.js", async (path) => splitOrigin((await buildUserService(path)).code).code),
     ],
-    "protocols and lies": [[firstProgram("byzantine.md")], inFile("lie.js", async (path) => splitOrigin(builtModule(path)).code)],
+    "protocols and lies": [[firstProgram("byzantine")], inFile("lie.js", async (path) => splitOrigin(builtModule(path)).code)],
   } as const;
   /** People also edit these, or send them to others. */
   const written = {

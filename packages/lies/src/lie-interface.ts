@@ -1,5 +1,6 @@
 /**
- * A message of the cluster's protocol. `kind` is its name, such as `prepare`. To print messages, see docs/byzantine.md.
+ * A message of the cluster's protocol. `kind` is its name, such as `prepare`. To print messages, see
+ * docs/clusters/byzantine.md.
  */
 export interface Message {
   readonly kind: string;

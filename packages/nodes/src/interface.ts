@@ -1,4 +1,4 @@
-/** How `bft up --node` runs the unchanged nodes of one system, and reads them (docs/node-files.md). */
+/** How `bft up --node` runs the unchanged nodes of one system, and reads them (docs/nodes/custom.md). */
 export interface NodeSystem {
   /** The name on screens, such as "CometBFT". */
   readonly title: string;

@@ -1,4 +1,5 @@
 import { firstRefusal, type RestartOptions } from "@bft/basics/faults";
+import { manualPage } from "@bft/basics/manual";
 import type { Cluster, NodeSystem } from "./interface.js";
 import { whyNoPowerFailure } from "./power-self-test.js";
 import { whyNoSlowDisk } from "./slow-disk.js";
@@ -7,7 +8,7 @@ import { whyNoSlowDisk } from "./slow-disk.js";
 
 export function whyNoTwins({ title, tolerates, setUpTwin }: NodeSystem): string | null {
   if (setUpTwin !== undefined) return null;
-  if (tolerates === "lies") return `the file for ${title} has no setUpTwin(); see docs/node-files.md`;
+  if (tolerates === "lies") return `the file for ${title} has no setUpTwin(); see ${manualPage("node-files")}`;
   return `${title} tolerates only crashes, so its nodes have no twins; try bft kill, pause or partition`;
 }
 
@@ -18,7 +19,8 @@ export function whyNoParts(system: NodeSystem, layout: Cluster): string | null {
 
 export function whyNoRestart(system: NodeSystem, replicas: number, options: RestartOptions): string | null {
   const { title, wipe, hasSnapshot, setUpWiped, defaultApp } = system;
-  const lacks = (flag: string, field: string) => `${flag} needs ${field} in the file for ${title}; see docs/node-files.md`;
+  const lacks = (flag: string, field: string) =>
+    `${flag} needs ${field} in the file for ${title}; see ${manualPage("node-files")}`;
   return firstRefusal(options, {
     wipe() {
       if (replicas === 1) return "a single node cannot get its data back after a wipe";

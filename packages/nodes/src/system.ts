@@ -4,6 +4,7 @@ import { createRequire } from "node:module";
 import { delimiter, resolve } from "node:path";
 import { compileFunction } from "node:vm";
 import { ClusterError, orNull, reasonOf, systemCode } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, listed } from "@bft/core";
 import { builtModule } from "@bft/modules";
 import * as v from "valibot";
@@ -61,7 +62,7 @@ export function loadSystem(name: string): NodeSystem {
   const { issues } = v.safeParse(systemSchema, system);
   if (issues === undefined) return system as NodeSystem;
   const problem = system === undefined ? "it has no default export" : problemOf(issues);
-  throw new ClusterError("bad-node", `${name} does not describe a node: ${problem}; see docs/node-files.md`);
+  throw new ClusterError("bad-node", `${name} does not describe a node: ${problem}; see ${manualPage("node-files")}`);
 }
 
 /** Unlike a protocol, the file needs Node.js itself, for its files, programs and connections. */

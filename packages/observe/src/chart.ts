@@ -1,7 +1,7 @@
 import type { OperationResult } from "@bft/core";
 
 /**
- * A message sequence chart as plain data. `bft trace --json` prints it (docs/charts.md).
+ * A message sequence chart as plain data. `bft trace --json` prints it (docs/clusters/charts.md).
  * A message always arrives in a later row than the one in which it was sent.
  */
 export interface Chart {

@@ -1,4 +1,4 @@
-//! Speaks with bft. You need not change this crate. docs/engine-rust.md explains how to use it.
+//! Speaks with bft. You need not change this crate. docs/engines/rust.md explains how to use it.
 //!
 //! `main` calls [`serve`]. Each start of a replica gets a [`Node`], and calls [`Node::next`] in a loop.
 

@@ -1,4 +1,4 @@
-//! Tells bft what the false clock can't run, and at which line. docs/engine.md has the words that bft looks for.
+//! Tells bft what the false clock can't run, and at which line. docs/engines/adapters.md has the words that bft looks for.
 
 use libc::{c_int, pid_t};
 use std::backtrace::Backtrace;

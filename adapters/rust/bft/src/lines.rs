@@ -1,4 +1,4 @@
-//! The lines of JSON that bft and a replica exchange, as docs/engine.md describes them.
+//! The lines of JSON that bft and a replica exchange, as docs/engines/adapters.md describes them.
 
 use base64::{Engine, prelude::BASE64_STANDARD};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { misuse } from "@bft/basics/cli-error";
 import { parseDuration } from "@bft/basics/duration";
 import { orNull, shellWord } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { isCustomModule, viewNamed } from "@bft/core";
 import { BUILT_IN_NAMES } from "@bft/core/protocols";
 import { NODE_NAMES } from "@bft/nodes";
@@ -127,7 +128,7 @@ export function serviceFlag(preset: string) {
   return textFlag(`service to replicate: kv, bank, counter or your own module (default: ${preset})`, "<name|./file.js>");
 }
 
-const AUTH = "how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (docs/evidence.md)";
+const AUTH = `how to authenticate messages (default: signatures); macs is faster, but proves fewer lies (${manualPage("evidence")})`;
 
 export const safeAuthFlag = choiceFlag(["signatures", "macs"], AUTH);
 
@@ -160,7 +161,7 @@ export function checkedProtocol(name: string): string {
   if (name === "three-generals") throw misuse(`${name} is a lesson; to run it: bft up --protocol oral-messages --replicas 3`);
   if (NODE_NAMES.includes(name)) throw misuse(`${name} is a program, not a protocol of bft; try: bft up --node ${name}`);
   if (isExecutable(name)) {
-    const nodes = "to run it unchanged, describe it for bft up --node (docs/nodes.md)";
+    const nodes = `to run it unchanged, describe it for bft up --node (${manualPage("nodes")})`;
     throw misuse(`${name} is a program, not a module; ${nodes}; if it is an adapter, try: bft test ${shellWord(name)}`);
   }
   if (isCustomModule(name)) return name;
@@ -169,7 +170,10 @@ export function checkedProtocol(name: string): string {
 }
 
 export const nodeFlags = {
-  node: textFlag("run unchanged nodes of another system: cometbft, etcd or your own file (docs/nodes.md)", "<name|./file.ts>"),
+  node: textFlag(
+    `run unchanged nodes of another system: cometbft, etcd or your own file (${manualPage("nodes")})`,
+    "<name|./file.ts>",
+  ),
   app: textFlag("with --node: the nodes' application; for cometbft, noop (default), kvstore or a command", "<name|command>"),
 };
 

@@ -1,5 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
 import { dirFlag, shellWord } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { idsOf } from "@bft/cluster/base/text";
 import { isNodes, refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { excessOf, faultWarnings } from "@bft/cluster/model/fault-count";
@@ -38,7 +39,7 @@ export default folderCommand({
   summary: "turn replicas or a client into liars",
   description: [
     "A lying replica runs the normal protocol but changes the messages that it sends. It can sign only with its own key. Replicas named in the same command share a plan. A restarted replica is honest again.",
-    "A node (bft up --node) gets a twin with the same key, which a kill or a restart ends. The command waits until a block proves that it signed twice, and otherwise ends with exit code 1 (docs/nodes.md).",
+    `A node (bft up --node) gets a twin with the same key, which a kill or a restart ends. The command waits until a block proves that it signed twice, and otherwise ends with exit code 1 (${manualPage("nodes")}).`,
     "With client instead of an id, a client sends a burst of deceptive requests, and the command reports how the replicas responded.",
     "With --json: {replica, replicas, behaviour, liars}, where liars lists all current liars. For a client: {client, behaviour, liesTold, messages, replies, answered, contradicted, reasons, ...}. With --list: {behaviours: [{group, name, summary, holds}]}.",
   ],

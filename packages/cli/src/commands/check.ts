@@ -1,4 +1,5 @@
 import { dirFlag } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { checkHistoryFile } from "@bft/cluster/check/history-file";
 import { SEARCH_MS } from "@bft/cluster/check/limits";
 import { isOfClassic } from "@bft/cluster/model/classic";
@@ -14,11 +15,11 @@ export default folderCommand({
   summary: "check whether the cluster has behaved correctly so far",
   description: [
     "It reads the records of all replicas and clients, and asks running replicas for their state. It checks agreement, linearizability, liveness and other properties. It does not judge a replica after its first lie.",
-    "With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. To test progress, it submits a few requests (docs/nodes.md).",
-    'With a classic, such as phase-king, it judges each instance. If one has broken an assumption, the verdict is at best "unknown" (docs/classic-clusters.md).',
+    `With nodes (bft up --node), it judges their hashes, acknowledged requests, logs and progress. To test progress, it submits a few requests (${manualPage("nodes")}).`,
+    `With a classic, such as phase-king, it judges each instance. If one has broken an assumption, the verdict is at best "unknown" (${manualPage("classic-clusters")}).`,
     "If the oldest records have been deleted to save space, it judges the rest, and says so. A violation of safety that it has once found stays until bft up --fresh.",
-    'A search, such as the one for a valid order of the requests, gets the processor time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (docs/checkers.md).',
-    "Of the time before a change of the members, it reports only violations. For all checks of that time, use --dir .bft/earlier/1 (docs/members.md).",
+    `A search, such as the one for a valid order of the requests, gets the processor time of --budget, and at most 1 GiB of memory. If it needs more, its verdict is "unknown" (${manualPage("checkers")}).`,
+    `Of the time before a change of the members, it reports only violations. For all checks of that time, use --dir .bft/earlier/1 (${manualPage("members")}).`,
     'With --json: {dir, auth, verdict, summary, liars, checks: [{name, verdict, looked, why, replicas, seq}]}. A verdict is "holds", "violated" or "unknown". A check that had nothing to judge also has tested: false, and a violation that slow replicas could explain has mightRecover: true. With --history, dir and auth are null, and readAs says how the file was understood.',
     "Exit codes: 0 if every property holds; 1 if any is violated; 2 if the result is unknown, or for a usage error.",
   ],
@@ -26,7 +27,7 @@ export default folderCommand({
     "bft check",
     "bft check --all # every rule of the protocol, too",
     "bft check --within 30s # give a slow machine more time",
-    "bft check --history history.json # check a client history in a file (docs/history-format.md)",
+    `bft check --history history.json # check a client history in a file (${manualPage("history-format")})`,
     "bft check --history store/latest/history.edn # check a history of Jepsen",
   ],
   flags: {

@@ -1,5 +1,6 @@
 import { misuse } from "@bft/basics/cli-error";
 import { killOptionsOf } from "@bft/basics/faults";
+import { manualPage } from "@bft/basics/manual";
 import { prefixed } from "@bft/cluster/base/text";
 import { discardedText } from "@bft/cluster/running/power-failure";
 import { replicasArg, switchFlag, textFlag } from "../command-line/flags.js";
@@ -16,8 +17,8 @@ export default anyClusterCommand({
   summary: "kill a replica immediately, as if it had crashed (SIGKILL)",
   description: [
     "The others continue if enough of them are up. bft restart brings the replica back. If it runs on another machine, systemd, Docker or Kubernetes starts it again there.",
-    "With --at-height, --at-log or --at-write, the command first waits for that moment (docs/crashes.md). If the moment doesn't come, the replica keeps running, and the exit code is 1.",
-    "With --power-failure, the replica also loses what it has not synced. Start it with bft restart --track-writes first (docs/power-failures.md).",
+    `With --at-height, --at-log or --at-write, the command first waits for that moment (${manualPage("crashes")}). If the moment doesn't come, the replica keeps running, and the exit code is 1.`,
+    `With --power-failure, the replica also loses what it has not synced. Start it with bft restart --track-writes first (${manualPage("power-failures")}).`,
     'With --json: {replica, did: "killed"}. After a wait, the field "moment" says when, or is null. A power failure adds discarded: {bytes, files, spared}.',
   ],
   examples: [

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { explainUnanswered } from "@bft/cluster/explain/explain";
 import { type Cluster, isNodes } from "@bft/cluster/folder/cluster";
 import { submitToTry } from "@bft/cluster/folder/examples";
@@ -39,7 +40,7 @@ export default folderCommand({
     "The replicas agree on any text. If the service does not know the operation, they agree on its refusal.",
     "With --json, one object per request: {operations, results: [{ok, value}], seq, ordered, view, client, timestamp, agreed, disagreed, silent, latencyMs}. If a request is not answered in time, the output ends with {error: {code, message, faults, explanation}}, where faults names all faults that are in effect, and explanation is the output of bft explain --json or null.",
     "Exit codes: 0 if the service accepted every operation; 1 if it refused one, or if a request was not answered in time.",
-    "For a classic, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a promise is broken, and 2 without a verdict. docs/classic-clusters.md describes the JSON.",
+    `For a classic, such as phase-king, give the inputs of the replicas. The command runs a new instance, and prints its messages, outputs and verdict. The exit code is 1 if a promise is broken, and 2 without a verdict. ${manualPage("classic-clusters")} describes the JSON.`,
   ],
   examples: [
     'bft submit "set x 1"',

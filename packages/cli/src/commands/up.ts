@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { stakesFrom } from "@bft/cluster/folder/stakes";
 import { CLASSIC_REPLICAS_MAX } from "@bft/core/classics";
 import { ROUND_MS_MAX } from "@bft/replica";
@@ -24,7 +25,7 @@ export default folderCommand({
   summary: "start a cluster of replicas and watch it",
   description: [
     "It resumes the cluster in the folder, or creates a new one. PBFT, the default protocol, runs 3f+1 replicas, of which f can crash or lie. Multi-Paxos and Raft run 2f+1 replicas, of which f can crash. An existing cluster keeps settings that you omit.",
-    "The classics keep no log, and decide one value for each bft submit: oral-messages, phase-king, dolev-strong, bracha and ben-or (docs/classic-clusters.md).",
+    `The classics keep no log, and decide one value for each bft submit: oral-messages, phase-king, dolev-strong, bracha and ben-or (${manualPage("classic-clusters")}).`,
     "In a terminal, you see the dashboard. Ctrl-C or q stops all replicas, and the next bft up continues with their data. If some replicas cannot start, the others run without them.",
     'With --json, the command prints one object per line. The first is {event: "up", ..., replicas: [{id, pid, address, metrics, recovers}], failed: [{id, why}]}. With --detach, it is the only one.',
     "Exit codes: 0 after an orderly stop; 1 if no replica could start or, with --detach, if too few are running to answer requests.",
@@ -33,13 +34,13 @@ export default folderCommand({
     "bft up # four replicas, one of which can crash or lie",
     "bft up --f 2 --detach # seven replicas in the background",
     "bft up --protocol raft # three replicas that trust their leader",
-    "bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (docs/stakes.md)",
+    `bft up --protocol tendermint --stakes 4,3,2,1 # votes count by stake (${manualPage("stakes")})`,
     "bft up --protocol oral-messages --replicas 3 # three generals, of whom one can be a traitor",
-    "bft up --node cometbft # four unchanged validators, with the program from the PATH (docs/nodes.md)",
+    `bft up --node cometbft # four unchanged validators, with the program from the PATH (${manualPage("nodes")})`,
     "bft up --service bank # replicate bank accounts instead of a key-value store",
-    "bft up --service ./votes.js # replicate your own service (docs/services.md)",
+    `bft up --service ./votes.js # replicate your own service (${manualPage("services")})`,
     "bft up --regions us-west-2,eu-west-1,ap-southeast-2 # delay messages as if the replicas were on three continents",
-    "bft up --metrics 9464 # serve metrics for Prometheus on ports 9464, 9465, … (docs/metrics.md)",
+    `bft up --metrics 9464 # serve metrics for Prometheus on ports 9464, 9465, … (${manualPage("metrics")})`,
     "bft up --fresh # delete the cluster in the folder and start a new one",
   ],
   flags: {

@@ -1,5 +1,6 @@
 import { asMisuse, CliError } from "@bft/basics/cli-error";
 import { dirFlag, shellWord } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { counted, countsText, fit, idsOf, replicasNamed, replicasThat } from "@bft/cluster/base/text";
 import { type ClusterModel, currentPrimary, isLying } from "@bft/cluster/model/model";
 import { groupBy, isCustomModule, type ProtocolName, stakeOf, without } from "@bft/core";
@@ -40,7 +41,7 @@ function find(name: string, known: Behaviours, who: string, others: Behaviours, 
 /** The last lines of `bft byzantine --list --all`. Programs have other lies than the built-in protocols. */
 export function programLiesLines(isOfProgram: boolean, columns: number): readonly Line[] {
   const text = isOfProgram
-    ? "Try one with: bft sim run --protocol PROGRAM --behaviour NAME. An adapter can offer lies of its own: docs/engine.md"
+    ? `Try one with: bft sim run --protocol PROGRAM --behaviour NAME. An adapter can offer lies of its own: ${manualPage("engine")}`
     : "A program or an engine has other lies: bft byzantine --list --protocol ./replica";
   return [[], ...paragraph(text, columns, "dim")];
 }

@@ -1,5 +1,6 @@
 import path from "node:path";
 import { shellWord } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { compact, counted, prefixed, timeSpan } from "@bft/cluster/base/text";
 import { groupBy, truthy } from "@bft/core";
 import { riskOf } from "@bft/observe";
@@ -114,7 +115,7 @@ function flawLines({ protocol, baseline: { findings } }: MutationVerdict, { widt
       ...rows("new", [`${id}: ${what}`], "bad"),
       ...rows("replay it", [`bft sim replay ${shellWord(file)}`]),
     ]),
-    ...rows("next", ["repair it, or mark it as known (docs/test.md); then try --mutants again"]),
+    ...rows("next", [`repair it, or mark it as known (${manualPage("test")}); then try --mutants again`]),
   ];
 }
 

@@ -19,7 +19,7 @@ const ADAPTERS: Record<string, Record<string, string>> = JSON.parse(readFileSync
 export const ADAPTER_LANGUAGES = Object.keys(LANGUAGES) as Language[];
 export const ENGINE_NAMES = Object.keys(ADAPTERS).filter((name) => !(name in LANGUAGES));
 
-/** Writes a skeleton, or a copy of an engine's adapter, into a new folder (docs/engine.md). */
+/** Writes a skeleton, or a copy of an engine's adapter, into a new folder (docs/engines/adapters.md). */
 export function newAdapter(
   name: string,
   wanted: { readonly language?: Language | undefined; readonly like?: string | undefined },

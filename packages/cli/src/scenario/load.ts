@@ -2,6 +2,7 @@ import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import path from "node:path";
 import { asMisuse, CliError, misuse, reasonOf, whyUnreadable } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { counted, printable } from "@bft/cluster/base/text";
 import { requireLog } from "@bft/core/protocols";
 import { decodeText } from "@bft/modules";
@@ -89,5 +90,5 @@ export function reported(file: string, problems: readonly Problem[], report?: Re
 }
 
 export function invalidFile(kind: "scenario" | "experiment", file: string, why: string): CliError {
-  return new CliError(`bad-${kind}`, `${file} is not a valid ${kind}: ${why}; docs/${kind}s.md describes the format`, 2);
+  return new CliError(`bad-${kind}`, `${file} is not a valid ${kind}: ${why}; ${manualPage(`${kind}s`)} describes the format`, 2);
 }

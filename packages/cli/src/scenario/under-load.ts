@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { titleOf } from "@bft/cluster/check/rules";
 import type { Violation } from "@bft/cluster/loop/judge";
 import { CLIENTS, Load, type LoadOptions } from "@bft/cluster/loop/load";
@@ -10,7 +11,7 @@ import { numberFlag, textFlag } from "../command-line/flags.js";
 
 export const loadFlags = {
   load: textFlag(
-    "on real processes: a command that prints the load, one operation in each line (docs/test-nodes.md)",
+    `on real processes: a command that prints the load, one operation in each line (${manualPage("test-nodes")})`,
     "<command>",
   ),
   clients: numberFlag(`on real processes: number of clients in the load (default: ${CLIENTS})`, 1, 64),

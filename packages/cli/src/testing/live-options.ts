@@ -1,4 +1,5 @@
 import { asMisuse, misuse } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { faultyStake, readStakes, without } from "@bft/core";
 import { faultyStakeFor, requireLog } from "@bft/core/protocols";
@@ -38,9 +39,10 @@ export async function liveOptionsOf(system: LiveSystem, flags: LiveFlagValues): 
 
 async function requireUsable(node: string, hasCommand: boolean): Promise<void> {
   const system = loadSystem(node);
-  if (system.submit === undefined) throw misuse(`${node} has no submit(), so no request can get through; see docs/node-files.md`);
+  if (system.submit === undefined)
+    throw misuse(`${node} has no submit(), so no request can get through; see ${manualPage("node-files")}`);
   if (!hasCommand && (system.load ?? system.sample) === undefined)
-    throw misuse(`${node} has no load(); add it, or give a command with --load (docs/test-nodes.md)`);
+    throw misuse(`${node} has no load(); add it, or give a command with --load (${manualPage("test-nodes")})`);
   await requireProgram(system);
 }
 

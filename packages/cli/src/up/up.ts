@@ -60,7 +60,7 @@ import { exposedKeysNote, keptFilesNote, otherClusterNote } from "./folder-notes
 import { type EndWatch, lockCluster, watchForEnd } from "./lock.js";
 import { type NodesRequest, prepareNodes } from "./nodes.js";
 
-/** So many liars have thousands of routes for their blocks (docs/dag.md). */
+/** So many liars have thousands of routes for their blocks (docs/protocols/dag.md). */
 const MANY_LIARS = 5;
 
 interface Start {

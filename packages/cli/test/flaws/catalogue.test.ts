@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { FLAWED } from "@bft/core/flaws";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { FLAW_NAMES, FLAWS } from "../../src/flaws/catalogue.js";
 import { listLines } from "../../src/flaws/lines.js";
 import { repairIn, sourceOf } from "../../src/flaws/source.js";
@@ -10,7 +10,7 @@ import { lineText, lineWidth } from "../../src/terminal/line.js";
 describe("the catalogue of bft flaws", () => {
   it("has the same protocols as the core, and the same facts as the manual", () => {
     expect(FLAW_NAMES).to.have.members(Object.keys(FLAWED));
-    const manual = readFileSync(inProject("docs", "flaws.md"), "utf8");
+    const manual = readFileSync(inManual("flaws"), "utf8");
     for (const { name, protocol, year, harm, foundBy, foundIn } of FLAWS)
       expect(manual).to.include(`/flaws/${name}.ts) | ${protocol} | ${year} | ${harm} | ${foundBy}, ${foundIn} |`);
   });

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { range } from "@bft/core";
 import { attackOn, type BoardLevel, RULE_LESSONS } from "@bft/play";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { FLAWS, type Flaw } from "../../src/flaws/catalogue.js";
 import { OUTLINES } from "../../src/flaws/diagram/outlines.js";
 import { lessonLines } from "../../src/flaws/lesson.js";
@@ -219,7 +219,7 @@ describe("a lesson of bft flaws", () => {
   it("is shown in the manual as a terminal of 80×24 shows it", async () => {
     const rule = ruleNamed("no-commit-phase");
     const lines = ruleLessonLines(rule, await comparisonOf(rule), SMALL).map((line) => lineText(line).trimEnd());
-    expect(readFileSync(inProject("docs", "flaws.md"), "utf8")).to.include(lines.join("\n"));
+    expect(readFileSync(inManual("flaws"), "utf8")).to.include(lines.join("\n"));
   });
 
   it("lists each replica's part below its step if the columns don't fit", async () => {

@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { type Problem, parseScenario } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 
-/** The YAML examples in docs/scenarios.md. */
-const EXAMPLES = readFileSync(inProject("docs", "scenarios.md"), "utf8")
+/** The YAML examples in docs/reference/scenarios.md. */
+const EXAMPLES = readFileSync(inManual("scenarios"), "utf8")
   .split("```")
   .flatMap((block) => (block.startsWith("yaml\n") ? [block.slice("yaml\n".length)] : []));
 
@@ -13,7 +13,7 @@ function problemsOf(source: string): readonly Problem[] {
   return parsed.ok ? [] : parsed.problems;
 }
 
-describe("docs/scenarios.md", () => {
+describe("docs/reference/scenarios.md", () => {
   it("begins with a valid scenario of at most ten lines", () => {
     const [first = ""] = EXAMPLES;
     expect(first.trim().split("\n")).to.have.length.at.most(10);

@@ -61,7 +61,7 @@ describe("the scenario loader", () => {
     const file = path.join(folder, "large.yaml");
     await writeFile(file, "#".repeat((1 << 20) + 1));
     expect((await refusal(loadScenario(file))).message).to.match(
-      /large\.yaml is not a valid scenario: it is too large \(1048577 bytes\); docs\/scenarios\.md describes the format$/,
+      /large\.yaml is not a valid scenario: it is too large \(1048577 bytes\); docs\/reference\/scenarios\.md describes the format$/,
     );
   });
 
@@ -71,7 +71,9 @@ describe("the scenario loader", () => {
     const problems: string[] = [];
     const error = await refusal(loadScenario(file, (problem) => problems.push(problem)));
     expect(error).to.include({ code: "bad-scenario", exitCode: 2 });
-    expect(error.message).to.match(/bad\.yaml is not a valid scenario: 12 problems; docs\/scenarios\.md describes the format$/);
+    expect(error.message).to.match(
+      /bad\.yaml is not a valid scenario: 12 problems; docs\/reference\/scenarios\.md describes the format$/,
+    );
     expect(problems).to.have.length(11);
     expect(problems[0]).to.match(/bad\.yaml:4:5: "kil" is not a step; expected one of: submit, .*; did you mean kill\?$/);
     expect(problems.at(-1)).to.equal("and 2 more problems");

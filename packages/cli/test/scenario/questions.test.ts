@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type Outcome, runScenario, type Scenario, SimStage } from "@bft/sim/scenario";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { entryLines, introLines, questionIn, questionListLines } from "../../src/scenario/lines.js";
 import { loadScenario, questionScenarios } from "../../src/scenario/load.js";
 import { lineText, lineWidth } from "../../src/terminal/line.js";
@@ -55,7 +55,7 @@ describe("the questions about PBFT", () => {
 
   it("take one line each in the list, and stand in the manual in the same order", () => {
     expect(questionListLines(questions, COLUMNS)).to.have.length(questions.length + 2);
-    const manual = readFileSync(inProject("docs", "questions.md"), "utf8");
+    const manual = readFileSync(inManual("questions"), "utf8");
     const rows = Array.from(manual.matchAll(/^\| (.*\?) \| \[`(.*)`\]/gm), ([, question, name]) => [question, name]);
     expect(rows).to.deep.equal(questions.map(({ about, name }) => [questionIn(about), name]));
   });

@@ -10,7 +10,7 @@ const FILES_MAX = 16;
 const WAITING_MAX = 2000;
 
 /**
- * Follows the histories of the clients on this host (docs/history-format.md).
+ * Follows the histories of the clients on this host (docs/reference/history-format.md).
  * Each call of the returned function gives the new events. It skips what it cannot read.
  */
 export function followHistories(folder: string): () => Promise<readonly TraceEvent[]> {

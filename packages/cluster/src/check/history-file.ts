@@ -1,6 +1,7 @@
 import { createReadStream } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { CliError, misuse, whyUnreadable } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { SERVICES, type Service } from "@bft/core";
 import { decodeText, jsonProblem } from "@bft/modules";
 import { checkHistory, type History, type HistoryFile, parseHistory, valueText } from "@bft/observe";
@@ -35,7 +36,7 @@ const TAR_MARK_OFFSET = 257;
 const FILE_MIB_MAX = 256;
 
 /**
- * @param path a client history (docs/history-format.md)
+ * @param path a client history (docs/reference/history-format.md)
  * @param initial the first value of the registers in a history of Jepsen
  * @throws CliError if the file is unusable
  */
@@ -75,7 +76,7 @@ async function ofJson(path: string, text: string, initial: string | undefined, s
   if (!parsed.ok) {
     const problem = await jsonProblem(text);
     const isOwn = /"(?:version|service)"\s*:/.test(text);
-    const formats = isOwn ? "" : "; bft reads Jepsen's EDN, JSON and logs, and its own JSON (docs/history-format.md)";
+    const formats = isOwn ? "" : `; bft reads Jepsen's EDN, JSON and logs, and its own JSON (${manualPage("history-format")})`;
     throw badHistory(`${path} is not a client history: ${problem ?? parsed.error}${formats}`);
   }
   if (initial !== undefined) throw misuse(`--initial is only for histories of Jepsen; the service of ${path} begins empty`);
@@ -100,7 +101,7 @@ function requireKnownOperations(path: string, { history, lines }: HistoryFile, s
     if (other === undefined) continue;
     const lacks = `the service ${service.name} has no operation ${JSON.stringify(cut(wordOf(other), 40))}`;
     throw badHistory(
-      `${path}, line ${lines[index]}: ${lacks}, so bft check can't tell the right answer (docs/history-format.md)`,
+      `${path}, line ${lines[index]}: ${lacks}, so bft check can't tell the right answer (${manualPage("history-format")})`,
     );
   }
 }

@@ -110,7 +110,7 @@ export function shownSeq(replicas: readonly Observation[], subject: Subject): nu
   return slots.find(({ contains }) => isAmong(subject, contains))?.seq ?? null;
 }
 
-/** The outcomes of `bft explain`, with their tones. docs/explain.md describes each one. */
+/** The outcomes of `bft explain`, with their tones. docs/clusters/explain.md describes each one. */
 export const KINDS = {
   executed: "good",
   behind: "warn",

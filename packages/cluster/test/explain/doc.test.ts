@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { reasonText } from "../../src/explain/reasons.js";
 import { KINDS } from "../../src/explain/situation.js";
 
-describe("docs/explain.md", () => {
-  const text = readFileSync(inProject("docs", "explain.md"), "utf8");
+describe("docs/clusters/explain.md", () => {
+  const text = readFileSync(inManual("explain"), "utf8");
 
   it("describes every verdict", () => {
     expect(Object.keys(KINDS).filter((kind) => !text.includes(`\`${kind}\``))).to.deep.equal([]);

@@ -16,7 +16,7 @@ export interface Deposition<Tag> {
   readonly tag: Tag;
 }
 
-/** How two messages can contradict each other (docs/evidence.md). */
+/** How two messages can contradict each other (docs/clusters/evidence.md). */
 export type Rule =
   | "two-pre-prepares"
   | "two-prepares"

@@ -1,4 +1,5 @@
 import { ClusterError } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import type { Turn } from "../interface.js";
 import type { NodeProcess } from "./node-process.js";
 import type { Supervisor } from "./supervisor.js";
@@ -20,7 +21,7 @@ export async function operationFor(cluster: Supervisor, replica: number, turn: T
       throw new ClusterError("refused", `load() fails: ${message}`);
     });
   const sample = cluster.sample();
-  if (sample === null) throw new ClusterError("refused", "the node's file has no load(); see docs/node-files.md");
+  if (sample === null) throw new ClusterError("refused", `the node's file has no load(); see ${manualPage("node-files")}`);
   return sample;
 }
 

@@ -1,5 +1,6 @@
 import { setTimeout } from "node:timers/promises";
 import { ClusterError } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { type Answers, oneLine } from "../answers.js";
 import { digestOf } from "../history.js";
 import { CallError } from "./call-error.js";
@@ -18,7 +19,7 @@ export type SubmitRequest = Readonly<{ operation: string; withinMs: number; awai
 export async function submit(cluster: Supervisor, request: SubmitRequest, signal: AbortSignal) {
   const { operation, withinMs } = request;
   if (cluster.system.submit === undefined)
-    throw new ClusterError("refused", `the file for ${cluster.system.title} has no submit(); see docs/node-files.md`);
+    throw new ClusterError("refused", `the file for ${cluster.system.title} has no submit(); see ${manualPage("node-files")}`);
   const deadline = performance.now() + withinMs;
   const leftMs = () => deadline - performance.now();
   const firstHeight = cluster.top;

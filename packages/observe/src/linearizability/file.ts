@@ -4,7 +4,7 @@ import { compareDecimals, type Decimal, decimalIn } from "./notation/decimal.js"
 import { Reader } from "./notation/reader.js";
 import { type EdnMap, HistoryError, itemsIn, mapIn } from "./notation/values.js";
 
-/** A history file (docs/history-format.md). */
+/** A history file (docs/reference/history-format.md). */
 export interface HistoryFile {
   readonly service: string;
   readonly history: History;

@@ -1,16 +1,17 @@
 import { readFileSync } from "node:fs";
 import { parseHistory } from "@bft/observe";
 import { expect } from "chai";
+import { inManual } from "../../../../test/support/project.js";
 import { check } from "./support.js";
 
-const TEXT = readFileSync("docs/history-format.md", "utf8");
+const TEXT = readFileSync(inManual("history-format"), "utf8");
 
 /** The examples on the page, with the verdicts that the page gives them. */
 function examples(): readonly (readonly [verdict: string, text: string])[] {
   return [...TEXT.matchAll(/```json (\w+)\n(.*?)```/gs)].map(([, verdict = "", text = ""]) => [verdict, text]);
 }
 
-describe("docs/history-format.md", () => {
+describe("docs/reference/history-format.md", () => {
   it("has one example that is linearizable and one that isn't", () => {
     expect(examples().map(([verdict]) => verdict)).to.have.members(["linearizable", "violated"]);
   });

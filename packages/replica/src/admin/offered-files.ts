@@ -14,7 +14,7 @@ interface Place {
   readonly folderOf: (paths: ClusterPaths, replica: number) => string;
   /** The replica offers no other names, and the operator accepts no others. */
   readonly names: RegExp;
-  /** The operator copies at most this much from each replica (docs/cluster-directory.md). */
+  /** The operator copies at most this much from each replica (docs/reference/cluster-directory.md). */
   readonly bytesMax: number;
 }
 

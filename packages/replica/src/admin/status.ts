@@ -120,7 +120,7 @@ const status = v.object({
   waitedMs: v.exactOptional(number),
   links: listOf(link),
   timers: listOf(v.object({ timer: word, dueInMs: number })),
-  /** Replicas whose lies this replica can prove (docs/evidence.md). */
+  /** Replicas whose lies this replica can prove (docs/clusters/evidence.md). */
   convicted: ids,
   refused: counts,
   dropped: counts,

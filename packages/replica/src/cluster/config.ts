@@ -1,4 +1,5 @@
 import { ClusterError, dirFlag, reasonOf } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import {
   areUneven,
   type ClientRules,
@@ -268,7 +269,7 @@ function whyClassicCannotRun({ protocol, trace }: ClusterConfig, replicas: numbe
 /** Call this before anything that needs requests, a service or a state. */
 export function refuseWithoutLog({ protocol }: Pick<ClusterConfig, "protocol">): void {
   if (classicNamed(protocol) !== null)
-    throw new ClusterError("no-log", `${noLogText(protocol)}; docs/classic-clusters.md lists what works with it`);
+    throw new ClusterError("no-log", `${noLogText(protocol)}; ${manualPage("classic-clusters")} lists what works with it`);
 }
 
 /** On several hosts, a replica with much stake and a lost disk could take itself for new (docs/adr/0113). */

@@ -1,4 +1,5 @@
-// Every name that bft uses in a cluster's folder (docs/cluster-directory.md), and how to tell its files from a user's.
+// Every name that bft uses in a cluster's folder (docs/reference/cluster-directory.md), and how to tell its files from
+// a user's.
 //
 // A cluster can share its folder with the user's files, and earlier releases kept no list of what they wrote. So a file
 // is bft's only if this table has its name, and its content passes the name's test. Below `replica-N`, the name is

@@ -20,7 +20,7 @@ class Folder {
   }
 }
 
-/** The paths of a cluster's files (docs/cluster-directory.md). */
+/** The paths of a cluster's files (docs/reference/cluster-directory.md). */
 export class ClusterPaths extends Folder {
   readonly config = join(this.dir, "cluster.json");
   readonly keys = join(this.dir, "keys");

@@ -1,5 +1,6 @@
 import { copyFileSync, existsSync, rmSync, writeFileSync } from "node:fs";
 import { ClusterError } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import {
   isCustomModule,
   listed,
@@ -90,7 +91,7 @@ export async function planChange(
   requireOperator(dir, config);
   if (isCustomModule(config.protocol) && !protocol.usesRuntime)
     throw refuse(
-      `${config.protocol} declares no certificates, so the members of its cluster cannot change; see docs/protocols.md`,
+      `${config.protocol} declares no certificates, so the members of its cluster cannot change; see ${manualPage("protocols")}`,
     );
   const faults = change.kind === "resize" ? change.faults : config.faults;
   const count = change.kind === "resize" ? (change.count ?? protocol.replicasFor(faults)) : config.replicas.length;

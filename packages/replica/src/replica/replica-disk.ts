@@ -32,7 +32,7 @@ import { clustersUpTo } from "../earlier-clusters/earlier-clusters.js";
 /** The folder in which people can examine the latest damaged log. */
 const DAMAGED = "damaged";
 
-/** The files of a replica (docs/cluster-directory.md). */
+/** The files of a replica (docs/reference/cluster-directory.md). */
 export class ReplicaDisk implements Disk {
   cluster: ClusterConfig;
   readonly #paths: ClusterPaths;

@@ -3,7 +3,7 @@ import { natural, readJson } from "@bft/modules";
 import * as v from "valibot";
 import type { RingBounds } from "../disk/ring.js";
 
-/** Traces and client histories contain JSON lines, and start with a header (docs/trace-format.md). */
+/** Traces and client histories contain JSON lines, and start with a header (docs/reference/trace-format.md). */
 export const TRACE_VERSION = 2;
 
 /** Enough for about 30 minutes with 200 batches per second. */

@@ -4,7 +4,7 @@ import { LineDecoder, natural, openFile, readJson, TextError } from "@bft/module
 import * as v from "valibot";
 import { eventOf, TRACE_VERSION } from "./format.js";
 
-/** The first line of a merged trace, from a real or a simulated cluster (docs/trace-format.md). */
+/** The first line of a merged trace, from a real or a simulated cluster (docs/reference/trace-format.md). */
 const headerSchema = v.pipe(
   v.object({
     version: v.literal(TRACE_VERSION),

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { metricsPage } from "../../src/metrics/metrics.js";
 import { OBSERVED } from "./support.js";
 import { type PageMetric, parsePage } from "./text-format.js";
@@ -110,8 +110,8 @@ describe("the metrics page", () => {
     }
   });
 
-  it("matches the table in `docs/metrics.md`", async () => {
-    const rows = readFileSync(inProject("docs", "metrics.md"), "utf8")
+  it("matches the table in `docs/reference/metrics.md`", async () => {
+    const rows = readFileSync(inManual("metrics"), "utf8")
       .split("\n")
       .filter((line) => /^\| `(bft|process|nodejs)_/.test(line));
     expect(rows).to.deep.equal(

@@ -3,13 +3,13 @@ import { addProtocol } from "@bft/core/protocols";
 import { RunRecording } from "@bft/counterexamples";
 import { type Plan, simulate, type World } from "@bft/sim";
 import { expect } from "chai";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { contentOf } from "../../src/world/script/content.js";
 import { planOf } from "../flaws/play.js";
 
-/** The snippets of docs/idioms.md, by their headings. */
+/** The snippets of docs/protocols/idioms.md, by their headings. */
 export const IDIOMS = new Map(
-  readFileSync(inProject("docs/idioms.md"), "utf8")
+  readFileSync(inManual("idioms"), "utf8")
     .split(/^## /m)
     .flatMap((section) =>
       [...section.matchAll(/^```js\n(.*?)^```/gms)].map(([, code]) => [section.split("\n")[0], code] as const),

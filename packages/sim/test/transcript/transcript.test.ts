@@ -4,7 +4,7 @@ import { simulate } from "@bft/sim";
 import { expect } from "chai";
 import fc from "fast-check";
 import { anyCharacter } from "../../../../test/support/characters.js";
-import { inProject } from "../../../../test/support/project.js";
+import { inManual } from "../../../../test/support/project.js";
 import { formatEvent } from "../../src/transcript/event.js";
 import { differenceFrom, parseTranscript, type Transcript, tracedRun, writeTranscript } from "../../src/transcript/transcript.js";
 import { plans, SAMPLE } from "./plans.js";
@@ -241,8 +241,8 @@ describe("a transcript with a mistake", () => {
   });
 });
 
-describe("docs/transcripts.md", () => {
-  const docs = readFileSync(inProject("docs", "transcripts.md"), "utf8");
+describe("docs/testing/regressions.md", () => {
+  const docs = readFileSync(inManual("transcripts"), "utf8");
   // The page's repaired protocol is a copy of Tendermint.
   const example = (/^```txt\n(.*?)^```/ms.exec(docs)?.[1] ?? "").replace("./mine.ts", "tendermint");
 

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { FAULT_NAMES, type FaultName } from "@bft/cluster/loop/rates";
 import { filesNamed } from "@bft/cluster/running/power-failure";
 import { objectOf } from "@bft/core";
@@ -36,7 +37,7 @@ export class FaultTally {
   get notTested(): readonly string[] {
     if (this.#spared.size === 0) return [];
     const files = filesNamed([...this.#spared].sort(), SPARED_NAMED_MAX);
-    return [`power failures in ${files}: bft could not always follow their writes (docs/power-failures.md)`];
+    return [`power failures in ${files}: bft could not always follow their writes (${manualPage("power-failures")})`];
   }
 
   get notTried(): readonly FaultName[] {

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { quorumsIn, thresholdsOf, truthy, without } from "@bft/core";
 import { protocolNamed } from "@bft/core/protocols";
 import { FREEDOMS, type Freedom, type ProgramSurvey, type Survey } from "@bft/search";
@@ -29,7 +30,7 @@ export function limitsOf({ declared }: ProgramProtocol): readonly string[] {
   ]);
 }
 
-export const UNLISTED = 'whatever this program leaves out of a real node; it declares no list ("notTested" in docs/engine.md)';
+export const UNLISTED = `whatever this program leaves out of a real node; it declares no list ("notTested" in ${manualPage("engine")})`;
 
 /** The parts of the fault model that no run has used. `why` is set if the search view by view can't draw one. */
 export function notTriedIn({ statistics: { used, freedoms }, plan }: Readonly<{ statistics: Survey; plan: Plan }>) {

@@ -1,4 +1,5 @@
 import { reasonOf } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { counted, timeSpan } from "@bft/cluster/base/text";
 import { drawPlan } from "@bft/cluster/loop/draw";
 import { drawLongPlan, livesOn } from "@bft/cluster/loop/lifetime";
@@ -119,7 +120,7 @@ export class RealClusterSubject implements TestSubject<LiveFinding> {
     });
     if (run.kind === "violated") this.#add(run, context);
     if (tally.counts.requests === 0) {
-      const advice = "give bft requests that your application accepts, with --load (docs/test-nodes.md)";
+      const advice = `give bft requests that your application accepts, with --load (${manualPage("test-nodes")})`;
       throw new Error(run.kind === "unknown" ? `${run.what}; ${advice}` : "no request got through");
     }
     if (run.kind !== "unknown") return;

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { command } from "../../command-line/command.js";
 import { scenarioColumns } from "../../scenario/command.js";
 import { questionListLines, scenarioListJson, scenarioListLines } from "../../scenario/lines.js";
@@ -6,7 +7,7 @@ import { questionScenarios, shippedScenarios } from "../../scenario/load.js";
 export default command({
   summary: "list the scenarios that come with bft, and the questions about PBFT that they answer",
   description: [
-    "Each scenario is a short YAML file. docs/scenarios.md explains how to write your own. One more, double-sign, is only for --node (docs/nodes.md).",
+    `Each scenario is a short YAML file. ${manualPage("scenarios")} explains how to write your own. One more, double-sign, is only for --node (${manualPage("nodes")}).`,
     "With --json: {scenarios: [{name, about, question, faults, service, protocols}], questions}. The questions have the same fields.",
   ],
   examples: ["bft scenario list"],

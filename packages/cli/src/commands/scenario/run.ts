@@ -1,5 +1,6 @@
 import path from "node:path";
 import { asMisuse, misuse } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { stakesField } from "@bft/core";
 import { requireLog } from "@bft/core/protocols";
 import { command } from "../../command-line/command.js";
@@ -22,7 +23,7 @@ export default command({
     "bft scenario run checkpoints # answers one of the questions in bft scenario list",
     "bft scenario run ./mine.yaml --sim # run your own scenario in the simulator",
     "bft scenario run equivocating-primary --honest # the same steps without the lie, for comparison",
-    'bft scenario run double-sign --node cometbft --app "./my-app" # a real validator signs twice (docs/nodes.md)',
+    `bft scenario run double-sign --node cometbft --app "./my-app" # a real validator signs twice (${manualPage("nodes")})`,
   ],
   args: { scenario: scenarioArg },
   flags: {

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { fromHere } from "@bft/cluster/base/text";
 import { refuseIfStopped } from "@bft/cluster/folder/cluster";
 import { changeServiceCode } from "@bft/replica";
@@ -10,7 +11,7 @@ import { changeAlone } from "../../up/lock.js";
 export default clusterCommand({
   summary: "change the code of the replicated service, and keep its data",
   description: [
-    "The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports migrate(store), that first converts the data; if that fails, the old code stays (docs/services.md).",
+    `The cluster keeps running. All replicas switch to the new code at the same point between two requests, and code that cannot be loaded changes nothing. If the module exports migrate(store), that first converts the data; if that fails, the old code stays (${manualPage("services")}).`,
     "With --json: {version, seq}. The new code executes everything after the sequence number seq.",
   ],
   examples: ["bft service upgrade ./shop.js"],

@@ -1,4 +1,5 @@
 import { shellWord } from "@bft/basics/errors";
+import { manualPage } from "@bft/basics/manual";
 import { sizeWarning } from "@bft/cluster/classic/size";
 import { truthy } from "@bft/core";
 import { DEFAULT_PROTOCOL } from "@bft/core/protocols";
@@ -38,9 +39,9 @@ const FILES = {
 export default command({
   summary: "search a protocol for forks and stalls, and try everything within a bound",
   description: [
-    "A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between a search view by view, which plays long runs with twins and invented messages, random runs of single steps, the runs of bft sim run, crashes at chosen moments, and a complete search of two views (docs/explore.md). It needs to know nothing about the protocol.",
-    "For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (docs/engine-search.md). The JSON also has program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.",
-    "For a classic, such as phase-king, it tries every attack in one thread, and ends at the first that breaks a promise (docs/classics-search.md). The JSON is then {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.",
+    `A few clients submit one request each to a small cluster. Messages arrive late, twice or never, timers fire at any time, replicas restart, and some lie. The command shares its time between a search view by view, which plays long runs with twins and invented messages, random runs of single steps, the runs of bft sim run, crashes at chosen moments, and a complete search of two views (${manualPage("explore")}). It needs to know nothing about the protocol.`,
+    `For a program in another language, the adversary sees each proposal and vote as it is sent, and chooses then who hears it (${manualPage("engine-search")}). The JSON also has program: {phases, stated, complaints, timeoutMs, runs, heights, lies, different}, and notTested: what its adapter leaves out, or null if it declares no list.`,
+    `For a classic, such as phase-king, it tries every attack in one thread, and ends at the first that breaks a promise (${manualPage("classics-search")}). The JSON is then {complete, violation, transcript, classic, unconfirmedRuns, interrupted, elapsedMs, processorMs}.`,
     "With --views or --timeouts, it does the complete search within that bound, and ends with it. Only if 70% of the time is not enough, the other searches get the rest.",
     "If a run breaks an inner rule, the search goes on until replicas disagree, a client gets a wrong answer, or the cluster is stuck. It shows that run, and saves it for bft sim replay. Otherwise, it says how much it has tried, how deep, what of your protocol never ran, and what to try next.",
     "With --json: {complete, interrupted, views, states, decided, replicaStates, depth, deadEnds, continued: {deadEnds, others}, unconfirmed, unconfirmedRuns: [{file, suspicion}], tooShort: {unit, count, needed} | null, randomRuns, randomPlans, crashRuns, faultsUsed: [name], notTried: [{fault, why}], neverRan: {messages, lines: [{file, from, to}]} | null, viewByView: {views, deepest, sizes} | null, liars: [[id]], elapsedMs, processorMs, violation: {checker, what} | null, harm, lead: {checker, what} | null, foundBy, cycle: {from, to} | null, transcript}. Everything within that many views has been tried. harm is fork, wrong-answer, stall, crash or null.",

@@ -1,4 +1,5 @@
 import { misuse } from "@bft/basics/cli-error";
+import { manualPage } from "@bft/basics/manual";
 import { folderFor, nearby, protocolFromHere } from "@bft/testing/folder/places";
 import { folderOfSystem, nameOfSystem } from "@bft/testing/live/system";
 import { clockBudget } from "@bft/testing/runner/clock";
@@ -19,13 +20,13 @@ const LIVE_BUDGET_MS = 300_000;
 export default command({
   summary: "search a protocol, an engine or real nodes for bugs, and keep each finding",
   description: [
-    "The command replays the findings that are kept beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (docs/test.md).",
-    "For a classic, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so. JSON then also has classic (docs/classics-search.md).",
+    `The command replays the findings that are kept beside the protocol, such as in bft-test/mine.ts/findings. Then it runs the search of bft sim explore for the whole budget, and goes on after each finding. It groups the findings, and shrinks and saves one run of each group (${manualPage("test")}).`,
+    `For a classic, such as phase-king, it tries every attack in one thread, and ends as soon as it has. If the cluster is too large for that, it samples, and says so. JSON then also has classic (${manualPage("classics-search")}).`,
     "A finding fails the test until you repair it, or write its id and a reason into bft-test/<name>/known.txt. A * after the id of a stall marks it with any faults.",
     "With --json: {outcome, protocol, folder, seeds, shards: {of, done, missing: [{shard, why}]} | null, findings: [{id, known, checker, harm, title, symptom, needs, what, leads, runs, file, story}], absent: [{id, reason, state}], replays: [{file, outcome, reason}], tried: {views, runs, unconfirmed, unexamined}, tooShort: {unit, count, needed} | null, unconfirmedRuns: [{file, suspicion}], notes, notTried, notTested, neverRan, obstacles, processorMs, interrupted}. outcome is passed, failed, incomplete or interrupted. known is your reason, or null.",
     "Exit codes: 0 if nothing new was found; 1 for a finding that is not marked as known; 2 if it could not test, or with --fail-if-short if it has searched too little; 130 if you interrupted it before any such finding.",
-    "With --node or --live, the command starts real clusters, causes random faults under load, repairs them, and checks. The default budget is then 5m. A finding is a scenario with logs; it might not show again, because timing varies (docs/test-nodes.md). JSON then also has live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.",
-    "With --mutants, the command searches copies of a one-file protocol, each with one check, threshold, remembered field or message weakened, and lists those that survive. Survivors fail it only with --min-caught. docs/mutants.md has its JSON and exit codes.",
+    `With --node or --live, the command starts real clusters, causes random faults under load, repairs them, and checks. The default budget is then 5m. A finding is a scenario with logs; it might not show again, because timing varies (${manualPage("test-nodes")}). JSON then also has live: {episodes, withDown, requests, failedRequests, queries, discardedBytes, faults, whyNot, scenarioFlags}, and for each finding live: {height, repeated, shownAgain}.`,
+    `With --mutants, the command searches copies of a one-file protocol, each with one check, threshold, remembered field or message weakened, and lists those that survive. Survivors fail it only with --min-caught. ${manualPage("mutants")} has its JSON and exit codes.`,
   ],
   examples: [
     "bft test ./mine.ts # replay, and then search for a minute on all cores",

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem, stakeOf, truthy, without } from "@bft/core";
 import { evidenceText, forkText, type Loss, type NodesReading, type NodeView } from "@bft/nodes";
 import { counted, fromHere, idsOf, replicasNamed, replicasThat } from "../../base/text.js";
@@ -83,7 +84,7 @@ function promiseText({ replica, operation, height }: Loss["request"]): string {
 
 function lossText({ request, replicas, hasVanished }: Omit<Loss, "isExcused">): string {
   if (!hasVanished) return `${promiseText(request)}, but that block lacks it at ${replicasNamed(replicas)}`;
-  const advice = "if the node has pruned it, let blockAt() say so (docs/node-files.md)";
+  const advice = `if the node has pruned it, let blockAt() say so (${manualPage("node-files")})`;
   return `${promiseText(request)}, but after a restart, that block is gone at ${replicasNamed(replicas)}; ${advice}`;
 }
 

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { distinct, type QuorumSystem } from "@bft/core";
 import { mainGroup, missingStake, type NodesReading, type NodeView } from "@bft/nodes";
 import { counted, idsOf, replicasNamed, replicasThat, timeSpan } from "../../base/text.js";
@@ -56,7 +57,9 @@ function inclusion(checked: CheckLine, reading: NodesReading, due: readonly Node
   if (excuse !== null) return excused(excuse);
   if (probe.blocks < system.replicas + SPARE_BLOCKS) return excused(`the chain ${SLOW}`);
   if (probe.hasOperations || (requests.length > 0 && !overdue))
-    return excused("others have got in; let the application refuse what it leaves out, or change sample() (docs/node-files.md)");
+    return excused(
+      `others have got in; let the application refuse what it leaves out, or change sample() (${manualPage("node-files")})`,
+    );
   return violated(checked, `no request gets into a block: ${what}`, { replicas: idsOf(due) });
 }
 

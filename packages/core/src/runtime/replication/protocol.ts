@@ -27,7 +27,8 @@ export function macRule({ codec, macs = [] }: Pick<Protocol, "codec" | "macs">):
 /** Null if the protocol accepts stakes. */
 export function whyNoStakes({ name, title, acceptsStakes }: Pick<Protocol, "name" | "title" | "acceptsStakes">): string | null {
   if (acceptsStakes === true) return null;
-  if (isCustomModule(name) || name === title) return `${name} does not declare that it accepts stakes; see docs/stakes.md`;
+  if (isCustomModule(name) || name === title)
+    return `${name} does not declare that it accepts stakes; see docs/protocols/stakes.md`;
   return `${title} gives each replica one vote, and accepts no stakes; choose a protocol that does, such as tendermint`;
 }
 

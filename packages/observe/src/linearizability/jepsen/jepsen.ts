@@ -20,7 +20,7 @@ import { entriesIn, type Format } from "./entries.js";
 import { type Access, type AccessOf, DONE, factsOfRegisters, registersOf } from "./registers.js";
 import { workloadOf, workloadText } from "./workload.js";
 
-/** The verdict on a history that Jepsen has written (docs/history-format.md). */
+/** The verdict on a history that Jepsen has written (docs/reference/history-format.md). */
 export interface JepsenVerdict {
   readonly result: LinearizabilityVerdict;
   /** The calls that have or might have taken effect. */

@@ -1,3 +1,4 @@
+import { manualPage } from "@bft/basics/manual";
 import { distinct } from "@bft/core";
 import { type Edn, ednText, HistoryError, itemsIn, NIL, nameIn, pairIn, shown } from "../notation/values.js";
 import { type Call, valueField } from "./calls.js";
@@ -33,7 +34,7 @@ const OTHER_MODELS = new Map([
 /** Fields that very likely name a register, although no model of Knossos or Porcupine reads them. */
 const LIKE_KEY = ["k", "keys", "register", "reg", "object", "obj", "variable", "var", "address", "addr", "path", "account"];
 
-export const KNOWN_MODELS = "bft check knows only registers and key-value stores (docs/history-format.md)";
+export const KNOWN_MODELS = `bft check knows only registers and key-value stores (${manualPage("history-format")})`;
 
 export function otherModel({ where }: Entry, what: string, model = "another model"): HistoryError {
   return new HistoryError(`${where} has ${what}, which belongs to ${model}; ${KNOWN_MODELS}`);

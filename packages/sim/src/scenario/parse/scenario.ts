@@ -26,7 +26,7 @@ import { expected, notOneOf, quoted } from "./mistakes.js";
 import { fields, identifier, isIdentifier, listOf, oneOf, PROTOCOL, reads, SERVICE, text, whole } from "./schemas.js";
 import { type Path, type Problem, YamlFile } from "./yaml-file.js";
 
-/** A scenario says what happens to a cluster, and what must then be true (docs/scenarios.md). */
+/** A scenario says what happens to a cluster, and what must then be true (docs/reference/scenarios.md). */
 export interface Scenario extends Staked {
   readonly name: string;
   readonly about: string;

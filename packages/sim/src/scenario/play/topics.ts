@@ -18,7 +18,7 @@ import {
 } from "@bft/core";
 import { operationsText, resultText } from "./words.js";
 
-/** What a `show` step can list, event by event (docs/scenarios.md). */
+/** What a `show` step can list, event by event (docs/reference/scenarios.md). */
 export const EVENT_TOPICS = [
   "requests",
   "pre-prepares",

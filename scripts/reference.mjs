@@ -1,0 +1,53 @@
+// @ts-check
+// `npm run reference` writes the pages of docs/reference that come from the code. A test fails if one is outdated.
+import { writeFileSync } from "node:fs";
+import { posix } from "node:path";
+import { buildProgram } from "./build.mjs";
+import { manualPages } from "./lib/compiled.mjs";
+import { inRoot, isMain } from "./lib/paths.mjs";
+import { runMain } from "./lib/say.mjs";
+import { commandsPage } from "./reference/commands.mjs";
+import { liesPage, reasonsPage } from "./reference/lists.mjs";
+import { typesPage } from "./reference/types.mjs";
+
+const NOTICE = "<!-- `npm run reference` writes this page from the code. Don't edit it. -->";
+
+/** @param {string} text @param {string | undefined} page within docs */
+const link = (text, page = "") => `[${text}](${posix.relative("reference", page)})`;
+
+/** @param {Readonly<Record<string, string>>} pages */
+function addressesPage(pages) {
+  const rows = Object.entries(pages)
+    .filter(([name, page]) => posix.basename(page, ".md") !== name)
+    .map(([name, page]) => `| \`${name}.md\` | ${link(page, page)} |`);
+  return [
+    "# Earlier names of pages",
+    "An adapter or template that you copied from release 0.9.0 or earlier can cite a page directly in `docs`. Most such pages have the same name in one of its folders. These have another name:",
+    ["| cited as | page |", "|---|---|", ...rows.sort()].join("\n"),
+  ].join("\n\n");
+}
+
+/** Returns the text of each generated page, by its path in the repository. */
+export async function referencePages() {
+  const pages = await manualPages();
+  const texts = {
+    commands: commandsPage(),
+    lies: await liesPage(),
+    refused: await reasonsPage(),
+    "protocol-types": typesPage("protocol", "protocols", link("the tutorial", pages["tutorial-protocol"])),
+    "lie-types": typesPage("lie", "lies", link("the page on lies", pages.byzantine)),
+    "service-types": typesPage("service", "services", link("the page on services", pages.services)),
+    "node-types": typesPage("node", "nodes", link("the page on your own node", pages["node-files"])),
+    "client-types": typesPage("client", "clients", link("the page on the client", pages.client)),
+    addresses: addressesPage(pages),
+  };
+  return new Map(Object.entries(texts).map(([name, text]) => [`docs/${pages[name]}`, `${text.trimEnd()}\n\n${NOTICE}\n`]));
+}
+
+if (isMain(import.meta.url)) {
+  await runMain(async () => {
+    await buildProgram();
+    for (const [file, text] of await referencePages()) writeFileSync(inRoot(file), text);
+    return 0;
+  });
+}

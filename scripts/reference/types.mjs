@@ -1,0 +1,20 @@
+// @ts-check
+import { readFileSync } from "node:fs";
+import { inRoot } from "../lib/paths.mjs";
+
+/** A declaration at the left margin, with the comment before it and everything up to the next one. */
+const DECLARATION =
+  /^(?:\/\*\*(?:(?!\*\/)[\s\S])*\*\/\n)?(?:export )?(?:declare )?(?:interface|type|class|function|const) (\w+).*\n(?:[ }\])>].*\n)*/gm;
+
+/**
+ * Returns a page in Markdown with the types that users import from `bft-cli/<name>`.
+ * @param {string} name
+ * @param {string} subject what people write with these types
+ * @param {string} guide a link to the page that explains how
+ */
+export function typesPage(name, subject, guide) {
+  const declarations = readFileSync(inRoot("packages", "cli", "bundle", `${name}.d.ts`), "utf8");
+  const sections = Array.from(declarations.matchAll(DECLARATION), ([code, title]) => `## ${title}\n\n\`\`\`ts\n${code}\`\`\``);
+  const about = `These are the types of \`bft-cli/${name}\`, with the comments that your editor shows. For an example, see ${guide}.`;
+  return [`# Types for ${subject}`, about, ...sections].join("\n\n");
+}
