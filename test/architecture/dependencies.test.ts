@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "chai";
 import { inProject } from "../support/project.js";
 
@@ -9,7 +9,10 @@ interface Manifest {
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
-const packages = readdirSync(inProject("packages")).map((name) => inProject("packages", name));
+// After `git pull`, the folder of a removed package stays, because git ignores its built files.
+const packages = readdirSync(inProject("packages"))
+  .map((name) => inProject("packages", name))
+  .filter((folder) => existsSync(`${folder}/package.json`));
 const manifestIn = (folder: string) => JSON.parse(readFileSync(`${folder}/package.json`, "utf8")) as Manifest;
 
 function dependenciesIn(folder: string): readonly (readonly [name: string, version: string])[] {
