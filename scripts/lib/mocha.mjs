@@ -53,6 +53,9 @@ function temporaryFolder() {
 /** The tests start about a thousand processes. From version 22 on, Node.js can reuse compiled code, which saves a quarter of each start. */
 const compileCache = { NODE_COMPILE_CACHE: inRoot("build", "compile-cache") };
 
+/** The quick tests download nothing, and Node.js would need 50 ms at each start to read further certificates. */
+const withoutCertificates = { NODE_EXTRA_CA_CERTS: undefined };
+
 /**
  * @param {import("./selection.mjs").Selection} selection
  * @returns {Promise<Counts>}
@@ -60,8 +63,10 @@ const compileCache = { NODE_COMPILE_CACHE: inRoot("build", "compile-cache") };
 export async function runMocha({ files, options, kind, showsTitles }) {
   const progress = new Progress();
   if (!showsTitles) progress.begin();
+  const titles = showsTitles ? ["--reporter-option=titles"] : [];
+  const env = { ...process.env, ...temporaryFolder(), ...compileCache, ...(kind === "quick" && withoutCertificates) };
   /** @type {(args: readonly string[], priority?: number) => Promise<Report>} */
-  const start = (args, priority) => startMocha(showsTitles ? ["--reporter-option=titles", ...args] : args, progress, priority);
+  const start = (args, priority) => startMocha([...titles, ...args], env, progress, priority);
   const processors = availableParallelism();
   const busy = Math.ceil(JOBS_PER_PROCESSOR * processors);
   /** @type {(jobs: number, some: readonly string[]) => string[]} */
@@ -81,18 +86,19 @@ export async function runMocha({ files, options, kind, showsTitles }) {
 
 /**
  * @param {readonly string[]} args
+ * @param {NodeJS.ProcessEnv} env
  * @param {Progress} progress
  * @param {number} [priority] Mocha's workers inherit it
  * @returns {Promise<Report>}
  */
-function startMocha(args, progress, priority) {
+function startMocha(args, env, progress, priority) {
   const ci = process.env.CI ? ["--forbid-only"] : [];
   const reporter = ["--reporter", inRoot("scripts", "lib", "counting-reporter.mjs")];
   const cli = inRoot("node_modules", "mocha", "bin", "mocha.js");
   return new Promise((resolve, reject) => {
     const child = spawn(process.execPath, ["--enable-source-maps", ...lateOptimization, cli, ...reporter, ...ci, ...args], {
       cwd: root,
-      env: { ...process.env, ...temporaryFolder(), ...compileCache },
+      env,
       stdio: ["ignore", "inherit", "inherit", "ipc"],
     });
     if (priority !== undefined && child.pid !== undefined) setPriority(child.pid, priority);
