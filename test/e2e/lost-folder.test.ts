@@ -40,7 +40,7 @@ describe("a cluster's processes and its folder", () => {
     return { child, ended };
   }
 
-  it("in a subfolder, commands name the cluster above, and bft up leaves it alone", async () => {
+  it("in a subfolder, commands name the cluster above, and bft up leaves it alone @long", async () => {
     await up();
     const cwd = join(lab.dir, "src", "deep");
     mkdirSync(cwd, { recursive: true });

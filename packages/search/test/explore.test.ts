@@ -54,7 +54,7 @@ describe("a search through everything within a bound", () => {
       expect([...visible].sort()).to.deep.equal([...plain.visible].sort());
     });
 
-  describe("with two views, of which a liar leads the second", () => {
+  describe("with two views, of which a liar leads the second @long", () => {
     let two: ReturnType<typeof small>;
     before(() => {
       two = small("pbft", 2, [1]);

@@ -179,12 +179,12 @@ describe("the search view by view", () => {
     expect(searched(added("dbft-lock", FLAWED["dbft-lock"]?.(false)), 5_000).found?.violation.checker).to.equal("liveness");
   });
 
-  it("finds the fork of ibft-seal, whose flaw also allows a livelock", () => {
+  it("finds the fork of ibft-seal, whose flaw also allows a livelock @long", () => {
     const { found } = searched(added("ibft-seal", FLAWED["ibft-seal"]?.(false)), 5_000, {}, ["liveness"]);
     expect(found?.violation.checker).to.be.oneOf(["agreement", "finality", "decisions"]);
   });
 
-  it("cuts a stall down to the views that cause it, even if the shortest run depends on the timing", () => {
+  it("cuts a stall down to the views that cause it, even if the shortest run depends on the timing @long", () => {
     const { found } = searched(added("ibft", FLAWED["ibft"]?.(false)), 5_000, { seed: 3 });
     expect(found?.violation.checker).to.equal("liveness");
     expect(found?.plan.actions).to.have.length.below(50);

@@ -64,7 +64,7 @@ describe("bft experiment", () => {
     expect(await verified.catch(String)).to.include("was made with an earlier release of bft");
   });
 
-  it("says in rounded numbers what it has simulated, and warns of earlier runs with loss", async () => {
+  it("says in rounded numbers what it has simulated, and warns of earlier runs with loss @long", async () => {
     const fields = [
       "name: lossy",
       "replicas: 4",

@@ -173,7 +173,7 @@ function castsWith(lie: string): readonly (readonly (readonly [number, string])[
 describe("a liar among crash-tolerant replicas", () => {
   for (const protocol of ["raft", "multipaxos"] as const)
     for (const { name } of behavioursOf(protocol))
-      it(`\`${name}\` causes no exception when events occur in random order (${protocol})`, () => {
+      it(`\`${name}\` causes no exception when events occur in random order (${protocol})${name === "flood" ? " @long" : ""}`, () => {
         let [executed, read, refused] = [0, 0, 0];
         for (const [seed, cast] of castsWith(name).entries()) {
           const chaos = new Chaos(protocol, new Map(cast), seed);

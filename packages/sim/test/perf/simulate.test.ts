@@ -157,7 +157,7 @@ describe("The performance simulator", () => {
 });
 
 describe("HotStuff-2 on slow links", () => {
-  it("goes on after f crashes, although a block takes longer than the first timeout", () => {
+  it("goes on after f crashes, although a block takes longer than the first timeout @long", () => {
     const slow = { protocol: "hotstuff", replicas: 7, megabitsPerSecond: 10, load: { clients: 24, outstanding: 1 } };
     const { timeline } = measured({ ...slow, faults: ["kill 1,4 @1s"], durationMs: 20_000 }, 20_000);
     expect(timeline.slice(50).reduce((sum, operations) => sum + operations, 0)).to.be.at.least(24);

@@ -74,7 +74,7 @@ describe("a run without a deadline", () => {
     }
   });
 
-  it("waits for ticks beside a longer timer that does nothing", () =>
+  it("waits for ticks beside a longer timer that does nothing @long", () =>
     expectAnswer({ restsIn: 0, decidesAfterTicks: 3_000, idleMs: 1_000 }));
 
   it("waits for ticks of which only some resend a message", () =>
