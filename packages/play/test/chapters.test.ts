@@ -42,7 +42,8 @@ const READERS: Readonly<Record<string, (lesson: Lesson, frame: number) => boolea
 /** Returns everything on the page that isn't true about one of its clusters. */
 function mistakesIn({ player: { t, isAtRest } }: Lesson, { run, log }: Watched): readonly string[] {
   const caption = captionAt(run, t, isAtRest);
-  const [faults, safe, live] = verdictsAt(momentOf(run, t), isAtRest);
+  const moment = momentOf(run, t);
+  const [faults, safe, live] = verdictsAt(moment, isAtRest);
   const isOpen = log.open(t).length > 0;
   const mistakes = [...falseSentences(caption.text, log, t)];
   if ((safe?.state === "good") !== t < log.brokenAt) mistakes.push(`“${safe?.text}”, but the checkers say otherwise`);
@@ -50,7 +51,7 @@ function mistakesIn({ player: { t, isAtRest } }: Lesson, { run, log }: Watched):
   if (live?.text === "not live" && faults?.state !== "bad") mistakes.push(`"${faults?.text}", but not live`);
   if (caption.isBad && t < log.brokenAt) mistakes.push(`alarm before anything went wrong: ${caption.text}`);
   for (const id of log.replicas)
-    for (const { kind, arrives } of momentOf(run, t).heardBy(id))
+    for (const { kind, arrives } of moment.heardBy(id))
       if (!log.isUp(id, arrives)) mistakes.push(`replica ${id} has heard a ${kind} while it was down`);
   return mistakes.map((each) => `${t.toFixed(1)}: ${each}`);
 }

@@ -23,6 +23,9 @@ export class Log {
   readonly #run: Run;
   readonly #violations: readonly Violation[];
   readonly #events: readonly TraceEvent[];
+  /** The starts and crashes among the first `#read` events. A search through all events for each message would take seconds. */
+  readonly #changes: Of<"started" | "crashed">[] = [];
+  #read = 0;
   /** When the checkers first find a contradiction. */
   readonly brokenAt: number;
 
@@ -56,13 +59,10 @@ export class Log {
   }
 
   isUp(replica: number, t: number): boolean {
-    const last = this.#events.findLast(
-      (event) =>
-        event.at <= t &&
-        "replica" in event &&
-        event.replica === replica &&
-        (event.kind === "crashed" || event.kind === "started"),
-    );
+    for (const event of this.#events.slice(this.#read))
+      if (event.kind === "crashed" || event.kind === "started") this.#changes.push(event);
+    this.#read = this.#events.length;
+    const last = this.#changes.findLast((event) => event.at <= t && event.replica === replica);
     return last?.kind === "started";
   }
 
