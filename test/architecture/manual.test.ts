@@ -34,9 +34,8 @@ describe("the manual", () => {
       Array.from(read(file).matchAll(/(?<![\w/])docs\/[\w/-]+\.md/g), ([page]) => ({ file, page })),
     );
     expect(named.length).to.be.greaterThan(100);
-    const missing = named.filter(({ page }) => !existsSync(inProject(page)));
-    // Only the website has a list of the decisions.
-    expect(missing).to.deep.equal([{ file: "scripts/site/pages.mjs", page: "docs/adr/README.md" }]);
+    const isOnlyOnWebsite = (page: string) => page === "docs/adr/README.md";
+    expect(named.filter(({ page }) => !isOnlyOnWebsite(page) && !existsSync(inProject(page)))).to.deep.equal([]);
   });
 
   it("and the READMEs link only to files that exist", () => {

@@ -16,9 +16,9 @@ export {
   type KillOptions,
   type KillPoint,
   killOptionsOf,
+  type NodePart,
   ONLY_NEEDS_NODES,
   optionWords,
-  type Part,
   type RestartOptions,
   restartOptionsOf,
 } from "./process-faults.js";

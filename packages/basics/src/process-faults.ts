@@ -10,7 +10,7 @@ export type KillPoint = Readonly<
 >;
 
 /** The engine is the last program of a node, and the application is all others. */
-export type Part = "engine" | "app";
+export type NodePart = "engine" | "app";
 
 /** When a replica is killed. Without `at`, that is at once. */
 export interface KillOptions {
@@ -19,7 +19,7 @@ export interface KillOptions {
   /** If the moment doesn't come in time, the replica is killed then. */
   readonly anyway?: boolean;
   /** The other part of the node keeps running. */
-  readonly only?: Part;
+  readonly only?: NodePart;
   /** The replica also loses what it has not synced. */
   readonly powerFailure?: boolean;
 }
@@ -40,7 +40,7 @@ export interface RestartOptions {
   readonly program?: string;
   readonly app?: string;
   /** The other part of the node keeps running. */
-  readonly only?: Part;
+  readonly only?: NodePart;
 }
 
 /** For each option, a function that says why a cluster cannot have it, or null if it always can. */
@@ -97,7 +97,7 @@ function killPointOf(flags: Given<typeof KILL_FLAGS>): Parsed<KillPoint | null> 
   return accept({ kind, text, skip: Number(skip) });
 }
 
-function withPart<Options>(options: Parsed<Options>, only: string | undefined): Parsed<Options & { only?: Part }> {
+function withPart<Options>(options: Parsed<Options>, only: string | undefined): Parsed<Options & { only?: NodePart }> {
   if (!options.ok) return options;
   if (only !== undefined && only !== "engine" && only !== "app")
     return refuse(`--only must be engine or app; got ${shown(only)}`);

@@ -1,4 +1,4 @@
-import { type Fault, type Part, SOUND } from "@bft/basics/faults";
+import { type Fault, type NodePart, SOUND } from "@bft/basics/faults";
 import { Random } from "@bft/basics/random";
 import { ascending, fittingIn, groupBy, mostMissing, type QuorumSystem, range, sum, without } from "@bft/core";
 import type { Turn } from "@bft/nodes";
@@ -167,7 +167,7 @@ const MOVES: Readonly<Record<FaultName, (draw: Draw) => Move>> = {
   outage: (draw) => [kill(draw), { kind: "blocks", count: between(draw.random, RATES.outageBlocks) }, ...start(draw)],
 };
 
-function killPart(draw: Draw, only: Part): Move {
+function killPart(draw: Draw, only: NodePart): Move {
   const { random, faults, replica } = draw;
   const again = { kind: "restart", replicas: [replica], only, noWait: true } as const;
   // A kill of the whole node before that would erase what the other part has kept.

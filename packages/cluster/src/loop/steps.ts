@@ -1,4 +1,4 @@
-import { type Fault, faultText, type Part } from "@bft/basics/faults";
+import { type Fault, faultText, type NodePart } from "@bft/basics/faults";
 import { ascending, truthy, without } from "@bft/core";
 import type { FaultName } from "./rates.js";
 
@@ -13,7 +13,7 @@ export type AimedKill = Readonly<{
   choice: number;
   skip: number;
   withinMs: number;
-  only?: Part;
+  only?: NodePart;
 }>;
 
 /** A wait for more blocks, until a node takes part, or for an answer. A scenario gets the time that it has taken. */

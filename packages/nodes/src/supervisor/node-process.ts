@@ -1,7 +1,7 @@
 import { cp, lstat, rm } from "node:fs/promises";
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/errors";
-import type { KillPoint, Part } from "@bft/basics/faults";
+import type { KillPoint, NodePart } from "@bft/basics/faults";
 import { without } from "@bft/core";
 import { sizeOfFile } from "@bft/modules";
 import { connected, LOOPBACK, lookUpProcess, portBusy, whyTaken, withResolvers } from "@bft/replica";
@@ -300,7 +300,7 @@ export class NodeProcess {
    * What a node prints while it is being stopped is no failure.
    * With `only`, the node is down, but its other part keeps running.
    */
-  end(signal: "SIGKILL" | "SIGTERM", only?: Part): Promise<void> {
+  end(signal: "SIGKILL" | "SIGTERM", only?: NodePart): Promise<void> {
     const run = this.#run;
     const started = run?.programs ?? [];
     const waiting = this.#survivors.programs.filter(({ index }) => !started.some((each) => each.index === index));

@@ -1,5 +1,5 @@
 import { ClusterError } from "@bft/basics/errors";
-import type { Part, RestartOptions } from "@bft/basics/faults";
+import type { NodePart, RestartOptions } from "@bft/basics/faults";
 import { replaceFile } from "@bft/modules";
 import { whyNoRestart } from "../limits.js";
 import { requireOwnFolder } from "../own-folder.js";
@@ -41,7 +41,12 @@ export async function restart(cluster: Supervisor, replica: number, options: Res
 }
 
 /** A twin always ends as a whole. */
-export async function endCopies(cluster: Supervisor, replica: number, signal: "SIGKILL" | "SIGTERM", only?: Part): Promise<void> {
+export async function endCopies(
+  cluster: Supervisor,
+  replica: number,
+  signal: "SIGKILL" | "SIGTERM",
+  only?: NodePart,
+): Promise<void> {
   await Promise.all(cluster.copiesOf(replica).map((copy) => copy.end(signal, copy.isTwin ? undefined : only)));
 }
 

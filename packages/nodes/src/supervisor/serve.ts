@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { ClusterError, type ClusterErrorCode, reasonOf } from "@bft/basics/errors";
-import type { KillOptions, Part, RestartOptions } from "@bft/basics/faults";
+import type { KillOptions, NodePart, RestartOptions } from "@bft/basics/faults";
 import { truthy } from "@bft/core";
 import { type LinkChange, readJsonLines, writeJsonLine } from "@bft/replica";
 import type { Turn } from "../interface.js";
@@ -39,7 +39,7 @@ type Order<Options> = Readonly<{ replica: number; options: Options }>;
  * One of 0.8.0 would ignore `--only` and `--track-writes` in those, so these flags have their own requests.
  */
 function faultRequestsTo(cluster: Supervisor, signal: AbortSignal) {
-  const kill = (replica: number, only?: Part) => endCopies(cluster, replica, "SIGKILL", only);
+  const kill = (replica: number, only?: NodePart) => endCopies(cluster, replica, "SIGKILL", only);
   async function killWith({ replica, options }: Order<KillOptions>) {
     if (options.at === undefined) await cluster.beforeAnyEnds();
     return killAt({ ...cluster.replica(replica).victim, kill: () => kill(replica, options.only) }, options, signal);

@@ -1,5 +1,5 @@
 import { setTimeout } from "node:timers/promises";
-import type { Part } from "@bft/basics/faults";
+import type { NodePart } from "@bft/basics/faults";
 import type { ProcessGroup } from "../process-groups.js";
 import type { SlowDisk } from "../slow-disk.js";
 
@@ -9,7 +9,7 @@ const NOTICE_MS = 1_000;
 const SHUT_DOWN_MS = 4_000;
 
 /** A program of a node. `index` is its place in `commands()`, and the last one there is the engine. */
-export type Program = Readonly<{ index: number; part: Part; group: ProcessGroup }>;
+export type Program = Readonly<{ index: number; part: NodePart; group: ProcessGroup }>;
 
 /** The programs that keep running after `--only` has ended the rest of a node. Their end is no failure. */
 export class Survivors {
