@@ -137,7 +137,9 @@ function verdictWords(cluster: ClusterModel, verdict: Verdict): VerdictWords {
   const namesFaults = facts.hasNodes === true || / is (down|paused|cut off|out of reach)$/.test(what) || isClassic;
   const more = isAboutFaults ? [!namesFaults && faults, kind === "waits" && marginText(cluster)] : [];
   // A command comes last, so that people can copy it.
-  return why?.includes("bft ") ? words(bar, what, ...more, why) : words(bar, what, why, ...more);
+  if (!why?.includes("bft ")) return words(bar, what, why, ...more);
+  // The sentence about the faults stands between the links and this advice.
+  return words(bar, what, ...more, why.replace(/^repair them/, "repair the links"));
 }
 
 function divergenceText({ facts, replicas }: ClusterModel): string | null {

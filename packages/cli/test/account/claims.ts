@@ -176,7 +176,7 @@ const CLAIMS: readonly Claim[] = [
     "Replica (\\d+), the next primary, is down",
     ({ truth, view }, id) => Number(id) === (view ?? 0) % truth.run.replicas && truth.hasCrashed(Number(id)),
   ],
-  ["It takes \\d+ .*, but they go to IDS", ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id))],
+  ["It takes \\d+ .*, but IDS can't count them", ({ truth }, ids) => every(ids, (id) => truth.hasCrashed(id))],
   [
     "It takes \\d+ .*, but no replica has sent one",
     ({ truth, view, place }) => truth.messages(place, view).every(({ from }) => truth.hasCrashed(from)),

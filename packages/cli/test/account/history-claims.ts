@@ -51,7 +51,7 @@ const CLAUSES: readonly HistoryClaim[] = [
 function isRequestTrue(truth: Truth, text: string): boolean {
   if (text.startsWith("a fork: "))
     return new Set(truth.executed.map(({ digest, requests }) => digest + JSON.stringify(requests))).size > 1;
-  if (text.includes(" waits in ")) return truth.executed.every(({ replica }) => truth.wasSetToLie(replica));
+  if (/ waits in |waits for a new /.test(text)) return truth.executed.every(({ replica }) => truth.wasSetToLie(replica));
   const [first = "", ...clauses] = text.replace(/ in [\d.]+ m?s/, "").split(/, (?=[a-z])/);
   const [name = "", value] = first.replace(": the client accepted a wrong answer", "").split(" → ");
   const isAnswered =

@@ -136,6 +136,7 @@ describe("the dashboard with cut links", () => {
     };
     expect(textOf(dashboard(allUp(1, halved))))
       .to.contain("Links are cut or slow, so no replica can get 3 votes (a quorum). Cut links divide replicas 0 to 3.")
+      .and.contain("Repair the links with")
       .and.not.contain("cut off");
   });
 });
@@ -186,5 +187,19 @@ describe("the dashboard's cells", () => {
     expect(textOf(after(["set traffic 160"])))
       .to.contain("gets it ●●●")
       .and.not.contain("…");
+  });
+});
+
+describe("the dashboard's history", () => {
+  it("says what a number waits for during an election without a request", () => {
+    // Each order takes 600 ms, so these let the timeout pass.
+    const idling: Orders = range(8).map(() => ({ kind: "heal" }));
+    const state = after(["set x 1", { kind: "kill", replicas: [0, 1] }, ...idling], "raft");
+    expect(textOf(state)).to.match(/index \d waits for a new leader/);
+  });
+
+  it("doesn't present the faults behind an unanswered request as the present ones", () => {
+    const note = { kind: "note", atMs: START_MS + 200, text: "faults: replica 3 is paused", tone: "warn" } as const;
+    expect(textOf(dashboard([...allUp(), note]))).to.contain("Faults at that time: replica 3 is paused");
   });
 });

@@ -251,7 +251,7 @@ function lackText(account: Account, act: Act, phase: Phase): string {
   const needed = amountText(rules, rules.quorum, `${act.kind === "round" ? "matching " : ""}${votesNameIn(account, act, phase)}`);
   if (best === undefined) {
     const addressed = countersIn(phase);
-    const why = addressed.length > 0 ? `they go to ${replicaList(addressed)}` : "no replica has sent one";
+    const why = addressed.length > 0 ? `${replicaList(addressed)} can't count them` : "no replica has sent one";
     return sentences(`It takes ${needed}, but ${why}.`, downText(act.down));
   }
   const whyMissing = (id: number) => {

@@ -47,6 +47,7 @@ function pastText(entry: FeedEntry): string {
   const text = entryText(entry);
   const [, who, what = ""] = /^(replica \d+) (is down|is paused|continues)$/.exec(text) ?? [];
   if (who !== undefined) return `${capital(who)} ${PAST[what]}.`;
+  if (text.startsWith("faults: ")) return text.replace("faults:", "Faults at that time:");
   if (/^replica \d+: has /.test(text)) return `${capital(text.replace(":", ""))}.`;
   return /^replicas? \d/.test(text) ? capital(text) : text;
 }

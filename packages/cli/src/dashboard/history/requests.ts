@@ -144,6 +144,9 @@ function clausesOf(account: Account): Clauses {
       more: [],
       weight: "event",
     };
+  // Without a request or a proposal, the account has only the view change.
+  if (kind === "open" && account.request === null && account.batches.length === 0 && account.acts.at(-1)?.kind === "change")
+    return notable([span(`waits for a new ${rules.words.primary}`, "warn")]);
   if (kind === "open")
     return notable([span(isDag(rules.protocol) ? " waits" : ` waits in ${stepsOf(account).at(-1)?.name}`, "warn")]);
   if (correctExecutions(account).every((execution) => isSkipped(account, execution)))
