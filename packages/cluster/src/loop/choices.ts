@@ -1,3 +1,4 @@
+import { ONLY_NEEDS_NODES } from "@bft/basics/faults";
 import { fittingIn, range, truthy } from "@bft/core";
 import type { RunningCluster } from "../running/interface.js";
 import { type Choices, exampleOf, LASTING } from "./draw.js";
@@ -22,5 +23,7 @@ export function whyNever(name: FaultName, choices: Choices, cluster: Pick<Runnin
   }
   if (name === "upgrade" && (upgrade.program ?? upgrade.app) === undefined)
     return "it needs nodes, and --next-app or --next-program";
-  return truthy(exampleOf(name, choices).map(whyNot))[0] ?? null;
+  const [why = null] = truthy(exampleOf(name, choices).map(whyNot));
+  // That refusal names a flag of `bft kill`, which means something else in `bft test`.
+  return why === ONLY_NEEDS_NODES ? "it needs nodes whose application is a program of its own (--node)" : why;
 }

@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { setTimeout } from "node:timers/promises";
 import { reasonOf } from "@bft/basics/cli-error";
 import { Random } from "@bft/basics/random";
@@ -44,6 +45,8 @@ export class Load {
     if (seed === null) return;
     this.#running = new AbortController();
     const { signal } = this.#running;
+    // Each client listens to it, and Node.js warns of more than ten listeners.
+    setMaxListeners(0, signal);
     // A client's turns must not overlap, because it might own an account with a sequence number.
     for (const client of range(this.#options.clients))
       this.#clients[client] = Promise.resolve(this.#clients[client]).then(() => this.#run(client, seed, signal));
