@@ -4,7 +4,7 @@ import { inRoot } from "../lib/paths.mjs";
 
 /**
  * @typedef {{ name: string, char?: string, summary?: string, description?: string, helpValue?: string | string[], options?: string[],
- *   type?: string, default?: unknown, required?: boolean, hidden?: boolean, helpGroup?: string }} Word
+ *   type?: string, default?: unknown, required?: boolean, hidden?: boolean, env?: string }} Word
  * @typedef {{ id: string, summary: string, description?: string, examples?: (string | { command: string, description: string })[], hidden?: boolean,
  *   args: Record<string, Word>, flags: Record<string, Word> }} Command
  */
@@ -22,7 +22,7 @@ export function commandsPage() {
 function sectionOf({ id, summary, description = "", examples = [], args, flags }) {
   const name = `bft ${id.replaceAll(":", " ")}`;
   const words = Object.values(args).map((arg) => (arg.required === true ? `<${arg.name}>` : `[${arg.name}]`));
-  const own = Object.values(flags).filter(({ hidden, helpGroup }) => hidden !== true && helpGroup !== "GLOBAL");
+  const own = Object.values(flags).filter(({ hidden }) => hidden !== true);
   const uses = examples.map((each) => (typeof each === "string" ? each : `${each.command}  # ${each.description}`));
   const rows = [
     ...Object.values(args).map((arg) => row(`<${arg.name}>`, arg)),
@@ -47,10 +47,10 @@ function placeholderOf({ helpValue, options }) {
  * @param {string} word
  * @param {Word} about
  */
-function row(word, { summary, description, default: preset }) {
+function row(word, { summary, description, default: preset, env }) {
   const text = plain(summary ?? description ?? "");
   const usual = preset === undefined || preset === false ? "" : ` (default: ${preset})`;
-  return `| \`${word.replaceAll("|", "\\|")}\` | ${text}${usual} |`;
+  return `| \`${word.replaceAll("|", "\\|")}\` | ${text}${usual}${env === undefined ? "" : ` (variable: \`${env}\`)`} |`;
 }
 
 /** Help texts are not Markdown. @param {string} text */

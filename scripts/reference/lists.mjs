@@ -31,7 +31,8 @@ export async function liesPage() {
   const sections = (await protocols()).map(({ name, title, toleratesLies }) =>
     section(title, behavioursOf(name), toleratesLies ? "what must hold" : "what it breaks, and what PBFT has against it"),
   );
-  const about = "The same texts appear with `bft byzantine --list --all --protocol raft`.";
+  const about =
+    "This page lists the Byzantine behaviours of each protocol. `bft byzantine --list --all --protocol <name>` prints those of one protocol.";
   return ["# All lies", about, ...sections, section("Clients", CLIENT_BEHAVIOURS, "what must hold")].join("\n\n");
 }
 

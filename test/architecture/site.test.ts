@@ -64,6 +64,7 @@ describe("the pages of the website", () => {
   it("show the examples and flags of every command as people type them", () => {
     const text = pages.get("docs/reference/commands.md");
     expect(text).not.to.contain("[object Object]");
+    expect(text).to.contain("`--json`").and.to.contain("BFT_DIR");
     expect(text).to.contain("bft up --protocol raft  # three replicas that trust their leader");
     expect(text).to.contain("`--regions <a,b,…\\|off>`");
   });
