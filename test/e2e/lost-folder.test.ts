@@ -3,7 +3,7 @@ import { chownSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { orNull } from "@bft/basics/errors";
-import { createNodes, nodesIn } from "@bft/nodes";
+import { nodesIn } from "@bft/nodes";
 import { ClusterPaths, loadCluster, processesOf } from "@bft/replica";
 import { expect } from "chai";
 import { plainEnvironment } from "../support/environment.js";
@@ -14,6 +14,11 @@ const NODES = [
   ...["--node", inProject("test", "nodes", "stand-in.ts")],
   ...["--app", fileURLToPath(new URL("../nodes/toy-node.js", import.meta.url))],
 ];
+
+function typedIn(cwd: string, ...args: string[]) {
+  const bin = inProject("packages", "cli", "bin", "bft.js");
+  return finished(spawn(process.execPath, [bin, ...args], { cwd, env: plainEnvironment() }));
+}
 
 describe("a cluster's processes and its folder", () => {
   let lab: Lab;
@@ -44,8 +49,7 @@ describe("a cluster's processes and its folder", () => {
     await up();
     const cwd = join(lab.dir, "src", "deep");
     mkdirSync(cwd, { recursive: true });
-    const bin = inProject("packages", "cli", "bin", "bft.js");
-    const typed = (...args: string[]) => finished(spawn(process.execPath, [bin, ...args], { cwd, env: plainEnvironment() }));
+    const typed = (...args: string[]) => typedIn(cwd, ...args);
     for (const command of ["status", "down"])
       expect(await typed(command)).to.include({
         code: 1,
@@ -75,9 +79,8 @@ describe("a cluster's processes and its folder", () => {
   it("after a project is renamed, its nodes run its application in the new place @long", async () => {
     const [before, after] = [join(lab.dir, "before"), join(lab.dir, "after")];
     mkdirSync(before);
-    const home = process.cwd();
-    process.chdir(before);
-    await createNodes(".bft", { node: NODES[1] ?? "" }).finally(() => process.chdir(home));
+    expect((await typedIn(before, "up", "--detach", ...NODES)).code).to.equal(0);
+    expect((await typedIn(before, "down")).code).to.equal(0);
     renameSync(before, after);
     mkdirSync(before);
     expect(nodesIn(join(after, ".bft"))?.config.cwd).to.equal(after);
