@@ -77,7 +77,7 @@ const DIFFERENCES = `
 | also keeps | traces, recordings, the clients' histories, and a Merkle tree of the state | every revision of each key, in a B+ tree on disk | every block with its votes; the state of its \`kvstore\` is only in memory |
 | a lone write, which follows the previous one at once | waits for no timer | waits for no timer | can wait for the 15 ms between two blocks, and for an empty block |
 | spreads messages | directly | directly | by gossip, which also works without links between all validators |
-| settings | the defaults | the defaults; others were no faster | [tuned for speed](maintainers/performance-profile.md#the-settings-of-the-peers), at the cost of memory |`;
+| settings | the defaults | the defaults; others were no faster | [tuned for speed](../maintainers/performance-profile.md#the-settings-of-the-peers), at the cost of memory |`;
 
 /** A peer with its version, or one of our protocols. `isEarlier` marks those of the other clone. */
 type Entrant = Readonly<{ name: string; version?: string; isEarlier?: boolean }>;
