@@ -29,6 +29,8 @@ import { StallJudge } from "./stalls/judge.js";
 export interface SimulationReport {
   readonly plan: Plan;
   readonly violation: Violation | null;
+  /** Why the run has no verdict on its liveness, in full sentences. The replicas haven't finished, but waiting longer might help. */
+  readonly unconfirmed?: string;
   /** True if the linearizability check ran out of steps. */
   readonly undecided: boolean;
   /** An answer was late, but `bounded-wait` can't judge a protocol with long timers or ticks. */
