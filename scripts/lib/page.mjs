@@ -66,6 +66,7 @@ const LEFT_OUT = {
   "sim/dist/run/invariants.js": "export const watchInvariants = () => {}, invariantsOf = () => [];",
   "sim/dist/run/fruitless-views.js": "export class FruitlessViews { watch() {} observe() {} judge(found) { return found; } }",
   "sim/dist/run/stalls/judge.js": "export class StallJudge {}",
+  "sim/dist/run/symptoms.js": "export class Symptoms {}",
   "sim/dist/transcript/moves.js": "export let readBlock, readMove, replicasIn, writeMoves = () => [];",
   "sim/dist/transcript/wording.js":
     "export let WORDING = /$/, SENT_WORDING = /$/, readWording, writeWording, readSentWording, writeSentWording;",

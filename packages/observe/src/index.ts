@@ -15,6 +15,7 @@ export { Knowledge } from "./checkers/knowledge.js";
 export { lagMsOf } from "./checkers/liveness.js";
 export { orderFrom } from "./checkers/pbft/new-view.js";
 export { FLOOD, flood, prompt, tooEarly } from "./checkers/program.js";
+export { longestWaitMs } from "./checkers/timing.js";
 export { type VoteStatement, votesIn } from "./checkers/votes.js";
 export { type InstanceRun, Instances } from "./instances/instances.js";
 export { pitfallsIn } from "./instances/pitfalls.js";

@@ -47,8 +47,8 @@ export {
   whyDifferent,
 } from "./run/simulate.js";
 export { HORIZON_MS, limitsOf, viewsMaxOf } from "./run/stalls/limits.js";
-export { situationOf } from "./run/stalls/repetition.js";
-export { shortTimeoutText } from "./run/stalls/rulings.js";
+export { situationOf } from "./run/stalls/loop.js";
+export { ONLY_REPEATS, shortTimeoutText } from "./run/stalls/witness.js";
 export { simulateVariation } from "./run/variations.js";
 export { isWithinFaults } from "./shrink/passes.js";
 export { hasRandomNetwork, scriptedPlans } from "./shrink/scripted.js";

@@ -256,14 +256,14 @@ repeat:
       story = storyIn(sourceOf("tendermint-draft", false), transcript);
     });
 
-    it("says that the same locks are no witness, if the rest of the memory never repeats", () => {
+    it("says that the same locks are no loop, if the rest of the memory never repeats", () => {
       const counting = sourceOf("tendermint-draft", false)
         .replace("replica.remember({", "replica.remember({ sum: 0,")
         .replace("my.round = round;", "my.round = round; my.sum += 1000;");
       const unproven = storyIn(counting, transcript);
       const likeness =
-        /^Round \d+ begins like round \d+, with the same values of [^.]*\. That alone is no witness: all that the replicas remember would have to repeat, turn after turn\.$/;
-      expect(unproven.headline).to.include("There is no witness");
+        /^Round \d+ begins like round \d+, with the same values of [^.]*\. That alone is no loop: all that the replicas remember would have to repeat, turn after turn\.$/;
+      expect(unproven.headline).to.include("their memory shows no loop");
       expect(unproven.grid.rows.at(-1)?.text).to.match(likeness);
       expect(textsIn(unproven, "cause").find((text) => text.includes("begins like"))).to.match(likeness);
     });

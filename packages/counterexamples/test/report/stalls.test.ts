@@ -130,11 +130,11 @@ describe("the story of a loop", () => {
   });
 });
 
-describe("the story of a stall without a witness", () => {
+describe("the story of a stall without a loop", () => {
   it("says so, and after how many views the run has ended", () => {
     const { headline, loopRows } = trueStory(planWith({ counts: true }));
     expect(headline).to.equal(
-      'A stall at sequence number 1: "set x a" has no answer. No decision in 100 views, although the faults have ended. There is no witness that this goes on for ever.',
+      'A stall at sequence number 1: "set x a" has no answer. No decision in 100 views, although the faults have ended. The replicas only repeat what they have done before, although their memory shows no loop.',
     );
     expect(loopRows).to.deep.equal([]);
   });

@@ -3,8 +3,9 @@ import { ascending, getOrCreate, LatestMap, listed, type OperationResult, type S
 /**
  * What shows that a cluster will never answer. In a `dead-end`, all messages arrive and the timers fire, but nobody
  * advances. In a `loop`, the replicas enter view `from + views` as they have entered view `from`, in each of `turns`
- * turns; `views` is 0 if they stay in one view. With `none`, they have only failed for long, and with
- * `isDeciding`, they execute other batches meanwhile. `shortTimeoutMs` is a timeout that stays too short for the links.
+ * turns; `views` is 0 if they stay in one view. With `none`, their memory has no such loop, but they only do what they
+ * have done before. With `isDeciding`, that includes executing other batches. `shortTimeoutMs` is a timeout that stays
+ * too short for the links.
  */
 export type Witness = Readonly<
   | { kind: "dead-end" }

@@ -2,12 +2,13 @@ import { promisesProgress, type TraceEvent } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../plan/plan.js";
 import type { World } from "../world/world.js";
-import { takeLonger } from "./stalls/growth.js";
 import { viewsMaxOf } from "./stalls/limits.js";
 
 /** A run looks like a stall after so many turns of each leader without a decision, or this share of its time limit. */
-export const STALLING_TURNS = 2;
+const STALLING_TURNS = 2;
 const STALLING_SHARE = 0.25;
+/** If the later half of the views has taken this much longer than the earlier half, the timeouts still grow. */
+const GROWTH = 1.25;
 
 /** Watches the recovery of one run, and has the last word on its liveness. */
 export interface LivenessJudge {
@@ -18,12 +19,8 @@ export interface LivenessJudge {
   readonly isStalling: boolean;
   watch(world: World): void;
   observe(event: TraceEvent): void;
-  /** Whether the run goes on after this violation, because a stall could explain it. */
-  defers?(found: Violation): boolean;
-  /** The first of those. It counts if there is no stall. */
-  readonly deferred?: Violation | null;
-  /** Whether an answer was too late for `bounded-wait`, which doesn't allow for this protocol's timers. */
-  readonly hasExcusedWait?: boolean;
+  /** Set if the judge has given up without a verdict: the reason, in full sentences. */
+  readonly whyUnconfirmed?: string | null;
   /** Call this at the end of the run, with what the checkers have found then. */
   judge(found: Violation | null): Violation | null;
 }
@@ -106,6 +103,12 @@ export class FruitlessViews implements LivenessJudge {
     const what = `${none}, although the faults have ended and a client waits.`;
     return { checker: "liveness", at: this.#world.scheduler.now, what, replicas: this.#core, seq: null, fruitlessViews: count };
   }
+}
+
+/** @param times at which the latest views have begun */
+function takeLonger(times: readonly number[]): boolean {
+  const [first = 0, middle = 0, last = 0] = [times[0], times[times.length >> 1], times.at(-1)];
+  return last - middle > GROWTH * (middle - first);
 }
 
 /** The view that an event shows a replica to have reached. */

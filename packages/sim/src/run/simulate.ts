@@ -24,6 +24,7 @@ import { FruitlessViews, type LivenessJudge } from "./fruitless-views.js";
 import { InstanceChecks } from "./instance-checks.js";
 import { watchInvariants } from "./invariants.js";
 import { StallJudge } from "./stalls/judge.js";
+import { Symptoms } from "./symptoms.js";
 
 /** The result of one simulated run. */
 export interface SimulationReport {
@@ -33,7 +34,7 @@ export interface SimulationReport {
   readonly unconfirmed?: string;
   /** True if the linearizability check ran out of steps. */
   readonly undecided: boolean;
-  /** An answer was late, but `bounded-wait` can't judge a protocol with long timers or ticks. */
+  /** An answer was late for `bounded-wait`, but the protocol's own timeouts or leaders explain that. */
   readonly hasExcusedWait?: true;
   /** How many views have ended without a decision after the faults, since the last decision. */
   readonly fruitlessViews: number;
@@ -97,6 +98,7 @@ export function* simulating(
   const coverage = coverageOf(plan);
   const history = historyCheck(plan);
   let violation = null as Violation | null;
+  let symptoms = null as Symptoms | null;
   let executed = 0;
   let view = 0;
   const observe = (event: TraceEvent) => {
@@ -107,7 +109,8 @@ export function* simulating(
     history.observe(event);
     coverage.observe(event);
     violation = checks.observe(event);
-    if (violation !== null && fruitless.defers?.(violation)) violation = null;
+    if (violation !== null && symptoms?.defers(violation)) violation = null;
+    symptoms?.observe(event);
     fruitless.observe(event);
     if (violation !== null || fruitless.isHopeless) world.end();
   };
@@ -117,21 +120,24 @@ export function* simulating(
   world.onStep = watcher.onStep;
   watcher.onWorld?.(world);
   fruitless.watch(world);
+  if (fruitless instanceof StallJudge) symptoms = new Symptoms(plan, factsOf(plan).timing, world);
   watchInvariants(world);
   startGateways(world);
   for (const _ of world.running(() => recover(world))) yield { plan, isStalling: fruitless.isStalling };
   const { replicas, clients, delivered } = world;
   const simulatedMs = world.scheduler.now;
+  let unconfirmed = null as string | null;
   function atEnd(): Violation | null {
     const found = checks.finish(simulatedMs);
-    return found !== null && fruitless.defers?.(found) ? atEnd() : found;
+    if (found?.checker === "liveness") unconfirmed = fruitless.whyUnconfirmed ?? null;
+    return found !== null && symptoms?.defers(found) ? atEnd() : found;
   }
   violation ??=
     world.breach ??
     counted(tooManyMessages(world)) ??
     counted(fruitless.judge(atEnd())) ??
-    fruitless.deferred ??
-    counted(unservedHeir(world)) ??
+    symptoms?.deferred ??
+    counted(unconfirmed === null ? unservedHeir(world) : null) ??
     counted(clientOrder(history.order.after(0), clients, simulatedMs)) ??
     counted(executedAfterAll(history.order.after(0), clients, simulatedMs)) ??
     counted(brokenCall(clients, simulatedMs)) ??
@@ -153,7 +159,8 @@ export function* simulating(
     plan,
     violation,
     undecided: history.undecided,
-    ...(fruitless.hasExcusedWait === true && { hasExcusedWait: true }),
+    ...(violation === null && unconfirmed !== null && { unconfirmed }),
+    ...(symptoms?.hasExcusedWait === true && { hasExcusedWait: true }),
     fruitlessViews: fruitless.count,
     stats,
     ...(checks instanceof InstanceChecks && { instance: checks.run() }),

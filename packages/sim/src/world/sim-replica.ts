@@ -1,27 +1,5 @@
 import { Random } from "@bft/basics/random";
-import {
-  areUneven,
-  clientPrincipal,
-  type Effect,
-  HAND_OVER_TIMER,
-  Identity,
-  type Input,
-  type Machine,
-  type MachineStatus,
-  type NamedLog,
-  type Principal,
-  type ReplicaConfig,
-  type ReplicaId,
-  replicaPrincipal,
-  type SessionId,
-  type Signed,
-  sameItems,
-  stakesField,
-  type UntimedEvent,
-  withBatchNames,
-  withHeard,
-  without,
-} from "@bft/core";
+import { areUneven, clientPrincipal, type Effect, HAND_OVER_TIMER, Identity, type Input, type Machine, type MachineStatus, type NamedLog, type Principal, type ReplicaConfig, type ReplicaId, replicaPrincipal, type SessionId, type Signed, sameItems, stakesField, type UntimedEvent, withBatchNames, withHeard, without, type Rehearsal } from "@bft/core";
 import { type Behaviour, simulatedLiar } from "@bft/lies";
 import { countWork } from "../base/work.js";
 import type { Ids, Plan } from "../plan/plan.js";
@@ -259,6 +237,10 @@ export abstract class SimReplica {
 
   remembered(): Readonly<Record<string, unknown>> | undefined {
     return this.machine?.remembered?.();
+  }
+
+  rehearse(values: Readonly<Record<string, unknown>>, timer: string): Rehearsal | undefined {
+    return this.machine?.rehearse?.(values, timer);
   }
 
   /** For a message, `cluster` is the sender's cluster. */

@@ -30,10 +30,10 @@ describe("a run without a deadline", () => {
     expect(what).to.match(/^livelock: no decision in 100 views, .* In view \d+, the replicas remember the same as in view \d+/);
   });
 
-  it("says that it has no witness if no situation repeats", () => {
+  it("fails without a loop if a counter keeps the memory from repeating", () => {
     const { witness, what } = stallOf({ counts: true });
     expect(witness).to.deep.equal({ kind: "none" });
-    expect(what).to.match(/^no decision in 100 views, [^.]*\. There is no witness/);
+    expect(what).to.match(/^no decision in 100 views, [^.]*\. The replicas only repeat what they have done before/);
   });
 
   it("fails in a loop within one view if a liar puts a timer off for ever", () => {

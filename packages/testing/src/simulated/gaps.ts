@@ -7,7 +7,8 @@ import { type ProgramProtocol, TWIN } from "@bft/sim/program";
 
 // What a search in the simulator has left out. `bft test`, `bft sim explore` and `bft sim run` use the same words.
 
-export const EXCUSED_WAIT = "whether answers come in time (bounded-wait doesn't allow for long timers or ticks)";
+export const EXCUSED_WAIT =
+  "whether answers come in time (the protocol's own timeouts or leaders exceed the bound of bounded-wait)";
 
 export const UNKNOWN_PATHS = `whether each execution has enough votes (the file has several paths, and no "decides")`;
 

@@ -225,6 +225,7 @@ function ending(inner: Machine, config: ReplicaConfig, system: QuorumSystem, por
     ...(inner.held && { held: inner.held }),
     memory: () => inner.memory?.(),
     remembered: () => inner.remembered?.(),
+    rehearse: (values, timer) => inner.rehearse?.(values, timer),
     proofOf: (seq) => inner.proofOf?.(seq),
     forInvariants: () => inner.forInvariants?.(),
   };

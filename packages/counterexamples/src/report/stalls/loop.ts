@@ -8,7 +8,7 @@ import { countText, type ReportNames } from "../names.js";
 const LEADERS_MAX = 6;
 
 /** The report compares the locks in two views. The judge compares the whole memory in many views. */
-const NO_WITNESS = "That alone is no witness: all that the replicas remember would have to repeat, turn after turn.";
+const NO_LOOP = "That alone is no loop: all that the replicas remember would have to repeat, turn after turn.";
 
 /** The first turn after the faults that ends as it began, best one that all later turns repeat. Else the last turn. */
 export function loopOf(
@@ -81,5 +81,5 @@ export function likenessText(
     split: `different batches in ${fields}`,
   }[likeness];
   const alike = `${capital(names.view(next))} begins like ${names.view(next - views.length)}, with ${what}.`;
-  return violation.witness?.kind === "none" ? `${alike} ${NO_WITNESS}` : alike;
+  return violation.witness?.kind === "none" ? `${alike} ${NO_LOOP}` : alike;
 }

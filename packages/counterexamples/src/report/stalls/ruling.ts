@@ -1,6 +1,6 @@
 import { capital, truthy } from "@bft/core";
 import type { Violation, Witness } from "@bft/observe";
-import { HORIZON_MS, limitsOf, shortTimeoutText, timeText } from "@bft/sim";
+import { HORIZON_MS, limitsOf, ONLY_REPEATS, shortTimeoutText, timeText } from "@bft/sim";
 import type { RunRecording } from "../../recording/recording.js";
 import type { TraceSlice } from "../../recording/trace-slice.js";
 import { type BeatDraft, draft, WEIGHTS } from "../drafts.js";
@@ -15,8 +15,10 @@ const FIRST_SENTENCE = /^.*?\.(?= |$)/s;
 export function witnessText({ plan, protocol, violation }: TraceSlice, witness: Witness): string {
   const { view } = protocol.words;
   if (witness.kind === "dead-end") return "It is a dead end: all messages arrive and the timers fire, but no replica advances.";
-  if (witness.kind === "none")
-    return `${capital(FIRST_SENTENCE.exec(violation.what)?.[0] ?? "")} There is no witness that this goes on for ever.`;
+  if (witness.kind === "none") {
+    const first = capital(FIRST_SENTENCE.exec(violation.what)?.[0] ?? "");
+    return witness.isDeciding === true ? first : `${first} ${ONLY_REPEATS}`;
+  }
   if (witness.views === 0) return `It is a loop within one ${view}: messages restart a timer again and again.`;
   const { length } = turnIn(plan, witness);
   return `It is a loop of ${countText(length)} ${view}${length > 1 ? "s, none of which decides" : ", which doesn't decide"}.`;

@@ -47,7 +47,7 @@ function deciding(slice: TraceSlice, names: ReportNames): StallSection {
   return { drafts: [draft(text, "fatal", WEIGHTS.vital, slice.end)], views: [], questions: [] };
 }
 
-/** Without a witness, the report has to guess which views make a turn. */
+/** Without a loop, the report has to guess which views make a turn. */
 function turning(
   slice: TraceSlice,
   names: ReportNames,

@@ -1,327 +1,325 @@
-import { type Effect, isRuntimeTimer, messageIdOf, type Signed, type TraceEvent, viewInEpoch } from "@bft/core";
+import { capital, type Effect, isRuntimeTimer, STATUS_TIMER, type TraceEvent, viewInEpoch } from "@bft/core";
 import type { Violation } from "@bft/observe";
 import { lyingReplicas, type Plan } from "../../plan/plan.js";
 import type { Step } from "../../world/environment.js";
-import type { RunningTimer } from "../../world/scheduler.js";
+import { kindOf } from "../../world/limits.js";
 import type { World } from "../../world/world.js";
-import { type LivenessJudge, STALLING_TURNS, viewIn } from "../fruitless-views.js";
-import { mightOutgrow } from "./growth.js";
-import { IdleTimers } from "./idle-timers.js";
+import { type LivenessJudge, viewIn } from "../fruitless-views.js";
+import { carriedForward } from "./counters.js";
+import { type CoreTimer, IdleTime, timerKind, type Watched } from "./idle-time.js";
 import { HORIZON_MS, type Limits, limitsOf } from "./limits.js";
-import { type Situation, situationOf } from "./repetition.js";
-import { deadEnd, endlessView, fruitlessViews, passedOver, type Ruling } from "./rulings.js";
-import { Wait } from "./wait.js";
+import type { Moment } from "./loop.js";
+import { Standstill, Wait, type Timeout } from "./wait.js";
+import {
+  fruitlessViews,
+  hasFailedAllViews,
+  hasFailedEnoughViews,
+  isChanging,
+  PassedOver,
+  type Stall,
+  standstill,
+  TURNS_MIN,
+  type Words,
+} from "./witness.js";
 
-/** The pause between two looks at the cluster: a share of the time since the latest news, and at least so long. */
+// Judges the liveness of a one-file protocol, without a deadline (docs/adr/0180-stalls.md). After the faults, a run
+// goes on until its requests are answered, or until this judge ends it. There are three jobs:
+//
+// 1. Skipping idle time (idle-time.ts) makes the waiting cheap, and decides nothing.
+// 2. Recognising a witness (witness.ts) is the only way in which a run becomes a stall. This file feeds the record on
+//    which that rests (wait.ts), and asks for a witness at each new view, at each batch, and during a standstill.
+// 3. Giving up (`#giveUp`) ends a run without a witness as *unconfirmed*: neither a stall nor a pass. It assumes nothing
+//    about the protocol, and counts steps instead of seconds, so that a run always gets the same verdict.
+
+/** The judge gives up after this many times `limits.steps` without an execution. */
+const STEPS_FACTOR = 3;
+/** The pause between two looks at a standstill: a share of its length, and at least so long. */
 const LOOK = { share: 1 / 4, ms: 5_000 };
-/** A cluster that passes a request over must do so in at least so many batches. */
-const PASSED_OVER_MIN = 100;
-/** A quiet cluster gets this many times as long, in which it usually turns out to be in a dead end. */
-const QUIET_FACTOR = 16;
-const RESTARTS_KEPT = 64;
-/** A cluster that stalls breaks these rules, too: its answers are late, and its memory can grow with each view. */
-const SYMPTOMS = ["bounded-wait", "log-bytes"];
-/** `bounded-wait` allows for a timer of so many timeouts, and for twice as many with each view. */
-const USUAL_TIMEOUTS = 4;
 
-type CoreTimer = RunningTimer & Readonly<{ replica: number }>;
+type Executed = Extract<TraceEvent, { kind: "executed" }>;
 
-const keyOf = (process: number, timer: string) => `${process} ${timer}`;
-
-/**
- * Ends a run without a deadline once it shows a stall (docs/adr/0180-stalls.md). *News* is whatever a correct replica
- * does for the first time: a message, an execution, or a timer that a message has restarted.
- */
-export class StallJudge implements LivenessJudge {
-  readonly #plan: Plan;
+export class StallJudge implements LivenessJudge, Watched {
+  world!: World;
+  wait: Wait;
+  /** The correct replicas that must finish. Empty during the faults. */
+  core: readonly number[] = [];
   readonly #limits: Limits;
   readonly #liars: readonly number[];
-  readonly #idle = new IdleTimers((wake) => this.#world.scheduler.after(0, wake));
-  readonly #said = new Set<string>();
+  readonly #idle: IdleTime;
+  #passedOver: PassedOver;
+  #stall: Stall | null = null;
+  #whyUnconfirmed: string | null = null;
   /** The requests that clients have submitted since the faults ended. */
   readonly #later = new Set<string>();
-  #world!: World;
-  /** The correct replicas that must finish. Empty during the faults. */
-  #core: readonly number[] = [];
-  #wait = new Wait(0);
-  #ruling: Ruling | null = null;
-  #newsAt = 0;
-  /** When the messages that were on their way at the latest news arrive. Null until the next look. */
-  #settledAt: number | null = null;
-  #highest = { seq: 0, at: 0 };
-  /** For how long the cluster has been busy with later requests. */
-  #passedOverMs = 0;
-  /** The duration of the timer that fires at this moment, together with its silent ticks before. */
-  #firingMs = 0;
-  #symptom: Violation | null = null;
-  /** The protocol counts ticks, or has chosen timeouts for which `bounded-wait` doesn't allow. */
-  #hasOwnTimes = false;
-  #wasLate = false;
+  /** The messages that replicas have made. The runtime resends the same objects. */
+  readonly #made = new WeakSet<object>();
+  #latestBatch = { seq: 0, at: 0 };
+  /** At the first look at the standstill: when the messages on their way arrive, and what the replicas remember. */
+  #firstLook: Readonly<{ lastArrival: number; memories: Moment["memories"] }> | null = null;
+  /** The duration of the timer that is due at this moment. */
+  #dueMs = 0;
+  /** Set if a timer of the protocol has caused the current step. */
+  #timeout: Timeout | null = null;
 
   constructor(plan: Plan) {
-    this.#plan = plan;
     this.#limits = limitsOf(plan);
     this.#liars = lyingReplicas(plan);
-  }
-
-  get deferred(): Violation | null {
-    return this.#hasOwnTimes && this.#symptom?.checker === "bounded-wait" ? null : this.#symptom;
-  }
-
-  get hasExcusedWait(): boolean {
-    return this.#hasOwnTimes && this.#wasLate;
+    this.#idle = new IdleTime(this, this.#limits);
+    this.#passedOver = new PassedOver(this.#limits);
+    this.wait = new Wait(0, this.#limits);
   }
 
   get isHopeless(): boolean {
-    return this.#ruling !== null;
+    return this.#stall !== null || this.#whyUnconfirmed !== null;
+  }
+
+  get whyUnconfirmed(): string | null {
+    return this.#whyUnconfirmed;
   }
 
   get count(): number {
-    return this.#wait.count;
+    return this.wait.count;
   }
 
   get isStalling(): boolean {
-    if (this.#core.length === 0 || this.#wait.emptyBatches > 0) return false;
-    return this.count >= STALLING_TURNS * this.#plan.replicas || this.#now - this.#wait.beganAt > this.#limits.quietMs / 4;
+    const { replicas, quietMs } = this.#limits;
+    if (this.core.length === 0 || this.wait.emptyBatches > 0) return false;
+    return this.count >= TURNS_MIN * replicas || this.#now - this.wait.beganAt > quietMs / 4;
   }
 
-  get #now(): number {
-    return this.#world.scheduler.now;
+  judge(found: Violation | null): Violation | null {
+    if (found?.checker !== "liveness") return found;
+    if (this.#stall === null) return null;
+    const { what, ...facts } = this.#stall;
+    return { ...found, ...facts, what: `${what} ${found.what}` };
   }
 
   watch(world: World): void {
     const { onStep } = world;
-    this.#world = world;
+    this.world = world;
     world.onStep = (step) => {
       onStep?.(step);
-      this.#hasOwnTimes ||= !this.#liars.includes(step.replica) && this.#startsLongTimer(step);
-      if (this.#core.includes(step.process)) this.#onStep(step);
+      if (this.core.length > 0 && !this.isHopeless) this.#onStep(step);
     };
-    world.defers = (breach) => this.defers(breach);
-    world.holdsTimer = (process, timer, fire) => (this.#core.length === 0 ? fire() : this.#onDue(process, timer, fire));
+    world.holdsTimer = (process, timer, fire) => (this.core.length === 0 ? fire() : this.#onDue(process, timer, fire));
   }
 
   observe(event: TraceEvent): void {
     if (event.kind === "healed") return this.#onHealed(event.core);
     if (event.kind === "executed" && !this.#liars.includes(event.replica)) return this.#onExecuted(event);
-    if (this.#core.length === 0 || this.#ruling !== null) return;
+    if (this.core.length === 0 || this.isHopeless) return;
     if (event.kind === "invoked") this.#later.add(`${event.client} ${event.timestamp}`);
-    if (!("replica" in event) || !this.#core.includes(event.replica)) return;
+    if (!("replica" in event) || !this.core.includes(event.replica)) return;
     if (event.kind === "state-installed" || event.kind === "cluster-entered") return this.#beginWait();
     const view = viewIn(event);
-    if (view !== undefined && !this.#wait.seen.has(view)) this.#onView(view, event.replica);
+    if (view !== undefined) this.#onView(event.replica, view);
   }
 
-  defers(found: Violation): boolean {
-    const isExcused = found.checker === "bounded-wait" && this.#hasOwnTimes;
-    if (!SYMPTOMS.includes(found.checker) || (this.#plan.without?.includes("liveness") && !isExcused)) return false;
-    if (this.deferred === null) this.#symptom = found;
-    this.#wasLate ||= found.checker === "bounded-wait";
-    return true;
+  get #now(): number {
+    return this.world.scheduler.now;
   }
 
-  judge(found: Violation | null): Violation | null {
-    if (found?.checker !== "liveness") return found;
-    if (this.#ruling === null) return null;
-    const { what, ...facts } = this.#ruling;
-    return { ...found, ...facts, what: `${what} ${found.what}` };
-  }
-
-  #onHealed(core: readonly number[]): void {
-    if (this.#core.length === 0) this.#lookLater();
-    this.#core = core.filter((id) => !this.#liars.includes(id));
-    this.#later.clear();
-    this.#passedOverMs = 0;
-    this.#beginWait();
-  }
-
-  #beginWait(): void {
-    this.#wait = new Wait(this.#now);
-    this.#idle.reset();
-    this.#onNews();
-  }
-
-  #onNews(): void {
-    this.#newsAt = this.#now;
-    this.#settledAt = null;
-    this.#idle.onNews(false);
-  }
-
-  #onExecuted({ seq, requests }: Extract<TraceEvent, { kind: "executed" }>): void {
-    const gapMs = this.#now - this.#highest.at;
-    const isFirst = seq > this.#highest.seq;
-    if (isFirst) this.#highest = { seq, at: this.#now };
-    if (this.#core.length === 0) return;
-    if (requests.length === 0) {
-      this.#onNews();
-      this.#wait.endStandstill(this.#now);
-      if (!isFirst) return;
-      this.#wait.emptyBatches += 1;
-      this.#wait.seen.clear();
-      return this.#addView(null);
-    }
-    this.#beginWait();
-    const isLater = ({ client, timestamp }: (typeof requests)[number]) =>
-      this.#later.has(`${client} ${timestamp}`) || this.#world.clients[client]?.isLying !== false;
-    if (isFirst && requests.every(isLater)) this.#passedOverMs += Math.min(gapMs, this.#limits.quietMs / PASSED_OVER_MIN);
-    if (this.#passedOverMs >= this.#limits.quietMs) this.#rule(passedOver(this.#limits));
-  }
-
-  #onStep({ input, honest, machine, replica }: Step): void {
-    const { standstill, views } = this.#wait;
-    let hasSpoken = false;
-    let hasRestarted = false;
-    for (const effect of honest) {
-      if (this.#isNewMessage(effect)) hasSpoken = true;
-      if (effect.kind !== "start-timer" || isRuntimeTimer(effect.timer)) continue;
-      standstill.longestMs = Math.max(standstill.longestMs, effect.delayMs);
-      // A timer that has just fired can also start anew with the next message, whatever that says.
-      const wasRunning = this.#world.replicas[replica]?.timers.dueAt(effect.timer) !== null;
-      hasRestarted ||= input.kind === "message" && (wasRunning || this.#isFromLiar(input.signed));
-    }
-    const view = views.at(-1);
-    if (hasSpoken && input.kind === "timer-fired" && view) view.timeoutMs = Math.max(view.timeoutMs, this.#firingMs);
-    if (hasSpoken || hasRestarted) this.#onNews();
-    const isStandstill = this.#now - standstill.since > standstill.longestMs;
-    if (!hasRestarted || !isStandstill) return;
-    standstill.restarts.push(this.#situation(machine.inspect().view, replica));
-    if (standstill.restarts.length > RESTARTS_KEPT) standstill.restarts.shift();
-  }
-
-  #startsLongTimer({ honest, machine }: Step): boolean {
-    const usualMs = USUAL_TIMEOUTS * this.#plan.settings.viewChangeTimeoutMs;
-    return honest.some(
-      (effect) =>
-        effect.kind === "start-timer" &&
-        effect.delayMs > usualMs &&
-        !isRuntimeTimer(effect.timer) &&
-        effect.delayMs > usualMs * 2 ** viewInEpoch(machine.inspect().view),
-    );
-  }
-
-  #isFromLiar({ signer }: Signed): boolean {
-    return signer.role === "replica" && this.#liars.includes(signer.id);
-  }
-
-  #isNewMessage(effect: Effect): boolean {
-    if ((effect.kind !== "send" && effect.kind !== "broadcast") || effect.signed.kind !== "own") return false;
-    const { size } = this.#said;
-    return this.#said.add(messageIdOf(effect.signed)).size > size;
-  }
-
-  #onDue(process: number, name: string, fire: () => void): void {
-    const key = keyOf(process, name);
-    const isOfProtocol = this.#core.includes(process) && !isRuntimeTimer(name);
-    const timer = isOfProtocol ? this.#world.replicas[process]?.timers.all().find((each) => each.name === name) : undefined;
-    const { standstill } = this.#wait;
-    standstill.longestMs = Math.max(standstill.longestMs, timer?.ms ?? 0);
-    standstill.countingMs = Math.max(standstill.countingMs, (timer?.ms ?? 0) * this.#idle.countedFirings(key));
-    this.#hasOwnTimes ||= timer !== undefined && this.#idle.isTicking(key);
-    this.#idle.onDue({
-      key,
-      ticks: isOfProtocol ? this.#limits.ticks : 0,
-      hasStandIn: () => this.#awakeTimers().some((each) => each.due > this.#now && each.ms > (timer?.ms ?? 0)),
-      fire: () => {
-        const { sent } = this.#world;
-        this.#firingMs = (timer?.ms ?? 0) * this.#idle.silentFirings(key);
-        fire();
-        return this.#world.sent > sent;
-      },
-    });
-  }
-
-  #timers(): readonly CoreTimer[] {
-    return this.#core.flatMap(
-      (replica) => this.#world.replicas[replica]?.timers.all().map((each) => ({ ...each, replica })) ?? [],
-    );
-  }
-
-  /** The timers of the protocol that will fire. */
-  #awakeTimers(): readonly CoreTimer[] {
-    return this.#timers().filter(
-      ({ replica, name, due }) => !isRuntimeTimer(name) && due < HORIZON_MS && !this.#idle.isAsleep(keyOf(replica, name)),
-    );
-  }
-
-  #situation(view: number, replica: number): Situation {
-    const { replicas } = this.#world;
-    const memories = this.#core.map((id) => replicas[id]?.remembered() ?? null);
-    return situationOf(viewInEpoch(view), replicas[replica]?.status()?.primary ?? null, memories);
-  }
-
-  #onView(view: number, replica: number): void {
-    const wait = this.#wait;
-    wait.seen.add(view);
-    wait.endStandstill(this.#now);
-    // Most waits end in their first view, and a situation takes time.
-    this.#addView(wait.views.length === 0 || wait.emptyBatches > 0 ? null : this.#situation(view, replica));
-  }
-
-  #addView(situation: Situation | null): void {
-    const wait = this.#wait;
-    const { views, viewsWithEmptyBatches } = this.#limits;
-    const most = wait.emptyBatches > 0 ? viewsWithEmptyBatches : views;
-    wait.views.push({ at: this.#now, situation, timeoutMs: 0 });
-    if (wait.count % this.#plan.replicas === 0) this.#idle.onNews(true);
-    if (2 * wait.count >= most) this.#world.scheduler.after(0, () => this.#hurry(wait, most));
-    const isOver = wait.count >= most && (this.#plan.heal.isHasty || !mightOutgrow(wait.views, most, this.#limits));
-    if (isOver) this.#rule(fruitlessViews(wait, this.#words, this.#limits));
-  }
-
-  /**
-   * Views can follow each other at the speed of the network, and prove nothing while a timer might still help. Instead
-   * of playing thousands of further views, this fires the timers that have run through many of them.
-   */
-  #hurry(wait: Wait, most: number): void {
-    if (wait !== this.#wait || this.#ruling !== null) return;
-    const beganAt = (viewsAgo: number) => wait.views.at(-1 - Math.ceil(viewsAgo))?.at ?? 0;
-    const isBrief = this.#now - wait.beganAt < this.#limits.quietMs;
-    for (const { replica, name, due, ms } of this.#timers()) {
-      const isOverdue = isRuntimeTimer(name) ? isBrief : due - ms < beganAt(most / 4);
-      if (isOverdue && !this.#idle.isAsleep(keyOf(replica, name))) this.#world.replicas[replica]?.timers.fire(name);
-    }
-    if (!isBrief || wait.count % this.#plan.replicas !== 0) return;
-    for (const client of this.#world.clients) if (!client.isLying) client.retry();
-  }
-
-  get #words() {
-    const { words, plain } = this.#world.protocol.core;
+  get #words(): Words {
+    const { words, plain } = this.world.protocol.core;
     return { view: words.view, seq: plain?.module.words?.seq ?? "seq" };
   }
 
+  #onHealed(core: readonly number[]): void {
+    const isFirst = this.core.length === 0;
+    this.core = core.filter((id) => !this.#liars.includes(id));
+    this.#later.clear();
+    this.#passedOver = new PassedOver(this.#limits);
+    this.#beginWait();
+    if (isFirst) this.#lookLater();
+  }
+
+  #beginWait(): void {
+    this.wait = new Wait(this.#now, this.#limits);
+    this.#onProgress();
+  }
+
+  #onProgress(): void {
+    this.wait.standstill = new Standstill(this.#now);
+    this.#firstLook = null;
+    this.#idle.release();
+  }
+
+  #onExecuted({ replica, seq, requests }: Executed): void {
+    const gapMs = this.#now - this.#latestBatch.at;
+    const isFirst = seq > this.#latestBatch.seq;
+    if (isFirst) this.#latestBatch = { seq, at: this.#now };
+    if (this.core.length === 0 || this.isHopeless) return;
+    if (requests.length === 0) {
+      this.wait.onEmptyBatch(replica, isFirst);
+      this.#onProgress();
+      if (isFirst) this.#addView(null);
+      return;
+    }
+    this.#beginWait();
+    const isLater = ({ client, timestamp }: Executed["requests"][number]) =>
+      this.#later.has(`${client} ${timestamp}`) || this.world.clients[client]?.isLying !== false;
+    const stall = isFirst && requests.every(isLater) ? this.#passedOver.onBatch(gapMs) : null;
+    if (stall !== null) this.#rule(stall);
+  }
+
+  #onView(replica: number, view: number): void {
+    const isNew = this.wait.isNewView(view);
+    if (!this.wait.onEntered(replica, view, this.#now)) return;
+    this.#onActed();
+    // Most waits end in their first view, and a moment takes time.
+    const isWorthNoting = this.wait.views.length > 0 && this.wait.emptyBatches === 0;
+    if (isNew) this.#addView(isWorthNoting ? this.#moment(replica, view) : null);
+  }
+
+  #addView(moment: Moment | null): void {
+    const { wait } = this;
+    const leader = moment?.leader ?? null;
+    wait.views.push({ at: this.#now, moment, hasFaultyLeader: leader !== null && !this.core.includes(leader), timeouts: [] });
+    if (leader !== null) wait.onLeader(leader);
+    const isExpensive = wait.steps >= this.#limits.steps;
+    if (hasFailedAllViews(wait, this.#limits) || (isExpensive && hasFailedEnoughViews(wait, this.#limits)))
+      this.#rule(fruitlessViews(wait, this.#words, this.#limits));
+    // The replica ends its step first.
+    else if (wait.count > this.#limits.replicas) this.world.scheduler.after(0, () => this.#idle.hurry());
+  }
+
+  #moment(replica: number, view: number): Moment {
+    const leader = this.world.replicas[replica]?.status()?.primary ?? null;
+    return { view: viewInEpoch(view), leader, memories: this.#memories() };
+  }
+
+  #memories(): Moment["memories"] {
+    return this.core.map((id) => this.world.replicas[id]?.remembered() ?? null);
+  }
+
+  #onDue(process: number, name: string, fire: () => void): void {
+    const running = this.world.replicas[process]?.timers.all().find((each) => each.name === name);
+    const fireAndCount = () => {
+      // A client takes no steps that the judge could see.
+      if (running === undefined) this.wait.standstill.onFired(process, name, false);
+      this.#dueMs = running?.ms ?? 0;
+      fire();
+      this.#dueMs = 0;
+      this.#timeout = null;
+    };
+    this.#idle.onDue({ process, name, running, fire: fireAndCount });
+  }
+
+  #onStep(step: Step): void {
+    const { process, input, honest } = step;
+    const { wait } = this;
+    this.#timeout = null;
+    if (input.kind === "timer-fired") this.#onFired(step, input.timer);
+    if (!this.core.includes(process)) return;
+    for (const effect of honest) {
+      if (effect.kind === "start-timer" && effect.timer !== STATUS_TIMER) this.#onTimerStarted(step, effect.timer);
+      const kind = this.#kindMadeBy(effect);
+      if (kind !== null && wait.onSent(process, kind)) this.#onActed();
+    }
+    wait.steps += 1;
+    this.#idle.onStep();
+    if (wait.steps >= STEPS_FACTOR * this.#limits.steps) this.#giveUp(this.#whyStillWaiting());
+  }
+
+  #onFired({ process, honest }: Step, name: string): void {
+    const { wait } = this;
+    const timer = timerKind(name);
+    const hasSent = honest.some(({ kind }) => kind === "send" || kind === "broadcast");
+    wait.standstill.onFired(process, timer, hasSent);
+    if (!this.core.includes(process) || isRuntimeTimer(name)) return;
+    if (wait.onFiring(process, timer)) this.#onProgress();
+    const firings = wait.activityOf(process).firings.get(timer) ?? 1;
+    const { ticks } = wait.standstill.of(process, timer);
+    if (this.#dueMs > 0) this.#timeout = { timer, ms: firings * this.#dueMs, ticks };
+  }
+
+  /** A replica has entered a view, or has sent a new kind of message. */
+  #onActed(): void {
+    if (this.#timeout !== null) this.wait.onTimeout(this.#timeout);
+    this.#timeout = null;
+    this.#onProgress();
+  }
+
+  /** The kind of the protocol's message that this effect sends, unless it is resent. */
+  #kindMadeBy(effect: Effect): string | null {
+    if (effect.kind !== "send" && effect.kind !== "broadcast") return null;
+    if (effect.signed.kind !== "own" || this.#made.has(effect.signed)) return null;
+    this.#made.add(effect.signed);
+    return kindOf(effect.signed);
+  }
+
+  #onTimerStarted({ replica, input, machine }: Step, name: string): void {
+    const { standstill } = this.wait;
+    const repeats = standstill.of(replica, timerKind(name));
+    repeats.fedAt = null;
+    if (input.kind !== "message") return;
+    const { signer } = input.signed;
+    const isFromLiar = signer.role === "replica" && this.#liars.includes(signer.id);
+    const wasRunning = this.world.replicas[replica]?.timers.dueAt(name) !== null;
+    // A liar can also start a timer anew that has just fired.
+    if (!wasRunning && !isFromLiar) return;
+    if (!isFromLiar) repeats.fedAt = this.#now;
+    repeats.restarts += 1;
+    if (repeats.restarts > 1) standstill.onRestarted(this.#moment(replica, machine.inspect().view));
+  }
+
   #lookLater(): void {
-    const quietMs = this.#now - Math.max(this.#newsAt, this.#wait.standstill.since);
-    const nextDue = Math.min(...this.#awakeTimers().map(({ due }) => due));
-    const pauseMs = Math.max(LOOK.ms, LOOK.share * quietMs, Number.isFinite(nextDue) ? nextDue - this.#now : 0);
-    this.#world.scheduler.after(pauseMs, () => this.#look());
+    const pauseMs = Math.max(LOOK.ms, LOOK.share * (this.#now - this.wait.standstill.since));
+    this.world.scheduler.after(pauseMs, () => this.#look());
   }
 
+  /** Ends a standstill once nothing can end it any more. */
   #look(): void {
-    const { quietMs, timeouts } = this.#limits;
-    const wait = this.#wait;
-    const { since, longestMs, countingMs } = wait.standstill;
-    const awake = this.#awakeTimers();
-    this.#settledAt ??= this.#world.lastArrival;
-    if (awake.length === 0) this.#idle.giveLastChances();
-    const isQuiet = this.#now >= Math.max(this.#newsAt + quietMs, this.#settledAt);
-    const isSpent = ({ replica, name, due }: CoreTimer) => due >= HORIZON_MS || this.#idle.isSpent(keyOf(replica, name));
-    if (isQuiet && this.#timers().every(isSpent)) return this.#rule(this.#atRest());
-    const timeoutMs = Math.max(longestMs, ...awake.map(({ ms }) => ms));
-    const enoughMs = Math.max(quietMs, timeouts * timeoutMs, countingMs);
-    const isEndless = this.#now - since >= (isQuiet ? Math.max(QUIET_FACTOR * quietMs, 2 * enoughMs) : enoughMs);
-    if (isEndless || this.#now >= 2 * HORIZON_MS) return this.#rule(endlessView(wait, this.#words, this.#limits));
-    this.#lookLater();
+    const { wait } = this;
+    this.#idle.releaseIfUnneeded();
+    this.#firstLook ??= { lastArrival: this.world.lastArrival, memories: this.#memories() };
+    const isQuiet = this.#now >= Math.max(wait.standstill.since + this.#limits.quietMs, this.#firstLook.lastArrival);
+    const timers = isQuiet ? this.#idle.timers() : [];
+    const isSpent = (timer: CoreTimer) => timer.due >= HORIZON_MS || this.#idle.isHeld(timer) || this.#isPutOff(timer);
+    if (!isQuiet || !timers.every(isSpent)) return this.#lookLater();
+    const counting = timers.find((timer) => this.#wouldActLater(timer));
+    if (counting !== undefined)
+      return this.#giveUp(`replica ${counting.replica} counts the ticks of its timer ${counting.name}, and would act after more`);
+    const endless = timers.find(({ due }) => due >= HORIZON_MS);
+    const isPutOff = timers.some((timer) => this.#isPutOff(timer));
+    this.#rule(standstill(wait, { isPutOff, endless }, this.#words, this.#limits));
   }
 
-  /** Timeouts that double for ever reach the horizon after about 30 views. */
-  #atRest(): Ruling {
-    const endless = this.#timers().find(({ due }) => due >= HORIZON_MS);
-    const hasTurned = endless !== undefined && this.count >= STALLING_TURNS * this.#plan.replicas;
-    return hasTurned ? fruitlessViews(this.#wait, this.#words, this.#limits) : deadEnd(this.#wait, endless);
+  /** Whether messages have restarted this timer often enough, and still do. */
+  #isPutOff({ replica, name, due, ms }: CoreTimer): boolean {
+    const { standstill } = this.wait;
+    const { restarts } = standstill.of(replica, timerKind(name));
+    return restarts >= this.#limits.restarts && standstill.isLate(due - ms, this.#now);
   }
 
-  #rule(ruling: Ruling): void {
-    this.#ruling ??= ruling;
-    this.#world.end();
+  /** Whether this timer would make progress once the numbers that change during the standstill have gone much further. */
+  #wouldActLater({ replica, name }: CoreTimer): boolean {
+    const member = this.world.replicas[replica];
+    const [earlier, later] = [this.#firstLook?.memories[this.core.indexOf(replica)], member?.remembered()];
+    const isTicking = this.wait.standstill.of(replica, timerKind(name)).ticks >= this.wait.ticksMax;
+    if (!isTicking || !earlier || !later) return false;
+    const rehearsal = member?.rehearse(carriedForward(earlier, later), name);
+    const { kinds } = this.wait.activityOf(replica);
+    return rehearsal !== undefined && (rehearsal.advances || rehearsal.kinds.some((kind) => !kinds.has(kind)));
+  }
+
+  #whyStillWaiting(): string {
+    const { wait } = this;
+    if (wait.count >= TURNS_MIN * this.#limits.replicas && isChanging(wait) && wait.sign !== null) return wait.sign.text();
+    return "the replicas are so busy with ticks or messages that the simulator can't wait for their timeouts";
+  }
+
+  /** @param reason a clause on why waiting longer might help */
+  #giveUp(reason: string): void {
+    const { wait } = this;
+    if (hasFailedEnoughViews(wait, this.#limits)) return this.#rule(fruitlessViews(wait, this.#words, this.#limits));
+    const waited = `${wait.count} ${this.#words.view}${wait.count === 1 ? "" : "s"}`;
+    this.#whyUnconfirmed = `No decision in ${waited}, but waiting longer might help. ${capital(reason)}.`;
+    this.world.end();
+  }
+
+  #rule(stall: Stall): void {
+    this.#stall ??= stall;
+    this.world.end();
   }
 }

@@ -5,6 +5,7 @@ import type { Signed } from "../../../base/messages.js";
 import { type Staked, stakeOf, stakeOfOne, totalStake } from "../../../base/stakes.js";
 import { encodeWireBriefly } from "../../../base/wire/cbor.js";
 import { leadsByHead } from "../../earlier-releases/upgrade.js";
+import type { Rehearsal } from "../../machine.js";
 import { Batch, EMPTY_DIGEST, makeBatch } from "../../replication/batch.js";
 import { SPARE_BATCHES } from "../../replication/memory-bounds.js";
 import { claimOf } from "../../replication/messages.js";
@@ -199,20 +200,43 @@ export class Instance extends Interpreter<SignedVote> implements Replica {
 
   /** Runs the rules for one event. @throws whatever the protocol's code throws, after undoing the event */
   react(news: SignedVote | null): Reaction {
-    const { leader, view } = this;
-    const { inbox } = this;
-    this.#blocks?.follow();
+    const undo = this.#beginEvent();
     try {
       this.runRules(news);
       return this.#finish();
     } catch (error) {
+      undo();
+      throw error;
+    }
+  }
+
+  /** See `Machine.rehearse`. Undefined if the rules throw, because they might never get such values. */
+  rehearse(values: Readonly<Record<string, unknown>>, timer: string): Rehearsal | undefined {
+    const { view } = this;
+    const undo = this.#beginEvent();
+    try {
+      this.remembered.assign(values);
+      this.timers.whileFired(timer, () => this.runRules(null));
+      const kinds = this.#told.map(({ message }) => message.kind);
+      return { kinds, advances: this.view !== view || this.#decisions.length > 0 };
+    } catch {
+      return undefined;
+    } finally {
+      undo();
+    }
+  }
+
+  /** Returns a function that undoes the event. */
+  #beginEvent(): () => void {
+    const { leader, view, inbox } = this;
+    this.#blocks?.follow();
+    return () => {
       this.messages.undo(inbox);
       Object.assign(this, { leader, view, isHungry: true });
       this.remembered.undo();
       this.#blocks?.undo();
       this.#clear();
-      throw error;
-    }
+    };
   }
 
   protected override beginRound(): void {

@@ -120,6 +120,15 @@ export class Memory {
     };
   }
 
+  /** Changes fields by the names that `saved` gives them, as the protocol's code would. */
+  assign(values: Readonly<Record<string, unknown>>): void {
+    for (const cell of [...this.#cells.values()].flat()) {
+      if (!Object.hasOwn(values, cell.name)) continue;
+      this.#changes.push({ cell, before: cell.value });
+      cell.value = values[cell.name];
+    }
+  }
+
   /** Ends an event, and returns the fields that it has changed. */
   save(): Entries {
     const changed: [string, unknown][] = [];

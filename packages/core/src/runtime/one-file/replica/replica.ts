@@ -112,6 +112,7 @@ export function runtimeReplica(title: string, protocol: Protocol, context: Conte
     held: r.state.held,
     memory: () => r.instance.memory(),
     remembered: () => Object.fromEntries(r.instance.remembered.saved(r.lastExecuted)),
+    rehearse: (values, timer) => r.instance.rehearse(values, timer),
     proofOf: (seq) => r.decisions.get(seq)?.because,
     forInvariants: () => (r.standing === "voting" ? { epoch: r.instance.epoch, state: r.instance.forInvariants() } : undefined),
   };

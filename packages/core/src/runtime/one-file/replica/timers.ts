@@ -56,6 +56,19 @@ export class Timers {
     if (timer !== undefined) timer.fired = true;
   }
 
+  /** Lets `run` see a running timer as fired, and then leaves the timer as it was. */
+  whileFired(name: string, run: () => void): void {
+    const timer = this.running.get(name);
+    if (timer === undefined) return;
+    const { fired } = timer;
+    timer.fired = true;
+    try {
+      run();
+    } finally {
+      timer.fired = fired;
+    }
+  }
+
   cancelAll(): void {
     this.forgetQuestions();
     this.set();

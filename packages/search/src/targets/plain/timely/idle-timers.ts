@@ -6,7 +6,7 @@ const FIRINGS_MAX = { resending: 2, silent: 64 };
 
 type TimerStep = Step & { readonly kind: "timer" };
 
-/** Like the simulator (sim/src/run/stalls/idle-timers.ts), this lets a timer sleep while it causes nothing new. */
+/** Like the simulator (sim/src/run/stalls/idle-time.ts), this lets a timer sleep while it causes nothing new. */
 export class IdleTimers {
   readonly #cluster: Cluster;
   /** For each timer, how much of its allowance it has used since the latest news. */

@@ -1,7 +1,14 @@
 import { isObject, range } from "@bft/core";
 import type { Witness } from "@bft/observe";
 
-/** What the correct replicas remember at one moment. `shape` has everything but the numbers. */
+/** What the correct replicas remember when a view begins or a timer restarts. A replica that is down has null. */
+export interface Moment {
+  readonly view: number;
+  readonly leader: number | null;
+  readonly memories: readonly (Readonly<Record<string, unknown>> | null)[];
+}
+
+/** A moment in a form that can be compared. `shape` has everything but the numbers. */
 export interface Situation {
   readonly view: number;
   readonly leader: number | null;
@@ -37,10 +44,11 @@ function isSigned([vote]: readonly unknown[]): boolean {
 }
 
 /**
- * The shortest loop in which the situations end. It covers a whole period of the leaders, if their order has one.
+ * The shortest loop in which the moments end. It covers a whole period of the leaders, if their order has one.
  * @param seqField in a chain, undecided blocks get ever higher numbers in this field
  */
-export function loopIn(situations: readonly Situation[], seqField: string): Extract<Witness, { kind: "loop" }> | null {
+export function loopIn(moments: readonly Moment[], seqField: string): Extract<Witness, { kind: "loop" }> | null {
+  const situations = moments.map(({ view, leader, memories }) => situationOf(view, leader, memories));
   const lengths = range(Math.floor((situations.length - 1) / TURNS_MIN), 1);
   const leaderPeriod =
     lengths.find((length) => firstLikeLater(situations, length, (a, b) => a.leader === b.leader) !== null) ?? 1;
