@@ -41,7 +41,9 @@ export const SUBJECTS: readonly Subject[] = [
     template: "hotstuff",
     stalls: {
       "never sends its timeout": [replacing('replica.tell({ kind: "timeout", view });', "")],
-      "proposes only on a certified block": [replacing("|| my.voted >= view) return;\n      if (viewOf", "|| my.voted >= view || !my.qc) return;\n      if (viewOf")],
+      "proposes only on a certified block": [
+        replacing("|| my.voted >= view) return;\n      if (viewOf", "|| my.voted >= view || !my.qc) return;\n      if (viewOf"),
+      ],
     },
   },
   {
@@ -74,7 +76,7 @@ export const SUBJECTS: readonly Subject[] = [
   {
     template: "mysticeti",
     hasFixedLeaders: true,
-    stalls: { "waits for a leader for ever": [replacing('!replica.waited("leader", timeout, round)', "true")] },
+    stalls: { "never commits": [replacing('if (verdict !== "skip") replica.commit(verdict);', "")] },
   },
   {
     template: "bullshark",

@@ -1,5 +1,28 @@
 import { Random } from "@bft/basics/random";
-import { areUneven, clientPrincipal, type Effect, HAND_OVER_TIMER, Identity, type Input, type Machine, type MachineStatus, type NamedLog, type Principal, type ReplicaConfig, type ReplicaId, replicaPrincipal, type SessionId, type Signed, sameItems, stakesField, type UntimedEvent, withBatchNames, withHeard, without, type Rehearsal } from "@bft/core";
+import {
+  areUneven,
+  clientPrincipal,
+  type Effect,
+  HAND_OVER_TIMER,
+  Identity,
+  type Input,
+  type Machine,
+  type MachineStatus,
+  type NamedLog,
+  type Principal,
+  type Rehearsal,
+  type ReplicaConfig,
+  type ReplicaId,
+  replicaPrincipal,
+  type SessionId,
+  type Signed,
+  sameItems,
+  stakesField,
+  type UntimedEvent,
+  withBatchNames,
+  withHeard,
+  without,
+} from "@bft/core";
 import { type Behaviour, simulatedLiar } from "@bft/lies";
 import { countWork } from "../base/work.js";
 import type { Ids, Plan } from "../plan/plan.js";

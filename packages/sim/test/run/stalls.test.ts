@@ -116,6 +116,46 @@ describe("a run without a deadline", () => {
     expect(simulate(planWith(habits, "", "delay from: 60 ms\nwithout: bounded-wait")).violation).to.equal(null);
   });
 
+  it("skips numbered heartbeats while a long timer runs, and no failure detector notices", () => {
+    const habits = { msIn: () => 720 * HOUR_MS, decidesIn: 3, decidesAfterBeats: 10 ** 12, suspectsAfterMs: 35 };
+    const { violation, stats } = simulate(planWith(habits, "", "without: bounded-wait"));
+    expect([violation, stats.answered, stats.view]).to.deep.equal([null, 1, 3]);
+    expect(stats.simulatedMs).to.be.above(3 * 720 * HOUR_MS);
+  });
+
+  it("waits for ticks that each send their number", () => expectAnswer({ restsIn: 0, decidesAfterBeats: 600, tickMs: 1_000 }));
+
+  it("gives a protocol more views while only a liar leads", () => {
+    expectAnswer({ isLedByLiar: true, decidesIn: 200 });
+    expect(stallOf({ isLedByLiar: true }).fruitlessViews).to.equal(300);
+  });
+
+  it("fails in the end although timeouts that suffice go on growing", () => {
+    expect(stallOf({ msIn: (view) => 1_000 + 500 * view }).witness?.kind).to.equal("loop");
+  });
+
+  it("fails in a dead end although heartbeats are numbered @long", () => {
+    expect(stallOf({ restsIn: 0, decidesAfterBeats: Number.POSITIVE_INFINITY }).witness).to.deep.equal({ kind: "dead-end" });
+  });
+
+  it("is unconfirmed if a replica would act after more ticks than the simulator plays @long", () => {
+    const report = simulate(planWith({ restsIn: 0, decidesAfterBeats: 1_000_000 }, "", "without: bounded-wait"));
+    expect([report.violation, report.stats.answered]).to.deep.equal([null, 0]);
+    expect(report.unconfirmed).to.match(/waiting longer might help\. Replica 0 counts the ticks of its timer beat/);
+  });
+
+  it("is unconfirmed while timeouts that are too short still grow @long", () => {
+    const habits = { msIn: (view: number) => 20 + Math.floor(view / 200) };
+    const { violation, unconfirmed } = simulate(planWith(habits, "", "delay from: 1000 ms\nwithout: bounded-wait"));
+    expect(violation).to.equal(null);
+    expect(unconfirmed).to.match(/The timeouts have grown to only \d+ ms, and a message takes up to /);
+  });
+
+  it("doesn't count the views of a lying leader as a late answer", () => {
+    const report = simulate(planWith({ msIn: () => 10_000, decidesIn: 20, isLedByLiar: true }, "", "status interval: 100 ms"));
+    expect([report.violation, report.hasExcusedWait]).to.deep.equal([null, true]);
+  });
+
   it("ends without a violation if liveness is left out", () => {
     expect(simulate(planWith({}, "", "without: liveness, bounded-wait")).violation).to.equal(null);
   });

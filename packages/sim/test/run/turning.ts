@@ -21,6 +21,12 @@ export interface Habits {
   readonly idleMs?: number;
   /** A view ends after so many firings of its timer. */
   readonly ticksInView?: number;
+  /** Or once they have counted so many ticks in `remember()`. Each tick sends its number. */
+  readonly decidesAfterBeats?: number;
+  /** They go on to the next view if they hear no beat for so long. */
+  readonly suspectsAfterMs?: number;
+  /** If true, replica 3 leads all views. */
+  readonly isLedByLiar?: boolean;
   /** In this view, they stop for good. */
   readonly restsIn?: number;
 }
@@ -31,7 +37,7 @@ function turning(habits: Habits): CustomProtocol {
   return {
     tolerates: "lies",
     clientsAsk: "all",
-    messages: { next: { view: "number" }, hint: { view: "number" } },
+    messages: { next: { view: "number" }, hint: { view: "number" }, beat: { count: "number" } },
     certificates: {},
     start(replica) {
       const my = replica.remember({ view: 0, sum: 0 });
@@ -45,11 +51,21 @@ function turning(habits: Habits): CustomProtocol {
         }
         return ticks >= count;
       }
+      const pulse = habits.decidesAfterBeats === undefined ? null : replica.remember({ beats: 0 });
+      function hasBeaten(): boolean {
+        if (pulse === null) return false;
+        const { tickMs = 10, suspectsAfterMs, decidesAfterBeats = 0 } = habits;
+        if (replica.waited("beat", tickMs, pulse.beats)) replica.tell({ kind: "beat", count: ++pulse.beats });
+        const latest = replica.heard({ kind: "beat" }).get((replica.id + 1) % 3)?.["count"];
+        if (suspectsAfterMs && replica.waited("silence", suspectsAfterMs, `${my.view} ${latest}`)) my.view += 1;
+        return pulse.beats >= decidesAfterBeats;
+      }
       return {
         advance() {
           replica.view = my.view;
+          if (habits.isLedByLiar) replica.leader = 3;
           if (!replica.isBusy) return;
-          const isLate = decidesAfterMs !== undefined && replica.waited("patience", decidesAfterMs, 0);
+          const isLate = hasBeaten() || (decidesAfterMs !== undefined && replica.waited("patience", decidesAfterMs, 0));
           const batch =
             my.view >= decidesIn || isLate || (habits.decidesAfterTicks && hasTicked(habits.decidesAfterTicks))
               ? replica.take()

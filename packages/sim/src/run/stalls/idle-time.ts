@@ -21,7 +21,7 @@ const RESENDS = { first: 18, thorough: 5, spent: 40 };
 /** The status timer also renews what a replica may receive. So even if it is held, it fires after so many steps each. */
 const STEPS_PER_STATUS = 200;
 /** How many ticks of any other timer are played in a brief turn, and which share of `limits.ticks` in a thorough one. */
-const TICKS = { brief: 30, thoroughShare: 1 / 10 };
+const TICKS = { brief: 30, thoroughShare: 1 / 20 };
 /** Views can follow each other at the speed of the network. No timer waits for more than this share of them. */
 const QUICK_SHARE = 1 / 5;
 
@@ -72,7 +72,8 @@ export class IdleTime {
   /** The running timers of the correct replicas. */
   timers(): readonly CoreTimer[] {
     const { world, core } = this.#judge;
-    return core.flatMap((replica) => world.replicas[replica]?.timers.all().map((each) => ({ ...each, replica })) ?? []);
+    const timersOf = (replica: number) => world.replicas[replica]?.timers.all() ?? [];
+    return core.flatMap((replica) => timersOf(replica).map(({ name, due, ms }) => ({ replica, name, due, ms })));
   }
 
   /** Fires the timer, or holds it. */

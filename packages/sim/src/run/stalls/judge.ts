@@ -9,12 +9,11 @@ import { carriedForward } from "./counters.js";
 import { type CoreTimer, IdleTime, timerKind, type Watched } from "./idle-time.js";
 import { HORIZON_MS, type Limits, limitsOf } from "./limits.js";
 import type { Moment } from "./loop.js";
-import { Standstill, Wait, type Timeout } from "./wait.js";
+import { Standstill, type Timeout, Wait } from "./wait.js";
 import {
   fruitlessViews,
   hasFailedAllViews,
   hasFailedEnoughViews,
-  isChanging,
   PassedOver,
   type Stall,
   standstill,
@@ -31,8 +30,8 @@ import {
 // 3. Giving up (`#giveUp`) ends a run without a witness as *unconfirmed*: neither a stall nor a pass. It assumes nothing
 //    about the protocol, and counts steps instead of seconds, so that a run always gets the same verdict.
 
-/** The judge gives up after this many times `limits.steps` without an execution. */
-const STEPS_FACTOR = 3;
+/** Without an execution, the judge gives up after this many times `limits.steps`, or `limits.views`. */
+const GIVING_UP = { steps: 3, views: 100 };
 /** The pause between two looks at a standstill: a share of its length, and at least so long. */
 const LOOK = { share: 1 / 4, ms: 5_000 };
 
@@ -178,9 +177,10 @@ export class StallJudge implements LivenessJudge, Watched {
     if (leader !== null) wait.onLeader(leader);
     const isExpensive = wait.steps >= this.#limits.steps;
     if (hasFailedAllViews(wait, this.#limits) || (isExpensive && hasFailedEnoughViews(wait, this.#limits)))
-      this.#rule(fruitlessViews(wait, this.#words, this.#limits));
+      return this.#rule(fruitlessViews(wait, this.#words, this.#limits));
+    if (wait.count >= GIVING_UP.views * this.#limits.views) return this.#giveUp(this.#whyStillWaiting());
     // The replica ends its step first.
-    else if (wait.count > this.#limits.replicas) this.world.scheduler.after(0, () => this.#idle.hurry());
+    if (wait.count > this.#limits.replicas) this.world.scheduler.after(0, () => this.#idle.hurry());
   }
 
   #moment(replica: number, view: number): Moment {
@@ -196,7 +196,7 @@ export class StallJudge implements LivenessJudge, Watched {
     const running = this.world.replicas[process]?.timers.all().find((each) => each.name === name);
     const fireAndCount = () => {
       // A client takes no steps that the judge could see.
-      if (running === undefined) this.wait.standstill.onFired(process, name, false);
+      if (running === undefined) this.wait.standstill.onFired(process, name, 0);
       this.#dueMs = running?.ms ?? 0;
       fire();
       this.#dueMs = 0;
@@ -218,14 +218,16 @@ export class StallJudge implements LivenessJudge, Watched {
     }
     wait.steps += 1;
     this.#idle.onStep();
-    if (wait.steps >= STEPS_FACTOR * this.#limits.steps) this.#giveUp(this.#whyStillWaiting());
+    if (wait.steps >= GIVING_UP.steps * this.#limits.steps) this.#giveUp(this.#whyStillWaiting());
   }
 
   #onFired({ process, honest }: Step, name: string): void {
     const { wait } = this;
     const timer = timerKind(name);
-    const hasSent = honest.some(({ kind }) => kind === "send" || kind === "broadcast");
-    wait.standstill.onFired(process, timer, hasSent);
+    const kinds = honest.flatMap((effect) =>
+      effect.kind === "send" || effect.kind === "broadcast" ? kindOf(effect.signed) : [],
+    );
+    wait.standstill.onFired(process, timer, new Set(kinds).size);
     if (!this.core.includes(process) || isRuntimeTimer(name)) return;
     if (wait.onFiring(process, timer)) this.#onProgress();
     const firings = wait.activityOf(process).firings.get(timer) ?? 1;
@@ -264,8 +266,10 @@ export class StallJudge implements LivenessJudge, Watched {
   }
 
   #lookLater(): void {
-    const pauseMs = Math.max(LOOK.ms, LOOK.share * (this.#now - this.wait.standstill.since));
-    this.world.scheduler.after(pauseMs, () => this.#look());
+    const standstillMs = this.#now - this.wait.standstill.since;
+    const pauseMs = Math.max(LOOK.ms, LOOK.share * standstillMs);
+    const untilQuietMs = this.#limits.quietMs - standstillMs;
+    this.world.scheduler.after(untilQuietMs >= 1 ? Math.min(pauseMs, untilQuietMs) : pauseMs, () => this.#look());
   }
 
   /** Ends a standstill once nothing can end it any more. */
@@ -305,8 +309,8 @@ export class StallJudge implements LivenessJudge, Watched {
 
   #whyStillWaiting(): string {
     const { wait } = this;
-    if (wait.count >= TURNS_MIN * this.#limits.replicas && isChanging(wait) && wait.sign !== null) return wait.sign.text();
-    return "the replicas are so busy with ticks or messages that the simulator can't wait for their timeouts";
+    const whyChanging = wait.count >= TURNS_MIN * this.#limits.replicas ? wait.whyChanging : null;
+    return whyChanging ?? "the replicas are so busy with ticks or messages that the simulator can't wait for their timeouts";
   }
 
   /** @param reason a clause on why waiting longer might help */

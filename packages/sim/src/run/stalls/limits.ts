@@ -26,7 +26,7 @@ export interface Limits {
   readonly isHasty: boolean;
   /** The views without a decision that make a stall. */
   readonly views: number;
-  /** How often a timer must have fired without progress to be spent. A firing that sends a message counts ten times. */
+  /** How often a timer must have fired without progress to be spent. A firing that sends counts more (wait.ts). */
   readonly ticks: number;
   /** How often messages must have restarted a timer without progress for it to be spent. */
   readonly restarts: number;

@@ -17,9 +17,13 @@ import type { Moment } from "./loop.js";
 // - A timeout is too short for the links, but longer than before.
 // - A timeout is too short for a replica that enters its views late, but comes closer than before.
 //
+// The run is *changing* until it has twice as many views as at its latest sign. For short timeouts, that is three times
+// as many, because they can grow in rare steps.
+//
 // Timeouts that grow although they suffice are no sign, because they might grow for ever, and add only idle time.
 
-/** A firing that sends a message costs the simulator about ten times as much as a silent one. */
+const SIGN_LASTS = { usually: 2, shortTimeout: 3 };
+/** A message to all replicas costs the simulator about ten times as much as a silent firing. */
 const SENDING_TICKS = 10;
 /** A timeout can be this many times as long as the longest one before. */
 const TICKS_GROWTH = 4;
@@ -42,7 +46,7 @@ export type Timeout = Readonly<{ timer: string; ms: number; ticks: number }>;
 /** What one timer of one process has done during the standstill. */
 export interface Repeats {
   firings: number;
-  /** The same, but a firing that sends a message counts ten times. */
+  /** The same, but a firing that sends counts ten times for each kind of message. */
   ticks: number;
   /** By messages. */
   restarts: number;
@@ -65,10 +69,10 @@ export class Standstill {
     return getOrCreate(this.#timers, `${process} ${timer}`, () => ({ firings: 0, ticks: 0, restarts: 0, fedAt: null }));
   }
 
-  onFired(process: number, timer: string, hasSent: boolean): void {
+  onFired(process: number, timer: string, kindsSent: number): void {
     const repeats = this.of(process, timer);
     repeats.firings += 1;
-    repeats.ticks += hasSent ? SENDING_TICKS : 1;
+    repeats.ticks += Math.max(1, SENDING_TICKS * kindsSent);
   }
 
   onRestarted(moment: Moment): void {
@@ -103,8 +107,8 @@ export class Wait {
   /** The steps of the correct replicas. */
   steps = 0;
   standstill: Standstill;
-  /** The latest sign of change: in which of the `views` it was seen, and a clause that describes it. */
-  sign: Readonly<{ view: number; text: () => string }> | null = null;
+  /** The sign of change that lasts longest: until so many views have ended. `text` gives a clause that describes it. */
+  #sign: Readonly<{ until: number; text: () => string }> | null = null;
   readonly #limits: Limits;
   readonly #activities = new Map<number, Activity>();
   /** When each view since the latest batch was first entered. */
@@ -122,6 +126,11 @@ export class Wait {
   /** The views that have ended. */
   get count(): number {
     return Math.max(0, this.views.length - 1);
+  }
+
+  /** A clause on why later views might go differently. Null unless the run is changing. */
+  get whyChanging(): string | null {
+    return this.#sign !== null && this.count < this.#sign.until ? this.#sign.text() : null;
   }
 
   /** The ticks after which a timer is spent. If it has ended a long standstill before, its next timeout can be longer. */
@@ -185,7 +194,7 @@ export class Wait {
     this.views.at(-1)?.timeouts.push(ms);
     if (ms < sufficientMs) {
       const text = () => `the timeouts have grown to only ${timeText(ms)}, and a message takes up to ${timeText(delayMs)}`;
-      this.#noteRecord(`timeout ${timer}`, ms, text);
+      this.#noteRecord(`timeout ${timer}`, ms, text, SIGN_LASTS.shortTimeout);
     }
     // Rounding down keeps the random delays of messages from looking like change.
     const lagMs = Math.max(...[...this.#activities.values()].map((each) => each.lagMs));
@@ -195,9 +204,10 @@ export class Wait {
       this.#noteRecord(`room ${timer}`, roomMs, () => `a replica that is ${timeText(lagMs)} behind is still catching up`);
   }
 
-  #noteRecord(name: string, value: number, text: () => string): void {
+  #noteRecord(name: string, value: number, text: () => string, lasts = SIGN_LASTS.usually): void {
     if (value <= (this.#records.get(name) ?? Number.NEGATIVE_INFINITY)) return;
     this.#records.set(name, value);
-    this.sign = { view: this.count, text };
+    const until = lasts * this.count;
+    if (until >= (this.#sign?.until ?? 0)) this.#sign = { until, text };
   }
 }

@@ -10,7 +10,7 @@ import type { FruitlessView, Wait } from "./wait.js";
 // | witness | what the run shows | what it assumes |
 // |---|---|---|
 // | standstill | all messages have arrived, every timer is spent, and there is no progress | a protocol counts at most `limits.ticks` ticks in a variable outside of `remember()` |
-// | fruitless views | `limits.views` views have failed, and their later half has no sign of change (wait.ts) | a protocol doesn't wait for more failed views than that before it tries something else |
+// | fruitless views | `limits.views` views have failed, and the run is not changing (wait.ts) | a protocol doesn't wait for more failed views than that before it tries something else |
 // | passed over | the replicas have executed later requests for `limits.quietMs` | no queue of requests is that long |
 //
 // A loop in the replicas' memory (loop.ts) only explains a witness. It is not sufficient, because replicas also repeat
@@ -38,7 +38,7 @@ export function hasFailedAllViews(wait: Wait, limits: Limits): boolean {
   const viewsNeeded = wait.emptyBatches > 0 ? EMPTY_FACTOR * limits.views : limits.views;
   if (wait.count < viewsNeeded) return false;
   if (limits.isHasty) return true;
-  if (isChanging(wait)) return false;
+  if (wait.whyChanging !== null) return false;
   const later = laterHalfOf(wait);
   const hasCorrectLeader = later.some(({ hasFaultyLeader }) => !hasFaultyLeader);
   const hasShortTimeout = later.some(({ timeouts }) => timeouts.some((ms) => ms < limits.sufficientMs));
@@ -49,13 +49,9 @@ export function hasFailedAllViews(wait: Wait, limits: Limits): boolean {
 
 /** The same for a run whose views are too expensive to play them all, because their timeouts are counted in ticks. */
 export function hasFailedEnoughViews(wait: Wait, limits: Limits): boolean {
-  if (wait.count < TURNS_MIN * limits.replicas || wait.emptyBatches > 0 || isChanging(wait)) return false;
+  if (wait.count < TURNS_MIN * limits.replicas || wait.emptyBatches > 0 || wait.whyChanging !== null) return false;
   const leaders = new Set(laterHalfOf(wait).flatMap((view) => (view.hasFaultyLeader ? [] : (view.moment?.leader ?? view))));
   return shortTimeoutIn(wait, limits) === null && 2 * leaders.size > limits.replicas;
-}
-
-export function isChanging({ sign, count }: Wait): boolean {
-  return sign !== null && 2 * sign.view > count;
 }
 
 function laterHalfOf({ views }: Wait): readonly FruitlessView[] {

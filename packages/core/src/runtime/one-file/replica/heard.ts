@@ -1,4 +1,4 @@
-import { sum } from "../../../base/collections.js";
+import { getOrCreate, groupBy, sum } from "../../../base/collections.js";
 import { type QuorumSystem, votesNeeded } from "../../../base/quorum.js";
 import { firstWith, type Staked, stakeIn } from "../../../base/stakes.js";
 import type { ReplicaConfig } from "../../replication/config.js";
@@ -31,10 +31,14 @@ export function talliesOf({ certificates = {}, window }: Protocol, system: Quoru
 const { heard: BY_SENDER, heardOfSlots: BY_SLOT } = MEMORY_BOUNDS;
 /** `#trim` is slow, so it runs only after this many new messages from a sender. */
 const TRIMMED_AT_ONCE = 32;
+/** A search divides a pile with more messages than this, which happens when many views fail at one height. */
+const SMALL_PILE = 48;
 
 /** The oldest message comes first. */
 interface Pile {
   readonly messages: SignedVote[];
+  /** The same messages in the same order, by the value of each field by which a search has divided them. */
+  parts: Map<string, Map<unknown, SignedVote[]>> | null;
   bytes: number;
   /** How many messages remained after the last `trim`. */
   trimmed: number;
@@ -151,9 +155,20 @@ export class HeardMessages {
     const found = new Map<number, Message>();
     const names = Object.keys(fields);
     const pile = this.#pileFor(fields["kind"], names, fields);
-    if (pile !== undefined)
-      for (const { from, message } of pile.messages) if (areAlike(names, message, fields)) found.set(from, message);
+    if (pile === undefined) return found;
+    for (const { from, message } of this.#candidates(pile, names, fields))
+      if (areAlike(names, message, fields)) found.set(from, message);
     return found;
+  }
+
+  /** A part of the pile that has all messages with these fields. */
+  #candidates(pile: Pile, names: readonly string[], fields: Fields): readonly SignedVote[] {
+    if (pile.messages.length <= SMALL_PILE) return pile.messages;
+    const field = [this.#viewField, "kind"].find((each) => names.includes(each));
+    if (field === undefined) return pile.messages;
+    pile.parts ??= new Map();
+    const parts = getOrCreate(pile.parts, field, () => groupBy(pile.messages, ({ message }) => message[field]));
+    return parts.get(fields[field]) ?? [];
   }
 
   /** Unlike `certificate`, this never forms a new certificate. */
@@ -170,7 +185,7 @@ export class HeardMessages {
     if (pile === undefined) return null;
     const known = this.formed(tally, fields, pile, isUsable);
     if (known !== null) return known;
-    const equal = pile.messages.filter((each) => isVote(tally, each, fields));
+    const equal = this.#candidates(pile, same, fields).filter((each) => isVote(tally, each, fields));
     const votes = enoughOf(equal, tally, isUsable && ((message, from) => isUsable(message, this.#seats.seatOf(from))));
     if (votes === null) return null;
     const certificate = new Certified(name, same, fields, votes, this.#seats);
@@ -199,10 +214,11 @@ export class HeardMessages {
 
 function put<K>(piles: Map<K, Pile>, key: K, heard: SignedVote): void {
   const pile = piles.get(key);
-  if (pile === undefined) piles.set(key, { messages: [heard], bytes: heard.payload.length, trimmed: 0, formed: [] });
+  if (pile === undefined) piles.set(key, { messages: [heard], parts: null, bytes: heard.payload.length, trimmed: 0, formed: [] });
   else {
     pile.messages.push(heard);
     pile.bytes += heard.payload.length;
+    for (const [field, parts] of pile.parts ?? []) getOrCreate(parts, heard.message[field], () => []).push(heard);
   }
 }
 
@@ -214,6 +230,11 @@ function takeOut<K>(piles: Map<K, Pile>, key: K, heard: SignedVote): void {
   const { messages, formed } = pile;
   messages.splice(position, 1);
   pile.bytes -= heard.payload.length;
+  for (const [field, parts] of pile.parts ?? []) {
+    const part = parts.get(heard.message[field]) ?? [];
+    part.splice(part.indexOf(heard), 1);
+    if (part.length === 0) parts.delete(heard.message[field]);
+  }
   if (messages.length === 0) piles.delete(key);
   else if (formed.length > 0)
     pile.formed = formed.filter(

@@ -252,6 +252,8 @@ export function unpack(
 
 /** Returns the same text for equal values. The text omits the content of batches and the votes of certificates. */
 export function canonical(value: unknown): string {
+  // Protocols hash the same small headers again and again, and a list of fields is far quicker than a function.
+  if (isFlat(value)) return JSON.stringify(value, Object.keys(value).sort());
   return JSON.stringify(value, (_, part: unknown) => {
     if (part instanceof Batch) return { [BATCH]: part.digest };
     if (!isObject(part)) return part;
@@ -259,6 +261,16 @@ export function canonical(value: unknown): string {
     const fields = part instanceof Certified ? { [CERTIFICATE]: Certified.packed(part).name, ...common } : part;
     return Object.fromEntries(Object.entries(fields).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
+}
+
+/** Whether this is a plain object without nested ones. JavaScript gives fields that are numbers an order of their own. */
+function isFlat(value: unknown): value is Fields {
+  if (!isObject(value) || Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const field in value) {
+    const part = value[field];
+    if ((typeof part === "object" && part !== null) || typeof part === "function" || field < "A") return false;
+  }
+  return true;
 }
 
 export function frozen<T>(value: T): T {
